@@ -3,7 +3,10 @@
 #
 # AddressSanitizer notes for each block of memory who asked for it: thirty callers, unless it is told otherwise. Eight tell as much, and a program that
 # allocates all the time takes four fifths of the processor time.
-asan_options = 'halt_on_error=1:malloc_context_size=8'
+#
+# It also keeps what was freed out of use, to see who still touches it: the last 256 MiB, each page of which the kernel has to find and clear first.
+# 64 MiB are thousands of calls, and cost a fifth less.
+asan_options = 'halt_on_error=1:malloc_context_size=8:quarantine_size_mb=64'
 sanitized = get_option('b_sanitize') != 'none'
 add_test_setup('patient', is_default: true, timeout_multiplier: sanitized ? 25 : 10,
   env: {'ASAN_OPTIONS': asan_options})
