@@ -23,6 +23,17 @@ not_sanitized = not sanitized ? [] : [
   'jepsen_random', # hundreds of histories, of which others have some
 ]
 
+# These have the same cases in both builds, and bound no time or memory that sanitizers would stretch. A whole run (run-all) has them once, with
+# sanitizers. By name they run in any build.
+sanitizers_suffice = [
+  'access', 'backup', 'bad_input', 'digest', 'discovery', 'disk_faults', 'files', 'gateway_queues', 'history', 'membership', 'metrics', 'startup',
+  'texts', 'watch',
+]
+foreach name : sanitizers_suffice
+  assert(name not in not_sanitized, name + ' would not run at all')
+endforeach
+left_to_sanitizers = sanitized ? [] : sanitizers_suffice
+
 subdir('lib')
 # Tests mirror sources: tests/unit/<folder>. sim: whole clusters in one process. integration: real processes. link: the directions of dependencies.
 test_support = include_directories('lib')

@@ -41,7 +41,7 @@ foreach each : [
   endif
   test('gateway_' + each[0], python,
     args: files('test_' + each[0] + '.py'),
-    suite: ['gateway', 'integration'],
+    suite: ['gateway', 'integration'] + ('gateway_' + each[0] in left_to_sanitizers ? ['left-to-sanitizers'] : []),
     env: integration_environment,
     depends: [gateway, list_calls, holdfastd, holdfast, integration_stubs, gateway_stubs],
     timeout: each[1])

@@ -107,7 +107,7 @@ foreach each : [
   foreach part : range(1, parts + 1)
     test(parts > 1 ? '@0@_@1@'.format(each[0], part) : each[0], python,
       args: [files('test_' + each[0] + '.py'), parts > 1 ? ['--part', '@0@/@1@'.format(part, parts)] : []],
-      suite: 'integration',
+      suite: ['integration'] + (each[0] in left_to_sanitizers ? ['left-to-sanitizers'] : []),
       env: integration_environment,
       depends: [against, recheck, holdfastd, holdfastd_next, holdfast, gateway, order_example, order_example_static, disk_faults, integration_stubs, spoil_state, watchers, crowd],
       timeout: each[1],
