@@ -14,6 +14,7 @@ add_project_arguments(
   '-DHOLDFAST_VERSION="@0@"'.format(meson.project_version()),
   '-Wconversion', '-Wshadow', '-Wstrict-prototypes', '-Wmissing-prototypes', '-Wvla', '-Wundef',
   '-fno-omit-frame-pointer', '-fno-common',
+  '-fno-semantic-interposition', # nobody replaces our functions when a program is loaded, so calls of them may be inlined
   language: 'c')
 
 cc = meson.get_compiler('c')
