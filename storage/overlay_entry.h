@@ -30,4 +30,13 @@ static inline struct bytes overlay_entry_key(const struct overlay_entry *entry)
     return bytes_of(entry->kind_and_key + 1, entry->key_len - 1);
 }
 
+/* Has the processor fetch it, with as much of key and value as most have. */
+static inline void overlay_entry_expect(const struct overlay_entry *entry)
+{
+    const size_t cache_line = 64;
+    for (size_t line = 0; line < 3; line++) {
+        __builtin_prefetch((const void *)((uintptr_t)entry + line * cache_line));
+    }
+}
+
 #endif

@@ -17,6 +17,8 @@
 #define SORTED_MOST 4096u
 #define FIRST_ITEMS 64u
 #define FEW         256u
+/* A walk has the entry fetched that comes so many later in its run. */
+#define WALK_AHEAD 4
 
 /* Keys that begin with something else come before all numbers, or after them. */
 static uint64_t prefix_of(const struct overlay_order *order, struct bytes key)
@@ -57,7 +59,7 @@ static void choose_common(struct overlay_order *order)
     order->common_len = common.len;
 }
 
-static int compare_keys(uint64_t prefix, struct bytes key, const struct order_item *item)
+static inline int compare_keys(uint64_t prefix, struct bytes key, const struct order_item *item)
 {
     if (prefix != item->prefix) {
         return prefix < item->prefix ? -1 : 1;
@@ -65,10 +67,43 @@ static int compare_keys(uint64_t prefix, struct bytes key, const struct order_it
     return bytes_compare(key, overlay_entry_key(item->entry));
 }
 
-static int compare_items(const void *a, const void *b)
+static inline bool is_below(const struct order_item *a, const struct order_item *b)
 {
-    const struct order_item *left = a;
-    return compare_keys(left->prefix, overlay_entry_key(left->entry), b);
+    return a->prefix != b->prefix
+               ? a->prefix < b->prefix
+               : bytes_compare(overlay_entry_key(a->entry), overlay_entry_key(b->entry)) < 0;
+}
+
+/* ---- sorting ---- */
+
+/* The first `half` of the items are sorted, and so are the others. `room` takes the first ones. */
+static void merge_halves(struct order_item *items, size_t half, size_t count,
+                         struct order_item *room)
+{
+    if (is_below(&items[half - 1], &items[half])) {
+        return;
+    }
+    memcpy(room, items, half * sizeof *items);
+    size_t left = 0;
+    size_t right = half;
+    while (left < half && right < count) {
+        bool is_left = is_below(&room[left], &items[right]);
+        items[left + right - half] = *(is_left ? &room[left] : &items[right]);
+        left += is_left;
+        right += !is_left;
+    }
+    memcpy(items + left + right - half, room + left, (half - left) * sizeof *items);
+}
+
+/* qsort would call for each comparison, and take as long for what is nearly in order. */
+static void sort_items(struct order_item *items, size_t count, struct order_item *room)
+{
+    if (count > 1) {
+        size_t half = count / 2;
+        sort_items(items, half, room);
+        sort_items(items + half, count - half, room);
+        merge_halves(items, half, count, room);
+    }
 }
 
 /* ---- runs ---- */
@@ -100,24 +135,13 @@ static void run_free(struct order_run *run)
 /* The second one's items go into the first. */
 static void merge_runs(struct order_run *first, struct order_run *second)
 {
-    if (compare_items(&first->items[first->count - 1], &second->items[0]) < 0) {
-        run_append(first, second->items, second->count);
-        run_free(second);
-        return;
+    size_t half = first->count;
+    run_append(first, second->items, second->count);
+    if (!is_below(&first->items[half - 1], &first->items[half])) {
+        run_reserve(second, half);
+        merge_halves(first->items, half, first->count, second->items);
     }
-    struct order_run merged = {.capacity = first->count + second->count};
-    merged.items = memory_alloc(merged.capacity * sizeof *merged.items);
-    size_t left = 0;
-    size_t right = 0;
-    while (left < first->count && right < second->count) {
-        bool is_left = compare_items(&first->items[left], &second->items[right]) < 0;
-        merged.items[merged.count++] = is_left ? first->items[left++] : second->items[right++];
-    }
-    run_append(&merged, first->items + left, first->count - left);
-    run_append(&merged, second->items + right, second->count - right);
-    run_free(first);
     run_free(second);
-    *first = merged;
 }
 
 static bool is_merge_due(const struct overlay_order *order)
@@ -129,7 +153,7 @@ static bool is_merge_due(const struct overlay_order *order)
     const struct order_run *before = last - 1;
     return order->run_count == ORDER_RUNS ||
            (before->count <= 2 * last->count && before->count + last->count <= SORTED_MOST) ||
-           compare_items(&before->items[before->count - 1], &last->items[0]) < 0;
+           is_below(&before->items[before->count - 1], &last->items[0]);
 }
 
 /* A few items are sorted anew: what their keys have in common says little of those to come. */
@@ -158,16 +182,14 @@ void order_settle(struct overlay_order *order)
     take_back_few(order);
     if (order->run_count == 0) {
         choose_common(order);
+        for (size_t i = 0; i < fresh->count; i++) {
+            fresh->items[i].prefix = prefix_of(order, overlay_entry_key(fresh->items[i].entry));
+        }
     }
-    for (size_t i = 0; i < fresh->count; i++) {
-        fresh->items[i].prefix = prefix_of(order, overlay_entry_key(fresh->items[i].entry));
-    }
-    qsort(fresh->items, fresh->count, sizeof *fresh->items, compare_items);
-    order->runs[order->run_count++] = (struct order_run){
-        .items = memory_copy(fresh->items, fresh->count * sizeof *fresh->items),
-        .count = fresh->count,
-        .capacity = fresh->count,
-    };
+    struct order_item *sorted = memory_copy(fresh->items, fresh->count * sizeof *fresh->items);
+    sort_items(sorted, fresh->count, fresh->items);
+    order->runs[order->run_count++] =
+        (struct order_run){.items = sorted, .count = fresh->count, .capacity = fresh->count};
     fresh->count = 0;
     while (is_merge_due(order)) {
         merge_runs(&order->runs[order->run_count - 2], &order->runs[order->run_count - 1]);
@@ -202,7 +224,9 @@ void order_add(struct overlay_order *order, const struct overlay_entry *entry)
         order_settle(order);
     }
     run_reserve(fresh, fresh->count + 1);
-    fresh->items[fresh->count++] = (struct order_item){.entry = entry};
+    /* Now the key is in the processor's cache. */
+    uint64_t prefix = order->run_count > 0 ? prefix_of(order, overlay_entry_key(entry)) : 0;
+    fresh->items[fresh->count++] = (struct order_item){prefix, entry};
 }
 
 /* ---- walks ---- */
@@ -229,8 +253,7 @@ static size_t count_below(const struct order_run *run, uint64_t prefix, struct b
 static bool is_before(const struct order_walk *walk, const struct order_rest *a,
                       const struct order_rest *b)
 {
-    return walk->back ? compare_items(a->end - 1, b->end - 1) > 0
-                      : compare_items(a->first, b->first) < 0;
+    return walk->back ? is_below(b->end - 1, a->end - 1) : is_below(a->first, b->first);
 }
 
 /* The rest at this place may come after those below it, which are in order. */
@@ -282,6 +305,9 @@ const struct overlay_entry *order_walk_next(struct order_walk *walk)
     const struct order_item *next = walk->back ? --rest->end : rest->first++;
     if (rest->first == rest->end) {
         *rest = walk->rests[--walk->rest_count];
+    } else if (rest->end - rest->first > WALK_AHEAD) {
+        overlay_entry_expect(
+            (walk->back ? rest->end - 1 - WALK_AHEAD : rest->first + WALK_AHEAD)->entry);
     }
     sift_down(walk, 0);
     return next->entry;

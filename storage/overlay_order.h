@@ -38,7 +38,7 @@ struct order_run {
 struct overlay_order {
     uint8_t common[ORDER_COMMON]; /* what the first run's keys begin with */
     size_t common_len;
-    struct order_run fresh; /* not sorted yet, and without prefixes */
+    struct order_run fresh; /* not sorted yet; without prefixes while there is no run */
     struct order_run runs[ORDER_RUNS];
     size_t run_count;
 };
