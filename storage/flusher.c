@@ -22,7 +22,7 @@
 #include "storage/state_db.h"
 
 /* Records that are fetched at once: commits wait meanwhile. */
-#define FETCHED 256
+#define FETCHED ID_FILTER_ADDED
 /* So many files that overlap cost a get more than a commit saves: compaction has to catch up. */
 #define YOUNG_FILES_MOST 24u
 #define CATCH_UP_MS      10
@@ -136,9 +136,9 @@ static bool add_kind(struct sorted_file *file, const struct recent_part *part, u
             if (!add_record(file, &records[i])) {
                 return false;
             }
-            if (file->flusher->ids != NULL && !records[i].removed) {
-                id_filter_add(file->flusher->ids, records[i].kind_and_key);
-            }
+        }
+        if (file->flusher->ids != NULL) {
+            id_filter_add(file->flusher->ids, records, count);
         }
         if (count > 0) {
             struct bytes last = records[count - 1].kind_and_key;

@@ -11,12 +11,13 @@ struct hot_records {
     struct overlay *old;
     size_t bytes;
     uint8_t kind;
+    uint64_t expected; /* the hash of the last key that was */
 };
 
 struct hot_records *hot_records_new(uint8_t kind, size_t bytes)
 {
     struct hot_records *hot = memory_zalloc(sizeof *hot);
-    *hot = (struct hot_records){overlay_new_large(bytes), overlay_new_large(bytes), bytes, kind};
+    *hot = (struct hot_records){overlay_new_large(bytes), overlay_new_large(bytes), bytes, kind, 0};
     return hot;
 }
 
@@ -51,6 +52,17 @@ enum overlay_found hot_records_find(struct hot_records *hot, const struct overla
         }
     }
     return found;
+}
+
+bool hot_records_expect(struct hot_records *hot, const struct overlay_key *key)
+{
+    if (key->kind != hot->kind) {
+        return false;
+    }
+    overlay_expect_place(hot->young, key->hash);
+    overlay_expect_entry(hot->young, hot->expected); /* its place has come meanwhile */
+    hot->expected = key->hash;
+    return true;
 }
 
 void hot_records_note(struct hot_records *hot, const struct overlay_key *key, struct bytes value)

@@ -20,6 +20,8 @@ void hot_records_free(struct hot_records *hot);
 
 enum overlay_found hot_records_find(struct hot_records *hot, const struct overlay_key *key,
                                     struct bytes *value);
+/* A find will come soon. False: it is of another kind. */
+bool hot_records_expect(struct hot_records *hot, const struct overlay_key *key);
 /* A record that was found elsewhere: neither key nor value may be a view of what find has shown.
  * Other kinds are ignored. */
 void hot_records_note(struct hot_records *hot, const struct overlay_key *key, struct bytes value);

@@ -12,6 +12,7 @@
  */
 #include "id_filter.h"
 
+#include <assert.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -26,6 +27,7 @@
 #define BITS_PER_KEY 10u
 #define PARTS        16u
 #define LOOK_KEYS    1024u /* between two looks whether the making is to end */
+#define KEYS_AHEAD   8u    /* are fetched while one is added */
 /* A thread's "nice". */
 #define MAKER_PRIORITY 10
 
@@ -130,6 +132,15 @@ static bool has_key(const struct id_set *set, uint64_t hash)
     return false;
 }
 
+/* Has the processor fetch what has_key will read. */
+static void expect_key(const struct id_set *set, uint64_t hash)
+{
+    size_t count = set != NULL ? set->part_count : 0;
+    for (size_t i = 0; i < count; i++) {
+        __builtin_prefetch(block_of(set, i, hash));
+    }
+}
+
 static void set_bits(struct id_set *set, const struct id_filter_options *options, uint64_t hash)
 {
     if (!set->is_too_small && has_key(set, hash)) {
@@ -148,6 +159,17 @@ static void set_bits(struct id_set *set, const struct id_filter_options *options
     for (unsigned i = 0; i < BITS_OF_KEY; i++, places >>= 9) {
         atomic_fetch_or_explicit(&block[places >> 6 & 7], UINT64_C(1) << (places & 63),
                                  memory_order_relaxed);
+    }
+}
+
+static void add_keys(struct id_set *set, const struct id_filter_options *options,
+                     const uint64_t *hashes, size_t count)
+{
+    for (size_t i = 0; set != NULL && i < count; i++) {
+        if (i + KEYS_AHEAD < count) {
+            expect_key(set, hashes[i + KEYS_AHEAD]);
+        }
+        set_bits(set, options, hashes[i]);
     }
 }
 
@@ -192,9 +214,7 @@ static bool add_some(struct id_filter *filter, rocksdb_iterator_t *iterator)
         hashes[count++] = hash_of(bytes_of(key, len));
     }
     pthread_mutex_lock(&filter->mutex);
-    for (size_t i = 0; i < count; i++) {
-        set_bits(filter->made, &filter->options, hashes[i]);
-    }
+    add_keys(filter->made, &filter->options, hashes, count);
     bool wanted = !filter->stopping && !filter->made->is_too_small;
     pthread_mutex_unlock(&filter->mutex);
     return wanted && count == LOOK_KEYS;
@@ -315,6 +335,11 @@ bool id_filter_is_absent(const struct id_filter *filter, const struct overlay_ke
     return !has_key(set, key->hash);
 }
 
+void id_filter_expect(const struct id_filter *filter, const struct overlay_key *key)
+{
+    expect_key(filter->asked, key->hash);
+}
+
 void id_filter_turn(struct id_filter *filter)
 {
     if (!atomic_load(&filter->is_made)) {
@@ -335,19 +360,19 @@ void id_filter_begin_file(struct id_filter *filter)
     pthread_mutex_lock(&filter->file);
 }
 
-void id_filter_add(struct id_filter *filter, struct bytes kind_and_key)
+void id_filter_add(struct id_filter *filter, const struct overlay_record *records, size_t count)
 {
-    if (!is_id(kind_and_key)) {
-        return;
+    uint64_t hashes[ID_FILTER_ADDED];
+    size_t ids = 0;
+    assert(count <= ID_FILTER_ADDED);
+    for (size_t i = 0; i < count; i++) {
+        if (!records[i].removed && is_id(records[i].kind_and_key)) {
+            hashes[ids++] = hash_of(records[i].kind_and_key);
+        }
     }
-    uint64_t hash = hash_of(kind_and_key);
     pthread_mutex_lock(&filter->mutex);
-    if (filter->asked != NULL) {
-        set_bits(filter->asked, &filter->options, hash);
-    }
-    if (filter->made != NULL) {
-        set_bits(filter->made, &filter->options, hash);
-    }
+    add_keys(filter->asked, &filter->options, hashes, ids);
+    add_keys(filter->made, &filter->options, hashes, ids);
     pthread_mutex_unlock(&filter->mutex);
 }
 

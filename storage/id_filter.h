@@ -11,9 +11,9 @@
  * made anew.
  *
  * Memory: LIMIT_ID_FILTER_BYTES, twice while it is made anew; a state with more ids has no filter,
- * and is slower. Threads: `is_absent` and `turn` are the owner's of the database, the files
- * are the flusher's. Errors: a file that can't be read ends the making; whoever reads it next says
- * why.
+ * and is slower. Threads: `is_absent`, `expect` and `turn` are the owner's of the database, the
+ * files are the flusher's. Errors: a file that can't be read ends the making; whoever reads it next
+ * says why.
  */
 #ifndef STORAGE_ID_FILTER_H
 #define STORAGE_ID_FILTER_H
@@ -36,12 +36,15 @@ void id_filter_stop(struct id_filter *filter);
 
 /* True: no file has the key. */
 bool id_filter_is_absent(const struct id_filter *filter, const struct overlay_key *key);
+/* That will be asked soon. */
+void id_filter_expect(const struct id_filter *filter, const struct overlay_key *key);
 /* Now and then: takes a filter that was made anew. */
 void id_filter_turn(struct id_filter *filter);
 /* The flusher tells each record that is about to be in a file between `begin_file` and `end_file`,
  * when RocksDB has it, or never will. */
 void id_filter_begin_file(struct id_filter *filter);
-void id_filter_add(struct id_filter *filter, struct bytes kind_and_key);
+#define ID_FILTER_ADDED 256u /* at once, at most */
+void id_filter_add(struct id_filter *filter, const struct overlay_record *records, size_t count);
 void id_filter_end_file(struct id_filter *filter);
 
 #endif

@@ -263,36 +263,64 @@ void overlay_remove(struct overlay *overlay, const struct overlay_key *key)
     change(overlay, key, bytes_of(NULL, 0), true);
 }
 
-/* NULL: an empty place, or another kind's entry. */
-static const struct overlay_entry *entry_of_kind(const struct overlay *overlay, size_t place,
-                                                 uint8_t kind)
+void overlay_expect(const struct overlay *overlay, uint64_t hash)
 {
-    if (overlay->tags[place] == 0) {
-        return NULL;
+    __builtin_prefetch(&overlay->tags[(size_t)hash & (overlay->place_count - 1)]);
+}
+
+void overlay_expect_place(const struct overlay *overlay, uint64_t hash)
+{
+    overlay_expect(overlay, hash);
+    __builtin_prefetch(&overlay->entries[(size_t)hash & (overlay->place_count - 1)]);
+}
+
+void overlay_expect_entry(const struct overlay *overlay, uint64_t hash)
+{
+    size_t mask = overlay->place_count - 1;
+    for (size_t at = (size_t)hash & mask; overlay->tags[at] != 0; at = (at + 1) & mask) {
+        if (overlay->tags[at] == tag_of(hash)) {
+            overlay_entry_expect(overlay->entries[at]);
+            return;
+        }
     }
-    const struct overlay_entry *entry = overlay->entries[place];
-    return kind == OVERLAY_ALL_KINDS || entry->kind_and_key[0] == kind ? entry : NULL;
+}
+
+/* Where they go is seldom in the processor's cache: it is fetched for all of them at once. */
+static void take_over_run(struct overlay *overlay, const struct order_run *run)
+{
+    for (size_t i = 0; i < run->count; i++) {
+        overlay_expect_place(overlay, run->items[i].entry->hash);
+    }
+    for (size_t i = 0; i < run->count; i++) {
+        overlay_expect_entry(overlay, run->items[i].entry->hash);
+    }
+    for (size_t i = 0; i < run->count; i++) {
+        const struct overlay_entry *entry = run->items[i].entry;
+        const struct overlay_key key = {entry->hash, overlay_entry_key(entry),
+                                        entry->kind_and_key[0]};
+        change(overlay, &key, bytes_of(entry->now.value, entry->now.value_len), entry->now.removed);
+    }
+}
+
+/* In the order in which they came, mostly: keys that begin with a time are then all but sorted. */
+static void take_over_kind(struct overlay *overlay, const struct overlay_order *from)
+{
+    if (from != NULL) {
+        for (size_t i = 0; i < from->run_count; i++) {
+            take_over_run(overlay, &from->runs[i]);
+        }
+        take_over_run(overlay, &from->fresh);
+    }
 }
 
 void overlay_take_over(struct overlay *overlay, const struct overlay *from, uint8_t kind)
 {
-    /* Where they go is seldom in the processor's cache: all of it is fetched at once. */
-    for (size_t i = 0; i < from->place_count; i++) {
-        const struct overlay_entry *entry = entry_of_kind(from, i, kind);
-        if (entry != NULL) {
-            size_t place = (size_t)entry->hash & (overlay->place_count - 1);
-            __builtin_prefetch(&overlay->tags[place]);
-            __builtin_prefetch(&overlay->entries[place]);
-        }
+    if (kind != OVERLAY_ALL_KINDS) {
+        take_over_kind(overlay, from->orders[kind]);
+        return;
     }
-    for (size_t i = 0; i < from->place_count; i++) {
-        const struct overlay_entry *entry = entry_of_kind(from, i, kind);
-        if (entry != NULL) {
-            const struct overlay_key key = {entry->hash, overlay_entry_key(entry),
-                                            entry->kind_and_key[0]};
-            change(overlay, &key, bytes_of(entry->now.value, entry->now.value_len),
-                   entry->now.removed);
-        }
+    for (size_t each = 0; each < KINDS; each++) {
+        take_over_kind(overlay, from->orders[each]);
     }
 }
 

@@ -54,6 +54,12 @@ enum overlay_found { OVERLAY_UNCHANGED, OVERLAY_PUT, OVERLAY_REMOVED };
 enum overlay_found overlay_find(const struct overlay *overlay, const struct overlay_key *key,
                                 uint32_t epoch, struct bytes *value);
 
+/* Have the processor fetch what a find is going to read, while it does something else: for a key
+ * that is likely not there; for one that is; and for that one again, when its place has come. */
+void overlay_expect(const struct overlay *overlay, uint64_t hash);
+void overlay_expect_place(const struct overlay *overlay, uint64_t hash);
+void overlay_expect_entry(const struct overlay *overlay, uint64_t hash);
+
 size_t overlay_count(const struct overlay *overlay);
 /* The memory that the changes take. */
 size_t overlay_bytes(const struct overlay *overlay);

@@ -246,6 +246,13 @@ enum overlay_found recent_find(struct recent *recent, const struct recent_view *
     return found;
 }
 
+void recent_expect(const struct recent *recent, const struct overlay_key *key)
+{
+    for (size_t i = 0; i < recent->newest.count; i++) {
+        overlay_expect(recent->newest.tables[i]->changes, key->hash);
+    }
+}
+
 /* In pieces: a commit waits for one at most. */
 static size_t fetch(struct recent *recent, const struct recent_table *table,
                     const struct overlay_range *range, struct overlay_record *records, size_t limit)

@@ -49,6 +49,8 @@ void recent_release(struct recent *recent, struct recent_view *view);
 
 enum overlay_found recent_find(struct recent *recent, const struct recent_view *view,
                                const struct overlay_key *key, struct bytes *value);
+/* The owner is going to ask for a key that is likely new. */
+void recent_expect(const struct recent *recent, const struct overlay_key *key);
 /* The changes of one table of the view: overlay_fetch, for any thread. The range's epoch is set
  * here. */
 size_t recent_fetch(struct recent *recent, const struct recent_view *view, size_t table,

@@ -341,6 +341,19 @@ static bool db_scan_back(void *store, enum ledger_kind kind, struct bytes from, 
     return state_reader_scan(&db->reader, &range, visit, context, error);
 }
 
+static void db_expect(void *store, enum ledger_kind kind, struct bytes key)
+{
+    struct state_db *db = store;
+    const struct overlay_key hashed = overlay_key_of((uint8_t)kind, key);
+    if (db->is_read_only || hot_records_expect(db->hot, &hashed)) {
+        return;
+    }
+    recent_expect(db->recent, &hashed);
+    if (db->ids != NULL) {
+        id_filter_expect(db->ids, &hashed);
+    }
+}
+
 struct ledger_store state_db_store(struct state_db *db)
 {
     static const struct store_ops ops = {
@@ -349,6 +362,7 @@ struct ledger_store state_db_store(struct state_db *db)
         .remove = db_remove,
         .scan = db_scan,
         .scan_back = db_scan_back,
+        .expect = db_expect,
     };
     return (struct ledger_store){&ops, db};
 }

@@ -518,10 +518,19 @@ static bool store_scan_back(void *context, enum ledger_kind kind, struct bytes f
     return run_scan(&scan, kind, from, to, error);
 }
 
+/* It gains nothing. But so the ledger looks ahead in all tests, whatever their commands are like.
+ */
+static void store_expect(void *store, enum ledger_kind kind, struct bytes key)
+{
+    (void)store;
+    (void)kind;
+    (void)key;
+}
+
 struct ledger_store memory_store_interface(struct memory_store *store)
 {
-    static const struct store_ops ops = {store_get, store_put, store_remove, store_scan,
-                                         store_scan_back};
+    static const struct store_ops ops = {store_get,  store_put,       store_remove,
+                                         store_scan, store_scan_back, store_expect};
     return (struct ledger_store){&ops, store};
 }
 

@@ -58,6 +58,9 @@ struct store_ops {
     /* The same records, the last one first. */
     bool (*scan_back)(void *store, enum ledger_kind kind, struct bytes from, struct bytes to,
                       store_visit visit, void *context, struct error *error);
+    /* A get of this key is likely to come soon; any bytes may stand in it. Changes nothing that a
+     * call shows, and waits for nothing. NULL: the store gains nothing by knowing. */
+    void (*expect)(void *store, enum ledger_kind kind, struct bytes key);
 };
 
 struct ledger_store {

@@ -92,7 +92,7 @@ static void write_file(struct id_filter *filter, uint64_t first, uint64_t count,
     id_filter_begin_file(filter);
     for (uint64_t id = first; id < first + count; id++) {
         struct bytes key = key_of(text, id);
-        id_filter_add(filter, key);
+        id_filter_add(filter, &(struct overlay_record){.kind_and_key = key}, 1);
         rocksdb_put(db, write, (char *)key.data, key.len, "x", 1, &words);
         assert_null(words);
     }
