@@ -83,6 +83,7 @@ void ledger_close(struct ledger *ledger)
         return;
     }
     ledger_command_lines_free(&ledger->command_lines);
+    ledger_command_lines_free(&ledger->foreseen_lines);
     line_set_free(&ledger->lines);
     free(ledger->stocks.items);
     order_lines_free(&ledger->order.lines);
@@ -233,11 +234,13 @@ static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *re
     uint32_t swept = ledger->touched;
     bool is_bounded = ledger->clock.ledger_version >= 2;
     uint32_t log_position = 0;
+    struct ledger_entry_reader ahead = *reader;
     for (uint32_t position = 0; ledger_entry_next(reader, &command, &ledger->command_lines, error);
          position++) {
         if (is_bounded && position > 0 && ledger->touched - swept >= ledger->entry_lines) {
             return true; /* the rest is not executed */
         }
+        ledger_foresee(ledger, &ahead, reader->read + LEDGER_COMMANDS_FORESEEN);
         struct ledger_result result = {.log_index = ledger->index, .log_position = log_position};
         if (!ledger_touch(ledger, 1 + command.line_count, error) ||
             !judge(ledger, &command, &result, error) ||

@@ -185,6 +185,7 @@ struct ledger {
 
     /* Reused from command to command. */
     struct ledger_command_lines command_lines;
+    struct ledger_command_lines foreseen_lines;
     struct line_set lines;
     struct stock_slots stocks; /* parallel to lines */
     struct order_slot order;
@@ -258,6 +259,12 @@ bool ledger_meta_in_digest(struct bytes name);
 #define ledger_contradiction(error, ...)                                                           \
     (error_set(error, __VA_ARGS__),                                                                \
      error_wrap(error, "the state database contradicts itself (" ADVICE_STATE_LOST ")"))
+
+/* ---- foresight.c ---- */
+
+#define LEDGER_COMMANDS_FORESEEN 3u
+/* Goes on with a reader of its own, until that has read so many commands. */
+void ledger_foresee(struct ledger *ledger, struct ledger_entry_reader *ahead, uint32_t until);
 
 /* ---- stock.c ---- */
 

@@ -13,7 +13,7 @@ endforeach
 ledger_fixture = static_library('ledger_fixture',
   'fixture.c', 'random_commands.c', 'script_answer.c', 'script_command.c', 'script_words.c',
   include_directories: [test_support, ledger_private], dependencies: [in_memory_dep, ledger_dep, cmocka])
-foreach name : ['adjustments', 'alarms', 'audit', 'backorder', 'batch', 'changes', 'count', 'due', 'first_version', 'history', 'machine', 'order_edits', 'orders', 'policy', 'query', 'refusal', 'requests', 'return_order', 'settings', 'shipment',
+foreach name : ['adjustments', 'alarms', 'audit', 'backorder', 'batch', 'changes', 'count', 'due', 'first_version', 'foresight', 'history', 'machine', 'order_edits', 'orders', 'policy', 'query', 'refusal', 'requests', 'return_order', 'settings', 'shipment',
   'stock_commands', 'stock_sums', 'transfer', 'trim_history', 'users', 'version', 'warehouse']
   test('ledger-' + name,
     executable('test_ledger_' + name, 'test_@0@.c'.format(name),
