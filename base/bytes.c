@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-static void *require(void *memory, size_t size)
+void *memory_require(void *memory, size_t size)
 {
     if (memory == NULL) {
         fprintf(stderr, "out of memory: %zu bytes could not be allocated\n", size);
@@ -21,17 +21,17 @@ static void *require(void *memory, size_t size)
 
 void *memory_alloc(size_t size)
 {
-    return require(malloc(size != 0 ? size : 1), size);
+    return memory_require(malloc(size != 0 ? size : 1), size);
 }
 
 void *memory_zalloc(size_t size)
 {
-    return require(calloc(1, size != 0 ? size : 1), size);
+    return memory_require(calloc(1, size != 0 ? size : 1), size);
 }
 
 void *memory_realloc(void *memory, size_t size)
 {
-    return require(realloc(memory, size != 0 ? size : 1), size);
+    return memory_require(realloc(memory, size != 0 ? size : 1), size);
 }
 
 char *memory_strdup(const char *text)

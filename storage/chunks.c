@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/bytes.h"
+#include "large_pages.h"
 
 #define CHUNK_BYTES (256u << 10)
 
@@ -18,6 +19,21 @@ struct chunk {
     max_align_t data[];
 };
 
+/* What a block of the usual size holds. */
+static size_t usual_size(const struct chunks *chunks)
+{
+    return chunks->are_large ? LARGE_PAGE_BYTES - sizeof(struct chunk) : CHUNK_BYTES;
+}
+
+static void free_chunk(const struct chunks *chunks, struct chunk *chunk)
+{
+    if (chunks->are_large) {
+        large_pages_free(chunk, sizeof *chunk + chunk->size);
+    } else {
+        free(chunk);
+    }
+}
+
 static struct chunk *new_chunk(struct chunks *chunks, size_t least)
 {
     struct chunk *chunk = chunks->spare;
@@ -25,8 +41,8 @@ static struct chunk *new_chunk(struct chunks *chunks, size_t least)
         chunks->spare = chunk->next;
         chunks->spare_bytes -= chunk->size;
     } else {
-        size_t size = least > CHUNK_BYTES ? least : CHUNK_BYTES;
-        chunk = memory_alloc(sizeof *chunk + size);
+        size_t size = least > usual_size(chunks) ? least : usual_size(chunks);
+        chunk = (chunks->are_large ? large_pages_take : memory_alloc)(sizeof *chunk + size);
         chunk->size = size;
     }
     chunk->used = 0;
@@ -53,12 +69,13 @@ void chunks_clear(struct chunks *chunks)
     while (chunks->filled != NULL) {
         struct chunk *chunk = chunks->filled;
         chunks->filled = chunk->next;
-        if (chunk->size == CHUNK_BYTES && chunks->spare_bytes + chunk->size <= chunks->kept_bytes) {
+        if (chunk->size == usual_size(chunks) &&
+            chunks->spare_bytes + chunk->size <= chunks->kept_bytes) {
             chunk->next = chunks->spare;
             chunks->spare = chunk;
             chunks->spare_bytes += chunk->size;
         } else {
-            free(chunk);
+            free_chunk(chunks, chunk);
         }
     }
     chunks->bytes = 0;
@@ -70,7 +87,7 @@ void chunks_free(struct chunks *chunks)
     chunks_clear(chunks);
     while (chunks->spare != NULL) {
         struct chunk *next = chunks->spare->next;
-        free(chunks->spare);
+        free_chunk(chunks, chunks->spare);
         chunks->spare = next;
     }
     *chunks = (struct chunks){0};

@@ -19,6 +19,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "large_pages.h"
 #include "ledger/store.h"
 #include "storage/state_db.h"
 
@@ -62,7 +63,7 @@ struct id_filter {
 static void empty_set(struct id_set *set)
 {
     for (size_t i = 0; i < set->part_count; i++) {
-        free(set->parts[i]);
+        large_pages_free(set->parts[i], set->block_counts[i] * BLOCK_WORDS * sizeof(uint64_t));
     }
     set->part_count = 0;
 }
@@ -90,7 +91,7 @@ static void add_part(struct id_set *set, const struct id_filter_options *options
         return;
     }
     set->block_counts[set->part_count] = blocks;
-    set->parts[set->part_count] = memory_zalloc(bytes);
+    set->parts[set->part_count] = large_pages_take(bytes);
     atomic_fetch_add(&set->part_count, 1); /* whoever reads it sees the part */
     set->bytes += bytes;
     set->room = keys;

@@ -19,6 +19,7 @@ storage_sources = [storage_log_sources, files(
   'flusher.c',
   'hot_records.c',
   'id_filter.c',
+  'large_pages.c',
   'overlay.c',
   'overlay_order.c',
   'recent.c',

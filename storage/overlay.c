@@ -20,6 +20,7 @@
 
 #include "base/hash.h"
 #include "chunks.h"
+#include "large_pages.h"
 #include "overlay_entry.h"
 #include "overlay_order.h"
 
@@ -27,6 +28,8 @@
 #define FIRST_PLACES 1024u
 /* What a change takes, at least, where the table is large from the beginning. */
 #define BYTES_A_PLACE 64u
+/* Of less, a large page that is hardly used would be too large a part. */
+#define LARGE_FROM_BYTES (4 * LARGE_PAGE_BYTES)
 
 struct overlay {
     uint8_t *tags; /* 0: an empty place */
@@ -51,11 +54,17 @@ struct overlay_key overlay_key_of(uint8_t kind, struct bytes key)
 
 /* ---- the table ---- */
 
+static size_t table_bytes(size_t place_count)
+{
+    return place_count * (1 + sizeof(struct overlay_entry *));
+}
+
+/* In one block, the tags first. */
 static void new_places(struct overlay *overlay, size_t count)
 {
     overlay->place_count = count;
-    overlay->tags = memory_zalloc(count);
-    overlay->entries = memory_alloc(count * sizeof(struct overlay_entry *));
+    overlay->tags = large_pages_take(table_bytes(count));
+    overlay->entries = (void *)(overlay->tags + count);
 }
 
 /* Of bits that the place does not follow from. */
@@ -100,8 +109,7 @@ static void grow(struct overlay *overlay)
             overlay->entries[at] = old_entries[i];
         }
     }
-    free(old_tags);
-    free(old_entries);
+    large_pages_free(old_tags, table_bytes(old_count));
 }
 
 /* Key and first value stand side by side: whoever finds one is about to read the other. */
@@ -204,7 +212,9 @@ struct overlay *overlay_new_large(size_t bytes)
     while (places < bytes / BYTES_A_PLACE) {
         places *= 2;
     }
-    return new_overlay(bytes, places);
+    struct overlay *overlay = new_overlay(bytes, places);
+    overlay->memory.are_large = bytes >= LARGE_FROM_BYTES;
+    return overlay;
 }
 
 void overlay_free(struct overlay *overlay)
@@ -215,8 +225,7 @@ void overlay_free(struct overlay *overlay)
         }
     }
     chunks_free(&overlay->memory);
-    free(overlay->tags);
-    free(overlay->entries);
+    large_pages_free(overlay->tags, table_bytes(overlay->place_count));
     free(overlay);
 }
 
@@ -237,8 +246,7 @@ void overlay_reset(struct overlay *overlay)
     /* A table that one huge entry has blown up is given back by the next small one. */
     if (overlay->count < overlay->place_count / 16 &&
         overlay->place_count > overlay->least_places) {
-        free(overlay->tags);
-        free(overlay->entries);
+        large_pages_free(overlay->tags, table_bytes(overlay->place_count));
         new_places(overlay, overlay->least_places);
     } else {
         memset(overlay->tags, 0, overlay->place_count);
@@ -365,7 +373,7 @@ size_t overlay_count(const struct overlay *overlay)
 
 size_t overlay_bytes(const struct overlay *overlay)
 {
-    return overlay->memory.bytes + overlay->place_count * (1 + sizeof(struct overlay_entry *)) +
+    return overlay->memory.bytes + table_bytes(overlay->place_count) +
            overlay->count * sizeof(struct order_item);
 }
 

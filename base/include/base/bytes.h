@@ -118,5 +118,7 @@ void *memory_zalloc(size_t size);
 void *memory_realloc(void *memory, size_t size);
 char *memory_strdup(const char *text);
 void *memory_copy(const void *data, size_t len); /* len may be 0 */
+/* The same for memory from elsewhere: returns it, unless it is NULL. */
+void *memory_require(void *memory, size_t size);
 
 #endif

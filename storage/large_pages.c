@@ -1,0 +1,43 @@
+/*
+ * large_pages.c - a mapping that begins where a large page does.
+ */
+#include "large_pages.h"
+
+#include <stdint.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include "base/bytes.h"
+
+static size_t round_up(size_t size, size_t unit)
+{
+    return (size + unit - 1) / unit * unit;
+}
+
+void *large_pages_take(size_t size)
+{
+    if (size < LARGE_PAGE_BYTES) {
+        return memory_zalloc(size);
+    }
+    size = round_up(size, (size_t)sysconf(_SC_PAGESIZE));
+    uint8_t *mapped = mmap(NULL, size + LARGE_PAGE_BYTES, PROT_READ | PROT_WRITE,
+                           MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    memory_require(mapped != MAP_FAILED ? mapped : NULL, size);
+    size_t before = round_up((uintptr_t)mapped, LARGE_PAGE_BYTES) - (uintptr_t)mapped;
+    if (before > 0) {
+        munmap(mapped, before);
+    }
+    munmap(mapped + before + size, LARGE_PAGE_BYTES - before);
+    (void)madvise(mapped + before, size, MADV_HUGEPAGE); /* a kernel without them refuses */
+    return mapped + before;
+}
+
+void large_pages_free(void *memory, size_t size)
+{
+    if (size < LARGE_PAGE_BYTES) {
+        free(memory);
+    } else {
+        munmap(memory, size);
+    }
+}
