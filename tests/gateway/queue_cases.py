@@ -163,9 +163,10 @@ class Events(QueueCase):
         shop = self.open_shop("*")
         granted = {"order_id": "granted", "items": [{"sku_id": product, "quantity": 3}]}
         refused = {"order_id": "refused", "items": [{"sku_id": product, "quantity": 3}]}
-        for event in (granted, refused):
+        first = []
+        for event in (granted, refused):  # one after the other: Kafka and RocketMQ keep no order between two orders
             shop.send("OrderCreated", event)
-        first = by_id(shop.hear(2))
+            first += shop.hear()
         self.assertEqual([key for key, _ in first], ["StockDeducted", "StockDeductFailed"])
         self.ledger.SetStock(set_stock(str(product), 100))
         for event in (granted, refused):
