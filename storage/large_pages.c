@@ -10,6 +10,17 @@
 
 #include "base/bytes.h"
 
+/* AddressSanitizer knows of the heap alone. */
+static bool is_mapped(size_t size)
+{
+#ifdef __SANITIZE_ADDRESS__
+    (void)size;
+    return false;
+#else
+    return size >= LARGE_PAGE_BYTES;
+#endif
+}
+
 static size_t round_up(size_t size, size_t unit)
 {
     return (size + unit - 1) / unit * unit;
@@ -17,7 +28,7 @@ static size_t round_up(size_t size, size_t unit)
 
 void *large_pages_take(size_t size)
 {
-    if (size < LARGE_PAGE_BYTES) {
+    if (!is_mapped(size)) {
         return memory_zalloc(size);
     }
     size = round_up(size, (size_t)sysconf(_SC_PAGESIZE));
@@ -35,7 +46,7 @@ void *large_pages_take(size_t size)
 
 void large_pages_free(void *memory, size_t size)
 {
-    if (size < LARGE_PAGE_BYTES) {
+    if (!is_mapped(size)) {
         free(memory);
     } else {
         munmap(memory, size);

@@ -14,7 +14,7 @@
 
 #define LARGE_PAGE_BYTES ((size_t)2 << 20)
 
-/* Filled with zeros. Less than a large page is taken from the heap. */
+/* Filled with zeros. Less than a large page, and all under AddressSanitizer, is from the heap. */
 void *large_pages_take(size_t size);
 void large_pages_free(void *memory, size_t size);
 
