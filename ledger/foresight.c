@@ -5,8 +5,8 @@
  * of many megabytes. A store that knows them some commands earlier has them fetched meanwhile.
  *
  * Invariant: nothing that the ledger does or says depends on this. So it guesses: a line that names
- * no warehouse is taken for one of the first. Its commands have not been checked yet; where the
- * entry is damaged it stops, and leaves that to be told by whoever applies it.
+ * no warehouse is taken for one of the first, and an atomic batch is not looked into. The commands
+ * have not been checked yet; where the entry is damaged it stops, and whoever applies it says so.
  */
 #include "machine.h"
 

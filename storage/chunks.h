@@ -18,7 +18,7 @@ struct chunks {
     size_t bytes; /* that are taken */
     size_t spare_bytes;
     size_t kept_bytes; /* this much is kept at most */
-    bool are_large;    /* each is a large page; set before the first is taken */
+    bool are_large;    /* they stand in large pages; set before the first is taken */
 };
 
 void *chunks_take(struct chunks *chunks, size_t size);

@@ -11,7 +11,7 @@ struct hot_records {
     struct overlay *old;
     size_t bytes;
     uint8_t kind;
-    uint64_t expected; /* the hash of the last key that was */
+    uint64_t expected; /* the hash of the key that hot_records_expect was told last */
 };
 
 struct hot_records *hot_records_new(uint8_t kind, size_t bytes)

@@ -28,7 +28,7 @@
 #define FIRST_PLACES 1024u
 /* What a change takes, at least, where the table is large from the beginning. */
 #define BYTES_A_PLACE 64u
-/* Of less, a large page that is hardly used would be too large a part. */
+/* A smaller overlay takes small chunks: one large page could be more than all of it. */
 #define LARGE_FROM_BYTES (4 * LARGE_PAGE_BYTES)
 
 struct overlay {

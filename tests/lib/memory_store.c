@@ -518,8 +518,7 @@ static bool store_scan_back(void *context, enum ledger_kind kind, struct bytes f
     return run_scan(&scan, kind, from, to, error);
 }
 
-/* It gains nothing. But so the ledger looks ahead in all tests, whatever their commands are like.
- */
+/* Does nothing: it is there so that the ledger looks ahead in all tests, too. */
 static void store_expect(void *store, enum ledger_kind kind, struct bytes key)
 {
     (void)store;
