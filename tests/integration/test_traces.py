@@ -236,7 +236,7 @@ class Collectors(harness.TestCase):
                 command.set_stock.request_id = f"{turn}-{number}"
             self.cluster.nodes[0].stubs.ledger.Execute(ledger_pb2.ExecuteRequest(commands=batch))
         self.assertGreater(self.dropped(), 0)
-        room = 400 if harness.SANITIZED else 100  # AddressSanitizer keeps much of what was freed
+        room = 250 if harness.SANITIZED else 100  # AddressSanitizer keeps 64 MiB of what was freed, and notes about it
         self.assertLess(self.cluster.nodes[0].resident_bytes() - before, room << 20)
 
     def test_reload(self):
