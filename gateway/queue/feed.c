@@ -195,7 +195,8 @@ static bool keep_position(struct feed *feed, struct error *error)
 static bool open_broker(struct feed *feed, struct error *error)
 {
     const struct queue_options *options = feed->worker->options;
-    const struct broker_use use = {.exchange = options->exchange, .queue = options->position_queue};
+    const struct broker_use use = {
+        .exchange = options->exchange, .stream = BROKER_CHANGES, .queue = options->position_queue};
     feed->broker = broker_open(options->broker, &use, error);
     if (feed->broker == NULL) {
         return false;

@@ -67,6 +67,7 @@ static bool open_target(struct intake *intake, struct error *error)
 {
     const struct queue_options *options = intake->worker->options;
     const struct broker_use use = {.exchange = options->exchange,
+                                   .stream = BROKER_ANSWERS,
                                    .kept_queue = options->buried_queue};
     intake->target = broker_open(options->broker, &use, error);
     return intake->target != NULL;

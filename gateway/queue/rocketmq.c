@@ -135,10 +135,15 @@ static bool find_names(struct rocketmq *mq, struct error *error)
     return mq->names != NULL;
 }
 
-static bool open_stream(struct rocketmq *mq, const char *exchange, const char *stream,
+/* Only by the connection that publishes to it. A topic is made broker by broker: another one that
+ * looked meanwhile would keep the queues of the first ones, until it connects again. */
+static bool open_stream(struct rocketmq *mq, const struct broker_use *use, const char *stream,
                         struct error *error)
 {
-    char *key = rocketmq_stream_key(exchange, stream);
+    if (use->stream != NULL && strcmp(use->stream, stream) != 0) {
+        return true;
+    }
+    char *key = rocketmq_stream_key(use->exchange, stream);
     size_t topic = rocketmq_add_topic(mq, key, false);
     free(key);
     mq->topics[topic].tells_of_start = strcmp(stream, BROKER_CHANGES) == 0;
@@ -147,8 +152,8 @@ static bool open_stream(struct rocketmq *mq, const char *exchange, const char *s
 
 static bool open_written(struct rocketmq *mq, const struct broker_use *use, struct error *error)
 {
-    return (use->exchange == NULL || (open_stream(mq, use->exchange, BROKER_ANSWERS, error) &&
-                                      open_stream(mq, use->exchange, BROKER_CHANGES, error))) &&
+    return (use->exchange == NULL || (open_stream(mq, use, BROKER_ANSWERS, error) &&
+                                      open_stream(mq, use, BROKER_CHANGES, error))) &&
            (use->kept_queue == NULL ||
             rocketmq_find_own_topic(mq, rocketmq_add_topic(mq, use->kept_queue, false), error));
 }

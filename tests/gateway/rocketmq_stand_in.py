@@ -153,6 +153,7 @@ class Names(Server):
     def __init__(self, count):
         lock = threading.RLock()
         self.brokers = [Broker(lock, f"broker-{number}") for number in range(count)]
+        self.asked = collections.defaultdict(set)  # by topic: the connections that have asked where it is
         super().__init__(lock)
 
     def take(self, connection, request, fields, _body):
@@ -160,6 +161,7 @@ class Names(Server):
         if request["code"] == GET_CLUSTER:
             answer(connection, request, body={"brokerAddrTable": running})
             return
+        self.asked[fields["topic"]].add(connection)
         queues = [each.topics[fields["topic"]] for each in self.brokers if each.runs and fields["topic"] in each.topics]
         answer(connection, request, 0 if queues else NO_TOPIC, {"brokerDatas": list(running.values()), "queueDatas": queues})
 

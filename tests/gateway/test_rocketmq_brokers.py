@@ -70,6 +70,15 @@ class Brokers(queue_cases.QueueCase):
         self.second.put(ORDERS, self.created("new broker"))
         self.wait_for_stock(self.product, 97, 0)
 
+    def test_one_connection_makes_each_topic(self):
+        """Another one could find it half made, and would then send a SKU's changes to another queue than the next connection does."""
+        self.first.make(ORDERS)
+        self.start_gateway()
+        self.first.put(ORDERS, self.created("answered"))
+        wait_until(lambda: self.names.bodies("holdfast-answers"), "no answer")
+        for topic in ("holdfast-answers", "holdfast-changes"):
+            self.assertEqual(len(self.names.asked[topic]), 1, topic)
+
     def test_events_wait_while_another_broker_is_away(self):
         self.second.make(ORDERS)
         self.second.put(ORDERS, self.created("before the first gateway"))
