@@ -13,7 +13,10 @@
  * are still to be published are no longer kept: the log says so, and it goes on with those that
  * are.
  */
+#include <stdio.h>
 #include <stdlib.h>
+#include <time.h>
+#include <unistd.h>
 
 #include "base/limits.h"
 #include "daemon/log.h"
@@ -35,12 +38,13 @@ struct feed {
 
 /* ---- the position ---- */
 
-static bool publish_position(struct feed *feed, const char *position, struct error *error)
+static bool publish_position(struct feed *feed, const char *position, const char *id,
+                             struct error *error)
 {
     const struct broker_post post = {.exchange = "",
                                      .key = feed->worker->options->position_queue,
                                      .type = POSITION_TYPE,
-                                     .id = position,
+                                     .id = id,
                                      .content_type = "text/plain",
                                      .body = bytes_of_string(position)};
     return broker_publish(feed->broker, &post, error);
@@ -54,9 +58,8 @@ static char *text_of(const struct broker_message *message)
     return (char *)text.data;
 }
 
-/* The first that comes is the oldest. There are others where a gateway has died between a position
- * and its acknowledgement, or where several began at the same time. */
-static bool receive_position(struct feed *feed, struct error *error)
+/* Waits for the next one, and takes it for the position. `is_marked`: it has that id. */
+static bool take_position(struct feed *feed, const char *id, bool *is_marked, struct error *error)
 {
     struct broker_message *message;
     enum broker_outcome outcome;
@@ -64,10 +67,35 @@ static bool receive_position(struct feed *feed, struct error *error)
         outcome = broker_receive(feed->broker, BROKER_LOOK_MS, &message, error);
     } while (outcome == BROKER_NOTHING && !worker_is_ending(feed->worker));
     if (outcome == BROKER_DONE) {
+        free(feed->position);
         feed->position = text_of(message);
+        *is_marked = strcmp(message->id, id) == 0;
         broker_message_free(message);
     }
     return outcome == BROKER_DONE;
+}
+
+/* The first that comes is the oldest. There are others where a gateway has died between a position
+ * and its acknowledgement, or where several began at the same time.
+ *
+ * "From now on" holds only if no real position follows it, or what has changed since that one would
+ * be passed over. A mark of our own shows where the queue ends. */
+static bool receive_position(struct feed *feed, struct error *error)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    char mark[64];
+    snprintf(mark, sizeof mark, "mark-%lld.%09ld-%d", (long long)now.tv_sec, now.tv_nsec, getpid());
+    bool is_marked = false;
+    bool goes_on = take_position(feed, mark, &is_marked, error);
+    if (goes_on && *feed->position == '\0') {
+        goes_on = publish_position(feed, "", mark, error) &&
+                  worker_confirm(feed->worker, feed->broker, NULL, error);
+    }
+    while (goes_on && *feed->position == '\0' && !is_marked) {
+        goes_on = take_position(feed, mark, &is_marked, error);
+    }
+    return goes_on;
 }
 
 static bool is_position(const struct broker_message *message, const char *position)
@@ -177,7 +205,7 @@ static bool keep_position(struct feed *feed, struct error *error)
         return true;
     }
     const char *reached = (const char *)feed->reached.data;
-    if (!publish_position(feed, reached, error) ||
+    if (!publish_position(feed, reached, reached, error) ||
         !worker_confirm(feed->worker, feed->broker, NULL, error)) {
         return false;
     }
@@ -205,7 +233,7 @@ static bool open_broker(struct feed *feed, struct error *error)
     /* Nobody has ever published: from now on. Whoever does the same now adds a second such message,
      * behind the first. */
     return !broker_queue_was_idle(feed->broker) ||
-           (publish_position(feed, "", error) &&
+           (publish_position(feed, "", "", error) &&
             worker_confirm(feed->worker, feed->broker, NULL, error));
 }
 

@@ -121,6 +121,16 @@ class Brokers(queue_cases.QueueCase):
         self.assertEqual(collections.Counter(self.levels()), {101: 1, 102: 1, 103: 1, 104: 1})
         self.assertEqual(len({queue for queue, _ in self.names.bodies("holdfast-changes")}), 1)
 
+    def test_the_first_gateway_dies_before_any_acknowledgement(self):
+        """The queue still begins with "from now on", but a position follows."""
+        gateway = self.start_gateway()
+        gateway.kill()
+        wait_until(lambda: not self.first.connections, "its connections stay")
+        self.first.offsets[POSITION[0], POSITION] = 0
+        self.add_one()
+        self.start_gateway()
+        self.wait_published()
+
     def test_positions_come_back_late(self):
         """As while changes flow without a pause. Old ones are acknowledged all the same, or the next gateway would publish everything again."""
         self.start_gateway()
