@@ -180,7 +180,7 @@ struct shared {
     struct state_db *db;
     _Atomic uint64_t committed;
     atomic_bool finished;
-    size_t made;
+    atomic_size_t made;
     uint64_t indexes[64];
 };
 
@@ -199,14 +199,15 @@ static void *make_checkpoints(void *context)
     return NULL;
 }
 
-/* Commits go on in one thread, checkpoints are made in another. */
+/* Commits go on in one thread, checkpoints are made in another: several, however slow that
+ * one is. */
 static void test_beside_commits(void **state)
 {
     (void)state;
     struct shared shared = {.db = must_open(path_of("state"))};
     pthread_t thread;
     assert_int_equal(pthread_create(&thread, NULL, make_checkpoints, &shared), 0);
-    for (uint64_t i = 1; i <= 20000; i++) {
+    for (uint64_t i = 1; i <= 20000 || shared.made < 4; i++) {
         commit_entry(shared.db, i);
         atomic_store(&shared.committed, i);
     }
