@@ -268,9 +268,7 @@ class Warehouses(InventoryCase):
         numbers = []
 
         def make(name):
-            with grpc.insecure_channel(self.gateway.address) as channel:
-                service = inventory_service_pb2_grpc.InventoryServiceStub(channel)
-                numbers.append(service.CreateWarehouse(shop.WarehouseInfo(name=name)).id)
+            numbers.append(self.service.CreateWarehouse(shop.WarehouseInfo(name=name)).id)
 
         threads = [threading.Thread(target=make, args=[f"warehouse {number}"]) for number in range(8)]
         for thread in threads:

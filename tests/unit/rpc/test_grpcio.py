@@ -4,6 +4,7 @@ Generic unary_unary without serializers, so that no stubs are needed. Exits 77 (
 grpcio is missing. Each test is bounded by the deadlines of its calls.
 """
 import concurrent.futures
+import contextlib
 import subprocess
 import sys
 import unittest
@@ -121,12 +122,15 @@ class GrpcioTest(unittest.TestCase):
             self.assertEqual(future.result(), b"%d" % i)
 
     def test_many_connections(self):
-        def work(number):
-            with self.open_channel() as channel:
-                echo = self.method("Echo", channel)
-                return [echo(b"%d" % i, timeout=PATIENCE) == b"%d" % i for i in range(50)]
-        with concurrent.futures.ThreadPoolExecutor(16) as pool:
-            for results in pool.map(work, range(32)):
+        """They are made one after the other. grpcio 1.51 looks at connect's errno too late: if its thread has had to
+        wait for another one's lock meanwhile, the connection fails with "No such file or directory"."""
+        def work(echo):
+            return [echo(b"%d" % i, timeout=PATIENCE) == b"%d" % i for i in range(50)]
+        with contextlib.ExitStack() as channels, concurrent.futures.ThreadPoolExecutor(16) as pool:
+            echoes = [self.method("Echo", channels.enter_context(self.open_channel())) for _ in range(32)]
+            for echo in echoes:
+                self.assertEqual(echo(b"first", timeout=PATIENCE), b"first")
+            for results in pool.map(work, echoes):
                 self.assertTrue(all(results))
 
     def test_health(self):
