@@ -7,26 +7,22 @@
  */
 #include "flusher.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
 #include <stdlib.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "applied_record.h"
 #include "base/codec.h"
 #include "base/limits.h"
+#include "pace.h"
 #include "state_read.h"
 #include "storage/state_db.h"
 
 /* Records that are fetched at once: commits wait meanwhile. */
-#define FETCHED ID_FILTER_ADDED
-/* So many files that overlap cost a get more than a commit saves: compaction has to catch up. */
-#define YOUNG_FILES_MOST 24u
-#define CATCH_UP_MS      10
-#define FLUSHED_NAME     "flushed.sst"
+#define FETCHED      ID_FILTER_ADDED
+#define FLUSHED_NAME "flushed.sst"
 
 struct flusher {
     rocksdb_t *db;
@@ -167,29 +163,6 @@ static bool write_part(struct sorted_file *file, const struct recent_part *part)
     return words == NULL || file_failed(file, words);
 }
 
-/* Those that overlap. RocksDB tells this number as text only. */
-static unsigned long young_files(const struct flusher *flusher)
-{
-    char *text = rocksdb_property_value(flusher->db, "rocksdb.num-files-at-level0");
-    assert(text != NULL);
-    unsigned long files = strtoul(text, NULL, 10);
-    rocksdb_free(text);
-    return files;
-}
-
-/* RocksDB would wait in a write, but never does for a whole file. Nor does it call when it is done.
- * Commits wait in their turn, once their memory is full. */
-static void await_compaction(const struct flusher *flusher)
-{
-    const struct timespec pause = {.tv_nsec = CATCH_UP_MS * 1000000L};
-    uint64_t failures = 0;
-    while (young_files(flusher) >= YOUNG_FILES_MOST &&
-           rocksdb_property_int(flusher->db, "rocksdb.background-errors", &failures) == 0 &&
-           failures == 0) {
-        nanosleep(&pause, NULL);
-    }
-}
-
 static bool take_over(const struct flusher *flusher, struct error *error)
 {
     const char *paths[] = {file_path(flusher)};
@@ -214,7 +187,7 @@ static bool flush_part(const struct flusher *flusher, const struct recent_part *
         unlink(file_path(flusher));
         return false;
     }
-    await_compaction(flusher);
+    pace_await_room(flusher->db);
     return take_over(flusher, error);
 }
 

@@ -22,6 +22,7 @@ storage_sources = [storage_log_sources, files(
   'large_pages.c',
   'overlay.c',
   'overlay_order.c',
+  'pace.c',
   'recent.c',
   'state_db.c',
   'state_db_interface.c',

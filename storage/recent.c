@@ -27,6 +27,7 @@ struct recent_table {
 struct recent {
     size_t table_bytes;
     struct recent_view newest;
+    size_t added_bytes; /* by the last commit */
 
     pthread_mutex_t mutex;
     pthread_cond_t work;    /* for the flusher */
@@ -162,7 +163,9 @@ bool recent_commit(struct recent *recent, const struct overlay *changes, uint64_
     struct recent_view *newest = &recent->newest;
     pthread_mutex_lock(&recent->mutex);
     struct recent_table *table = newest->tables[0];
+    size_t bytes_before = overlay_bytes(table->changes);
     overlay_take_over(table->changes, changes, OVERLAY_ALL_KINDS);
+    recent->added_bytes = overlay_bytes(table->changes) - bytes_before;
     table->applied_index = applied_index;
     newest->applied_index = applied_index;
     drop_flushed(recent);
@@ -181,6 +184,11 @@ bool recent_commit(struct recent *recent, const struct overlay *changes, uint64_
     bool ok = tell_failure(recent, error);
     pthread_mutex_unlock(&recent->mutex);
     return ok;
+}
+
+size_t recent_added_bytes(const struct recent *recent)
+{
+    return recent->added_bytes;
 }
 
 /* ---- reading ---- */

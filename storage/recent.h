@@ -31,6 +31,8 @@ void recent_free(struct recent *recent);
  * failed, which tells why. */
 bool recent_commit(struct recent *recent, const struct overlay *changes, uint64_t applied_index,
                    struct error *error);
+/* By how much the last commit has made its table grow. */
+size_t recent_added_bytes(const struct recent *recent);
 
 /* ---- reading ---- */
 

@@ -28,6 +28,7 @@
 #include "base/codec.h"
 #include "base/limits.h"
 #include "flusher.h"
+#include "pace.h"
 #include "state_options.h"
 #include "state_read.h"
 
@@ -44,6 +45,7 @@ struct state_db {
     struct recent *recent;   /* commits that are not flushed */
     struct id_filter *ids;   /* NULL: there is none */
     struct flusher *flusher;
+    struct pace pace;
     struct state_reader reader;
     uint64_t applied_index;
     bool is_read_only;
@@ -287,6 +289,11 @@ uint64_t state_db_file_bytes(const struct state_db *db)
     return bytes;
 }
 
+uint64_t state_db_slowed_us(const struct state_db *db)
+{
+    return atomic_load(&db->pace.slowed_us);
+}
+
 /* ---- the store ---- */
 
 static bool refuse_failed(const struct state_db *db, struct error *error)
@@ -382,6 +389,7 @@ bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *
     overlay_reset(db->pending);
     if (!db->failed) {
         db->applied_index = applied_index;
+        pace_commit(&db->pace, db->db, recent_added_bytes(db->recent));
     }
     return !db->failed;
 }

@@ -44,8 +44,8 @@ bool state_db_close(struct state_db *db, struct error *error);
  * commit. */
 struct ledger_store state_db_store(struct state_db *db);
 /* All changes since the last commit, and the applied index, which grows with each one (asserted).
- * Durable once it is flushed; until then the log has it. May wait for the disk where that is far
- * slower than the commits. */
+ * Durable once it is flushed; until then the log has it. May wait where the disk, or the merging of
+ * files, is slower than the commits (storage/pace.h). */
 bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *error);
 /* Has a flush or a compaction failed in the background? RocksDB tells a flush's failure at the next
  * commit; a compaction's perhaps never. False: yes, and nothing is written any more. */
@@ -57,6 +57,8 @@ uint64_t state_db_applied_index(const struct state_db *db);
 
 /* Of its files, those included that only views and checkpoints still need. */
 uint64_t state_db_file_bytes(const struct state_db *db);
+/* For how long commits were slowed down since it was opened, so that merging keeps up. */
+uint64_t state_db_slowed_us(const struct state_db *db);
 
 /* A frozen, read-only view of the last committed state, for a thread of the pool. Close it before
  * the database. */

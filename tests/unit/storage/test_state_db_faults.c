@@ -241,6 +241,25 @@ static void test_a_slow_compaction_is_waited_for(void **state)
     assert_true(state_db_close(db, &error));
 }
 
+/* Long before that, and a little each: a node's loop must not stand still. */
+static void test_a_slow_compaction_slows_commits(void **state)
+{
+    (void)state;
+    set_fault("");
+    const struct state_db_options options = {.path = path, .write_buffer_bytes = 256u << 10};
+    struct state_db *db = state_db_open(&options, &error);
+    assert_non_null(db);
+    set_fault("allocate flushed.sst 1\nallocate .sst 1000");
+    uint64_t index = 0;
+    while (state_db_slowed_us(db) == 0) {
+        assert_true(++index < 5 * COMMITS_MOST);
+        assert_true(commit_one(db, index));
+    }
+    assert_true(index > COMMITS_BEFORE); /* not while there are few files */
+    set_fault("");
+    assert_true(state_db_close(db, &error));
+}
+
 /* One byte in each table that has so many; one that a compaction is just making, or has just done
  * with, is left alone. */
 static void flip_tables(off_t at)
@@ -358,6 +377,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_checkpoints_that_fail, make_directory,
                                         remove_directory),
         cmocka_unit_test_setup_teardown(test_a_slow_compaction_is_waited_for, make_directory,
+                                        remove_directory),
+        cmocka_unit_test_setup_teardown(test_a_slow_compaction_slows_commits, make_directory,
                                         remove_directory),
         cmocka_unit_test_setup_teardown(test_damage_that_a_compaction_finds, make_directory,
                                         remove_directory),

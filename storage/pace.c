@@ -1,0 +1,76 @@
+/*
+ * pace.c - a rate of bytes that is halved with every second file. Whoever commits less than that
+ * never waits. Nothing can fail.
+ */
+#include "pace.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <time.h>
+
+/* A second, with PACE_SLOW_FILES: more than a node applies. Two files before the most it is 4 MiB,
+ * some 7,000 orders. So a merge has half a minute before the flusher waits for it. */
+#define FIRST_RATE (UINT64_C(128) << 20)
+/* RocksDB is asked for its files once in so many bytes. */
+#define STEP_BYTES (64u << 10)
+/* RocksDB does not call when a merge is done. */
+#define ASK_AGAIN_US 10000u
+
+/* Those that overlap. RocksDB tells this number as text only. */
+static unsigned long young_files(rocksdb_t *db)
+{
+    char *text = rocksdb_property_value(db, "rocksdb.num-files-at-level0");
+    assert(text != NULL);
+    unsigned long files = strtoul(text, NULL, 10);
+    rocksdb_free(text);
+    return files;
+}
+
+static uint64_t now_us(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
+}
+
+/* Less than a second. A signal may end it sooner, which does no harm. */
+static void sleep_us(uint64_t us)
+{
+    const struct timespec pause = {.tv_nsec = (long)us * 1000};
+    nanosleep(&pause, NULL);
+}
+
+uint64_t pace_wait_us(unsigned long files, size_t bytes, uint64_t took_us)
+{
+    if (files < PACE_SLOW_FILES) {
+        return 0;
+    }
+    unsigned long beyond = (files < PACE_MOST_FILES ? files : PACE_MOST_FILES) - PACE_SLOW_FILES;
+    uint64_t due_us = (uint64_t)bytes * 1000000 / (FIRST_RATE >> (beyond / 2));
+    uint64_t wait_us = due_us > took_us ? due_us - took_us : 0;
+    return wait_us < PACE_MOST_WAIT_US ? wait_us : PACE_MOST_WAIT_US;
+}
+
+void pace_commit(struct pace *pace, rocksdb_t *db, size_t bytes)
+{
+    pace->bytes += bytes;
+    if (pace->bytes < STEP_BYTES) {
+        return;
+    }
+    uint64_t wait_us = pace_wait_us(young_files(db), pace->bytes, now_us() - pace->since_us);
+    if (wait_us > 0) {
+        sleep_us(wait_us);
+        atomic_fetch_add(&pace->slowed_us, wait_us);
+    }
+    pace->bytes = 0;
+    pace->since_us = now_us();
+}
+
+void pace_await_room(rocksdb_t *db)
+{
+    uint64_t failures = 0;
+    while (young_files(db) >= PACE_MOST_FILES &&
+           rocksdb_property_int(db, "rocksdb.background-errors", &failures) == 0 && failures == 0) {
+        sleep_us(ASK_AGAIN_US);
+    }
+}
