@@ -28,6 +28,14 @@ enum call_state {
     CALL_ENDED,      /* its object is complete */
 };
 
+/* With which others a call may leave as one request (gather.h). */
+enum gathered_as {
+    GATHERED_NEVER,
+    GATHERED_COMMANDS,
+    GATHERED_STOCKS,
+    GATHERED_KINDS,
+};
+
 struct dispatch;
 
 /* Of a program that does not wait; one of them. */
@@ -56,12 +64,12 @@ struct call {
     char *only_endpoint; /* asked of this one, once; NULL: of any, until there is an answer */
     bool is_spread;      /* any node will do as well as the leader */
     bool is_asked_once;  /* not given again after an attempt that may have been executed */
-    /* A single command: its number in Command, by which it may go with others (gather.h). */
-    uint32_t command_number;
-    bool goes_alone;       /* those with which it went were refused as a whole */
-    struct buffer request; /* the same bytes for every attempt: the same identity; and `resent` */
-    bool is_resent;        /* they say so */
-    size_t held_bytes;     /* of it, in the client's count of all: what it had at first */
+    enum gathered_as gathered_as;
+    uint32_t command_number; /* of a single command: its number in Command */
+    bool goes_alone;         /* those with which it went were refused as a whole */
+    struct buffer request;   /* the same bytes for every attempt: the same identity; and `resent` */
+    bool is_resent;          /* they say so */
+    size_t held_bytes;       /* of it, in the client's count of all: what it had at first */
     uint64_t deadline_ms;
     uint32_t attempt_timeout_ms;
 

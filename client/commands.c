@@ -11,6 +11,13 @@
 /* What a granted command's result usually points to: words, ids, a stock. */
 #define RESULT_ROOM_BYTES 384
 
+/* A single command may go with others. */
+static void allow_gathering(struct call *call, const struct given_commands *given)
+{
+    call->command_number = (uint32_t)encode_single_kind(given);
+    call->gathered_as = call->command_number != 0 ? GATHERED_COMMANDS : GATHERED_NEVER;
+}
+
 static hf_verdict call(hf_client *client, const struct given_commands *given,
                        const hf_call_options *options, hf_result **out)
 {
@@ -23,7 +30,7 @@ static hf_verdict call(hf_client *client, const struct given_commands *given,
         request_check(&request, encoded);
         path = encoded ? encode_commands_path(given) : NULL;
         if (encoded) {
-            request.call->command_number = (uint32_t)encode_single_kind(given);
+            allow_gathering(request.call, given);
         }
     }
     return request_wait(&request, path, options, out);
@@ -42,7 +49,7 @@ static const char *encode_batch(struct request *request, const struct given_comm
     }
     request_check(request, encoded);
     if (encoded) {
-        request->call->command_number = (uint32_t)encode_single_kind(given);
+        allow_gathering(request->call, given);
     }
     return encoded ? encode_commands_path(given) : NULL;
 }

@@ -10,7 +10,7 @@
  * refusal is the answer to every attempt. Overload: the same endpoint again after a pause. A
  * refusal that would only be repeated ends the call at once. `may_have_executed` is true from the
  * first attempt on whose outcome is not known, and never false again. What went together and is
- * refused goes again one by one: the refusal is one command's.
+ * refused goes again one by one: the refusal is one call's.
  */
 #include "dispatch.h"
 
@@ -21,13 +21,11 @@
 #include "base/limits.h"
 #include "encode.h"
 #include "guest.h"
-#include "holdfast/v1/ledger.pb-c.h"
-#include "method.h"
 #include "rpc/client.h"
 
 #define LEADER_METADATA "holdfast-leader"
 
-/* So many requests with commands are under way before others wait for their answers, */
+/* So many requests of a kind are under way before others wait for their answers, */
 #define GATHER_UNDER_WAY 2
 /* and so long they wait at most. */
 #define GATHER_WAIT_MS 2
@@ -292,6 +290,7 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
             learn_endpoint(dispatch, call, last.class);
         }
         learn_leader(dispatch, outcome);
+        dispatch->is_limited |= rpc_outcome_metadata(outcome, RPC_LIMITED_MARK) != NULL;
     }
     endpoints_end(&dispatch->endpoints, call->endpoint); /* last: an entry in use is not dropped */
 
@@ -310,7 +309,7 @@ static void on_attempt_done(void *context, const struct rpc_outcome *outcome)
 {
     struct call *call = context;
     struct dispatch *dispatch = call->dispatch;
-    dispatch->commands_under_way -= call->command_number != 0;
+    dispatch->gathers[call->gathered_as].under_way--;
     finish_attempt(call, outcome);
     dispatch_flush(dispatch);
 }
@@ -337,13 +336,13 @@ static void send_to(struct call *call, size_t index, uint64_t now_ms)
     struct rpc_metadata metadata[GUEST_METADATA];
     size_t metadata_count = guest_tell(call->guest, dispatch->authorization, metadata);
     uint64_t until_ms = begin_attempt(call, index, now_ms);
-    dispatch->commands_under_way += call->command_number != 0;
+    dispatch->gathers[call->gathered_as].under_way++;
     rpc_client_call(dispatch->endpoints.items[index].connection, call->path,
                     buffer_bytes(&call->request), until_ms, metadata, metadata_count,
                     on_attempt_done, call);
 }
 
-/* ---- several commands to a node ---- */
+/* ---- several calls to a node ---- */
 
 struct together {
     struct dispatch *dispatch;
@@ -381,7 +380,7 @@ static void on_together_done(void *context, const struct rpc_outcome *outcome)
     bool has_all = count_results(outcome->body) == together.count;
     struct bytes rest = outcome->body;
     free(context);
-    dispatch->commands_under_way--;
+    dispatch->gathers[together.first->gathered_as].under_way--;
     for (struct call *call = together.first, *next; call != NULL; call = next) {
         struct rpc_outcome part = *outcome;
         next = call->next;
@@ -398,13 +397,13 @@ static void on_together_done(void *context, const struct rpc_outcome *outcome)
     dispatch_flush(dispatch);
 }
 
-static void send_gathered(struct dispatch *dispatch)
+static void send_gathered(struct dispatch *dispatch, struct gather *gather)
 {
     uint64_t now_ms = uv_now(dispatch->loop);
     size_t index = endpoints_choose(&dispatch->endpoints, now_ms);
     struct together *together = memory_alloc(sizeof *together);
     together->dispatch = dispatch;
-    together->first = gather_take(&dispatch->gather, &together->count);
+    together->first = gather_take(gather, &together->count);
     if (together->count == 1) {
         struct call *call = together->first;
         free(together);
@@ -421,33 +420,46 @@ static void send_gathered(struct dispatch *dispatch)
     struct buffer request = {0};
     struct rpc_metadata metadata[GUEST_METADATA];
     size_t metadata_count = guest_tell(guest, dispatch->authorization, metadata);
-    gather_encode(together->first, &request);
-    dispatch->commands_under_way++;
-    rpc_client_call(dispatch->endpoints.items[index].connection, METHOD_PATH(execute),
-                    buffer_bytes(&request), until_ms, metadata, metadata_count, on_together_done,
-                    together);
+    const char *path = gather_encode(together->first, &request);
+    gather->under_way++;
+    rpc_client_call(dispatch->endpoints.items[index].connection, path, buffer_bytes(&request),
+                    until_ms, metadata, metadata_count, on_together_done, together);
     buffer_free(&request);
+}
+
+/* Sends what waits while fewer than so many requests of its kind are under way. True: some still
+ * wait. */
+static bool send_waiting(struct dispatch *dispatch, uint32_t most_under_way)
+{
+    bool some_wait = false;
+    for (size_t kind = 0; kind < GATHERED_KINDS; kind++) {
+        struct gather *gather = &dispatch->gathers[kind];
+        while (gather->count > 0 && gather->under_way < most_under_way) {
+            send_gathered(dispatch, gather);
+        }
+        some_wait |= gather->count > 0;
+    }
+    return some_wait;
 }
 
 static void on_gather_timer(uv_timer_t *timer)
 {
-    struct dispatch *dispatch = timer->data;
-    while (dispatch->gather.count > 0) {
-        send_gathered(dispatch);
-    }
+    send_waiting(timer->data, UINT32_MAX);
 }
 
 void dispatch_flush(struct dispatch *dispatch)
 {
-    while (dispatch->gather.count > 0 && !dispatch->closing &&
-           dispatch->commands_under_way < GATHER_UNDER_WAY) {
-        send_gathered(dispatch);
-    }
-    if (dispatch->gather.count > 0 && !uv_is_active((uv_handle_t *)&dispatch->gather_timer) &&
-        !dispatch->closing) {
+    if (!dispatch->closing && send_waiting(dispatch, GATHER_UNDER_WAY) &&
+        !uv_is_active((uv_handle_t *)&dispatch->gather_timer)) {
         int rc = uv_timer_start(&dispatch->gather_timer, on_gather_timer, GATHER_WAIT_MS, 0);
         assert(rc == 0);
     }
+}
+
+static bool is_gathered(const struct call *call)
+{
+    return call->gathered_as == GATHERED_COMMANDS ||
+           (call->gathered_as == GATHERED_STOCKS && !call->dispatch->is_limited);
 }
 
 static void attempt(struct call *call)
@@ -462,8 +474,9 @@ static void attempt(struct call *call)
         end_after_attempt(call, last, "not sent", "the deadline passed before it could be");
         return;
     }
-    if (gather_takes(&dispatch->gather, call, now_ms)) {
-        gather_add(&dispatch->gather, call);
+    struct gather *gather = &dispatch->gathers[call->gathered_as];
+    if (is_gathered(call) && gather_takes(gather, call, now_ms)) {
+        gather_add(gather, call);
         return;
     }
     if (call->only_endpoint == NULL) {
@@ -504,7 +517,9 @@ bool dispatch_open(struct dispatch *dispatch, uv_loop_t *loop, const struct disp
     assert(rc == 0); /* it only links the handles */
     dispatch->timer.data = dispatch;
     dispatch->gather_timer.data = dispatch;
-    gather_init(&dispatch->gather);
+    for (size_t kind = 0; kind < GATHERED_KINDS; kind++) {
+        gather_init(&dispatch->gathers[kind]);
+    }
     for (size_t i = 0; i < endpoints->count; i++) {
         struct endpoint *endpoint = &endpoints->items[i];
         endpoint->connection = open_connection(dispatch, endpoint->address, error);
@@ -524,6 +539,17 @@ void dispatch_begin(struct dispatch *dispatch, struct call *call)
     attempt(call);
 }
 
+static void close_waiting(struct gather *gather)
+{
+    while (gather->count > 0) {
+        size_t count;
+        for (struct call *call = gather_take(gather, &count), *next; call != NULL; call = next) {
+            next = call->next;
+            dispatch_end_closed(call);
+        }
+    }
+}
+
 void dispatch_close(struct dispatch *dispatch)
 {
     dispatch->closing = true;
@@ -532,13 +558,8 @@ void dispatch_close(struct dispatch *dispatch)
         dispatch_end_closed(call);
     }
     pauses_free(&dispatch->pauses);
-    while (dispatch->gather.count > 0) {
-        size_t count;
-        struct call *next;
-        for (call = gather_take(&dispatch->gather, &count); call != NULL; call = next) {
-            next = call->next;
-            dispatch_end_closed(call);
-        }
+    for (size_t kind = 0; kind < GATHERED_KINDS; kind++) {
+        close_waiting(&dispatch->gathers[kind]);
     }
     for (size_t i = 0; i < dispatch->endpoints.count; i++) {
         struct endpoint *endpoint = &dispatch->endpoints.items[i];

@@ -6,8 +6,8 @@
  *                          ^                                |
  *                          +---- on_timer <--- pause <------+
  *
- * Single commands wait while others are on their way, and leave as one request (gather.h). The
- * first never waits, and none for longer than GATHER_WAIT_MS.
+ * Single commands wait while others are on their way, and leave as one request (gather.h); so do
+ * reads of one stock. The first never waits, and none for longer than GATHER_WAIT_MS.
  *
  * Ownership: a call belongs to the dispatch from dispatch_begin to call->ended. Errors: every call
  * that has begun ends, with a verdict that says what is known. Bounds: connections by
@@ -45,9 +45,11 @@ struct dispatch {
     struct random random;
     struct endpoints endpoints;
     struct pauses pauses;
-    struct gather gather;        /* commands that wait to leave */
-    uint32_t commands_under_way; /* requests with commands that have no answer yet */
-    uv_timer_t gather_timer;     /* they leave at last */
+    struct gather gathers[GATHERED_KINDS]; /* calls that wait to leave */
+    uv_timer_t gather_timer;               /* they leave at last */
+    /* A node has said that it counts our calls. It would count gathered reads as one, of another
+     * method. */
+    bool is_limited;
 };
 
 /* Checks the endpoints; connects to none yet. On failure nothing is left, but for handles that

@@ -1,13 +1,17 @@
 /*
  * gather.c - see gather.h. Encoded messages nest as they are: a request becomes a member of Command
- * by its number and length in front. What can fail is a response that is none.
+ * by its number and length in front, and a GetStockRequest that says only which stock is a
+ * StockKey. What can fail is a response that is none.
  */
 #include "gather.h"
 
+#include "holdfast/v1/ledger.pb-c.h"
+#include "method.h"
 #include "rpc/protobuf_wire.h"
 
 #define FIELD_COMMANDS 1 /* of ExecuteRequest */
-#define FIELD_RESULTS  1 /* of ExecuteResponse */
+#define FIELD_KEYS     1 /* of BatchGetStockRequest */
+#define FIELD_RESULTS  1 /* of ExecuteResponse; the stocks of BatchGetStockResponse */
 
 void gather_init(struct gather *gather)
 {
@@ -23,7 +27,7 @@ bool gather_takes(const struct gather *gather, const struct call *call, uint64_t
     if (call->is_asked_once) {
         least_ms = call->attempt_timeout_ms - call->attempt_timeout_ms / 16;
     }
-    return call->command_number != 0 && !call->goes_alone && call->request.len <= GATHER_BYTES &&
+    return !call->goes_alone && call->request.len <= GATHER_BYTES &&
            call->deadline_ms >= now_ms + least_ms &&
            (gather->first == NULL ||
             (gather->first->attempt_timeout_ms == call->attempt_timeout_ms &&
@@ -43,7 +47,7 @@ struct call *gather_take(struct gather *gather, size_t *count)
     struct call *first = gather->first;
     struct call **end = &gather->first;
     size_t bytes = 0;
-    for (*count = 0; *end != NULL && *count < GATHER_COMMANDS; (*count)++) {
+    for (*count = 0; *end != NULL && *count < GATHER_CALLS; (*count)++) {
         bytes += (*end)->request.len;
         if (bytes > GATHER_BYTES && *count > 0) {
             break;
@@ -72,14 +76,20 @@ static size_t head_bytes(uint32_t number, size_t len)
     return write_varint(ignored, number << 3 | WIRE_BYTES) + write_varint(ignored, len);
 }
 
-void gather_encode(const struct call *first, struct buffer *out)
+const char *gather_encode(const struct call *first, struct buffer *out)
 {
+    bool are_stocks = first->gathered_as == GATHERED_STOCKS;
     for (const struct call *call = first; call != NULL; call = call->next) {
         size_t len = call->request.len;
-        put_head(out, FIELD_COMMANDS, head_bytes(call->command_number, len) + len);
-        put_head(out, call->command_number, len);
+        if (are_stocks) {
+            put_head(out, FIELD_KEYS, len);
+        } else {
+            put_head(out, FIELD_COMMANDS, head_bytes(call->command_number, len) + len);
+            put_head(out, call->command_number, len);
+        }
         buffer_append_bytes(out, buffer_bytes(&call->request));
     }
+    return are_stocks ? METHOD_PATH(batch_get_stock) : METHOD_PATH(execute);
 }
 
 static bool skip(struct bytes *in, uint64_t type)

@@ -1,27 +1,28 @@
 /*
- * gather.h - commands of several calls that leave as one Execute, and its answer in parts again.
+ * gather.h - several calls that leave as one request, and its answer in parts again: commands as an
+ * Execute, linearizable reads of one stock as a BatchGetStock.
  *
- * Each command keeps the bytes that its call has encoded, and with them its identity; each part of
- * the answer is what its own method would have answered. So nobody can tell that they went
- * together, but for the time: many commands in one request cost a node and its followers half as
- * much.
+ * Each keeps the bytes that its call has encoded, and a command with them its identity; each part
+ * of the answer is what its own method would have answered. So nobody can tell that they went
+ * together, but for the time: many in one request cost a node and its followers half as much.
  *
  * Ownership: calls that wait here belong to the dispatch, as all that have begun. Bounds: what goes
- * together is GATHER_COMMANDS and GATHER_BYTES at most, so that a node has no heavy entry of it.
+ * together is GATHER_CALLS and GATHER_BYTES at most, so that a node has no heavy entry of it.
  */
 #ifndef CLIENT_GATHER_H
 #define CLIENT_GATHER_H
 
 #include "client_call.h"
 
-#define GATHER_COMMANDS 256
-#define GATHER_BYTES    (32u << 10)
+#define GATHER_CALLS 256
+#define GATHER_BYTES (32u << 10)
 
-/* Oldest first. */
+/* Calls of one kind, the oldest first. */
 struct gather {
     struct call *first;
     struct call **end;
     size_t count;
+    uint32_t under_way; /* requests of this kind that have no answer yet */
 };
 
 void gather_init(struct gather *gather);
@@ -32,9 +33,9 @@ void gather_add(struct gather *gather, struct call *call);
 /* The first ones, as many as go together: a list by `next`, its length in *count. */
 struct call *gather_take(struct gather *gather, size_t *count);
 
-/* Their requests as an ExecuteRequest. */
-void gather_encode(const struct call *first, struct buffer *out);
-/* Takes a result off the front of an ExecuteResponse. False: there is none. */
+/* Their requests as one; the path of its method. */
+const char *gather_encode(const struct call *first, struct buffer *out);
+/* Takes a call's part off the front of the response. False: there is none. */
 bool gather_next_result(struct bytes *response, struct bytes *result);
 
 #endif

@@ -32,6 +32,16 @@ static bool take_freshness(struct request *request, const hf_call_options *optio
 
 /* ---- stocks ---- */
 
+/* An answer that is gathered tells no age, and waits for no index. */
+static bool encode_key(struct request *request, const hf_stock_key *key,
+                       const struct encode_freshness *freshness)
+{
+    if (freshness->consistency == HF_LINEARIZABLE && freshness->min_log_index == 0) {
+        request->call->gathered_as = GATHERED_STOCKS;
+    }
+    return encode_get_stock(&request->call->request, key, freshness, &request->error);
+}
+
 hf_verdict hf_get_stock(hf_client *client, const char *sku, uint32_t warehouse,
                         const hf_call_options *options, hf_stock_list **out)
 {
@@ -39,8 +49,8 @@ hf_verdict hf_get_stock(hf_client *client, const char *sku, uint32_t warehouse,
     struct request request;
     if (request_begin(&request, client, REQUEST_WAITS, &REPLY_STOCK, READ_ROOM_BYTES)) {
         struct encode_freshness freshness;
-        bool encoded = take_freshness(&request, options, &freshness) &&
-                       encode_get_stock(&request.call->request, &key, &freshness, &request.error);
+        bool encoded =
+            take_freshness(&request, options, &freshness) && encode_key(&request, &key, &freshness);
         request_check(&request, encoded);
         if (encoded) {
             decode_prepare_stocks(request.object, &key, 1);
@@ -65,7 +75,7 @@ static const char *encode_keys(struct request *request, const hf_stock_key *keys
     struct encode_freshness freshness;
     bool encoded = check_keys(keys, count, &request->error) &&
                    take_freshness(request, options, &freshness) &&
-                   (count == 1 ? encode_get_stock(out, keys, &freshness, &request->error)
+                   (count == 1 ? encode_key(request, keys, &freshness)
                                : encode_get_stocks(out, keys, count, &freshness, &request->error));
     request_check(request, encoded);
     if (encoded) {

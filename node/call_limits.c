@@ -271,6 +271,7 @@ bool call_limits_count_in(void *context, struct rpc_call *call, size_t method,
         return true;
     }
     uint64_t wait_ms;
+    rpc_call_set_metadata(call, RPC_LIMITED_MARK, "1"); /* so its reads come one by one */
     if (!has_room(limits, account, method, &wait_ms, &denial->why)) {
         denial->status = RPC_RESOURCE_EXHAUSTED;
         rpc_call_set_pause(call, wait_ms);

@@ -113,6 +113,7 @@ class OfAddresses(harness.TestCase):
         while status != 429:
             status, headers, _ = ask_http(node.client_address, "/holdfast.v1.Ledger/GetStock?sku=NONE", None)
         self.assertEqual(headers["Retry-After"], "1")
+        self.assertEqual(headers["holdfast-limited"], "1")  # so libholdfast gathers no reads
         # Whoever looks after the cluster gets through.
         for _ in range(50):
             self.assertIsNotNone(node.status())

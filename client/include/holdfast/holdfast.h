@@ -770,8 +770,8 @@ HF_API HF_MUST_CHECK hf_verdict hf_find_stock(hf_client *client, const hf_stock_
                                               const hf_call_options *options, hf_stock_list **out);
 
 typedef void (*hf_stock_callback)(void *user, hf_stock_list *list);
-/* hf_get_stocks without waiting; the rules are hf_submit's. One key goes out as GetStock; the
- * list's verdict is HF_OK even where that SKU is not found: look at the item. */
+/* hf_get_stocks without waiting; the rules are hf_submit's. With one key, too, the list's verdict
+ * is HF_OK even where that SKU is not found: look at the item. */
 HF_API HF_MUST_CHECK int hf_submit_get_stocks(hf_client *client, const hf_stock_key *keys,
                                               size_t count, const hf_call_options *options,
                                               hf_stock_callback callback, void *user);

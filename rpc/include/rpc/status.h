@@ -9,6 +9,8 @@
 
 /* A server's own failures carry this header beside grpc-status: with the server's name. */
 #define RPC_SERVER_MARK "holdfast-node"
+/* In the answer to a call that was counted against a limit of its caller. */
+#define RPC_LIMITED_MARK "holdfast-limited"
 
 /* A call that a gRPC library has sent before carries this header, with how often (gRFC A6). */
 #define RPC_PREVIOUS_ATTEMPTS "grpc-previous-rpc-attempts"

@@ -127,6 +127,7 @@ static void answer_get_stock(struct fake_cluster *cluster, struct rpc_call *call
     Holdfast__V1__Stock stock = HOLDFAST__V1__STOCK__INIT;
     stock.sku = request->sku;
     stock.on_hand = 7;
+    stock.version = request->warehouse; /* whose answer it is */
     Holdfast__V1__GetStockResponse reply = HOLDFAST__V1__GET_STOCK_RESPONSE__INIT;
     reply.verdict = (Holdfast__V1__Verdict)verdict;
     reply.stock = verdict == HOLDFAST__V1__VERDICT__OK ? &stock : NULL;
@@ -141,21 +142,27 @@ static void answer_get_stocks(struct fake_cluster *cluster, struct rpc_call *cal
     Holdfast__V1__BatchGetStockRequest *request =
         holdfast__v1__batch_get_stock_request__unpack(NULL, message.len, message.data);
     assert(request != NULL);
-    Holdfast__V1__Stock stock = HOLDFAST__V1__STOCK__INIT;
-    stock.on_hand = 7;
-    Holdfast__V1__GetStockResponse item = HOLDFAST__V1__GET_STOCK_RESPONSE__INIT;
-    item.verdict = (Holdfast__V1__Verdict)verdict;
-    item.stock = verdict == HOLDFAST__V1__VERDICT__OK ? &stock : NULL;
-    Holdfast__V1__GetStockResponse **items = calloc(request->n_keys, sizeof(void *));
-    for (size_t i = 0; i < request->n_keys; i++) {
-        items[i] = &item;
-    }
     Holdfast__V1__BatchGetStockResponse reply = HOLDFAST__V1__BATCH_GET_STOCK_RESPONSE__INIT;
+    struct {
+        Holdfast__V1__GetStockResponse item;
+        Holdfast__V1__Stock stock;
+    } *parts = calloc(request->n_keys, sizeof *parts);
     reply.n_stocks = request->n_keys;
-    reply.stocks = items;
+    reply.stocks = calloc(request->n_keys, sizeof(void *));
     reply.log_index = ++cluster->log_index;
+    for (size_t i = 0; i < request->n_keys; i++) {
+        Holdfast__V1__GetStockResponse *item = reply.stocks[i] = &parts[i].item;
+        holdfast__v1__stock__init(&parts[i].stock);
+        parts[i].stock.on_hand = 7;
+        parts[i].stock.version = request->keys[i]->warehouse;
+        holdfast__v1__get_stock_response__init(item);
+        item->verdict = (Holdfast__V1__Verdict)verdict;
+        item->stock = verdict == HOLDFAST__V1__VERDICT__OK ? &parts[i].stock : NULL;
+        item->log_index = reply.log_index;
+    }
     reply_message(call, &reply.base);
-    free(items);
+    free(reply.stocks);
+    free(parts);
     holdfast__v1__batch_get_stock_request__free_unpacked(request, NULL);
 }
 
@@ -326,6 +333,9 @@ static void on_request(void *context, struct rpc_call *call, struct bytes messag
     if (step.leader != NULL) {
         rpc_call_set_metadata(call, "holdfast-leader", step.leader);
     }
+    if (step.is_limited) {
+        rpc_call_set_metadata(call, RPC_LIMITED_MARK, "1");
+    }
     if (step.pause_ms != 0) {
         rpc_call_set_pause(call, step.pause_ms);
     }
@@ -345,7 +355,8 @@ static void on_request(void *context, struct rpc_call *call, struct bytes messag
         uv_async_send(&node->cluster->wake);
         break;
     case FAKE_SINGLES:
-        if (strstr(rpc_call_path(call), "Execute") != NULL) {
+        if (strstr(rpc_call_path(call), "Execute") != NULL ||
+            strstr(rpc_call_path(call), "Batch") != NULL) {
             rpc_call_fail(call, RPC_INVALID_ARGUMENT, "one of them is wrong");
         } else {
             answer(node, call, message, 1);

@@ -33,6 +33,7 @@ struct fake_step {
     int verdict;
     const char *leader; /* named in the metadata, where not NULL; must outlive the cluster */
     uint32_t pause_ms;  /* what it asks for; 0: nothing */
+    bool is_limited;    /* it says that it counts the caller's calls */
 };
 
 struct fake_request {

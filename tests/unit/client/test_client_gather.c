@@ -1,5 +1,5 @@
 /*
- * test_client_gather.c - commands of several calls that leave together, and what becomes of each.
+ * test_client_gather.c - commands and reads that leave together, and what becomes of each.
  */
 #include "client_fixture.h"
 
@@ -137,6 +137,78 @@ static void nobody_waits_for_ever(void **state)
     await_all(&answers);
 }
 
+/* ---- reads of one stock ---- */
+
+/* The nodes tell a stock's warehouse as its version. */
+static void on_stock(void *user, hf_stock_list *list)
+{
+    struct answer *answer = user;
+    struct answers *answers = answer->answers;
+    pthread_mutex_lock(&answers->lock);
+    assert_int_equal(list->verdict, HF_OK);
+    assert_int_equal(list->items[0].stock.version, answer - answers->items + 1);
+    assert_true(list->log_index > 0);
+    answers->count++;
+    pthread_cond_signal(&answers->changed);
+    pthread_mutex_unlock(&answers->lock);
+    hf_free(list);
+}
+
+/* Returns how many of the requests so far were a BatchGetStock. */
+static size_t read_all(struct client_fixture *fixture, const hf_call_options *options)
+{
+    static struct answers answers;
+    answers =
+        (struct answers){.lock = PTHREAD_MUTEX_INITIALIZER, .changed = PTHREAD_COND_INITIALIZER};
+    for (uint32_t i = 0; i < CALLS; i++) {
+        const hf_stock_key key = {"sku", i + 1};
+        answers.items[i].answers = &answers;
+        assert_int_equal(
+            hf_submit_get_stocks(fixture->client, &key, 1, options, on_stock, &answers.items[i]),
+            0);
+    }
+    pthread_mutex_lock(&answers.lock);
+    while (answers.count < CALLS) {
+        pthread_cond_wait(&answers.changed, &answers.lock);
+    }
+    pthread_mutex_unlock(&answers.lock);
+    size_t batches = 0;
+    for (size_t i = 0; i < fake_cluster_count(fixture->nodes); i++) {
+        batches += strstr(fake_cluster_request(fixture->nodes, i)->path, "BatchGetStock") != NULL;
+    }
+    return batches;
+}
+
+static void reads_that_wait_go_together(void **state)
+{
+    assert_true(read_all(*state, NULL) > 0);
+}
+
+static void reads_that_are_refused_together_go_alone(void **state)
+{
+    struct client_fixture *fixture = *state;
+    fake_cluster_always(fixture->nodes, 0, (struct fake_step){.what = FAKE_SINGLES});
+    size_t batches = read_all(fixture, NULL);
+    assert_true(batches > 0);
+    assert_int_equal(fake_cluster_count(fixture->nodes), CALLS + batches);
+}
+
+static void reads_of_another_freshness_go_alone(void **state)
+{
+    assert_int_equal(read_all(*state, &(hf_call_options){.min_log_index = 1}), 0);
+    assert_int_equal(read_all(*state, &(hf_call_options){.consistency = HF_STALE}), 0);
+}
+
+/* A node would count them as one call, and as one of another method. */
+static void reads_of_a_limited_caller_go_alone(void **state)
+{
+    struct client_fixture *fixture = *state;
+    fake_cluster_next(fixture->nodes, 0,
+                      (struct fake_step){.what = FAKE_ANSWER, .is_limited = true});
+    assert_int_equal(hf_deduct(fixture->client, "o", NULL), HF_OK);
+    assert_int_equal(read_all(fixture, NULL), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -145,6 +217,10 @@ int main(void)
         TEST(what_is_in_doubt_together_goes_again),
         TEST(one_after_the_other_goes_alone),
         TEST(nobody_waits_for_ever),
+        TEST(reads_that_wait_go_together),
+        TEST(reads_that_are_refused_together_go_alone),
+        TEST(reads_of_another_freshness_go_alone),
+        TEST(reads_of_a_limited_caller_go_alone),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
