@@ -5,7 +5,8 @@
  *     build/bench/state_growth DIR ORDERS [KEPT]
  *
  * Each order is held, and deducted HELD orders later; with KEPT it is forgotten after so many more,
- * as a node forgets old ones: then the state stops growing, and so must its cost. For each tenth of
+ * with its history, as a node forgets old ones: then the state stops growing, and so must its cost.
+ * Nothing in the state goes by the clock, so this is any span of time in a hurry. For each tenth of
  * the orders: processor time an order (flushes and compactions included), the slowest commit, the
  * files' size, and the process's memory.
  */
@@ -92,36 +93,45 @@ static void set_due_key(struct buffer *key, const struct order *order)
     buffer_append_bytes(key, bytes_of_string(order->id));
 }
 
+enum step { STEP_HOLD, STEP_DEDUCT };
+
+/* They grow with time, as places in the log do. */
+static void set_history_key(struct buffer *key, const struct order *order, enum step step)
+{
+    uint64_t place = step == STEP_HOLD ? 2 * order->number : 2 * (order->number + HELD) + 1;
+    set_key(key, order->sku, __builtin_bswap64(place));
+}
+
 /* The stock and its history, for each step. */
-static void step(struct ledger_store store, struct buffer *key, const struct order *order,
-                 uint64_t index)
+static void take_step(struct ledger_store store, struct buffer *key, const struct order *order,
+                      enum step step)
 {
     buffer_clear(key);
     buffer_append_bytes(key, bytes_of_string(order->sku));
     read_one(store, LEDGER_KIND_STOCK, key);
-    put(store, LEDGER_KIND_STOCK, key, 60, index);
-    set_key(key, order->sku, __builtin_bswap64(index));
-    put(store, LEDGER_KIND_HISTORY, key, 70, index);
+    put(store, LEDGER_KIND_STOCK, key, 60, order->number);
+    set_history_key(key, order, step);
+    put(store, LEDGER_KIND_HISTORY, key, 70, order->number);
 }
 
-static void hold(struct ledger_store store, struct buffer *key, uint64_t number, uint64_t index)
+static void hold(struct ledger_store store, struct buffer *key, uint64_t number)
 {
     struct order order = order_of(number);
     set_key(key, order.id, 0);
     read_one(store, LEDGER_KIND_ORDER, key);
     put(store, LEDGER_KIND_ORDER, key, 90, number);
-    step(store, key, &order, index);
+    take_step(store, key, &order, STEP_HOLD);
     set_due_key(key, &order);
     put(store, LEDGER_KIND_EXPIRY, key, 8, number);
 }
 
-static void deduct(struct ledger_store store, struct buffer *key, uint64_t number, uint64_t index)
+static void deduct(struct ledger_store store, struct buffer *key, uint64_t number)
 {
     struct order order = order_of(number);
     set_key(key, order.id, 0);
     read_one(store, LEDGER_KIND_ORDER, key);
     put(store, LEDGER_KIND_ORDER, key, 100, number);
-    step(store, key, &order, index);
+    take_step(store, key, &order, STEP_DEDUCT);
     set_due_key(key, &order);
     drop(store, LEDGER_KIND_EXPIRY, key);
     put(store, LEDGER_KIND_PURGE, key, 8, number);
@@ -134,6 +144,10 @@ static void forget(struct ledger_store store, struct buffer *key, uint64_t numbe
     drop(store, LEDGER_KIND_PURGE, key);
     set_key(key, order.id, 0);
     drop(store, LEDGER_KIND_ORDER, key);
+    set_history_key(key, &order, STEP_HOLD);
+    drop(store, LEDGER_KIND_HISTORY, key);
+    set_history_key(key, &order, STEP_DEDUCT);
+    drop(store, LEDGER_KIND_HISTORY, key);
 }
 
 /* ---- figures ---- */
@@ -180,16 +194,16 @@ static void run(const char *path, uint64_t orders, uint64_t kept)
     printf("%12s %12s %12s %12s %12s\n", "orders", "us_an_order", "slowest_ms", "disk_mib",
            "memory_mib");
     for (uint64_t number = 0; number < orders; number++) {
-        hold(store, &key, number, ++index * IN_COMMIT);
+        hold(store, &key, number);
         if (number >= HELD) {
-            deduct(store, &key, number - HELD, ++index * IN_COMMIT);
+            deduct(store, &key, number - HELD);
         }
         if (kept > 0 && number >= HELD + kept) {
             forget(store, &key, number - HELD - kept);
         }
         if (number % IN_COMMIT == 0) {
             double begin = seconds(CLOCK_MONOTONIC);
-            must(state_db_commit(db, index, &error));
+            must(state_db_commit(db, ++index, &error));
             double took = seconds(CLOCK_MONOTONIC) - begin;
             slowest = took > slowest ? took : slowest;
         }
