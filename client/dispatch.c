@@ -188,6 +188,16 @@ static void learn_leader(struct dispatch *dispatch, const struct rpc_outcome *ou
     }
 }
 
+/* A node would count gathered reads as one call, and of another method. A guest's limits are its
+ * own, and are not known. */
+static void learn_limits(const struct call *call, const struct rpc_outcome *outcome)
+{
+    if (call->gathered_as != GATHERED_NEVER && call->guest == NULL) {
+        call->dispatch->gathers_reads =
+            outcome->status == RPC_OK && rpc_outcome_metadata(outcome, RPC_LIMITED_MARK) == NULL;
+    }
+}
+
 static void learn_endpoint(struct dispatch *dispatch, const struct call *call,
                            enum attempt_class class)
 {
@@ -290,7 +300,7 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
             learn_endpoint(dispatch, call, last.class);
         }
         learn_leader(dispatch, outcome);
-        dispatch->is_limited |= rpc_outcome_metadata(outcome, RPC_LIMITED_MARK) != NULL;
+        learn_limits(call, outcome);
     }
     endpoints_end(&dispatch->endpoints, call->endpoint); /* last: an entry in use is not dropped */
 
@@ -309,7 +319,6 @@ static void on_attempt_done(void *context, const struct rpc_outcome *outcome)
 {
     struct call *call = context;
     struct dispatch *dispatch = call->dispatch;
-    dispatch->gathers[call->gathered_as].under_way--;
     finish_attempt(call, outcome);
     dispatch_flush(dispatch);
 }
@@ -330,16 +339,14 @@ static uint64_t begin_attempt(struct call *call, size_t index, uint64_t now_ms)
     return until_ms < call->deadline_ms ? until_ms : call->deadline_ms;
 }
 
-static void send_to(struct call *call, size_t index, uint64_t now_ms)
+static void send_to(struct call *call, size_t index, uint64_t now_ms, rpc_callback done)
 {
     struct dispatch *dispatch = call->dispatch;
     struct rpc_metadata metadata[GUEST_METADATA];
     size_t metadata_count = guest_tell(call->guest, dispatch->authorization, metadata);
     uint64_t until_ms = begin_attempt(call, index, now_ms);
-    dispatch->gathers[call->gathered_as].under_way++;
     rpc_client_call(dispatch->endpoints.items[index].connection, call->path,
-                    buffer_bytes(&call->request), until_ms, metadata, metadata_count,
-                    on_attempt_done, call);
+                    buffer_bytes(&call->request), until_ms, metadata, metadata_count, done, call);
 }
 
 /* ---- several calls to a node ---- */
@@ -397,6 +404,14 @@ static void on_together_done(void *context, const struct rpc_outcome *outcome)
     dispatch_flush(dispatch);
 }
 
+/* Of one that has found no other to go with. */
+static void on_only_one_done(void *context, const struct rpc_outcome *outcome)
+{
+    struct call *call = context;
+    call->dispatch->gathers[call->gathered_as].under_way--;
+    on_attempt_done(call, outcome);
+}
+
 static void send_gathered(struct dispatch *dispatch, struct gather *gather)
 {
     uint64_t now_ms = uv_now(dispatch->loop);
@@ -404,10 +419,11 @@ static void send_gathered(struct dispatch *dispatch, struct gather *gather)
     struct together *together = memory_alloc(sizeof *together);
     together->dispatch = dispatch;
     together->first = gather_take(gather, &together->count);
+    gather->under_way++;
     if (together->count == 1) {
         struct call *call = together->first;
         free(together);
-        send_to(call, index, now_ms);
+        send_to(call, index, now_ms, on_only_one_done);
         return;
     }
     uint64_t until_ms = UINT64_MAX;
@@ -421,7 +437,6 @@ static void send_gathered(struct dispatch *dispatch, struct gather *gather)
     struct rpc_metadata metadata[GUEST_METADATA];
     size_t metadata_count = guest_tell(guest, dispatch->authorization, metadata);
     const char *path = gather_encode(together->first, &request);
-    gather->under_way++;
     rpc_client_call(dispatch->endpoints.items[index].connection, path, buffer_bytes(&request),
                     until_ms, metadata, metadata_count, on_together_done, together);
     buffer_free(&request);
@@ -459,7 +474,8 @@ void dispatch_flush(struct dispatch *dispatch)
 static bool is_gathered(const struct call *call)
 {
     return call->gathered_as == GATHERED_COMMANDS ||
-           (call->gathered_as == GATHERED_STOCKS && !call->dispatch->is_limited);
+           (call->gathered_as == GATHERED_STOCKS && call->guest == NULL &&
+            call->dispatch->gathers_reads);
 }
 
 static void attempt(struct call *call)
@@ -485,7 +501,7 @@ static void attempt(struct call *call)
                 call->is_spread
                     ? endpoints_choose_any(endpoints, random_next(&dispatch->random), now_ms)
                     : endpoints_choose(endpoints, now_ms),
-                now_ms);
+                now_ms, on_attempt_done);
         return;
     }
     struct error error;
@@ -494,7 +510,7 @@ static void attempt(struct call *call)
         end_without_answer(call, HF_INVALID_ARGUMENT, error.text);
         return;
     }
-    send_to(call, index, now_ms);
+    send_to(call, index, now_ms, on_attempt_done);
 }
 
 /* ---- life ---- */

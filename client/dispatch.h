@@ -47,9 +47,7 @@ struct dispatch {
     struct pauses pauses;
     struct gather gathers[GATHERED_KINDS]; /* calls that wait to leave */
     uv_timer_t gather_timer;               /* they leave at last */
-    /* A node has said that it counts our calls. It would count gathered reads as one, of another
-     * method. */
-    bool is_limited;
+    bool gathers_reads;                    /* the last answer has told that we have no limits */
 };
 
 /* Checks the endpoints; connects to none yet. On failure nothing is left, but for handles that

@@ -3,8 +3,9 @@
  * Execute, linearizable reads of one stock as a BatchGetStock.
  *
  * Each keeps the bytes that its call has encoded, and a command with them its identity; each part
- * of the answer is what its own method would have answered. So nobody can tell that they went
- * together, but for the time: many in one request cost a node and its followers half as much.
+ * of the answer is what its own method would have answered. Many in one request cost a node and its
+ * followers half as much. Where they are refused as a whole, each goes again alone: one attempt
+ * more.
  *
  * Ownership: calls that wait here belong to the dispatch, as all that have begun. Bounds: what goes
  * together is GATHER_CALLS and GATHER_BYTES at most, so that a node has no heavy entry of it.
@@ -22,7 +23,7 @@ struct gather {
     struct call *first;
     struct call **end;
     size_t count;
-    uint32_t under_way; /* requests of this kind that have no answer yet */
+    uint32_t under_way; /* requests that have left from here, and have no answer yet */
 };
 
 void gather_init(struct gather *gather);

@@ -32,7 +32,7 @@ static bool take_freshness(struct request *request, const hf_call_options *optio
 
 /* ---- stocks ---- */
 
-/* An answer that is gathered tells no age, and waits for no index. */
+/* Only reads that need no age and no index are gathered. */
 static bool encode_key(struct request *request, const hf_stock_key *key,
                        const struct encode_freshness *freshness)
 {

@@ -213,7 +213,7 @@ static void tell_state(const struct node *node, struct metrics_text *text)
     metric_gauge(text, "holdfast_state_bytes", "What the state takes on the disk.",
                  state_db_file_bytes(core->applier.state.state));
     metric_begin(text, METRIC_COUNTER, "holdfast_state_slowed_seconds_total",
-                 "Time that commands have waited, for the state's files are merged more slowly.");
+                 "Time by which commits were slowed, so that the merging of files keeps up.");
     metric_ms(text, (int64_t)(state_db_slowed_us(core->applier.state.state) / 1000));
     metric_gauge_ms(text, "holdfast_ledger_time_seconds", "The ledger's time; Unix time.",
                     facts->time_ms);

@@ -19,7 +19,7 @@
 /* Files that overlap: from so many on commits are slowed; with so many no other one is added. */
 #define PACE_SLOW_FILES 12u
 #define PACE_MOST_FILES 24u
-/* One commit waits so long at most: far less than an election's timeout. */
+/* One commit waits so long at most: far less than an election's timeout is by default. */
 #define PACE_MOST_WAIT_US 50000u
 
 /* All zero at first. */

@@ -179,22 +179,32 @@ static size_t read_all(struct client_fixture *fixture, const hf_call_options *op
     return batches;
 }
 
+static void hear_of_limits(struct client_fixture *fixture, bool is_limited)
+{
+    fake_cluster_always(fixture->nodes, 0,
+                        (struct fake_step){.what = FAKE_ANSWER, .is_limited = is_limited});
+    assert_int_equal(hf_deduct(fixture->client, "o", NULL), HF_OK);
+}
+
 static void reads_that_wait_go_together(void **state)
 {
+    hear_of_limits(*state, false);
     assert_true(read_all(*state, NULL) > 0);
 }
 
 static void reads_that_are_refused_together_go_alone(void **state)
 {
     struct client_fixture *fixture = *state;
+    hear_of_limits(fixture, false);
     fake_cluster_always(fixture->nodes, 0, (struct fake_step){.what = FAKE_SINGLES});
     size_t batches = read_all(fixture, NULL);
     assert_true(batches > 0);
-    assert_int_equal(fake_cluster_count(fixture->nodes), CALLS + batches);
+    assert_int_equal(fake_cluster_count(fixture->nodes), 1 + CALLS + batches);
 }
 
 static void reads_of_another_freshness_go_alone(void **state)
 {
+    hear_of_limits(*state, false);
     assert_int_equal(read_all(*state, &(hf_call_options){.min_log_index = 1}), 0);
     assert_int_equal(read_all(*state, &(hf_call_options){.consistency = HF_STALE}), 0);
 }
@@ -203,9 +213,11 @@ static void reads_of_another_freshness_go_alone(void **state)
 static void reads_of_a_limited_caller_go_alone(void **state)
 {
     struct client_fixture *fixture = *state;
-    fake_cluster_next(fixture->nodes, 0,
-                      (struct fake_step){.what = FAKE_ANSWER, .is_limited = true});
-    assert_int_equal(hf_deduct(fixture->client, "o", NULL), HF_OK);
+    fake_cluster_always(fixture->nodes, 0,
+                        (struct fake_step){.what = FAKE_ANSWER, .is_limited = true});
+    assert_int_equal(read_all(fixture, NULL), 0); /* the very first ones, too */
+    hear_of_limits(fixture, false);
+    hear_of_limits(fixture, true);
     assert_int_equal(read_all(fixture, NULL), 0);
 }
 
