@@ -40,7 +40,8 @@ class Redis(Peer):
         """An order that is refused ends it with an error."""
         self._runs += 1
         # Two runs may draw the same numbers, for their seeds are the second and the process id.
-        order = f"order:{self._runs}-" + 3 * NUMBER
+        # Of three numbers, two orders of a run had the same once in twenty runs.
+        order = f"order:{self._runs}-" + 4 * NUMBER
         command = ["GET", stock] if reads else ["EVALSHA", self._script, "2", stock, order, "1"]
         port = self._place.port
         printed = self._place.run(["redis-benchmark", "-h", "127.0.0.1", "-p", port, "-r", SKUS, "--csv", "-n", calls, *options, *command])
