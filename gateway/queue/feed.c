@@ -88,12 +88,17 @@ static bool receive_position(struct feed *feed, struct error *error)
     snprintf(mark, sizeof mark, "mark-%lld.%09ld-%d", (long long)now.tv_sec, now.tv_nsec, getpid());
     bool is_marked = false;
     bool goes_on = take_position(feed, mark, &is_marked, error);
-    if (goes_on && *feed->position == '\0') {
-        goes_on = publish_position(feed, "", mark, error) &&
-                  worker_confirm(feed->worker, feed->broker, NULL, error);
+    if (!goes_on || *feed->position != '\0') {
+        return goes_on;
     }
+    goes_on = publish_position(feed, "", mark, error) &&
+              worker_confirm(feed->worker, feed->broker, NULL, error);
     while (goes_on && *feed->position == '\0' && !is_marked) {
         goes_on = take_position(feed, mark, &is_marked, error);
+    }
+    if (goes_on && *feed->position != '\0') {
+        /* It is published again: a broker keeps the last message longest, and that is the mark. */
+        buffer_append(&feed->reached, feed->position, strlen(feed->position) + 1);
     }
     return goes_on;
 }

@@ -131,6 +131,20 @@ class Brokers(queue_cases.QueueCase):
         self.start_gateway()
         self.wait_published()
 
+    def test_from_now_on_is_not_left_as_the_last_position(self):
+        """Brokers forget all but the last one when nothing changes for days."""
+        self.start_gateway().kill()
+        wait_until(lambda: not self.first.connections, "its connections stay")
+        self.first.offsets[POSITION[0], POSITION] = 0
+        self.start_gateway()
+
+        def last_is_real():
+            """After the first gateway's empty one, and this one's mark."""
+            positions = [body for _, body in self.names.bodies(POSITION[0])]
+            return positions.count(b"") >= 2 and positions[-1] != b""
+
+        wait_until(last_is_real, lambda: f"the positions are {self.names.bodies(POSITION[0])}")
+
     def test_positions_come_back_late(self):
         """As while changes flow without a pause. Old ones are acknowledged all the same, or the next gateway would publish everything again."""
         self.start_gateway()
