@@ -53,7 +53,7 @@ struct broker_binding {
 /* What a connection is for. What is ours is made if it is not there; what is others' must be. */
 struct broker_use {
     const char *exchange; /* ours, to publish to; NULL: none */
-    const char *stream;   /* the only one of it that is published to; NULL: both */
+    const char *stream;   /* of its two, all that a broker needs to make; NULL: both */
     const char *queue;    /* ours, to take from: by one connection at a time, the others wait until
                              that one ends. NULL: none */
     const struct broker_binding *bindings; /* of `queue` */
