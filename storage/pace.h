@@ -22,6 +22,10 @@
 /* One commit waits so long at most: far less than an election's timeout is by default. */
 #define PACE_MOST_WAIT_US 50000u
 
+/* Starts RocksDB's thread that merges, one for the process, so that it gives way to those that
+ * answer calls. Before a database is opened: that would start it as any other. */
+void pace_start_merging(void);
+
 /* All zero at first. */
 struct pace {
     size_t bytes; /* committed since: */

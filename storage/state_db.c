@@ -245,6 +245,7 @@ struct state_db *state_db_open(const struct state_db_options *options, struct er
     db->pending = overlay_new(STATE_OVERLAY_KEPT_BYTES);
     atomic_init(&db->views, 0);
     db->options = state_options_new();
+    pace_start_merging();
     char *words = NULL;
     db->db = db->is_read_only ? rocksdb_open_for_read_only(db->options, db->path, 0, &words)
                               : rocksdb_open(db->options, db->path, &words);

@@ -18,6 +18,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/resource.h>
 #include <sys/time.h>
 #include <unistd.h>
 
@@ -260,6 +261,41 @@ static void test_a_slow_compaction_slows_commits(void **state)
     assert_true(state_db_close(db, &error));
 }
 
+static bool is_merging_thread(const char *id)
+{
+    char name[300];
+    snprintf(name, sizeof name, "/proc/self/task/%s/comm", id);
+    FILE *file = fopen(name, "r");
+    if (file == NULL) {
+        return false;
+    }
+    bool merges = fgets(name, sizeof name, file) != NULL && strstr(name, "rocksdb:low") == name;
+    fclose(file);
+    return merges;
+}
+
+static void test_compaction_gives_way(void **state)
+{
+    (void)state;
+    set_fault("");
+    int own = getpriority(PRIO_PROCESS, 0);
+    struct state_db *db = must_open();
+    DIR *threads = opendir("/proc/self/task");
+    assert_non_null(threads);
+    int found = 0;
+    for (const struct dirent *each; (each = readdir(threads)) != NULL;) {
+        if (is_merging_thread(each->d_name)) {
+            int priority = getpriority(PRIO_PROCESS, (id_t)strtol(each->d_name, NULL, 10));
+            assert_true(priority > own || priority == PRIO_MAX - 1);
+            found++;
+        }
+    }
+    closedir(threads);
+    assert_int_equal(found, 1);
+    assert_int_equal(getpriority(PRIO_PROCESS, 0), own);
+    assert_true(state_db_close(db, &error));
+}
+
 /* One byte in each table that has so many; one that a compaction is just making, or has just done
  * with, is left alone. */
 static void flip_tables(off_t at)
@@ -379,6 +415,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_a_slow_compaction_is_waited_for, make_directory,
                                         remove_directory),
         cmocka_unit_test_setup_teardown(test_a_slow_compaction_slows_commits, make_directory,
+                                        remove_directory),
+        cmocka_unit_test_setup_teardown(test_compaction_gives_way, make_directory,
                                         remove_directory),
         cmocka_unit_test_setup_teardown(test_damage_that_a_compaction_finds, make_directory,
                                         remove_directory),
