@@ -46,8 +46,9 @@ static bool fill_in(const char *path, char *filled, size_t size)
         if (len > 0 && len < sizeof variable && !isdigit((unsigned char)*name)) {
             snprintf(variable, sizeof variable, "%.*s", (int)len, name);
             const char *found = getenv(variable);
+            const char *rest = name + len + (in_braces && name[len] == '}');
             snprintf(filled, size, "%.*s%s%s", (int)(at - path), path,
-                     found != NULL ? found : "...", name + len + in_braces);
+                     found != NULL ? found : "...", rest);
             return true;
         }
     }

@@ -13,6 +13,7 @@ void write_seeds(void)
         "election-timeout-ms=1s\nheartbeat-ms=200\nsnapshot-rate=0\n",
         "id=7\ndata=/srv/a\nrestore=/srv/backup\npeer-address=10.0.0.7:7000\n",
         "data=/srv/a\nforce-new-cluster=/srv/b\nconfirm-data-loss=0123456789abcdef\n",
+        "id=7\ndata=/srv/${RACK\n",
         "check-backup=/srv/backup\n",
         "id=7\ndata=/srv/a\nsnapshot-log-entries=1000\nsnapshot-log-bytes=1GiB\n"
         "held-log-bytes=2GiB\nlog-segment-bytes=64MiB\nclient-address=[::]:7070\n"
