@@ -3,7 +3,7 @@
  *
  * RocksDB slows down a write when too many files overlap, but never who hands it whole files. So
  * that is done here, in two steps. Commits get slower the more files there are, each by some
- * milliseconds, and the loop goes on between them. Only if merging stays behind even so, the
+ * milliseconds, and the loop goes on between them. Only if merging lags even so, the
  * flusher waits, and then a commit does until there is room.
  *
  * Threads: a pace is the committer's; `slowed_us` is read by any.
