@@ -39,6 +39,7 @@ struct id_set {
     atomic_size_t part_count;
     uint64_t room; /* keys that the last part still takes */
     uint64_t keys;
+    uint64_t forgotten; /* ids that were removed since its making began */
     size_t bytes;
     atomic_bool is_too_small; /* some keys are not in it */
 };
@@ -147,7 +148,7 @@ static void set_bits(struct id_set *set, const struct id_filter_options *options
     if (!set->is_too_small && has_key(set, hash)) {
         return; /* an order that is written again */
     }
-    set->keys++; /* also without room for it: they say when to make it anew */
+    set->keys++;
     if (set->room == 0 && !set->is_too_small) {
         add_part(set, options);
     }
@@ -166,7 +167,7 @@ static void set_bits(struct id_set *set, const struct id_filter_options *options
 static void add_keys(struct id_set *set, const struct id_filter_options *options,
                      const uint64_t *hashes, size_t count)
 {
-    for (size_t i = 0; set != NULL && i < count; i++) {
+    for (size_t i = 0; i < count; i++) {
         if (i + KEYS_AHEAD < count) {
             expect_key(set, hashes[i + KEYS_AHEAD]);
         }
@@ -189,7 +190,7 @@ static uint64_t hash_of(struct bytes kind_and_key)
 /* ---- making a set ---- */
 
 /* With the mutex. An old set has many ids that were forgotten; a full one says nothing, and is made
- * anew as soon as it may gain by it. */
+ * anew as soon as it may gain by it. One that has only grown would come out as it is. */
 static bool is_wanted(const struct id_filter *filter)
 {
     const struct id_set *asked = filter->asked;
@@ -200,8 +201,8 @@ static bool is_wanted(const struct id_filter *filter)
         return true;
     }
     uint64_t first = filter->asked_first;
-    return asked->keys >
-           first + (asked->is_too_small ? first / 4 : first) + filter->options.first_keys;
+    return asked->forgotten >
+           (asked->is_too_small ? first / 4 : first) + filter->options.first_keys;
 }
 
 /* Some keys from where the iterator is. False: there are no more, or nobody wants them. */
@@ -365,15 +366,26 @@ void id_filter_add(struct id_filter *filter, const struct overlay_record *record
 {
     uint64_t hashes[ID_FILTER_ADDED];
     size_t ids = 0;
+    size_t forgotten = 0;
     assert(count <= ID_FILTER_ADDED);
     for (size_t i = 0; i < count; i++) {
-        if (!records[i].removed && is_id(records[i].kind_and_key)) {
+        if (!is_id(records[i].kind_and_key)) {
+            continue;
+        }
+        if (records[i].removed) {
+            forgotten++;
+        } else {
             hashes[ids++] = hash_of(records[i].kind_and_key);
         }
     }
     pthread_mutex_lock(&filter->mutex);
-    add_keys(filter->asked, &filter->options, hashes, ids);
-    add_keys(filter->made, &filter->options, hashes, ids);
+    struct id_set *sets[] = {filter->asked, filter->made};
+    for (size_t i = 0; i < 2; i++) {
+        if (sets[i] != NULL) {
+            add_keys(sets[i], &filter->options, hashes, ids);
+            sets[i]->forgotten += forgotten;
+        }
+    }
     pthread_mutex_unlock(&filter->mutex);
 }
 

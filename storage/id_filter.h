@@ -7,8 +7,8 @@
  *
  * Invariant: an id that a file has is never said to be absent. The filter is made of the files when
  * the database is opened, by a thread of its own, and until then says nothing; the flusher adds
- * what it writes before RocksDB has it. Ids that are forgotten stay: when they are too many, it is
- * made anew.
+ * what it writes before RocksDB has it. Ids that are forgotten stay, and are counted: when they are
+ * too many, it is made anew.
  *
  * Memory: LIMIT_ID_FILTER_BYTES, twice while it is made anew; a state with more ids has no filter,
  * and is slower. Threads: `is_absent`, `expect` and `turn` are the owner's of the database, the

@@ -69,14 +69,14 @@ static bool is_absent(const struct id_filter *filter, uint64_t id)
     return id_filter_is_absent(filter, &hashed);
 }
 
-/* Of which the filter is not told. */
-static void forget(uint64_t first, uint64_t count)
+static void forget(struct id_filter *filter, uint64_t first, uint64_t count)
 {
     char text[24];
     char *words = NULL;
     rocksdb_writeoptions_t *write = rocksdb_writeoptions_create();
     for (uint64_t id = first; id < first + count; id++) {
         struct bytes key = key_of(text, id);
+        id_filter_add(filter, &(struct overlay_record){.kind_and_key = key, .removed = true}, 1);
         rocksdb_delete(db, write, (char *)key.data, key.len, &words);
         assert_null(words);
     }
@@ -96,7 +96,7 @@ static void write_file(struct id_filter *filter, uint64_t first, uint64_t count,
         rocksdb_put(db, write, (char *)key.data, key.len, "x", 1, &words);
         assert_null(words);
     }
-    forget(first - forgotten, forgotten);
+    forget(filter, first - forgotten, forgotten);
     id_filter_end_file(filter);
     rocksdb_writeoptions_destroy(write);
 }
@@ -143,6 +143,25 @@ static void test_known_ids_are_never_absent(void **state)
     id_filter_stop(filter);
 }
 
+/* An id whose file never came would be absent from a filter that is made anew. */
+static void test_growth_alone_reads_no_files(void **state)
+{
+    (void)state;
+    enum { FILES = 100, IN_FILE = 70, NEVER_WRITTEN = 2 * UNKNOWN };
+    char text[24];
+    struct id_filter *filter = must_start(MOST_BYTES);
+    await_absent(filter);
+    id_filter_begin_file(filter);
+    id_filter_add(filter, &(struct overlay_record){.kind_and_key = key_of(text, NEVER_WRITTEN)}, 1);
+    id_filter_end_file(filter);
+    for (uint64_t file = 0; file < FILES; file++) {
+        write_file(filter, file * IN_FILE, IN_FILE, 0);
+        id_filter_turn(filter);
+        assert_false(is_absent(filter, NEVER_WRITTEN));
+    }
+    id_filter_stop(filter);
+}
+
 /* A week of orders that are forgotten after a day: the filter goes on to say something. */
 static void test_forgotten_ids_go(void **state)
 {
@@ -170,7 +189,9 @@ static void test_many_live_on(void **state)
     for (uint64_t file = 0; file < FILES; file++) {
         uint64_t first = LIVE + file * IN_FILE;
         write_file(filter, first, IN_FILE, 0);
-        forget(first - LIVE, IN_FILE);
+        id_filter_begin_file(filter);
+        forget(filter, first - LIVE, IN_FILE);
+        id_filter_end_file(filter);
         if (file % 20 == 19) {
             await_absent(filter);
         }
@@ -198,6 +219,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_known_ids_are_never_absent, open_database,
+                                        close_database),
+        cmocka_unit_test_setup_teardown(test_growth_alone_reads_no_files, open_database,
                                         close_database),
         cmocka_unit_test_setup_teardown(test_forgotten_ids_go, open_database, close_database),
         cmocka_unit_test_setup_teardown(test_many_live_on, open_database, close_database),
