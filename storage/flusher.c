@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
+#include <sched.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -121,6 +122,15 @@ static bool add_applied_index(struct sorted_file *file, uint64_t applied_index)
     return ok;
 }
 
+/* Else a thread that wakes on this processor waits for milliseconds. A low priority would do, too,
+ * but can't be taken back when the flusher falls behind. */
+static void give_way(const struct flusher *flusher)
+{
+    if (!recent_is_urgent(flusher->recent)) {
+        sched_yield();
+    }
+}
+
 static bool add_kind(struct sorted_file *file, const struct recent_part *part, uint8_t kind)
 {
     struct overlay_range range = {.kind = kind};
@@ -141,6 +151,7 @@ static bool add_kind(struct sorted_file *file, const struct recent_part *part, u
             range.from = bytes_of(last.data + 1, last.len - 1);
             range.after_from = true;
         }
+        give_way(file->flusher);
         if (!sync_piece(file)) {
             return false;
         }

@@ -11,7 +11,13 @@
 
 #include <assert.h>
 #include <pthread.h>
+#include <stdatomic.h>
 #include <stdlib.h>
+
+/* Multiples of the golden ratio lie well apart, however many nodes there are. In 256ths. */
+#define GOLDEN_PART 158u
+/* Flushing is urgent from this part of the next table on: it is to be done before that is full. */
+#define URGENT_PART 3u
 
 struct recent_table {
     struct overlay *changes;
@@ -26,6 +32,9 @@ struct recent_table {
 
 struct recent {
     size_t table_bytes;
+    size_t full_bytes;   /* of the table that is being filled */
+    size_t urgent_bytes; /* of the same */
+    atomic_bool is_urgent;
     struct recent_view newest;
     size_t added_bytes; /* by the last commit */
 
@@ -116,7 +125,7 @@ static void empty_used_up(struct recent *recent)
     }
 }
 
-struct recent *recent_new(size_t table_bytes, uint64_t applied_index)
+struct recent *recent_new(size_t table_bytes, uint64_t node_id, uint64_t applied_index)
 {
     struct recent *recent = memory_zalloc(sizeof *recent);
     recent->table_bytes = table_bytes;
@@ -126,6 +135,10 @@ struct recent *recent_new(size_t table_bytes, uint64_t applied_index)
     pthread_cond_init(&recent->work, NULL);
     pthread_cond_init(&recent->flushed, NULL);
     begin_table(recent);
+    size_t empty_bytes = overlay_bytes(recent->newest.tables[0]->changes);
+    size_t room = table_bytes > empty_bytes ? table_bytes - empty_bytes : 0;
+    recent->full_bytes = table_bytes - room / 256 * (node_id * GOLDEN_PART % 256);
+    recent->urgent_bytes = empty_bytes + room / URGENT_PART;
     return recent;
 }
 
@@ -157,6 +170,16 @@ static bool tell_failure(const struct recent *recent, struct error *error)
     return !recent->failed;
 }
 
+/* With the mutex. */
+static void note_urgency(struct recent *recent)
+{
+    const struct recent_view *newest = &recent->newest;
+    bool is_urgent = recent->wanted_index > recent->flushed_index ||
+                     newest->count == STATE_WRITE_BUFFERS ||
+                     overlay_bytes(newest->tables[0]->changes) >= recent->urgent_bytes;
+    atomic_store_explicit(&recent->is_urgent, is_urgent, memory_order_relaxed);
+}
+
 bool recent_commit(struct recent *recent, const struct overlay *changes, uint64_t applied_index,
                    struct error *error)
 {
@@ -169,7 +192,7 @@ bool recent_commit(struct recent *recent, const struct overlay *changes, uint64_
     table->applied_index = applied_index;
     newest->applied_index = applied_index;
     drop_flushed(recent);
-    if (overlay_bytes(table->changes) >= recent->table_bytes) {
+    if (overlay_bytes(table->changes) >= recent->full_bytes) {
         while (newest->count == STATE_WRITE_BUFFERS && !recent->failed) {
             pthread_cond_wait(&recent->flushed, &recent->mutex);
             drop_flushed(recent);
@@ -178,9 +201,11 @@ bool recent_commit(struct recent *recent, const struct overlay *changes, uint64_
             overlay_settle(table->changes);
             table->is_sealed = true;
             begin_table(recent);
+            recent->full_bytes = recent->table_bytes;
             pthread_cond_signal(&recent->work);
         }
     }
+    note_urgency(recent);
     bool ok = tell_failure(recent, error);
     pthread_mutex_unlock(&recent->mutex);
     return ok;
@@ -338,6 +363,11 @@ size_t recent_fetch_part(struct recent *recent, const struct recent_part *part,
                             : fetch(recent, part->table, range, records, limit);
 }
 
+bool recent_is_urgent(const struct recent *recent)
+{
+    return atomic_load_explicit(&recent->is_urgent, memory_order_relaxed);
+}
+
 void recent_part_flushed(struct recent *recent, const struct recent_part *part)
 {
     struct recent_table *table = part->table;
@@ -374,6 +404,7 @@ bool recent_flush(struct recent *recent, struct error *error)
     uint64_t index = recent->newest.applied_index;
     if (recent->wanted_index < index) {
         recent->wanted_index = index;
+        note_urgency(recent);
         pthread_cond_signal(&recent->work);
     }
     while (recent->flushed_index < index && !recent->failed) {

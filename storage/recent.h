@@ -22,8 +22,10 @@
 struct recent;
 struct recent_table;
 
-/* `applied_index` is the database's. */
-struct recent *recent_new(size_t table_bytes, uint64_t applied_index);
+/* `applied_index` is the database's. All nodes commit the same, and would flush at the same
+ * moments: so the first table is sealed early, by a part that follows from `node_id`; 0: by none.
+ */
+struct recent *recent_new(size_t table_bytes, uint64_t node_id, uint64_t applied_index);
 /* No view is left, and no flusher. */
 void recent_free(struct recent *recent);
 
@@ -73,6 +75,8 @@ struct recent_part {
 bool recent_await_part(struct recent *recent, struct recent_part *part);
 size_t recent_fetch_part(struct recent *recent, const struct recent_part *part,
                          struct overlay_range *range, struct overlay_record *records, size_t limit);
+/* False while nobody waits for the flusher, and commits have much room left. */
+bool recent_is_urgent(const struct recent *recent);
 void recent_part_flushed(struct recent *recent, const struct recent_part *part);
 void recent_fail(struct recent *recent, const struct error *error);
 /* The flusher is to end; from any thread. */

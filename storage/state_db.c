@@ -214,9 +214,10 @@ static bool drop_empty_logs(const struct state_db *db, struct error *error)
     return words == NULL || state_fail(error, db->path, "written", words);
 }
 
-static bool begin_recent(struct state_db *db, size_t write_buffer_bytes, struct error *error)
+static bool begin_recent(struct state_db *db, size_t write_buffer_bytes, uint64_t node_id,
+                         struct error *error)
 {
-    db->recent = recent_new(write_buffer_bytes, db->applied_index);
+    db->recent = recent_new(write_buffer_bytes, node_id, db->applied_index);
     db->hot = hot_records_new(LEDGER_KIND_STOCK, STATE_HOT_BYTES);
     db->reader.front.hot = db->hot;
     db->reader.front.recent = db->recent;
@@ -263,8 +264,8 @@ struct state_db *state_db_open(const struct state_db_options *options, struct er
     }
     state_reader_open(&db->reader, db->db, db->path, &(struct state_front){.pending = db->pending});
     if (!read_applied_index(&db->reader, &db->applied_index, is_foreign, error) ||
-        !(db->is_read_only ||
-          (drop_empty_logs(db, error) && begin_recent(db, write_buffer_bytes, error)))) {
+        !(db->is_read_only || (drop_empty_logs(db, error) &&
+                               begin_recent(db, write_buffer_bytes, options->node_id, error)))) {
         free_db(db);
         return NULL;
     }

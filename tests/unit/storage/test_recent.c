@@ -100,7 +100,7 @@ static void *flush(void *argument)
 static void begin(struct database *database, uint64_t fail_at)
 {
     *database = (struct database){.fail_at = fail_at};
-    database->recent = recent_new(TABLE_BYTES, 0);
+    database->recent = recent_new(TABLE_BYTES, 0, 0);
     assert_int_equal(pthread_mutex_init(&database->mutex, NULL), 0);
     assert_int_equal(pthread_create(&database->thread, NULL, flush, database), 0);
 }
@@ -338,12 +338,88 @@ static void test_a_failure_ends_all_waiting(void **state)
     overlay_free(pending);
 }
 
+/* ---- when tables are flushed ---- */
+
+/* A record that is new. */
+static void commit_one(struct recent *recent)
+{
+    static const uint8_t value[100];
+    uint64_t index = recent_newest(recent)->applied_index + 1;
+    const struct overlay_key key = overlay_key_of('S', bytes_of(&index, sizeof index));
+    struct overlay *pending = overlay_new(0);
+    overlay_put(pending, &key, bytes_of(value, sizeof value));
+    assert_true(recent_commit(recent, pending, index, &error));
+    overlay_free(pending);
+}
+
+/* Until there are so many tables; gives the last index. */
+static uint64_t fill(struct recent *recent, size_t tables)
+{
+    while (recent_newest(recent)->count < tables) {
+        commit_one(recent);
+    }
+    return recent_newest(recent)->applied_index;
+}
+
+static void test_nodes_flush_in_turns(void **state)
+{
+    (void)state;
+    enum { NODES = 5 };
+    uint64_t first[NODES + 1];
+    uint64_t whole = 0;
+    for (uint64_t id = 0; id <= NODES; id++) {
+        struct recent *recent = recent_new(TABLE_BYTES, id, 0);
+        first[id] = fill(recent, 2);
+        whole = id == 0 ? first[id] : whole;
+        assert_int_equal(fill(recent, 3) - first[id], whole);
+        recent_free(recent);
+        for (uint64_t other = 1; other < id; other++) {
+            uint64_t apart = (first[id] + whole - first[other]) % whole;
+            assert_in_range(apart, whole / 8, whole - whole / 8);
+        }
+    }
+}
+
+static void test_flushing_gets_urgent_as_the_next_table_fills(void **state)
+{
+    (void)state;
+    struct recent *recent = recent_new(TABLE_BYTES, 0, 0);
+    uint64_t whole = fill(recent, 2);
+    for (uint64_t i = 0; i < whole / 4; i++) {
+        assert_false(recent_is_urgent(recent));
+        commit_one(recent);
+    }
+    for (uint64_t i = 0; i < whole / 4; i++) {
+        commit_one(recent);
+    }
+    assert_true(recent_is_urgent(recent));
+    fill(recent, 3); /* an empty one, but the last that there is */
+    assert_true(recent_is_urgent(recent));
+    recent_free(recent);
+}
+
+static void test_flushing_is_urgent_for_whoever_waits(void **state)
+{
+    (void)state;
+    struct recent *recent = recent_new(TABLE_BYTES, 0, 0);
+    fill(recent, 2);
+    error_set(&error, "so that nobody waits here");
+    recent_fail(recent, &error);
+    assert_false(recent_is_urgent(recent));
+    assert_false(recent_flush(recent, &error));
+    assert_true(recent_is_urgent(recent));
+    recent_free(recent);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_states_are_whole),
         cmocka_unit_test(test_other_threads_read_whole_states),
         cmocka_unit_test(test_a_failure_ends_all_waiting),
+        cmocka_unit_test(test_nodes_flush_in_turns),
+        cmocka_unit_test(test_flushing_gets_urgent_as_the_next_table_fills),
+        cmocka_unit_test(test_flushing_is_urgent_for_whoever_waits),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
