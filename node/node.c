@@ -108,9 +108,18 @@ static bool env_write_log(void *context, uint64_t generation, uint64_t first_ind
                           struct entry *const *entries, size_t count, struct error *error)
 {
     struct node *node = context;
+    if (node->core.state == REPLICA_FOLLOWER) {
+        answer_first_writing(&node->answer_first, first_index, uv_now(node->loop));
+    }
     return log_writer_queue(node->log_writer, generation, first_index, entries, count) ||
            error_set(error, "the queue of the log's thread is full: the disk is far too slow, or "
                             "the replica broke its in-flight bound");
+}
+
+static bool env_applies_later(void *context, uint64_t index)
+{
+    const struct node *node = context;
+    return answer_first_holds(&node->answer_first, index, uv_now(node->loop));
 }
 
 static bool env_open_state(void *context, const char *path, struct state_store *state,
@@ -297,6 +306,9 @@ static void on_turn(uv_check_t *turn)
         return;
     }
     uint64_t since = uv_now(node->loop); /* when this turn's events were fetched */
+    if (answer_first_take(&node->answer_first)) {
+        transport_flush(node->transport);
+    }
     node_must("replication", core_end_turn(&node->core, &error), &error);
     cluster_changes_look(node);
     watch_service_turn(node);
@@ -314,6 +326,7 @@ static void on_log_written(void *context, uint64_t generation, uint64_t last_ind
     struct node *node = context;
     struct error error;
     if (node->closing == 0) {
+        answer_first_written(&node->answer_first);
         node_must("replication", core_log_written(&node->core, generation, last_index, &error),
                   &error);
     }
@@ -489,6 +502,7 @@ static bool open_core(struct node *node, struct error *error)
         .send = env_send,
         .send_bulk = env_send_bulk,
         .write_log = env_write_log,
+        .applies_later = env_applies_later,
         .open_state = env_open_state,
         .run_in_pool = env_run_in_pool,
         .role_changed = env_role_changed,

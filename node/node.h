@@ -14,6 +14,7 @@
 
 #include "access/access.h"
 #include "admission.h"
+#include "answer_first.h"
 #include "backup_service.h"
 #include "bulk_sender.h"
 #include "call_trace.h"
@@ -56,6 +57,7 @@ struct node {
 
     struct core core;
     struct log_writer *log_writer;
+    struct answer_first answer_first;
     struct transport *transport;
     struct bulk_sender bulk_sender;
     struct backup_service backup;

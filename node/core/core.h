@@ -64,6 +64,10 @@ struct core_env {
     bool (*write_log)(void *context, uint64_t generation, uint64_t first_index,
                       struct entry *const *entries, size_t count, struct error *error);
 
+    /* True: the owner has something more urgent to do than this committed entry, and is asked again
+     * in the next turn. It is not asked while reads wait. NULL: it never has. */
+    bool (*applies_later)(void *context, uint64_t index);
+
     /* Opens the state's database at this path, which data_directory named: in core_open, and in the
      * pool. False with the reason; of a state that was fetched, whether the disk is not to blame:
      * it was read, and is nothing that this release can open. `is_foreign` NULL: it is our own,

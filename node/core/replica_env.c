@@ -71,12 +71,21 @@ static void replica_send_to(void *context, uint64_t peer_id, const struct peer_m
     core->env.send(core->env.context, peer_id, message);
 }
 
+static bool applies_later(const struct core *core, const struct entry *entry)
+{
+    return core->env.applies_later != NULL && reads_waiting(core->reads) == 0 &&
+           core->env.applies_later(core->env.context, entry->index);
+}
+
 static enum replica_apply replica_apply(void *context, struct entry *entry, struct error *error)
 {
     struct core *core = context;
     if (core->failed) { /* in this very turn: nothing is acknowledged any more */
         *error = core->failure;
         return REPLICA_APPLY_FAILED;
+    }
+    if (applies_later(core, entry)) {
+        return REPLICA_APPLY_LATER;
     }
     if (PLANTED(LOCAL_CLOCK_EXPIRY) && entry->type == ENTRY_COMMAND) {
         struct bytes commands = planted_restamp(entry->data, core->env.wall_ms(core->env.context));

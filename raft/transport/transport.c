@@ -46,9 +46,8 @@ void transport_keep_client_address(struct peer *peer, const struct hello *hello)
 
 /* ---- timers and the end of the turn ---- */
 
-static void on_prepare(uv_prepare_t *handle)
+void transport_flush(struct transport *transport)
 {
-    struct transport *transport = handle->data;
     while (!TAILQ_EMPTY(&transport->dirty)) {
         struct connection *connection = TAILQ_FIRST(&transport->dirty);
         TAILQ_REMOVE(&transport->dirty, connection, next_dirty);
@@ -58,6 +57,11 @@ static void on_prepare(uv_prepare_t *handle)
     if (!transport->closing) {
         uv_prepare_stop(&transport->prepare);
     }
+}
+
+static void on_prepare(uv_prepare_t *handle)
+{
+    transport_flush(handle->data);
 }
 
 void transport_flush_soon(struct transport *transport)

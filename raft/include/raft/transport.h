@@ -115,6 +115,9 @@ void transport_send(struct transport *transport, uint64_t peer_id,
  * asked asks again. */
 void transport_send_bulk(struct transport *transport, uint64_t peer_id,
                          const struct peer_message *message);
+/* What is queued leaves now, and not when the turn is over. Events may come of it, so it is not for
+ * their handlers, nor for those of a replica. */
+void transport_flush(struct transport *transport);
 bool transport_is_connected(const struct transport *transport, uint64_t peer_id);
 /* Has the peer a connection to us? */
 bool transport_is_reached_by(const struct transport *transport, uint64_t peer_id);

@@ -20,6 +20,7 @@ struct stage {
     uint64_t now_ms;
     struct log_queue queue;
     bool refuse_writes;
+    bool applies_later;
     size_t sent;
     size_t ended;
     enum proposal_failure failure;
@@ -59,6 +60,12 @@ static bool write_log(void *context, uint64_t generation, uint64_t first_index,
         return error_set(error, "no room");
     }
     return log_queue_push(&stage->queue, &write);
+}
+
+static bool applies_later(void *context, uint64_t index)
+{
+    (void)index;
+    return ((struct stage *)context)->applies_later;
 }
 
 static bool open_state(void *context, const char *path, struct state_store *state, bool *is_foreign,
@@ -106,6 +113,7 @@ static struct stage *stage_new(size_t member_count)
         .turn_us = turn_us,
         .send = send_message,
         .write_log = write_log,
+        .applies_later = applies_later,
         .open_state = open_state,
         .run_in_pool = run_in_pool,
         .role_changed = role_changed,
@@ -211,6 +219,39 @@ static void a_lone_core_answers(void **state)
     stage_free(stage);
 }
 
+static bool read_answer(struct state_read *read, struct error *error)
+{
+    (void)read;
+    (void)error;
+    return true;
+}
+
+static void an_entry_waits_for_the_owner_but_no_read_does(void **state)
+{
+    (void)state;
+    static const struct state_read_ops ops = {.answer = read_answer};
+    struct stage *stage = stage_new(1);
+    struct error error = {0};
+    struct call call;
+    assert_true(core_start(&stage->core, &error));
+    assert_true(sync_log(stage, &error));
+    for (int has_read = 0; has_read < 2; has_read++) {
+        struct state_read read = {.ops = &ops, .consistency = READ_STALE};
+        stage->applied = false;
+        stage->applies_later = true;
+        propose_stock(stage, &call);
+        assert_true(core_end_turn(&stage->core, &error));
+        assert_true(sync_log(stage, &error));
+        assert_true(core_end_turn(&stage->core, &error));
+        assert_false(stage->applied);
+        stage->applies_later = has_read;
+        assert_true(!has_read || core_read(&stage->core, &read));
+        assert_true(core_end_turn(&stage->core, &error));
+        assert_true(stage->applied);
+    }
+    stage_free(stage);
+}
+
 /* Nothing is said or acknowledged after a write that nobody takes. */
 static void a_refused_write_ends_everything(void **state)
 {
@@ -269,6 +310,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_lone_core_answers),
+        cmocka_unit_test(an_entry_waits_for_the_owner_but_no_read_does),
         cmocka_unit_test(a_refused_write_ends_everything),
         cmocka_unit_test(a_core_without_its_first_entry_does_not_start),
         cmocka_unit_test(an_audit_that_the_pool_refuses_leaves_nothing),

@@ -1,4 +1,4 @@
-foreach name : ['admission', 'bulk_sender', 'config_file', 'contacts', 'data_path', 'digests', 'hot_skus', 'json_needs', 'ledger_clock', 'metrics_text', 'options', 'proposer', 'reads', 'refusals', 'registrations', 'result_reply', 'results', 'token_bucket', 'wall_clocks']
+foreach name : ['admission', 'answer_first', 'bulk_sender', 'config_file', 'contacts', 'data_path', 'digests', 'hot_skus', 'json_needs', 'ledger_clock', 'metrics_text', 'options', 'proposer', 'reads', 'refusals', 'registrations', 'result_reply', 'results', 'token_bucket', 'wall_clocks']
   test('node-' + name,
     executable('node-' + name + '-test', name + '_test.c', dependencies: [node_dep, cmocka], include_directories: test_support),
     suite: 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)

@@ -1,0 +1,30 @@
+/*
+ * answer_first.c - one write at a time is waited for; those that follow it meanwhile are not.
+ */
+#include "answer_first.h"
+
+void answer_first_writing(struct answer_first *answer, uint64_t first_index, uint64_t now_ms)
+{
+    if (answer->first_index == 0) {
+        *answer = (struct answer_first){.first_index = first_index, .since_ms = now_ms};
+    }
+}
+
+void answer_first_written(struct answer_first *answer)
+{
+    answer->is_written = answer->first_index != 0;
+}
+
+bool answer_first_holds(const struct answer_first *answer, uint64_t index, uint64_t now_ms)
+{
+    return index + 1 == answer->first_index && now_ms - answer->since_ms < ANSWER_FIRST_MS;
+}
+
+bool answer_first_take(struct answer_first *answer)
+{
+    if (!answer->is_written) {
+        return false;
+    }
+    *answer = (struct answer_first){0};
+    return true;
+}
