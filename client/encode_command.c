@@ -12,11 +12,11 @@
 
 #include <assert.h>
 #include <pthread.h>
-#include <sys/random.h>
 
 #include "base/limits.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "method.h"
+#include "request_id.h"
 #include "rpc/protobuf_wire.h"
 
 /* ---- the description ---- */
@@ -383,21 +383,10 @@ const char *encode_commands_path(const struct given_commands *given)
 
 /* ---- identities ---- */
 
-#define ID_LETTERS 20
-
-/* 100 random bits: among the 10^12 commands of a busy day no two share an id, but for a chance of
- * one in a million. */
-static char *make_request_id(struct arena *kept)
+static char *make_request_id(struct arena *kept, int64_t now_ms)
 {
-    static const char letters[] = "0123456789abcdefghjkmnpqrstvwxyz";
-    uint8_t random[ID_LETTERS];
-    ssize_t filled = getrandom(random, sizeof(random), 0);
-    assert(filled == (ssize_t)sizeof(random)); /* up to 256 bytes it can't fail or fall short */
-    char *id = arena_alloc(kept, ID_LETTERS + 1);
-    for (size_t i = 0; i < ID_LETTERS; i++) {
-        id[i] = letters[random[i] & 31];
-    }
-    id[ID_LETTERS] = '\0';
+    char *id = arena_alloc(kept, REQUEST_ID_LETTERS + 1);
+    request_id_make(id, now_ms);
     return id;
 }
 
@@ -407,7 +396,7 @@ static void give_identity(const hf_command *command, const struct encode_default
                           hf_result *result, struct arena *kept)
 {
     result->request_id = command->request_id != NULL ? arena_copy_string(kept, command->request_id)
-                                                     : make_request_id(kept);
+                                                     : make_request_id(kept, defaults->now_ms);
     result->requested_at_ms =
         command->requested_at_ms != 0 ? command->requested_at_ms : defaults->now_ms;
 }

@@ -5,7 +5,7 @@ client_lib = static_library('client',
   'decode_adjustments.c', 'decode_cluster.c', 'decode_commands.c', 'decode_counts.c', 'decode_list.c', 'decode_orders.c', 'decode_parts.c', 'decode_past.c',
   'decode_settings.c', 'decode_stocks.c', 'decode_sums.c', 'decode_transfers.c', 'decode_users.c', 'decode_warehouses.c', 'decode_watch.c',
   'dispatch.c', 'encode.c', 'encode_command.c', 'encode_watch.c', 'endpoints.c', 'gather.c', 'guest.c',
-  'method.c', 'names.c', 'object_arena.c', 'pauses.c', 'read_calls.c', 'retry.c', 'tls_files.c', 'watch.c', 'watch_stream.c',
+  'method.c', 'names.c', 'object_arena.c', 'pauses.c', 'read_calls.c', 'request_id.c', 'retry.c', 'tls_files.c', 'watch.c', 'watch_stream.c',
   include_directories: 'include',
   dependencies: [base_dep, proto_dep, rpc_dep, uv, protobuf_c, threads])
 client_dep = declare_dependency(link_with: client_lib, include_directories: 'include',

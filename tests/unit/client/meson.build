@@ -8,7 +8,7 @@ foreach name : ['decode', 'decode_lists', 'decode_reads']
     suite: 'client', protocol: 'tap', env: client_tap, timeout: 60)
 endforeach
 
-foreach name : ['encode', 'encode_reads', 'endpoints', 'parts', 'retry']
+foreach name : ['encode', 'encode_reads', 'endpoints', 'parts', 'request_id', 'retry']
   test('client-' + name.replace('_', '-'), executable('test-client-' + name.replace('_', '-'), 'test_' + name + '.c',
       include_directories: client_private, dependencies: [client_dep, cmocka]),
     suite: 'client', protocol: 'tap', env: client_tap, timeout: 60)
