@@ -150,8 +150,8 @@ static bool add_kind(struct sorted_file *file, const struct recent_part *part, u
             struct bytes last = records[count - 1].kind_and_key;
             range.from = bytes_of(last.data + 1, last.len - 1);
             range.after_from = true;
+            give_way(file->flusher);
         }
-        give_way(file->flusher);
         if (!sync_piece(file)) {
             return false;
         }

@@ -137,7 +137,7 @@ static bool has_key(const struct id_set *set, uint64_t hash)
 /* Has the processor fetch what has_key will read. */
 static void expect_key(const struct id_set *set, uint64_t hash)
 {
-    size_t count = set != NULL ? set->part_count : 0;
+    size_t count = set->part_count;
     for (size_t i = 0; i < count; i++) {
         __builtin_prefetch(block_of(set, i, hash));
     }
@@ -339,7 +339,9 @@ bool id_filter_is_absent(const struct id_filter *filter, const struct overlay_ke
 
 void id_filter_expect(const struct id_filter *filter, const struct overlay_key *key)
 {
-    expect_key(filter->asked, key->hash);
+    if (filter->asked != NULL && !filter->asked->is_too_small) {
+        expect_key(filter->asked, key->hash);
+    }
 }
 
 void id_filter_turn(struct id_filter *filter)
