@@ -117,7 +117,7 @@ class Failover(harness.TestCase):
     def test_nobody_serves_before_the_log_is_applied_again(self):
         """After kill -9 the states lie behind the log. Who asks the health service must not be sent to nodes that keep him waiting for that."""
         cluster = self.open_cluster(3)
-        # More than is applied while one looks, and less than a write buffer: nothing of it is flushed.
+        # More than is applied while one looks, and less than a write buffer: each node flushes once at most, and well before the end.
         client = Client([node.client_address for node in cluster.nodes], attempt_timeout=10)
         self.addCleanup(client.close)
         for batch in range(6):

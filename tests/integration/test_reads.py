@@ -6,6 +6,7 @@ and min_log_index waits.
 """
 
 import bisect
+import itertools
 import threading
 import time
 
@@ -246,7 +247,8 @@ class Age(harness.TestCase):
 class CatchingUp(harness.TestCase):
     """A follower that has a long log to apply takes linearizable reads to the leader: they need not wait until it is done."""
 
-    ENTRIES = 6000 if not harness.SANITIZED else 1500  # many times LIMIT_READ_LAG (base/limits.h)
+    READ_LAG = 256  # LIMIT_READ_LAG (base/limits.h)
+    ENTRIES = 1200 if not harness.SANITIZED else 800  # several times that, and fewer than a write buffer takes
     COMMANDS = 40  # of each: what makes applying them last
 
     def test_reads_do_not_wait_for_it(self):
@@ -254,14 +256,17 @@ class CatchingUp(harness.TestCase):
         cluster.wait_ready()
         leader, follower = cluster.leader(), cluster.followers()[0]
         leader.stubs.ledger.SetStock(set_stock("sku", 10_000_000))
-        for number in range(self.ENTRIES):
-            orders = [reserve(f"{number}-{place}", ("sku", 1)) for place in range(self.COMMANDS)]
-            leader.stubs.ledger.Execute(execute(*orders), timeout=seconds(10))
+        numbers = itertools.count()
+        self.order_until_it_flushes(leader, follower, numbers)  # so its write buffer has room for all that follow
+        for _ in range(self.ENTRIES):
+            self.order(leader, next(numbers))
         cluster.wait_equal_digests()
         follower.kill()  # what it had not flushed it applies again
         follower.start()
-        held = self.ENTRIES * self.COMMANDS
+        held = next(numbers) * self.COMMANDS
         wait_until(lambda: len(follower.log_events("started")) == 2, "the node does not start")
+        started = follower.log_events("started")[1]
+        self.assertGreater(started["last"] - started["applied"], 3 * self.READ_LAG)
         stubs = Stubs(follower.client_address)  # the old ones wait before they connect again
         self.addCleanup(stubs.close)
         goal = leader.status().applied_index
@@ -285,6 +290,31 @@ class CatchingUp(harness.TestCase):
         answer, call = stubs.ledger.GetStock.with_call(get_stock("sku"), timeout=seconds(5))
         self.assertIsNone(self.leader_named(call))
         self.assertEqual(answer.stock.reserved, held)
+
+    def test_nodes_flush_in_turns(self):
+        cluster = self.open_cluster(3)
+        cluster.wait_ready()
+        leader, late, early = cluster.leader(), cluster.nodes[1], cluster.nodes[2]
+        leader.stubs.ledger.SetStock(set_stock("sku", 10_000_000))
+        before = self.tables(late)
+        self.order_until_it_flushes(leader, early, itertools.count())
+        cluster.wait_equal_digests()
+        self.assertEqual(self.tables(late), before)
+
+    def order(self, leader, number):
+        orders = [reserve(f"{number}-{place}", ("sku", 1)) for place in range(self.COMMANDS)]
+        leader.stubs.ledger.Execute(execute(*orders), timeout=seconds(10))
+
+    def order_until_it_flushes(self, leader, node, numbers):
+        before = self.tables(node)
+        for number in numbers:
+            self.assertLess(number, 5000, "nothing is flushed")
+            self.order(leader, number)
+            if self.tables(node) != before:
+                return
+
+    def tables(self, node):
+        return set(node.data.glob("state.*/*.sst"))
 
     def ask_status(self, stubs):
         return stubs.cluster.Status.future(cluster_pb2.StatusRequest(), timeout=seconds(30))
