@@ -6,7 +6,8 @@
  * processors are few, applying first keeps the log's thread from them.
  *
  * Bounds: only the entry right before a write waits, so a node that has to catch up does not. It
- * waits for this one write, and ANSWER_FIRST_MS at most. Threads: the loop's.
+ * waits for this one write, and no longer than the first turn after ANSWER_FIRST_MS. Threads: the
+ * loop's.
  */
 #ifndef NODE_ANSWER_FIRST_H
 #define NODE_ANSWER_FIRST_H
