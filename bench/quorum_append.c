@@ -169,7 +169,7 @@ int main(int argc, char **argv)
         times[i] = now_ms() - begin;
     }
     for (int k = 0; k < FOLLOWERS; k++) {
-        close(acks[k].fd);
+        shutdown(acks[k].fd, SHUT_WR); /* the slower one may still answer */
     }
     while (wait(NULL) > 0) {
     }
