@@ -19,6 +19,7 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
+#include <time.h>
 #include <unistd.h>
 
 /* What group members may do with a node's files: read them, for a backup. */
@@ -28,6 +29,11 @@
 #define ZERO_BYTES (1u << 16)
 /* Descriptors that nftw may hold while it removes a tree. */
 #define TREE_DESCRIPTORS 16
+/* A disk that is told of freed blocks may do nothing else meanwhile: 0.6 ms for each MiB on one.
+ * So a piece is followed by a pause, so many times as long as it took. */
+#define FREED_BYTES   (1 << 20)
+#define PAUSE_TIMES   10
+#define MOST_PAUSE_NS 8000000
 
 struct file {
     int fd;
@@ -75,6 +81,29 @@ static void posix_close(struct file *file)
     /* What had to be durable was synced; Linux releases the descriptor whatever close says. */
     close(file->fd);
     free(file);
+}
+
+static int64_t now_ns(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
+}
+
+/* A file that still has a name is somebody's. What a failure leaves is freed by the close. */
+static void posix_close_gently(struct file *file)
+{
+    struct stat status;
+    off_t size = fstat(file->fd, &status) == 0 && status.st_nlink == 0 ? status.st_size : 0;
+    for (size -= FREED_BYTES; size > 0; size -= FREED_BYTES) {
+        int64_t begin_ns = now_ns();
+        if (ftruncate(file->fd, size) != 0) {
+            break;
+        }
+        int64_t pause_ns = (now_ns() - begin_ns) * PAUSE_TIMES;
+        nanosleep(&(struct timespec){0, pause_ns < MOST_PAUSE_NS ? pause_ns : MOST_PAUSE_NS}, NULL);
+    }
+    posix_close(file);
 }
 
 static bool posix_size(struct file *file, uint64_t *size, struct error *error)
@@ -319,6 +348,7 @@ const struct file_system file_system_posix = {
     .context = NULL,
     .open = posix_open,
     .close = posix_close,
+    .close_gently = posix_close_gently,
     .size = posix_size,
     .allocate = posix_allocate,
     .read = posix_read,

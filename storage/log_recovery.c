@@ -506,7 +506,7 @@ static bool settle_segments(const struct recovery *recovery, const struct log_se
     if (segments->count > 0 && segments->numbers[segments->count - 1] > tail &&
         !log_segments_remove(options->files, options->directory,
                              segments->numbers[segments->count - 1],
-                             tail != 0 ? tail + 1 : segments->numbers[0], NULL, error)) {
+                             tail != 0 ? tail + 1 : segments->numbers[0], error)) {
         return false;
     }
     return options->files->sync_directory(options->files->context, options->directory, error);
@@ -519,8 +519,7 @@ static bool discard(const struct recovery *recovery, const struct log_segments *
     struct log_recovered *out = recovery->out;
     const struct log_store_options *options = recovery->options;
     if (!log_segments_remove(options->files, options->directory,
-                             segments->numbers[segments->count - 1], segments->numbers[0], NULL,
-                             error)) {
+                             segments->numbers[segments->count - 1], segments->numbers[0], error)) {
         return false;
     }
     log_index_begin(&out->index, options->snapshot_index + 1);

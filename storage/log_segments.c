@@ -70,42 +70,47 @@ bool log_segments_list(const struct file_system *files, const char *directory,
     return true;
 }
 
-static bool size_of(const struct file_system *files, const char *path, uint64_t *size,
-                    struct error *error)
-{
-    struct file *file = files->open(files->context, path, false, error);
-    bool known = file != NULL && files->size(file, size, error);
-    if (file != NULL) {
-        files->close(file);
-    }
-    return known;
-}
-
+/* It is open meanwhile, so that its room is given back by `close`, when no crash can bring its name
+ * back. */
 static bool remove_segment(const struct file_system *files, const char *directory, uint64_t segment,
-                           uint64_t *bytes, struct error *error)
+                           void (*close)(struct file *file), uint64_t *bytes, struct error *error)
 {
     uint64_t size = 0;
     char *path = log_segment_path(directory, segment);
-    bool removed = size_of(files, path, &size, error) &&
+    struct file *file = files->open(files->context, path, false, error);
+    bool removed = file != NULL && files->size(file, &size, error) &&
                    files->remove(files->context, path, error) &&
                    files->sync_directory(files->context, directory, error);
+    if (file != NULL) {
+        (removed ? close : files->close)(file);
+    }
     free(path);
     *bytes += size;
     return removed;
 }
 
 bool log_segments_remove(const struct file_system *files, const char *directory, uint64_t from,
-                         uint64_t to, uint64_t *bytes, struct error *error)
+                         uint64_t to, struct error *error)
 {
     uint64_t unread = 0;
-    uint64_t *sum = bytes != NULL ? bytes : &unread;
     uint64_t segment = from;
-    *sum = 0;
-    while (remove_segment(files, directory, segment, sum, error)) {
+    while (remove_segment(files, directory, segment, files->close, &unread, error)) {
         if (segment == to) {
             return true;
         }
         segment = from <= to ? segment + 1 : segment - 1;
     }
     return false;
+}
+
+bool log_segments_trim(const struct file_system *files, const char *directory, uint64_t from,
+                       uint64_t to, uint64_t *bytes, struct error *error)
+{
+    *bytes = 0;
+    for (uint64_t segment = from; segment <= to; segment++) {
+        if (!remove_segment(files, directory, segment, files->close_gently, bytes, error)) {
+            return false;
+        }
+    }
+    return true;
 }

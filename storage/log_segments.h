@@ -25,9 +25,12 @@ char *log_segment_path(const char *directory, uint64_t segment);
 bool log_segments_list(const struct file_system *files, const char *directory,
                        struct log_segments *segments, struct error *error);
 
-/* Removes from..to (ascending if from <= to, else descending). *bytes (may be NULL) gets how many
- * bytes they had. */
+/* Removes from..to (ascending if from <= to, else descending). */
 bool log_segments_remove(const struct file_system *files, const char *directory, uint64_t from,
-                         uint64_t to, uint64_t *bytes, struct error *error);
+                         uint64_t to, struct error *error);
+/* The same, ascending, beside appends: it takes longer, and they don't wait for it. *bytes gets how
+ * many bytes they had. */
+bool log_segments_trim(const struct file_system *files, const char *directory, uint64_t from,
+                       uint64_t to, uint64_t *bytes, struct error *error);
 
 #endif

@@ -471,8 +471,8 @@ bool log_store_trim(struct log_store *store, uint64_t up_to_index, struct error 
     bool trimmed = true;
     if (segment > store->first_segment) {
         /* The first one first: what a crash leaves has no gap. */
-        trimmed = log_segments_remove(store->files, store->directory, store->first_segment,
-                                      segment - 1, &bytes, error);
+        trimmed = log_segments_trim(store->files, store->directory, store->first_segment,
+                                    segment - 1, &bytes, error);
         atomic_fetch_sub(&store->disk_bytes, bytes);
         store->first_segment = segment;
     }
@@ -500,7 +500,7 @@ bool log_store_reset(struct log_store *store, uint64_t index, struct error *erro
         /* The last one first: what a crash leaves still begins before the snapshot, and recovery
          * sees that it does not follow it. */
         reset = log_segments_remove(store->files, store->directory, store->tail.segment,
-                                    store->first_segment, NULL, error);
+                                    store->first_segment, error);
     }
     store->first_segment = store->tail.segment + 1;
     store->begun = false;

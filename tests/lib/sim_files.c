@@ -416,6 +416,7 @@ struct file_system sim_disk_files(struct sim_disk *disk)
         .context = disk,
         .open = sim_open,
         .close = sim_close,
+        .close_gently = sim_close,
         .size = sim_size,
         .allocate = sim_allocate,
         .read = sim_read,

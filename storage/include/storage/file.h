@@ -23,6 +23,9 @@ struct file_system {
     /* Opens for reading and writing; creates when `create`. NULL with error on failure. */
     struct file *(*open)(void *context, const char *path, bool create, struct error *error);
     void (*close)(struct file *file);
+    /* The same for a large file that has been removed, while others write to the disk: its room is
+     * given back piece by piece. Half a second for a segment of the log, on a slow disk. */
+    void (*close_gently)(struct file *file);
     bool (*size)(struct file *file, uint64_t *size, struct error *error);
     /* Makes the file at least this long with blocks allocated; new bytes read as zero. */
     bool (*allocate)(struct file *file, uint64_t size, struct error *error);

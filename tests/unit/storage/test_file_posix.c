@@ -208,13 +208,41 @@ static void test_lock(void **state)
     files->close(two);
 }
 
+static off_t size_after_gentle_close(bool has_other_name)
+{
+    struct error error;
+    struct stat status;
+    char path[256];
+    snprintf(path, sizeof path, "%s", path_of("large"));
+    struct file *file = files->open(NULL, path, true, &error);
+    assert_true(files->allocate(file, 5 << 20, &error));
+    FILE *witness = fopen(path, "r");
+    assert_true(!has_other_name || link(path, path_of("linked")) == 0);
+    assert_true(files->remove(NULL, path, &error));
+    files->close_gently(file);
+    assert_int_equal(fstat(fileno(witness), &status), 0);
+    fclose(witness);
+    return status.st_size;
+}
+
+static void test_only_a_file_without_a_name_is_freed_in_pieces(void **state)
+{
+    (void)state;
+    assert_int_equal(size_after_gentle_close(false), 1 << 20);
+    assert_int_equal(size_after_gentle_close(true), 5 << 20);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_read_and_write), cmocka_unit_test(test_allocate),
-        cmocka_unit_test(test_names),          cmocka_unit_test(test_errors_say_what_and_where),
-        cmocka_unit_test(test_no_space),       cmocka_unit_test(test_free_bytes),
+        cmocka_unit_test(test_read_and_write),
+        cmocka_unit_test(test_allocate),
+        cmocka_unit_test(test_names),
+        cmocka_unit_test(test_errors_say_what_and_where),
+        cmocka_unit_test(test_no_space),
+        cmocka_unit_test(test_free_bytes),
         cmocka_unit_test(test_lock),
+        cmocka_unit_test(test_only_a_file_without_a_name_is_freed_in_pieces),
     };
     return cmocka_run_group_tests(tests, make_directory, remove_directory);
 }

@@ -76,11 +76,11 @@ static void test_power_cut_while_removing(void **state)
             struct error error;
             uint64_t bytes;
             sim_disk_cut_power(disk, nth);
-            bool removed = descending ? log_segments_remove(&files, "/log", 15, 7, &bytes, &error)
-                                      : log_segments_remove(&files, "/log", 4, 12, &bytes, &error);
+            bool removed = descending ? log_segments_remove(&files, "/log", 15, 7, &error)
+                                      : log_segments_trim(&files, "/log", 4, 12, &bytes, &error);
             assert_int_equal(removed, nth > 2 * 9);
-            if (removed) {
-                assert_int_equal(bytes, descending ? 99 : 72);
+            if (removed && !descending) {
+                assert_int_equal(bytes, 72);
             }
             sim_disk_crash(disk, (enum sim_loss)(nth % 3));
             struct log_segments left;
@@ -107,16 +107,43 @@ static void test_failures(void **state)
         struct sim_disk *disk = disk_with_segments(1, 5, &files);
         struct error error = {0};
         sim_disk_fail(disk, operations[i], 2, EIO);
-        assert_false(log_segments_remove(&files, "/log", 1, 4, NULL, &error));
+        assert_false(log_segments_remove(&files, "/log", 1, 4, &error));
         assert_non_null(strstr(error.text, "Input/output error"));
         sim_disk_free(disk);
     }
+}
+
+static void (*plain_close)(struct file *file);
+static struct file_system watched;
+static unsigned gentle_closes;
+
+static void count_gentle_close(struct file *file)
+{
+    gentle_closes++;
+    expect_segments(&watched, 1 + gentle_closes, 5);
+    plain_close(file);
+}
+
+/* A segment that was cut short and kept its name would be damage to the next start. */
+static void test_a_trim_frees_gently_what_is_gone_for_good(void **state)
+{
+    (void)state;
+    struct sim_disk *disk = disk_with_segments(1, 5, &watched);
+    struct error error;
+    uint64_t bytes;
+    plain_close = watched.close;
+    watched.close_gently = count_gentle_close;
+    sim_disk_fail(disk, SIM_SYNC_DIRECTORY, 3, EIO);
+    assert_false(log_segments_trim(&watched, "/log", 1, 4, &bytes, &error));
+    assert_int_equal(gentle_closes, 2);
+    sim_disk_free(disk);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_names),
+        cmocka_unit_test(test_a_trim_frees_gently_what_is_gone_for_good),
         cmocka_unit_test(test_power_cut_while_removing),
         cmocka_unit_test(test_failures),
     };
