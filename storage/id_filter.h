@@ -3,7 +3,7 @@
  *
  * Purpose: nearly each command asks for an id that nobody has used. RocksDB has a filter in each
  * file, and going from file to file costs a node a quarter of its time. This one is asked first,
- * and looks at one to five places.
+ * and looks at one to three places.
  *
  * Invariant: an id that a file has is never said to be absent. The filter is made of the files when
  * the database is opened, by a thread of its own, and until then says nothing; the flusher adds

@@ -412,7 +412,7 @@
 /* A filter of ids, ten bits for each: of 25 million. Its first part, for so many, is made at once.
  */
 #define LIMIT_ID_FILTER_BYTES (32u << 20)
-#define ID_FILTER_FIRST_KEYS  (1u << 18)
+#define ID_FILTER_FIRST_KEYS  (1u << 22)
 /* Files open at once, out of the process's descriptors; index and filter of each are in memory. */
 #define STATE_OPEN_FILES 256
 /* Its threads: one that flushes, one that compacts. */
