@@ -114,6 +114,13 @@ static void take_step(struct ledger_store store, struct buffer *key, const struc
     put(store, LEDGER_KIND_HISTORY, key, 70, order->number);
 }
 
+/* The ledger reads what it removes, for its digest. */
+static void read_and_drop(struct ledger_store store, enum ledger_kind kind, struct buffer *key)
+{
+    read_one(store, kind, key);
+    drop(store, kind, key);
+}
+
 static void hold(struct ledger_store store, struct buffer *key, uint64_t number)
 {
     struct order order = order_of(number);
@@ -143,11 +150,11 @@ static void forget(struct ledger_store store, struct buffer *key, uint64_t numbe
     set_due_key(key, &order);
     drop(store, LEDGER_KIND_PURGE, key);
     set_key(key, order.id, 0);
-    drop(store, LEDGER_KIND_ORDER, key);
+    read_and_drop(store, LEDGER_KIND_ORDER, key);
     set_history_key(key, &order, STEP_HOLD);
-    drop(store, LEDGER_KIND_HISTORY, key);
+    read_and_drop(store, LEDGER_KIND_HISTORY, key);
     set_history_key(key, &order, STEP_DEDUCT);
-    drop(store, LEDGER_KIND_HISTORY, key);
+    read_and_drop(store, LEDGER_KIND_HISTORY, key);
 }
 
 /* ---- figures ---- */
