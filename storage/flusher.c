@@ -30,10 +30,11 @@ struct flusher {
     const char *path;
     struct buffer file_path; /* ends with a NUL */
     rocksdb_envoptions_t *environment;
-    rocksdb_options_t *options;
+    const rocksdb_options_t *options;
     rocksdb_ingestexternalfileoptions_t *take_over;
     struct recent *recent;
     struct id_filter *ids; /* or NULL */
+    struct merging *merging;
     pthread_t thread;
 };
 
@@ -177,8 +178,13 @@ static bool write_part(struct sorted_file *file, const struct recent_part *part)
 static bool take_over(const struct flusher *flusher, struct error *error)
 {
     const char *paths[] = {file_path(flusher)};
-    char *words = NULL;
-    rocksdb_ingest_external_file(flusher->db, paths, 1, flusher->take_over, &words);
+    uint64_t bytes = 0;
+    (void)rocksdb_property_int(flusher->db, "rocksdb.live-sst-files-size",
+                               &bytes); /* it has that */
+    char *words = merging_fit_files(flusher->merging, flusher->db, bytes);
+    if (words == NULL) {
+        rocksdb_ingest_external_file(flusher->db, paths, 1, flusher->take_over, &words);
+    }
     return words == NULL || state_fail(error, flusher->path, "written", words);
 }
 
@@ -233,7 +239,6 @@ static void *thread_main(void *argument)
 static void free_flusher(struct flusher *flusher)
 {
     rocksdb_ingestexternalfileoptions_destroy(flusher->take_over);
-    rocksdb_options_destroy(flusher->options);
     rocksdb_envoptions_destroy(flusher->environment);
     buffer_free(&flusher->file_path);
     free(flusher);
@@ -274,22 +279,20 @@ bool flusher_give_back(const char *path, const char *words)
 }
 
 struct flusher *flusher_start(rocksdb_t *db, const rocksdb_options_t *options, const char *path,
-                              struct recent *recent, struct id_filter *ids, struct error *error)
+                              struct recent *recent, struct id_filter *ids, struct merging *merging,
+                              struct error *error)
 {
     struct flusher *flusher = memory_zalloc(sizeof *flusher);
     flusher->db = db;
+    flusher->options = options;
     flusher->path = path;
     flusher->recent = recent;
     flusher->ids = ids;
+    flusher->merging = merging;
     buffer_printf(&flusher->file_path, "%s/" FLUSHED_NAME, path);
     buffer_append(&flusher->file_path, "", 1);
     unlink(file_path(flusher)); /* for its room */
     flusher->environment = rocksdb_envoptions_create();
-    /* A young file is rewritten soon: it stays plain. By the levels' list it would be packed as the
-     * lowest one is. */
-    flusher->options = rocksdb_options_create_copy((rocksdb_options_t *)(uintptr_t)options);
-    rocksdb_options_set_compression_per_level(flusher->options, NULL, 0);
-    rocksdb_options_set_compression(flusher->options, rocksdb_no_compression);
     flusher->take_over = rocksdb_ingestexternalfileoptions_create();
     rocksdb_ingestexternalfileoptions_set_move_files(flusher->take_over, 1);
     int code = pthread_create(&flusher->thread, NULL, thread_main, flusher);

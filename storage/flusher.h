@@ -6,7 +6,7 @@
  * taking a file over is atomic, and survives a crash once it is done.
  *
  * Errors: the first one ends the flushing for good, and is told by recent_check and all who wait.
- * Ownership: database, options, path and changes must outlive it.
+ * Ownership: database, options, path, changes and merging must outlive it.
  */
 #ifndef STORAGE_FLUSHER_H
 #define STORAGE_FLUSHER_H
@@ -14,6 +14,7 @@
 #include <rocksdb/c.h>
 
 #include "id_filter.h"
+#include "merging.h"
 #include "recent.h"
 
 struct flusher;
@@ -21,7 +22,8 @@ struct flusher;
 /* `options` are those of the database; `ids` is told what is written, and may be NULL. Removes what
  * a crash has left of a file. NULL: there is no thread to be had. */
 struct flusher *flusher_start(rocksdb_t *db, const rocksdb_options_t *options, const char *path,
-                              struct recent *recent, struct id_filter *ids, struct error *error);
+                              struct recent *recent, struct id_filter *ids, struct merging *merging,
+                              struct error *error);
 void flusher_stop(struct flusher *flusher);
 
 /* Where the disk fails as RocksDB notes down that it has taken a file over, it removes the file

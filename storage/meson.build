@@ -20,6 +20,7 @@ storage_sources = [storage_log_sources, files(
   'hot_records.c',
   'id_filter.c',
   'large_pages.c',
+  'merging.c',
   'overlay.c',
   'overlay_order.c',
   'pace.c',

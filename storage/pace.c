@@ -1,14 +1,12 @@
 /*
  * pace.c - a rate of bytes that is halved with every second file. Whoever commits less than that
- * never waits. What can fail: starting a thread, and then RocksDB starts its own.
+ * never waits.
  */
 #include "pace.h"
 
 #include <assert.h>
-#include <pthread.h>
 #include <stdlib.h>
 #include <time.h>
-#include <unistd.h>
 
 /* A second, with PACE_SLOW_FILES: more than a node applies. Two files before the most it is 4 MiB,
  * some 7,000 orders. So a merge has half a minute before the flusher waits for it. */
@@ -17,29 +15,6 @@
 #define STEP_BYTES (64u << 10)
 /* RocksDB does not call when a merge is done. */
 #define ASK_AGAIN_US 10000u
-
-/* Beside a busy thread it then gets a seventh of a processor. At the lowest priority it would get
- * next to nothing on a full machine. */
-#define MERGING_NICE 8
-
-/* A thread has the priority of the one that starts it, and none can raise its own again. */
-static void *start_as_nice(void *argument)
-{
-    int priority = nice(MERGING_NICE); /* of this thread alone */
-    (void)priority;                    /* if it is refused, calls wait a little longer */
-    rocksdb_env_t *environment = rocksdb_create_default_env();
-    rocksdb_env_set_low_priority_background_threads(environment, 1);
-    rocksdb_env_destroy(environment); /* a handle: the threads stay */
-    return argument;
-}
-
-void pace_start_merging(void)
-{
-    pthread_t thread;
-    if (pthread_create(&thread, NULL, start_as_nice, NULL) == 0) {
-        pthread_join(thread, NULL);
-    }
-}
 
 /* Those that overlap. RocksDB tells this number as text only. */
 static unsigned long young_files(rocksdb_t *db)
@@ -82,7 +57,8 @@ void pace_commit(struct pace *pace, rocksdb_t *db, size_t bytes)
     if (pace->bytes < STEP_BYTES) {
         return;
     }
-    uint64_t wait_us = pace_wait_us(young_files(db), pace->bytes, now_us() - pace->since_us);
+    pace->young_files = young_files(db);
+    uint64_t wait_us = pace_wait_us(pace->young_files, pace->bytes, now_us() - pace->since_us);
     if (wait_us > 0) {
         sleep_us(wait_us);
         atomic_fetch_add(&pace->slowed_us, wait_us);

@@ -17,19 +17,16 @@
 #include <stdint.h>
 
 /* Files that overlap: from so many on commits are slowed; with so many no other one is added. */
-#define PACE_SLOW_FILES 12u
-#define PACE_MOST_FILES 24u
+#define PACE_SLOW_FILES 24u
+#define PACE_MOST_FILES 36u
 /* One commit waits so long at most: far less than an election's timeout is by default. */
 #define PACE_MOST_WAIT_US 50000u
-
-/* Starts RocksDB's thread that merges, one for the process, so that it gives way to those that
- * answer calls. Before a database is opened: that would start it as any other. */
-void pace_start_merging(void);
 
 /* All zero at first. */
 struct pace {
     size_t bytes; /* committed since: */
     uint64_t since_us;
+    unsigned long young_files;  /* at that time */
     _Atomic uint64_t slowed_us; /* all waits together */
 };
 

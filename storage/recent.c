@@ -14,8 +14,8 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 
-/* Multiples of the golden ratio lie well apart, however many nodes there are. In 256ths. */
-#define GOLDEN_PART 158u
+#include "turn.h"
+
 /* Flushing is urgent from this part of the next table on: it is to be done before that is full. */
 #define URGENT_PART 3u
 
@@ -137,7 +137,7 @@ struct recent *recent_new(size_t table_bytes, uint64_t node_id, uint64_t applied
     begin_table(recent);
     size_t empty_bytes = overlay_bytes(recent->newest.tables[0]->changes);
     size_t room = table_bytes > empty_bytes ? table_bytes - empty_bytes : 0;
-    recent->full_bytes = table_bytes - room / 256 * (node_id * GOLDEN_PART % 256);
+    recent->full_bytes = table_bytes - turn_part(room, node_id);
     recent->urgent_bytes = empty_bytes + room / URGENT_PART;
     return recent;
 }

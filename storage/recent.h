@@ -22,8 +22,7 @@
 struct recent;
 struct recent_table;
 
-/* `applied_index` is the database's. All nodes commit the same, and would flush at the same
- * moments: so the first table is sealed early, by a part that follows from `node_id`; 0: by none.
+/* `applied_index` is the database's. The first table is sealed early, by the node's part (turn.h).
  */
 struct recent *recent_new(size_t table_bytes, uint64_t node_id, uint64_t applied_index);
 /* No view is left, and no flusher. */

@@ -28,6 +28,7 @@
 #include "base/codec.h"
 #include "base/limits.h"
 #include "flusher.h"
+#include "merging.h"
 #include "pace.h"
 #include "state_options.h"
 #include "state_read.h"
@@ -45,6 +46,7 @@ struct state_db {
     struct recent *recent;   /* commits that are not flushed */
     struct id_filter *ids;   /* NULL: there is none */
     struct flusher *flusher;
+    struct merging *merging;
     struct pace pace;
     struct state_reader reader;
     uint64_t applied_index;
@@ -146,6 +148,7 @@ static void free_db(struct state_db *db)
         remove_text_log(db->path);
     }
     rocksdb_options_destroy(db->options);
+    merging_free(db->merging);
     overlay_free(db->pending);
     free(db->path);
     free(db);
@@ -225,7 +228,8 @@ static bool begin_recent(struct state_db *db, size_t write_buffer_bytes, uint64_
     const struct id_filter_options ids = {db->db, ID_FILTER_FIRST_KEYS, LIMIT_ID_FILTER_BYTES};
     db->ids = id_filter_start(&ids);
     db->reader.front.ids = db->ids;
-    db->flusher = flusher_start(db->db, db->options, db->path, db->recent, db->ids, error);
+    db->flusher =
+        flusher_start(db->db, db->options, db->path, db->recent, db->ids, db->merging, error);
     return db->flusher != NULL;
 }
 
@@ -245,8 +249,8 @@ struct state_db *state_db_open(const struct state_db_options *options, struct er
     db->is_read_only = options->is_read_only;
     db->pending = overlay_new(STATE_OVERLAY_KEPT_BYTES);
     atomic_init(&db->views, 0);
-    db->options = state_options_new();
-    pace_start_merging();
+    db->options = state_options_new(options->node_id);
+    db->merging = merging_new(db->options);
     char *words = NULL;
     db->db = db->is_read_only ? rocksdb_open_for_read_only(db->options, db->path, 0, &words)
                               : rocksdb_open(db->options, db->path, &words);
@@ -392,6 +396,7 @@ bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *
     if (!db->failed) {
         db->applied_index = applied_index;
         pace_commit(&db->pace, db->db, recent_added_bytes(db->recent));
+        merging_tell(db->merging, db->pace.young_files);
     }
     return !db->failed;
 }

@@ -5,8 +5,9 @@
 #define STORAGE_STATE_OPTIONS_H
 
 #include <rocksdb/c.h>
+#include <stdint.h>
 
-/* The caller's to destroy, once the database is closed. */
-rocksdb_options_t *state_options_new(void);
+/* `node_id`: turn.h. The caller's to destroy, once the database is closed. */
+rocksdb_options_t *state_options_new(uint64_t node_id);
 
 #endif

@@ -415,6 +415,9 @@
 #define ID_FILTER_FIRST_KEYS  (1u << 22)
 /* Files open at once, out of the process's descriptors; index and filter of each are in memory. */
 #define STATE_OPEN_FILES 256
+/* What merging makes them: the larger, the larger the state is. */
+#define STATE_LEAST_FILE_BYTES (UINT64_C(8) << 20)
+#define STATE_MOST_FILE_BYTES  (UINT64_C(64) << 20)
 /* Its threads: one that flushes, one that compacts. */
 #define STATE_BACKGROUND_JOBS 2
 /* What it has written of a file before it asks the disk to begin: a sync of a whole write buffer at
@@ -431,7 +434,7 @@
  * snapshot. */
 #define SNAPSHOT_TRAILING_ENTRIES 4096
 
-/* Files of one checkpoint of the state, and all their bytes: RocksDB makes files of 64 MiB. Its
+/* Files of one checkpoint of the state, and all their bytes: a large state has files of 64 MiB. Its
  * names are far shorter. */
 #define LIMIT_CHECKPOINT_FILES      16384
 #define LIMIT_CHECKPOINT_BYTES      (UINT64_C(1) << 40)

@@ -23,8 +23,7 @@ struct state_db;
 struct state_db_options {
     const char *path;          /* DATA/state.<generation> */
     size_t write_buffer_bytes; /* 0: the default; tests use 64 KiB to see many flushes */
-    /* Gives the node moments of its own for writing (recent.h). 0: the first buffer is filled
-     * whole. */
+    /* Gives the node moments of its own for writing and merging (turn.h); 0: none. */
     uint64_t node_id;
     /* NULL: of a node's own state; what can't be opened is told with how the node gets another one.
      * Else of a state that came from elsewhere, and set by an open that fails: could the files be

@@ -23,6 +23,7 @@
 #include <unistd.h>
 
 #include "base/error.h"
+#include "pace.h"
 #include "storage/file.h"
 #include "storage/state_db.h"
 
@@ -236,7 +237,8 @@ static void test_a_slow_compaction_is_waited_for(void **state)
     set_fault("allocate flushed.sst 1\nallocate .sst 3000");
     for (uint64_t i = 1; i <= 4 * COMMITS_BEFORE; i++) {
         assert_true(commit_one(db, i));
-        assert_in_range(count_tables(), 0, 50); /* with those that it has just done with */
+        /* With those that it has just done with. */
+        assert_in_range(count_tables(), 0, 2 * PACE_MOST_FILES + 2);
     }
     set_fault("");
     assert_true(state_db_close(db, &error));

@@ -232,7 +232,13 @@ static void test_starts_leave_no_files(void **state)
         must_close(db);
     }
     assert_in_range(count_files(".log"), 0, 2);
-    assert_in_range(count_files(".sst"), 0, 20);
+    /* A close ends the merge that is under way. */
+    struct state_db *db = must_open();
+    for (unsigned waited_ms = 0; count_files(".sst") > 20; waited_ms++) {
+        assert_true(waited_ms < 30000);
+        usleep(1000);
+    }
+    must_close(db);
 }
 
 /* Their numbers have as many digits. `newest` gets its name. */

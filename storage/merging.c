@@ -1,0 +1,156 @@
+/*
+ * merging.c - the rests are taken in a compaction filter that keeps every record: it is the one
+ * place where RocksDB calls us while it merges. What can fail: starting a thread, and then RocksDB
+ * starts its own.
+ */
+#include "merging.h"
+
+#include <inttypes.h>
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/bytes.h"
+#include "base/limits.h"
+#include "pace.h"
+#include "storage/state_db.h"
+
+/* Beside a busy thread it then gets a seventh of a processor. At the lowest priority it would get
+ * next to nothing on a full machine. */
+#define MERGING_NICE 8
+
+/* A stretch takes some 0.1 ms, and no thread that wakes waits longer for it. Merging then has up to
+ * a third of a processor. With each file beyond EASY_FILES a stretch is that much longer. */
+#define STRETCH_RECORDS 128u
+#define REST_NS         150000
+#define EASY_FILES      14u
+
+/* At most: RocksDB's own rule, which it applies on opening only. */
+#define FILES_OF_A_MERGE 25u
+
+struct merging {
+    rocksdb_compactionfilter_t *filter;
+    atomic_uint stretch;
+    uint64_t file_bytes; /* as RocksDB was told last */
+};
+
+/* ---- the thread ---- */
+
+/* A thread has the priority of the one that starts it, and none can raise its own again. */
+static void *start_as_nice(void *argument)
+{
+    int priority = nice(MERGING_NICE); /* of this thread alone */
+    (void)priority;                    /* if it is refused, calls wait a little longer */
+    rocksdb_env_t *environment = rocksdb_create_default_env();
+    rocksdb_env_set_low_priority_background_threads(environment, 1);
+    rocksdb_env_destroy(environment); /* a handle: the threads stay */
+    return argument;
+}
+
+static void start_thread(void)
+{
+    pthread_t thread;
+    if (pthread_create(&thread, NULL, start_as_nice, NULL) == 0) {
+        pthread_join(thread, NULL);
+    }
+}
+
+/* ---- rests ---- */
+
+unsigned merging_stretch(unsigned long young_files)
+{
+    if (young_files >= PACE_SLOW_FILES) {
+        return 0;
+    }
+    unsigned beyond = young_files > EASY_FILES ? (unsigned)young_files - EASY_FILES : 0;
+    return STRETCH_RECORDS * (1 + beyond);
+}
+
+void merging_tell(struct merging *merging, unsigned long young_files)
+{
+    atomic_store_explicit(&merging->stretch, merging_stretch(young_files), memory_order_relaxed);
+}
+
+/* NOLINTBEGIN(readability-non-const-parameter): RocksDB's signature */
+static unsigned char keep_record(void *context, int level, const char *key, size_t key_len,
+                                 const char *value, size_t value_len, char **new_value,
+                                 size_t *new_len, unsigned char *is_changed)
+/* NOLINTEND(readability-non-const-parameter) */
+{
+    static _Thread_local unsigned records; /* since the last rest */
+    struct merging *merging = context;
+    (void)level, (void)key, (void)key_len, (void)value, (void)value_len;
+    (void)new_value, (void)new_len, (void)is_changed;
+    if (records++ == 0) {
+        state_db_enter_thread();
+    }
+    unsigned stretch = atomic_load_explicit(&merging->stretch, memory_order_relaxed);
+    if (stretch != 0 && records >= stretch) {
+        nanosleep(&(struct timespec){.tv_nsec = REST_NS}, NULL);
+        records = 0;
+    }
+    return 0;
+}
+
+static const char *filter_name(void *context)
+{
+    (void)context;
+    return "holdfast.rests";
+}
+
+static void nothing_to_free(void *context)
+{
+    (void)context;
+}
+
+/* ---- the size of files ---- */
+
+uint64_t merging_file_bytes(uint64_t state_bytes)
+{
+    uint64_t bytes = STATE_LEAST_FILE_BYTES;
+    while (bytes < STATE_MOST_FILE_BYTES && state_bytes / bytes > STATE_OPEN_FILES / 2) {
+        bytes *= 2;
+    }
+    return bytes;
+}
+
+char *merging_fit_files(struct merging *merging, rocksdb_t *db, uint64_t state_bytes)
+{
+    uint64_t bytes = merging_file_bytes(state_bytes);
+    if (bytes <= merging->file_bytes) {
+        return NULL;
+    }
+    char file[24];
+    char merge[24];
+    snprintf(file, sizeof file, "%" PRIu64, bytes);
+    snprintf(merge, sizeof merge, "%" PRIu64, bytes * FILES_OF_A_MERGE);
+    const char *const names[] = {"target_file_size_base", "max_compaction_bytes"};
+    const char *const values[] = {file, merge};
+    char *words = NULL;
+    rocksdb_set_options(db, 2, names, values, &words);
+    merging->file_bytes = bytes;
+    return words;
+}
+
+/* ---- life ---- */
+
+struct merging *merging_new(rocksdb_options_t *options)
+{
+    struct merging *merging = memory_zalloc(sizeof *merging);
+    merging->filter =
+        rocksdb_compactionfilter_create(merging, nothing_to_free, keep_record, filter_name);
+    rocksdb_options_set_compaction_filter(options, merging->filter);
+    merging->file_bytes = STATE_LEAST_FILE_BYTES;
+    rocksdb_options_set_target_file_size_base(options, merging->file_bytes);
+    start_thread();
+    return merging;
+}
+
+void merging_free(struct merging *merging)
+{
+    rocksdb_compactionfilter_destroy(merging->filter);
+    free(merging);
+}
