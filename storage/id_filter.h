@@ -26,7 +26,8 @@ struct id_filter;
 
 struct id_filter_options {
     rocksdb_t *db;       /* must outlive it */
-    uint64_t first_keys; /* that the first part is for; each further one is for twice as many */
+    uint64_t first_keys; /* that the first part is for; each further one is for twice as many. So
+                          * many may be forgotten in any case before it is made anew. */
     size_t most_bytes;
 };
 

@@ -89,7 +89,7 @@ bool log_store_is_trimmed(const struct log_store *store, uint64_t index);
 
 /* Removes the segments that lie wholly at or below the index, which a stored snapshot covers. What
  * is left begins at or below index + 1; the segment that holds the last entry always stays. May
- * take long: each removal is synced. */
+ * take long: each removal is synced, and the disk gets pauses (log_segments.h). */
 bool log_store_trim(struct log_store *store, uint64_t up_to_index, struct error *error);
 /* Removes everything; the log goes on at index + 1, after the snapshot that has just been
  * installed (data_directory_install). `begun` is false again. */
