@@ -175,16 +175,20 @@ static bool write_part(struct sorted_file *file, const struct recent_part *part)
     return words == NULL || file_failed(file, words);
 }
 
-static bool take_over(const struct flusher *flusher, struct error *error)
+static bool fit_files(const struct flusher *flusher, struct error *error)
 {
-    const char *paths[] = {file_path(flusher)};
     uint64_t bytes = 0;
     (void)rocksdb_property_int(flusher->db, "rocksdb.live-sst-files-size",
                                &bytes); /* it has that */
     char *words = merging_fit_files(flusher->merging, flusher->db, bytes);
-    if (words == NULL) {
-        rocksdb_ingest_external_file(flusher->db, paths, 1, flusher->take_over, &words);
-    }
+    return words == NULL || state_fail(error, flusher->path, "written", words);
+}
+
+static bool take_over(const struct flusher *flusher, struct error *error)
+{
+    const char *paths[] = {file_path(flusher)};
+    char *words = NULL;
+    rocksdb_ingest_external_file(flusher->db, paths, 1, flusher->take_over, &words);
     return words == NULL || state_fail(error, flusher->path, "written", words);
 }
 
@@ -205,7 +209,7 @@ static bool flush_part(const struct flusher *flusher, const struct recent_part *
         return false;
     }
     pace_await_room(flusher->db);
-    return take_over(flusher, error);
+    return fit_files(flusher, error) && take_over(flusher, error);
 }
 
 static bool flush_and_tell(const struct flusher *flusher, const struct recent_part *part,
@@ -295,6 +299,10 @@ struct flusher *flusher_start(rocksdb_t *db, const rocksdb_options_t *options, c
     flusher->environment = rocksdb_envoptions_create();
     flusher->take_over = rocksdb_ingestexternalfileoptions_create();
     rocksdb_ingestexternalfileoptions_set_move_files(flusher->take_over, 1);
+    if (!fit_files(flusher, error)) {
+        free_flusher(flusher);
+        return NULL;
+    }
     int code = pthread_create(&flusher->thread, NULL, thread_main, flusher);
     if (code != 0) {
         error_set(error, "the state database %s can't be opened: no thread: %s", path,

@@ -20,7 +20,7 @@
 struct flusher;
 
 /* `options` are those of the database; `ids` is told what is written, and may be NULL. Removes what
- * a crash has left of a file. NULL: there is no thread to be had. */
+ * a crash has left of a file. NULL: the disk fails, or there is no thread to be had. */
 struct flusher *flusher_start(rocksdb_t *db, const rocksdb_options_t *options, const char *path,
                               struct recent *recent, struct id_filter *ids, struct merging *merging,
                               struct error *error);

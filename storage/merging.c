@@ -22,13 +22,14 @@
  * next to nothing on a full machine. */
 #define MERGING_NICE 8
 
-/* A stretch takes some 0.1 ms, and no thread that wakes waits longer for it. Merging then has up to
- * a third of a processor. With each file beyond EASY_FILES a stretch is that much longer. */
+/* So many records take some 0.1 ms, and then it rests: merging has a third of a processor. Each
+ * file beyond EASY_FILES adds as many records to the stretch. RocksDB does not show us removals. */
 #define STRETCH_RECORDS 128u
 #define REST_NS         150000
 #define EASY_FILES      14u
 
-/* At most: RocksDB's own rule, which it applies on opening only. */
+/* One merge reads as much as so many files at most: RocksDB's default, which it derives from the
+ * files' size on opening only. */
 #define FILES_OF_A_MERGE 25u
 
 struct merging {

@@ -17,7 +17,7 @@
 struct merging;
 
 /* Makes itself known to the options. Before a database is opened: that would start the thread, one
- * for the process, as any other. */
+ * for the process, at normal priority. */
 struct merging *merging_new(rocksdb_options_t *options);
 void merging_free(struct merging *merging);
 
@@ -26,7 +26,8 @@ void merging_tell(struct merging *merging, unsigned long young_files);
 /* Records between two rests, with so many files; 0: it does not rest. */
 unsigned merging_stretch(unsigned long young_files);
 
-/* Now and then, as the state grows. NULL, or RocksDB's words for why it can't note that down. */
+/* Sets the size of the files that merging makes: at a start, and as the state grows. NULL, or
+ * RocksDB's words if it could not store the option. */
 char *merging_fit_files(struct merging *merging, rocksdb_t *db, uint64_t state_bytes);
 /* How large they are to be in a state of that size. */
 uint64_t merging_file_bytes(uint64_t state_bytes);

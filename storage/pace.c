@@ -54,7 +54,7 @@ uint64_t pace_wait_us(unsigned long files, size_t bytes, uint64_t took_us)
 void pace_commit(struct pace *pace, rocksdb_t *db, size_t bytes)
 {
     pace->bytes += bytes;
-    if (pace->bytes < STEP_BYTES) {
+    if (pace->bytes < STEP_BYTES && pace->since_us != 0) {
         return;
     }
     pace->young_files = young_files(db);

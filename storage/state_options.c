@@ -14,15 +14,17 @@
 #define BLOOM_BITS   10
 #define TABLE_FORMAT 5
 #define BLOCK_BYTES  (8u << 10)
-/* Files that overlap are merged into the first level when they are as large as it may be, some
- * twelve of them; or when they are many, for each costs a read another look. Not sooner by their
- * number: under load RocksDB would then merge them again and again into a first level that it never
- * gets round to emptying. */
+/* Files that overlap are merged into the first level when they are as large as it may be: some
+ * twelve of them. */
 #define FIRST_LEVEL_BYTES      (40u << 20)
 #define FIRST_LEVEL_TURN_BYTES (24u << 20) /* and the node's part of this */
-#define YOUNG_FILES            16
-/* Each level is so many times the one before. On its way a record is rewritten about half as often
- * in each, and what is outdated takes a third more room at most. */
+/* Or when they are many, for each costs a read another look. With fewer, RocksDB under load merges
+ * them again and again into a first level that it never gets round to emptying. */
+#define YOUNG_FILES 16
+/* From so many on RocksDB would have a start and a checkpoint wait for a merge: never. */
+#define STALLING_FILES (2 * (int)PACE_MOST_FILES)
+/* Each level is so many times the one before, up to a state of 40 GiB. A record is rewritten about
+ * half as often in each, and what is outdated takes a third more room. */
 #define LEVEL_TIMES 4
 #define LEVELS      7
 #define READ_BYTES  (1u << 20) /* of a file that is merged, at once */
@@ -32,6 +34,8 @@
 #define OPTIONS_IN_WORDS                                                                           \
     "sst_partitioner_factory={id=SstPartitionerFixedPrefixFactory;length=1};"                      \
     "periodic_compaction_seconds=0"
+/* Open files are kept in 2^n parts, and a full part closes one, however empty the others are. */
+#define OPEN_FILE_PART_BITS 1
 /* RocksDB's text log holds only what it says on opening. As Debian builds it (7.8.3, assertions
  * on), the first line after one that could not be written ends the process by an assertion: a full
  * disk would kill the node without a word. What matters comes back through the calls. */
@@ -120,6 +124,8 @@ static void set_levels(rocksdb_options_t *options, uint64_t node_id)
     rocksdb_options_set_num_levels(options, LEVELS);
     rocksdb_options_set_level_compaction_dynamic_level_bytes(options, 1);
     rocksdb_options_set_level0_file_num_compaction_trigger(options, YOUNG_FILES);
+    rocksdb_options_set_level0_slowdown_writes_trigger(options, STALLING_FILES);
+    rocksdb_options_set_level0_stop_writes_trigger(options, STALLING_FILES);
     rocksdb_options_set_max_bytes_for_level_base(
         options, FIRST_LEVEL_BYTES + turn_part(FIRST_LEVEL_TURN_BYTES, node_id));
     rocksdb_options_set_max_bytes_for_level_multiplier(options, LEVEL_TIMES);
@@ -139,6 +145,7 @@ rocksdb_options_t *state_options_new(uint64_t node_id)
     rocksdb_options_set_max_background_jobs(options, STATE_BACKGROUND_JOBS);
     rocksdb_options_set_bytes_per_sync(options, STATE_SYNC_BYTES);
     rocksdb_options_set_max_open_files(options, STATE_OPEN_FILES);
+    rocksdb_options_set_table_cache_numshardbits(options, OPEN_FILE_PART_BITS);
     set_levels(options, node_id);
 
     rocksdb_options_set_info_log_level(options, INFO_LOG_FATAL);

@@ -415,7 +415,7 @@
 #define ID_FILTER_FIRST_KEYS  (1u << 22)
 /* Files open at once, out of the process's descriptors; index and filter of each are in memory. */
 #define STATE_OPEN_FILES 256
-/* What merging makes them: the larger, the larger the state is. */
+/* The size of the files that merging makes: it grows with the state. */
 #define STATE_LEAST_FILE_BYTES (UINT64_C(8) << 20)
 #define STATE_MOST_FILE_BYTES  (UINT64_C(64) << 20)
 /* Its threads: one that flushes, one that compacts. */
@@ -434,8 +434,8 @@
  * snapshot. */
 #define SNAPSHOT_TRAILING_ENTRIES 4096
 
-/* Files of one checkpoint of the state, and all their bytes: a large state has files of 64 MiB. Its
- * names are far shorter. */
+/* Files of one checkpoint of the state, and all their bytes: a large state has files of 16 to
+ * 64 MiB. Their names are far shorter. */
 #define LIMIT_CHECKPOINT_FILES      16384
 #define LIMIT_CHECKPOINT_BYTES      (UINT64_C(1) << 40)
 #define LIMIT_CHECKPOINT_NAME_BYTES 64

@@ -185,13 +185,36 @@ static void test_a_file_without_a_history_row_is_not_read(void **state)
     rocksdb_set_perf_level(rocksdb_enable_count);
     rocksdb_perfcontext_t *counts = rocksdb_perfcontext_create();
     rocksdb_perfcontext_reset(counts);
+    assert_true(has(LEDGER_KIND_HISTORY, 0));
+    assert_int_equal(rocksdb_perfcontext_metric(counts, rocksdb_block_read_count), 1);
     for (unsigned i = 0; i < 100; i++) {
         assert_false(has(LEDGER_KIND_HISTORY, 2 * i + 1));
     }
     assert_in_range(rocksdb_perfcontext_metric(counts, rocksdb_block_read_count), 0, 10);
-    assert_true(has(LEDGER_KIND_HISTORY, 100));
-    assert_true(rocksdb_perfcontext_metric(counts, rocksdb_block_read_count) > 0);
     rocksdb_perfcontext_destroy(counts);
+}
+
+/* A start and a checkpoint flush, and RocksDB has that wait from one file below these on. */
+static void test_rocksdb_has_nobody_wait_for_a_merge(void **state)
+{
+    (void)state;
+    assert_true(rocksdb_options_get_level0_slowdown_writes_trigger(options) >
+                (int)PACE_MOST_FILES + 2);
+    assert_true(rocksdb_options_get_level0_stop_writes_trigger(options) > (int)PACE_MOST_FILES + 2);
+}
+
+static void test_nodes_begin_to_merge_at_sizes_of_their_own(void **state)
+{
+    (void)state;
+    uint64_t bytes[3];
+    for (size_t i = 0; i < 3; i++) {
+        rocksdb_options_t *own = state_options_new(i + 1);
+        bytes[i] = rocksdb_options_get_max_bytes_for_level_base(own);
+        rocksdb_options_destroy(own);
+    }
+    for (size_t i = 0; i < 3; i++) { /* a young file apart */
+        assert_true(llabs((long long)(bytes[i] - bytes[(i + 1) % 3])) > 4 << 20);
+    }
 }
 
 #define WITH_DB(test) cmocka_unit_test_setup_teardown(test, set_up, tear_down)
@@ -201,6 +224,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_more_files_wait_the_less_it_rests),
         WITH_DB(test_a_merge_rests_and_keeps_each_record),
+        cmocka_unit_test(test_nodes_begin_to_merge_at_sizes_of_their_own),
+        WITH_DB(test_rocksdb_has_nobody_wait_for_a_merge),
         WITH_DB(test_a_merged_file_holds_one_kind),
         WITH_DB(test_files_grow_with_the_state),
         WITH_DB(test_a_file_without_a_history_row_is_not_read),
