@@ -185,7 +185,7 @@ static void test_a_file_without_a_history_row_is_not_read(void **state)
     rocksdb_set_perf_level(rocksdb_enable_count);
     rocksdb_perfcontext_t *counts = rocksdb_perfcontext_create();
     rocksdb_perfcontext_reset(counts);
-    assert_true(has(LEDGER_KIND_HISTORY, 0));
+    assert_true(has(LEDGER_KIND_HISTORY, 100));
     assert_int_equal(rocksdb_perfcontext_metric(counts, rocksdb_block_read_count), 1);
     for (unsigned i = 0; i < 100; i++) {
         assert_false(has(LEDGER_KIND_HISTORY, 2 * i + 1));
