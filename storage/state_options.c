@@ -27,7 +27,7 @@
  * half as often in each, and what is outdated takes a third more room. */
 #define LEVEL_TIMES 4
 #define LEVELS      7
-#define READ_BYTES  (1u << 20) /* of a file that is merged, at once */
+#define READ_BYTES  (256u << 10) /* of a file that is merged, at once */
 /* What the C interface has no calls for. A file holds one kind, so that records whose keys grow
  * with time meet no older ones, and go down the levels without being rewritten. And no file is
  * rewritten just because there is a compaction filter (merging.c). */
