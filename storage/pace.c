@@ -59,7 +59,9 @@ void pace_commit(struct pace *pace, rocksdb_t *db, size_t bytes)
     }
     pace->young_files = young_files(db);
     uint64_t wait_us = pace_wait_us(pace->young_files, pace->bytes, now_us() - pace->since_us);
-    if (wait_us > 0) {
+    if (pace->free_bytes > 0) {
+        pace->free_bytes -= pace->bytes < pace->free_bytes ? pace->bytes : pace->free_bytes;
+    } else if (wait_us > 0) {
         sleep_us(wait_us);
         atomic_fetch_add(&pace->slowed_us, wait_us);
     }

@@ -22,8 +22,11 @@
 /* One commit waits so long at most: far less than an election's timeout is by default. */
 #define PACE_MOST_WAIT_US 50000u
 
-/* All zero at first. */
+/* All zero at first, but for `free_bytes`. */
 struct pace {
+    /* So much more is committed without a wait: what a start applies again, while nobody is served.
+     */
+    size_t free_bytes;
     size_t bytes; /* committed since: */
     uint64_t since_us;
     unsigned long young_files;  /* at that time */

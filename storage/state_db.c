@@ -221,6 +221,7 @@ static bool begin_recent(struct state_db *db, size_t write_buffer_bytes, uint64_
                          struct error *error)
 {
     db->recent = recent_new(write_buffer_bytes, node_id, db->applied_index);
+    db->pace.free_bytes = STATE_WRITE_BUFFERS * write_buffer_bytes;
     db->hot = hot_records_new(LEDGER_KIND_STOCK, STATE_HOT_BYTES);
     db->reader.front.hot = db->hot;
     db->reader.front.recent = db->recent;

@@ -217,6 +217,24 @@ static void test_nodes_begin_to_merge_at_sizes_of_their_own(void **state)
     }
 }
 
+static void test_what_a_start_applies_again_is_not_slowed(void **state)
+{
+    (void)state;
+    char *words = NULL;
+    rocksdb_set_options(db, 1, (const char *[]){"disable_auto_compactions"},
+                        (const char *[]){"true"}, &words);
+    assert_null(words);
+    for (unsigned i = 0; i <= PACE_SLOW_FILES + 1; i++) {
+        add_file("O", 1, 8);
+    }
+    struct pace pace = {.free_bytes = 2000 * MIB};
+    pace_commit(&pace, db, 1000 * MIB);
+    pace_commit(&pace, db, 1000 * MIB);
+    assert_int_equal(pace.slowed_us, 0);
+    pace_commit(&pace, db, 1000 * MIB);
+    assert_int_equal(pace.slowed_us, PACE_MOST_WAIT_US);
+}
+
 #define WITH_DB(test) cmocka_unit_test_setup_teardown(test, set_up, tear_down)
 
 int main(void)
@@ -226,6 +244,7 @@ int main(void)
         WITH_DB(test_a_merge_rests_and_keeps_each_record),
         cmocka_unit_test(test_nodes_begin_to_merge_at_sizes_of_their_own),
         WITH_DB(test_rocksdb_has_nobody_wait_for_a_merge),
+        WITH_DB(test_what_a_start_applies_again_is_not_slowed),
         WITH_DB(test_a_merged_file_holds_one_kind),
         WITH_DB(test_files_grow_with_the_state),
         WITH_DB(test_a_file_without_a_history_row_is_not_read),
