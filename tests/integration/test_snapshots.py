@@ -35,9 +35,9 @@ def bench(cluster, duration, *arguments):
 
 
 def write_orders(cluster):
-    """Some megabytes of state."""
+    """Some megabytes of state, as its files pack it."""
     orders = 0
-    while orders < 12000:
+    while orders < 40000:
         figures = bench(cluster, "300ms", "--batch", 50, "--clients", 2, "--skus", 50)
         orders += figures["ops_per_s"] * figures["seconds"]
 
