@@ -70,6 +70,7 @@ int main(int argc, char **argv)
         die("usage: interop_server grpc | conformance [TYPES]");
     }
     prctl(PR_SET_PDEATHSIG, SIGTERM);
+    signal(SIGPIPE, SIG_IGN); /* as a node does: some clients go before they are answered */
     struct service_table table =
         is_grpc ? grpc_testing_service() : conformance_service(argc == 3 ? argv[2] : NULL);
     struct rpc_server_config config = {
