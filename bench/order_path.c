@@ -16,10 +16,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "admission.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "memory_store.h"
-#include "result_reply.h"
+#include "requests/admission.h"
+#include "requests/result_reply.h"
 
 #define SKUS 100
 

@@ -6,10 +6,10 @@
 #include <signal.h>
 #include <stdio.h>
 
-#include "suggest.h"
-#include "table.h"
-#include "verb.h"
-#include "verbs.h"
+#include "cli/suggest.h"
+#include "cli/verb.h"
+#include "cli/verbs.h"
+#include "output/table.h"
 
 static bool is_any_of(const char *word, const char *const *names)
 {

@@ -1,4 +1,4 @@
-// A table as a file that spreadsheets open: as `holdfast export` writes it (cluster/cell.c), for `holdfast import` reads both.
+// A table as a file that spreadsheets open: as `holdfast export` writes it (cluster/files/cell.c), for `holdfast import` reads both.
 
 /** @typedef {string | number | undefined} Value */
 

@@ -23,8 +23,8 @@
 #include <holdfast/holdfast.h>
 
 #include "clock.h"
+#include "linearizability/order_rules.h"
 #include "load.h"
-#include "order_rules.h"
 #include "report.h"
 
 struct arguments {

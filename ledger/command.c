@@ -10,7 +10,7 @@
 #include <inttypes.h>
 
 #include "base/limits.h"
-#include "lines.h"
+#include "commands/lines.h"
 
 /* Why the text is none of ours; NULL if it is fine. */
 static const char *text_fault(struct bytes text)

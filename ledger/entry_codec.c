@@ -32,7 +32,7 @@
 #include "base/codec.h"
 #include "base/limits.h"
 #include "base/planted.h"
-#include "lines.h"
+#include "commands/lines.h"
 
 enum {
     HEADER_COUNT_AT = 20, /* offset in the header */

@@ -23,12 +23,12 @@
 #define LEDGER_MACHINE_H
 
 #include "base/codec.h"
-#include "key.h"
+#include "commands/lines.h"
 #include "ledger/ledger.h"
 #include "ledger/results.h"
 #include "ledger/settings.h"
 #include "ledger/user.h"
-#include "lines.h"
+#include "records/key.h"
 
 /* A stock as it was read, and the hash it stands with in the digest. */
 struct stock_slot {

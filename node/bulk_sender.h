@@ -4,7 +4,7 @@
  *
  * Bounds: one part waits for each node; a newer one takes its place (who asked has asked again).
  * Threads: the loop's. Nothing here can fail: what is dropped is asked for again
- * (node/core/fetching.c).
+ * (node/core/snapshot/fetching.c).
  */
 #ifndef NODE_BULK_SENDER_H
 #define NODE_BULK_SENDER_H

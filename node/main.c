@@ -9,18 +9,18 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "backup_copy.h"
 #include "build.h"
-#include "config_check.h"
+#include "config/config_check.h"
+#include "config/identity.h"
+#include "config/reload.h"
 #include "daemon/log_file.h"
 #include "daemon/option_holds.h"
 #include "daemon/process.h"
 #include "daemon/service_manager.h"
-#include "identity.h"
 #include "node.h"
-#include "recovery.h"
-#include "reload.h"
-#include "restore.h"
+#include "recovery/backup_copy.h"
+#include "recovery/recovery.h"
+#include "recovery/restore.h"
 
 struct daemon {
     struct node node;

@@ -18,15 +18,15 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "addresses.h"
 #include "api/files.h"
 #include "api/reflection.h"
 #include "build.h"
-#include "call_limits.h"
-#include "core/upgrade.h"
-#include "json_needs.h"
+#include "config/addresses.h"
+#include "core/membership/upgrade.h"
 #include "peers.h"
-#include "service.h"
+#include "requests/call_limits.h"
+#include "requests/json_needs.h"
+#include "services/service.h"
 
 #define DRAIN_MS 10000
 /* No turn of the loop should compute for longer: heartbeats, log and clients wait behind it. */

@@ -12,8 +12,8 @@
  */
 #include "stopping.h"
 
-#include "member_view.h"
 #include "node.h"
+#include "services/member_view.h"
 
 static void hand_over(struct node *node)
 {

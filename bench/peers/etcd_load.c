@@ -18,7 +18,7 @@
 
 #include "base/random.h"
 #include "etcd_kv.pb-c.h"
-#include "histogram.h"
+#include "load/histogram.h"
 #include "rpc/client.h"
 
 #define STOCK_UNITS INT64_C(1000000000000)

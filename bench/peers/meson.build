@@ -5,7 +5,7 @@ etcd_proto = custom_target('proto-etcd_kv',
   command: [protoc, '--plugin=protoc-gen-c=' + protoc_gen_c.full_path(), '-I@CURRENT_SOURCE_DIR@', '--c_out=@OUTDIR@', '@INPUT@'])
 generated += etcd_proto
 etcd_proto_lib = static_library('etcd_proto', etcd_proto, dependencies: protobuf_c, c_args: generated_args)
-executable('etcd_load', 'etcd_load.c', '../../cluster/histogram.c', etcd_proto[1],
+executable('etcd_load', 'etcd_load.c', '../../cluster/load/histogram.c', etcd_proto[1],
   link_with: etcd_proto_lib,
   include_directories: '../../cluster',
   dependencies: [rpc_dep, protobuf_c, uv, math])

@@ -8,8 +8,8 @@
  */
 #include <stdlib.h>
 
-#include "order_rules.h"
-#include "order_table.h"
+#include "linearizability/order_rules.h"
+#include "linearizability/order_table.h"
 
 struct acknowledged {
     struct check *check;

@@ -11,9 +11,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "linearizability/order_table.h"
+#include "linearizability/stock_table.h"
 #include "log_order.h"
-#include "order_table.h"
-#include "stock_table.h"
 
 struct range {
     int64_t least;

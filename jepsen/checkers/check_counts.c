@@ -10,8 +10,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "said_table.h"
-#include "stock_table.h"
+#include "linearizability/said_table.h"
+#include "linearizability/stock_table.h"
 
 /* What somebody has counted of one stock. */
 struct shelf {

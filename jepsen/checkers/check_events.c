@@ -11,8 +11,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "linearizability/stock_table.h"
 #include "log_order.h"
-#include "stock_table.h"
 
 struct read {
     uint32_t consumer;

@@ -18,8 +18,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "linearizability/stock_table.h"
 #include "log_order.h"
-#include "stock_table.h"
 
 /* So few who wait are all served by the entry that brings the units. */
 #define SERVED_AT_ONCE 100

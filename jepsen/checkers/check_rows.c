@@ -9,9 +9,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "linearizability/order_table.h"
+#include "linearizability/stock_table.h"
 #include "log_order.h"
-#include "order_table.h"
-#include "stock_table.h"
 
 struct rows {
     struct check *check;

@@ -16,7 +16,7 @@
  */
 #include <stdlib.h>
 
-#include "order_table.h"
+#include "linearizability/order_table.h"
 
 struct element {
     uint32_t order;

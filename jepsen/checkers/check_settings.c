@@ -19,7 +19,7 @@
 #include <stdlib.h>
 
 #include "check.h"
-#include "said_table.h"
+#include "linearizability/said_table.h"
 
 #define CLOCKS_MS INT64_C(1800000) /* that of who asks against the ledger's, at most */
 

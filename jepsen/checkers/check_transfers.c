@@ -14,8 +14,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "linearizability/order_table.h"
 #include "log_order.h"
-#include "order_table.h"
 
 /* The bounds of a SKU's sum change by so much at a key. */
 struct step {

@@ -20,7 +20,7 @@
 #include "directory.h"
 #include "faults.h"
 #include "interrupt.h"
-#include "order_rules.h"
+#include "linearizability/order_rules.h"
 #include "programs.h"
 #include "provenance.h"
 #include "run_directory.h"

@@ -6,7 +6,7 @@
 
 #include <strings.h>
 
-#include "forwarder.h"
+#include "requests/forwarder.h"
 #include "tls/subject.h"
 
 static void take_token(struct credential *out, struct bytes token)

@@ -17,9 +17,9 @@
 #include <string.h>
 
 #include "base/planted.h"
-#include "members.h"
-#include "timekeeping.h"
-#include "upgrade.h"
+#include "core/membership/members.h"
+#include "core/membership/upgrade.h"
+#include "core/time/timekeeping.h"
 
 uint64_t core_now_ms(const struct core *core)
 {

@@ -1,8 +1,31 @@
 # What a node does, apart from the loop, the sockets and the threads it does it with: no libuv here (tests/link).
 node_core_sources = files(
-  'applier.c', 'backups.c', 'checkpoint_server.c', 'contacts.c', 'core.c', 'digests.c', 'disk_watch.c', 'fetching.c', 'fetching_install.c',
-  'found.c', 'ledger_clock.c', 'log_queue.c', 'members.c', 'opening.c', 'part_envs.c', 'proposer.c', 'reads.c',
-  'registrations.c', 'replica_env.c', 'snapshots.c', 'state_audit.c', 'timekeeping.c', 'upgrade.c', 'view_reads.c', 'waiting.c', 'wall_clocks.c')
-node_core_lib = static_library('node-core', node_core_sources, dependencies: [base_dep, ledger_dep, storage_dep, raft_dep])
+  'applier.c',
+  'core.c',
+  'digests.c',
+  'disk_watch.c',
+  'log_queue.c',
+  'opening.c',
+  'part_envs.c',
+  'proposer.c',
+  'reads.c',
+  'replica_env.c',
+  'state_audit.c',
+  'view_reads.c',
+  'waiting.c',
+  'membership/contacts.c',
+  'membership/found.c',
+  'membership/members.c',
+  'membership/registrations.c',
+  'membership/upgrade.c',
+  'snapshot/backups.c',
+  'snapshot/checkpoint_server.c',
+  'snapshot/fetching.c',
+  'snapshot/fetching_install.c',
+  'snapshot/snapshots.c',
+  'time/ledger_clock.c',
+  'time/timekeeping.c',
+  'time/wall_clocks.c')
+node_core_lib = static_library('node-core', node_core_sources, include_directories: '..', dependencies: [base_dep, ledger_dep, storage_dep, raft_dep])
 node_core_dep = declare_dependency(link_with: node_core_lib, include_directories: '..',
   dependencies: [base_dep, ledger_dep, storage_dep, raft_dep])

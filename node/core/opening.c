@@ -10,7 +10,7 @@
 #include <inttypes.h>
 
 #include "base/planted.h"
-#include "found.h"
+#include "core/membership/found.h"
 #include "part_envs.h"
 #include "replica_env.h"
 #include "state_audit.h"

@@ -7,8 +7,8 @@
 #include "part_envs.h"
 
 #include "base/planted.h"
+#include "core/time/timekeeping.h"
 #include "state_audit.h"
-#include "timekeeping.h"
 
 /* ---- what the digests ask ---- */
 

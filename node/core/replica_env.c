@@ -14,8 +14,8 @@
 #include <inttypes.h>
 
 #include "base/planted.h"
-#include "members.h"
-#include "timekeeping.h"
+#include "core/membership/members.h"
+#include "core/time/timekeeping.h"
 
 #define READ_LOG_MOST 1024
 

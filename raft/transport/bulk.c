@@ -10,7 +10,7 @@
  *
  * Nothing here tries again, looks a name up, or waits for a peer: the connection goes where the
  * ordinary one stands, and while that one is down a question is dropped. Who fetches asks again
- * (node/core/fetching.c), and so makes the next attempt.
+ * (node/core/snapshot/fetching.c), and so makes the next attempt.
  *
  * Invariants: `outgoing` is set in all states but NONE; a peer has one such connection to us, the
  * newest it made, as with the ordinary one; questions go one way over it and parts the other.

@@ -5,11 +5,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "config/option_table.h"
+#include "config/options.h"
 #include "daemon/config_file.h"
 #include "daemon/option_value.h"
 #include "memory_file.h"
-#include "option_table.h"
-#include "options.h"
 #include "storage/data_directory.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

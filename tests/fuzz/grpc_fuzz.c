@@ -6,7 +6,7 @@
  */
 #include <stdlib.h>
 
-#include "grpc_framing.h"
+#include "protocols/grpc_framing.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -1,7 +1,7 @@
 /*
  * grpc_seeds.c - messages, alone and one after the other, and what stands in headers.
  */
-#include "grpc_framing.h"
+#include "protocols/grpc_framing.h"
 #include "seeds.h"
 
 static void add_message(struct buffer *out, struct bytes message)

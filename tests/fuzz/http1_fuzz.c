@@ -3,7 +3,7 @@
  *
  * The first byte of an input says how large the pieces are.
  */
-#include "http1_server_session.h"
+#include "http/http1_server_session.h"
 #include "server_talk.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -4,7 +4,7 @@
  * The first byte of an input says how large the pieces are; what a client begins with in any case
  * is left out.
  */
-#include "http2_server_session.h"
+#include "http/http2_server_session.h"
 #include "server_talk.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 
 #include "base/hash.h"
-#include "http2_client_session.h"
+#include "http/http2_client_session.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

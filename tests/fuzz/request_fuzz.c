@@ -9,12 +9,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "admission.h"
 #include "base/codec.h"
 #include "base/limits.h"
 #include "memory_store.h"
-#include "query_parts.h"
-#include "watch_position.h"
+#include "query/query_parts.h"
+#include "requests/admission.h"
+#include "watch/watch_position.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -7,7 +7,7 @@
 #include "base/codec.h"
 #include "ledger/command.h"
 #include "message_json.h"
-#include "query_parts.h"
+#include "query/query_parts.h"
 #include "seeds.h"
 
 static void add(struct buffer *out, unsigned method, const ProtobufCMessageDescriptor *type,

@@ -7,9 +7,9 @@
 #include <stdlib.h>
 
 #include "base/hash.h"
-#include "call_registry.h"
 #include "grpc/health/v1/health.pb-c.h"
-#include "server_stream.h"
+#include "server/call_registry.h"
+#include "server/server_stream.h"
 
 /* What came of a connection. What is wrong with a request in two ways may be refused for either. */
 struct outcome {

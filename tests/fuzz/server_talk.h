@@ -9,7 +9,7 @@
 #ifndef TESTS_FUZZ_SERVER_TALK_H
 #define TESTS_FUZZ_SERVER_TALK_H
 
-#include "server_session.h"
+#include "server/server_session.h"
 
 typedef struct server_session *(*session_open)(struct call_registry *registry,
                                                void (*wake)(void *owner), void *owner);

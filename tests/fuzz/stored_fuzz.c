@@ -11,8 +11,8 @@
 
 #include "base/codec.h"
 #include "base/hash.h"
-#include "log_batch.h"
-#include "manifest.h"
+#include "directory/manifest.h"
+#include "log/log_batch.h"
 #include "storage/backup.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -2,8 +2,8 @@
  * stored_seeds.c - one of each, as stored_fuzz.c takes them.
  */
 #include "base/codec.h"
-#include "log_batch.h"
-#include "manifest.h"
+#include "directory/manifest.h"
+#include "log/log_batch.h"
 #include "seeds.h"
 #include "storage/backup.h"
 

@@ -8,8 +8,8 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "sheet.h"
-#include "table_file.h"
+#include "files/sheet.h"
+#include "files/table_file.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -12,11 +12,11 @@
 #include "base/amount.h"
 #include "base/first_bytes.h"
 #include "base/limits.h"
-#include "cell.h"
-#include "cell_time.h"
-#include "json.h"
-#include "moment.h"
-#include "spelling.h"
+#include "cli/moment.h"
+#include "cli/spelling.h"
+#include "files/cell.h"
+#include "files/cell_time.h"
+#include "output/json.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

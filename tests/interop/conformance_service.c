@@ -10,10 +10,10 @@
 #include <stdlib.h>
 
 #include "answer.h"
-#include "call.h"
 #include "conformance_types.h"
+#include "protocols/web_face.h"
+#include "server/call.h"
 #include "services.h"
-#include "web_face.h"
 #include "wire.h"
 
 #define PACKAGE   "connectrpc.conformance.v1."

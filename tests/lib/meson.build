@@ -12,6 +12,7 @@ in_memory_dep = declare_dependency(link_with: in_memory_lib, include_directories
 planted_sources = files('planted.c') # the choice of one
 planted_lib = static_library('planted', ledger_sources, storage_log_sources, raft_core_sources, node_core_sources,
   c_args: '-DHOLDFAST_PLANT_BUGS',
+  include_directories: ['../../ledger', '../../storage'],
   dependencies: node_core_dep.partial_dependency(compile_args: true, includes: true, sources: true))
 # Preloaded into a real node: its disk fails as a control file says. Not sanitized, for it comes before the sanitizer's own library; and
 # the calls that it stands in for have two names each, which _FILE_OFFSET_BITS would make one.

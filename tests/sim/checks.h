@@ -159,7 +159,7 @@ void checks_wiped(struct checks *checks, size_t node);
  * empty directory. */
 void checks_spare(struct checks *checks, size_t node);
 void checks_joins(struct checks *checks, size_t node);
-/* Ids are kept: each belongs to one directory for ever (node/core/members.c). */
+/* Ids are kept: each belongs to one directory for ever (node/core/membership/members.c). */
 void checks_keep_ids(struct checks *checks);
 /* The node takes in the other one, whose hello names this incarnation. */
 void checks_welcomed(struct checks *checks, size_t node, size_t other, uint64_t incarnation);

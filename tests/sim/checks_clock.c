@@ -25,7 +25,7 @@
 #define FASTEST_PERMILLE 1133
 #define SLOWEST_PERMILLE 873
 /* A stamp may be slewed by a tenth of what has passed since the last slew, and that may lie
- * SLEW_EVERY_MS (node/core/ledger_clock.c) before the time that is looked at. */
+ * SLEW_EVERY_MS (node/core/time/ledger_clock.c) before the time that is looked at. */
 #define SLEW_EARLIER_MS 10
 /* Two readings of a clock in whole milliseconds; that of the world's time. */
 #define ROUNDING_MS 2

@@ -277,7 +277,7 @@ void checks_told(struct checks *checks, uint64_t operation)
     }
     const struct ledger_result *result = result_of(checks, told);
     /* What the ledger's version does not know yet is malformed only here: nodes don't let it into
-     * the log (node/admission.c). */
+     * the log (node/requests/admission.c). */
     if (result != NULL && result->verdict != LEDGER_OK &&
         result->verdict != LEDGER_MALFORMED_COMMAND) {
         operation_at(checks, told->first)->refused = operation;

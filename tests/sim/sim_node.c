@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "core/upgrade.h"
+#include "core/membership/upgrade.h"
 
 #define FOUND_AT_ONCE 512
 

@@ -190,9 +190,9 @@ bool sim_node_propose(struct sim_node *node, struct proposal *proposal);
 /* Takes a read, unless it is down, knows of no leader or is full. */
 bool sim_node_read(struct sim_node *node, struct state_read *read);
 /* Asks it to change the members. True: it has proposed the change, and has survived that. With
- * `by_rules` as an operator does (node/core/members.c), who never gives an id a second time;
- * without the replica alone is asked: then nodes come back under their ids, with their old logs,
- * which is harder on Raft. */
+ * `by_rules` as an operator does (node/core/membership/members.c), who never gives an id a second
+ * time; without the replica alone is asked: then nodes come back under their ids, with their old
+ * logs, which is harder on Raft. */
 bool sim_node_change_members(struct sim_node *node, const struct replica_change *change,
                              bool by_rules);
 /* Asks it to hand over its leadership to this id, or with 0 to whom it likes. True: it has begun,

@@ -12,7 +12,7 @@
 
 #include <stdlib.h>
 
-#include "core/upgrade.h"
+#include "core/membership/upgrade.h"
 
 /* What a turn costs: a node that wants to go on at once does so after this. */
 #define TURN_US 50

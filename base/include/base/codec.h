@@ -3,10 +3,10 @@
  * the ground of every record, log entry and frame layout of the project.
  *
  * Values are little-endian. Numbers in keys are big-endian, so that byte order is numeric order:
- * they are read with the _be calls, and written by who makes keys of fixed size (ledger/key.c).
- * Errors: a reader that runs past its end, or meets a length beyond what is left, sets `failed` and
- * from then on returns zeros; check it once at the end (reader_finished also refuses bytes that are
- * left over).
+ * they are read with the _be calls, and written by who makes keys of fixed size
+ * (ledger/records/key.c). Errors: a reader that runs past its end, or meets a length beyond what is
+ * left, sets `failed` and from then on returns zeros; check it once at the end (reader_finished
+ * also refuses bytes that are left over).
  *
  * All of it is inline: a record has twenty numbers, and a call for each would cost more than the
  * rest of the work on it.

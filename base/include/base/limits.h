@@ -113,8 +113,8 @@
 /* Largest time at which something ends: a time, and what it may live from then on. */
 #define LIMIT_DUE_MS (2 * LIMIT_TIME_MS)
 /* What one log entry may expire or trim at its head, so that one entry's work is bounded. To each
- * is added what the entry's own commands can have made (ledger/due.c): else a backlog could grow
- * for ever under entries that carry thousands of commands. */
+ * is added what the entry's own commands can have made (ledger/commands/orders/due.c): else a
+ * backlog could grow for ever under entries that carry thousands of commands. */
 #define LIMIT_EXPIRED_ORDERS_PER_ENTRY  200
 #define LIMIT_EXPIRED_LINES_PER_ENTRY   10000
 #define LIMIT_TRIMMED_RECORDS_PER_ENTRY 200

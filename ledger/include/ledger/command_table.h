@@ -2,7 +2,7 @@
  * command_table.h - every command of the ledger in one row, and every field that commands have in
  * one row. From these follow the bytes of log entries (entry_codec.c), the hash of a request
  * (repetition.c), the rules of form (command.c), what executes a command (ledger.c) and how it is
- * read from protobuf (node/command_reader.c).
+ * read from protobuf (node/requests/command_reader.c).
  *
  * A new command is a row here, its request in ledger.proto under the same names and number, and the
  * function that the row names. A new field is a row too, and F(its name) in the rows of the

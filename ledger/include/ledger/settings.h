@@ -21,8 +21,8 @@
 /* As in ledger.proto. */
 enum ledger_setting_kind { SETTING_NUMBER, SETTING_DURATION, SETTING_SWITCH };
 
-/* read_only is the node's to enforce, before a command comes to the log (node/read_only.h): a
- * refusal by the ledger would be the request's answer for good.
+/* read_only is the node's to enforce, before a command comes to the log
+ * (node/requests/read_only.h): a refusal by the ledger would be the request's answer for good.
  *
  * Name; kind; default; least and most that it may be set to; what 0 says, which then may be set,
  * too; what it is. */

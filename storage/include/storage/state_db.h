@@ -47,7 +47,7 @@ bool state_db_close(struct state_db *db, struct error *error);
 struct ledger_store state_db_store(struct state_db *db);
 /* All changes since the last commit, and the applied index, which grows with each one (asserted).
  * Durable once it is flushed; until then the log has it. May wait where the disk, or the merging of
- * files, is slower than the commits (storage/pace.h). */
+ * files, is slower than the commits (storage/state/pace.h). */
 bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *error);
 /* Has a flush or a compaction failed in the background? RocksDB tells a flush's failure at the next
  * commit; a compaction's perhaps never. False: yes, and nothing is written any more. */

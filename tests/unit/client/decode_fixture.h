@@ -4,7 +4,7 @@
 #ifndef TESTS_DECODE_FIXTURE_H
 #define TESTS_DECODE_FIXTURE_H
 
-#include "decode.h"
+#include "codec/decode.h"
 #include "holdfast/v1/ledger.pb-c.h"
 
 /* Why the last decode failed. */

@@ -1,5 +1,5 @@
 # The parts of libholdfast by themselves, its header as other compilers see it, and the whole against a cluster of fake nodes.
-client_private = include_directories('../../../client')
+client_private = include_directories('../../../client/src')
 client_tap = ['CMOCKA_MESSAGE_OUTPUT=TAP']
 
 foreach name : ['decode', 'decode_lists', 'decode_reads']

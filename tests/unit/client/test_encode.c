@@ -13,7 +13,7 @@
 #include <string.h>
 
 #include "base/limits.h"
-#include "encode.h"
+#include "codec/encode.h"
 #include "holdfast/v1/ledger.pb-c.h"
 
 #define NOW_MS 1700000000123

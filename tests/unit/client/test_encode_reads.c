@@ -13,7 +13,7 @@
 #include <string.h>
 
 #include "base/limits.h"
-#include "encode.h"
+#include "codec/encode.h"
 #include "holdfast/v1/ledger.pb-c.h"
 
 static const hf_line LINES[] = {{"A", 1, 2}, {"b\xc3\xa9", 0, 9007199254740991}};

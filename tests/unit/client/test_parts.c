@@ -15,10 +15,10 @@
 #include <string.h>
 
 #include "client_call.h"
+#include "codec/object_arena.h"
 #include "gather.h"
 #include "holdfast/v1/cluster.pb-c.h"
 #include "holdfast/v1/ledger.pb-c.h"
-#include "object_arena.h"
 #include "pauses.h"
 
 /* ---- arena ---- */

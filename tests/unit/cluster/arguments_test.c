@@ -8,8 +8,8 @@
 
 #include <cmocka.h>
 
-#include "arguments.h"
 #include "base/limits.h"
+#include "cli/arguments.h"
 
 /* ---- fixture: a verb with one option of each kind ---- */
 

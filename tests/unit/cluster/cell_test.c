@@ -7,8 +7,8 @@
 #include <time.h>
 
 #include "base/limits.h"
-#include "cell.h"
-#include "cell_time.h"
+#include "files/cell.h"
+#include "files/cell_time.h"
 
 static void names_of_columns(void **state)
 {

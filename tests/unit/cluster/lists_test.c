@@ -8,9 +8,9 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "hold_list.h"
+#include "commands/import/hold_list.h"
+#include "commands/stock/stock_list.h"
 #include "memory_source.h"
-#include "stock_list.h"
 
 #define NOW_MS INT64_C(1795160100000) /* 2026-11-20T07:35:00Z */
 #define MINUTE INT64_C(60000)

@@ -11,8 +11,8 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "distribution.h"
-#include "histogram.h"
+#include "load/distribution.h"
+#include "load/histogram.h"
 
 /* ---- histogram ---- */
 

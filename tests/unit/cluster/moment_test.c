@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "cell_time.h"
-#include "moment.h"
+#include "cli/moment.h"
+#include "files/cell_time.h"
 
 static int64_t at(const char *text)
 {

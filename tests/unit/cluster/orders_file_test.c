@@ -10,8 +10,8 @@
 #include <zlib.h>
 
 #include "base/limits.h"
+#include "load/orders_file.h"
 #include "memory_source.h"
-#include "orders_file.h"
 
 static const struct table_form usual;
 

@@ -12,10 +12,10 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "id_table.h"
-#include "json.h"
-#include "readable.h"
-#include "table.h"
+#include "files/id_table.h"
+#include "output/json.h"
+#include "output/readable.h"
+#include "output/table.h"
 
 static void assert_string_json(const char *text, size_t len, const char *expected)
 {

@@ -5,7 +5,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "playground_processes.h"
+#include "playground/playground_processes.h"
 
 /* A child that has ended, and that nobody has taken in yet. */
 static pid_t ended_child(int status)

@@ -8,8 +8,8 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "load/replay_plan.h"
 #include "memory_source.h"
-#include "replay_plan.h"
 
 /* ---- fixture ---- */
 

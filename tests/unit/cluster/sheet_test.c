@@ -9,10 +9,10 @@
 #include <unistd.h>
 
 #include "base/random.h"
+#include "files/output_file.h"
+#include "files/sheet.h"
+#include "files/table_file.h"
 #include "memory_source.h"
-#include "output_file.h"
-#include "sheet.h"
-#include "table_file.h"
 
 static const char *const columns[] = {"sku", "on_hand", "time", NULL};
 

@@ -15,7 +15,7 @@
 
 #include <holdfast/holdfast.h>
 
-#include "id_table.h"
+#include "files/id_table.h"
 
 /* Room for sixteen million orders or SKUs. */
 #define CHUNK_LEN 4096

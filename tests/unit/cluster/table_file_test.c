@@ -6,8 +6,8 @@
 
 #include "base/limits.h"
 #include "base/random.h"
+#include "files/table_file.h"
 #include "memory_source.h"
-#include "table_file.h"
 
 static const struct table_column columns[] = {{.name = "stock_code"},
                                               {.name = "quantity"},

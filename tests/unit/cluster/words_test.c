@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "words.h"
+#include "cli/words.h"
 
 /* The words with a | after each; or why there are none. */
 static void check(const char *line, const char *expected)

@@ -7,8 +7,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "key.h"
 #include "machine.h"
+#include "records/key.h"
 
 static void build(struct fixture *fixture)
 {

@@ -9,9 +9,9 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "key.h"
-#include "lines.h"
+#include "commands/lines.h"
 #include "random_commands.h"
+#include "records/key.h"
 
 struct listed {
     uint64_t index;

@@ -7,8 +7,8 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "commands/lines.h"
 #include "ledger/command.h"
-#include "lines.h"
 #include "text.h"
 
 static struct ledger_line one_line = {TEXT_INIT("A"), 1, 1};

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "key.h"
+#include "records/key.h"
 
 static const struct ledger_line lines[] = {
     {TEXT_INIT("b"), 2, 7},

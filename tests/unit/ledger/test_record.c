@@ -6,8 +6,8 @@
 
 #include <stdlib.h>
 
-#include "key.h"
 #include "ledger/record.h"
+#include "records/key.h"
 #include "text.h"
 
 #define STOCK_OF_1                                                                                 \

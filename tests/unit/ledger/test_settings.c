@@ -195,8 +195,8 @@ static void a_refusal_names_the_setting(void **state)
     fixture_close(&fixture);
 }
 
-/* The ledger itself goes on: nothing comes to it that should not (node/read_only.h). Who has
- * switched it on stays named, whoever changes something else, and no longer than it lasts. */
+/* The ledger itself goes on: nothing comes to it that should not (node/requests/read_only.h). Who
+ * has switched it on stays named, whoever changes something else, and no longer than it lasts. */
 static void who_wants_it_read_only_is_known(void **state)
 {
     (void)state;

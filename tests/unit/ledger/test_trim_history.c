@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "key.h"
+#include "records/key.h"
 
 /* So many changes of A, one an entry; then B has the last one of a record. */
 static void change(struct fixture *fixture, const char *sku, int count)

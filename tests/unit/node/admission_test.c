@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "admission.h"
 #include "base/limits.h"
 #include "holdfast/v1/ledger.pb-c.h"
-#include "message_check.h"
+#include "requests/admission.h"
+#include "requests/message_check.h"
 
 static struct buffer pack(const ProtobufCMessage *message)
 {

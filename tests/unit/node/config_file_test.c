@@ -6,8 +6,8 @@
 #include <unistd.h>
 
 #include "base/random.h"
+#include "config/options.h"
 #include "daemon/config_file.h"
-#include "options.h"
 
 /* What holdfastd makes of a file with this text. */
 static enum options_outcome read_text(struct bytes text, struct node_options *options,

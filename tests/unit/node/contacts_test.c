@@ -1,7 +1,7 @@
 /* When peers were heard, and which changes of members leave a majority of those that are. */
 #include "cmocka_test.h"
 
-#include "core/contacts.h"
+#include "core/membership/contacts.h"
 
 #define SILENCE_MS 600
 #define NOW_MS     10000

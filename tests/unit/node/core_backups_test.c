@@ -1,6 +1,6 @@
 /*
- * Backups that clients copy from a core (node/core/backups.c): whole and at one index, while the
- * node writes, takes snapshots and runs low on disk.
+ * Backups that clients copy from a core (node/core/snapshot/backups.c): whole and at one index,
+ * while the node writes, takes snapshots and runs low on disk.
  */
 #include "core_snapshot_world.h"
 

@@ -1,7 +1,7 @@
 /*
  * Snapshots that cores offer, serve and fetch: who is far behind gets the state, whatever is lost,
- * damaged, refused or replaced on the way (node/core/checkpoint_server.c, fetching.c; Raft rule
- * 12).
+ * damaged, refused or replaced on the way (node/core/snapshot/checkpoint_server.c, fetching.c; Raft
+ * rule 12).
  */
 #include "core_snapshot_world.h"
 

@@ -1,7 +1,7 @@
 /*
  * What a core has fetched becomes its state: a crash at any point of it recovers, audits and stops
- * come in between, and the real database is carried as the one in memory is (node/core/fetching.c,
- * audit.c; Raft rule 12).
+ * come in between, and the real database is carried as the one in memory is
+ * (node/core/snapshot/fetching.c, audit.c; Raft rule 12).
  */
 #include "core_snapshot_world.h"
 

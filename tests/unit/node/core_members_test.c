@@ -1,9 +1,9 @@
 /*
- * Members that come and go (node/core/members.c): a node that joins gets the log or a snapshot, ids
- * belong to one directory for ever, who was removed is known by it; and what a directory must be
- * told, and need not.
+ * Members that come and go (node/core/membership/members.c): a node that joins gets the log or a
+ * snapshot, ids belong to one directory for ever, who was removed is known by it; and what a
+ * directory must be told, and need not.
  */
-#include "core/members.h"
+#include "core/membership/members.h"
 #include "core_world.h"
 
 #include <stdio.h>

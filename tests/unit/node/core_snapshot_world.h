@@ -7,7 +7,7 @@
 
 #include "core_world.h"
 
-#include "core/snapshots.h"
+#include "core/snapshot/snapshots.h"
 
 /* All nodes are up, and one leads. */
 struct world *world_that_snapshots(size_t node_count, uint64_t snapshot_log_entries);

@@ -1,6 +1,6 @@
 /*
  * Snapshots that cores take, by themselves and when they are asked to: the log is trimmed after
- * them, and a crash at any point of it recovers (node/core/snapshots.c; Raft rule 12).
+ * them, and a crash at any point of it recovers (node/core/snapshot/snapshots.c; Raft rule 12).
  */
 #include "core_snapshot_world.h"
 

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/timekeeping.h"
+#include "core/time/timekeeping.h"
 
 #define HOUR_MS INT64_C(3600000)
 #define YEAR_MS (8760 * HOUR_MS)

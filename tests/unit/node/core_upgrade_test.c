@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/upgrade.h"
+#include "core/membership/upgrade.h"
 
 static struct world *world_of(size_t nodes, uint16_t known)
 {

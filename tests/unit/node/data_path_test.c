@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
-#include "data_path.h"
+#include "config/data_path.h"
 #include "storage/data_directory.h"
 
 /* ---- fixture: an empty directory that is worked in ---- */

@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "hot_skus.h"
+#include "telemetry/hot_skus.h"
 
 static void add(struct hot_skus *hot, const char *kind, unsigned number)
 {

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "holdfast/v1/ledger.pb-c.h"
-#include "json_needs.h"
+#include "requests/json_needs.h"
 
 static void assert_needed(const ProtobufCMessageDescriptor *type, const char *json,
                           const char *expected)

@@ -2,7 +2,7 @@
  * it out, and fair to holds whatever the clocks show. */
 #include "cmocka_test.h"
 
-#include "core/ledger_clock.h"
+#include "core/time/ledger_clock.h"
 
 #define HOUR_MS INT64_C(3600000)
 

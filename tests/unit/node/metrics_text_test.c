@@ -2,7 +2,7 @@
 #include "cmocka_test.h"
 
 #include "rpc/call_times.h"
-#include "service.h"
+#include "services/service.h"
 
 static void assert_text(struct buffer *out, const char *expected)
 {

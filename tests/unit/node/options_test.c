@@ -6,8 +6,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "options.h"
-#include "shared_options.h"
+#include "config/options.h"
+#include "config/shared_options.h"
 
 #define MOST_ARGUMENTS 24
 

@@ -8,7 +8,7 @@
 #include "holdfast/v1/ledger.pb-c.h"
 #include "ledger/command.h"
 #include "memory_store.h"
-#include "query.h"
+#include "query/query.h"
 
 enum { SKUS = 10000 };
 

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "holdfast/v1/ledger.pb-c.h"
-#include "result_reply.h"
+#include "requests/result_reply.h"
 
 #define START_MS 1790000000123
 

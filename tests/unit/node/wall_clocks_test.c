@@ -1,7 +1,7 @@
 /* The nodes' wall clocks: what is known of them, and the time that a majority bears out. */
 #include "cmocka_test.h"
 
-#include "core/wall_clocks.h"
+#include "core/time/wall_clocks.h"
 
 #define DAY_MS INT64_C(86400000)
 #define NOW_MS INT64_C(1750000000000) /* what a right clock shows when monotonic_ms is 1000 */

@@ -6,8 +6,8 @@
 #include "holdfast/v1/ledger.pb-c.h"
 #include "ledger/command.h"
 #include "memory_store.h"
-#include "watch_batch.h"
-#include "watch_position.h"
+#include "watch/watch_batch.h"
+#include "watch/watch_position.h"
 
 /* ---- positions ---- */
 

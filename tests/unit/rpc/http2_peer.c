@@ -7,7 +7,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "grpc_framing.h"
+#include "protocols/grpc_framing.h"
 
 static struct peer_stream *stream_by_id(struct peer *peer, int32_t id)
 {

@@ -8,7 +8,7 @@
 #include <nghttp2/nghttp2.h>
 
 #include "base/bytes.h"
-#include "header_list.h"
+#include "http/header_list.h"
 
 struct peer_stream {
     int32_t id;

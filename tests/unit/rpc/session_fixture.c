@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-#include "server_stream.h"
+#include "server/server_stream.h"
 #include "session_fixture.h"
 
 /* And a failure has a detail. */

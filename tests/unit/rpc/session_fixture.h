@@ -5,9 +5,9 @@
 #ifndef TEST_SESSION_FIXTURE_H
 #define TEST_SESSION_FIXTURE_H
 
-#include "call.h"
+#include "http/http2_server_session.h"
 #include "http2_peer.h"
-#include "http2_server_session.h"
+#include "server/call.h"
 
 struct fixture {
     struct call_registry *registry;

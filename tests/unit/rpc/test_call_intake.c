@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "server_stream.h"
+#include "server/server_stream.h"
 #include "session_fixture.h"
 
 static struct peer_stream *begin(struct fixture *fixture, const char *timeout)

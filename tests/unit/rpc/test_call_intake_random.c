@@ -11,7 +11,7 @@
 #include "base/limits.h"
 #include "base/random.h"
 #include "last_seed.h"
-#include "server_stream.h"
+#include "server/server_stream.h"
 #include "session_fixture.h"
 
 enum { TALKS = 10, LARGEST_MESSAGE = 3000, STALL_MS = 500 };

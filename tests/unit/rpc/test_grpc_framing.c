@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "grpc_framing.h"
+#include "protocols/grpc_framing.h"
 #include "rpc/status.h"
 
 #define LIMIT 1000

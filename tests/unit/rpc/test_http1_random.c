@@ -9,11 +9,11 @@
 
 #include "base/limits.h"
 #include "base/random.h"
-#include "call.h"
 #include "grpc/health/v1/health.pb-c.h"
-#include "http1_server_session.h"
+#include "http/http1_server_session.h"
 #include "last_seed.h"
-#include "server_stream.h"
+#include "server/call.h"
+#include "server/server_stream.h"
 
 enum { CONNECTIONS = 4, CALLS = 64, WORKS = 64, STALL_MS = 500 };
 

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 
 #include "deadline_queue.h"
-#include "header_list.h"
+#include "http/header_list.h"
 #include "loop_turn.h"
 
 /* ---- deadline_queue ---- */

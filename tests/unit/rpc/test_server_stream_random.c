@@ -10,7 +10,7 @@
 
 #include "base/random.h"
 #include "last_seed.h"
-#include "server_stream.h"
+#include "server/server_stream.h"
 #include "session_fixture.h"
 
 enum { STREAMS = 12, MESSAGE_BYTES = 50, STREAM_BYTES = 2000 };

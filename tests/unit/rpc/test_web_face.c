@@ -8,9 +8,9 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "grpc_framing.h"
-#include "http1_server_session.h"
-#include "server_stream.h"
+#include "http/http1_server_session.h"
+#include "protocols/grpc_framing.h"
+#include "server/server_stream.h"
 #include "web_fixture.h"
 
 #define JSON    "Content-Type: application/json\r\n"

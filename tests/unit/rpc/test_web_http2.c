@@ -7,9 +7,9 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "http/http2_server_session.h"
 #include "http2_peer.h"
-#include "http2_server_session.h"
-#include "stream_turn.h"
+#include "server/stream_turn.h"
 #include "web_fixture.h"
 
 static void wake(void *owner)

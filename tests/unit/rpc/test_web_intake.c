@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "server_stream.h"
+#include "server/server_stream.h"
 #include "web_fixture.h"
 
 #define HEAD(method, more)                                                                         \

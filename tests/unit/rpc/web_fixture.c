@@ -7,8 +7,8 @@
 #include <stdlib.h>
 
 #include "grpc/health/v1/health.pb-c.h"
-#include "http1_server_session.h"
-#include "server_stream.h"
+#include "http/http1_server_session.h"
+#include "server/server_stream.h"
 #include "web_fixture.h"
 
 /* ---- methods ---- */

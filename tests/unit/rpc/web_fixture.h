@@ -17,7 +17,7 @@
 #ifndef TEST_WEB_FIXTURE_H
 #define TEST_WEB_FIXTURE_H
 
-#include "call.h"
+#include "server/call.h"
 
 struct web_fixture {
     struct call_registry *registry;

@@ -7,7 +7,7 @@
 
 #include "base/codec.h"
 #include "base/hash.h"
-#include "checkpoint_sum.h"
+#include "snapshot/checkpoint_sum.h"
 
 static void test_list(void **state)
 {

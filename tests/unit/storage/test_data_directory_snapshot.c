@@ -11,7 +11,7 @@
 #include <stdlib.h>
 
 #include "base/hash.h"
-#include "manifest.h"
+#include "directory/manifest.h"
 
 /* Everything in it follows from the index. */
 static struct snapshot snapshot_at(uint64_t index)

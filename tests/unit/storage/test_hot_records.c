@@ -11,7 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "hot_records.h"
+#include "state/hot_records.h"
 
 enum { IDS = 500, GENERATION = 24 << 10 };
 

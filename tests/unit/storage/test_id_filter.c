@@ -14,8 +14,8 @@
 #include <time.h>
 
 #include "base/error.h"
-#include "id_filter.h"
-#include "state_options.h"
+#include "state/id_filter.h"
+#include "state/state_options.h"
 #include "storage/file.h"
 
 enum { FIRST_KEYS = 100, MOST_BYTES = 1 << 20, PATIENCE_MS = 30000 };

@@ -9,8 +9,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "chunks.h"
-#include "large_pages.h"
+#include "state/chunks.h"
+#include "state/large_pages.h"
 
 static bool is_mapped(uint8_t *address)
 {

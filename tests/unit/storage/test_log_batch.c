@@ -6,7 +6,7 @@
 
 #include "base/hash.h"
 #include "base/limits.h"
-#include "log_batch.h"
+#include "log/log_batch.h"
 
 #define ENTRIES 5
 

@@ -3,7 +3,7 @@
  */
 #include "log_fixture.h"
 
-#include "log_index.h"
+#include "log/log_index.h"
 
 #define ENTRIES 2000
 

@@ -5,7 +5,7 @@
 
 #include <errno.h>
 
-#include "log_segments.h"
+#include "log/log_segments.h"
 
 static struct sim_disk *disk_with_segments(uint64_t from, uint64_t to, struct file_system *files)
 {

@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 #include "base/hash.h"
-#include "manifest.h"
+#include "directory/manifest.h"
 
 static const struct manifest sample = {
     .sequence = 41,

@@ -11,9 +11,9 @@
 
 #include "base/limits.h"
 #include "ledger/store.h"
-#include "merging.h"
-#include "pace.h"
-#include "state_options.h"
+#include "state/merging.h"
+#include "state/pace.h"
+#include "state/state_options.h"
 #include "storage/file.h"
 
 #define MIB (UINT64_C(1) << 20)

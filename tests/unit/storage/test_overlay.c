@@ -11,7 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "overlay.h"
+#include "state/overlay.h"
 
 #define KEPT_BYTES (8u << 20)
 

@@ -5,7 +5,7 @@
 
 #include <limits.h>
 
-#include "pace.h"
+#include "state/pace.h"
 
 #define MIB ((size_t)1 << 20)
 

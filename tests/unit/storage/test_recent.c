@@ -17,7 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "recent.h"
+#include "state/recent.h"
 
 enum { IDS = 400, VIEWS = 3, READERS = 3, TABLE_BYTES = 64 << 10 };
 

@@ -23,7 +23,7 @@
 #include <unistd.h>
 
 #include "base/error.h"
-#include "pace.h"
+#include "state/pace.h"
 #include "storage/file.h"
 #include "storage/state_db.h"
 

@@ -1,0 +1,196 @@
+/*
+ * backup_calls.c - the public calls that copy a node's state, with their requests and replies: each
+ * of one node, and safe to repeat.
+ *
+ * A reply that is none: a backup without a name or files, a part without bytes.
+ */
+#include "background.h"
+#include "codec/decode_parts.h"
+#include "holdfast/v1/cluster.pb-c.h"
+#include "method.h"
+
+#define ROOM_BYTES 512
+
+static bool encode(struct request *request, const char *backup_id, const ProtobufCMessage *message)
+{
+    struct buffer *out = &request->call->request;
+    size_t size = protobuf_c_message_get_packed_size(message);
+    if (backup_id == NULL || size > LIMIT_MESSAGE_BYTES) {
+        return error_set(&request->error, "backup_id is %s",
+                         backup_id == NULL ? "NULL" : "far too long");
+    }
+    out->len += protobuf_c_message_pack(message, buffer_reserve(out, size));
+    return true;
+}
+
+/* ---- beginning ---- */
+
+static void fill_backup(hf_backup *backup, struct arena *arena,
+                        const Holdfast__V1__BeginBackupResponse *reply)
+{
+    hf_backup_file *files = arena_zalloc_array(arena, reply->n_files, sizeof(*files));
+    for (size_t i = 0; i < reply->n_files; i++) {
+        files[i] =
+            (hf_backup_file){decode_text(arena, reply->files[i]->name), reply->files[i]->size};
+    }
+    backup->backup_id = decode_text(arena, reply->backup_id);
+    backup->node_id = reply->node_id;
+    backup->cluster_id = decode_text(arena, reply->cluster_id);
+    backup->log_index = reply->log_index;
+    backup->taken_at_ms = decode_timestamp_ms(reply->taken_at);
+    backup->file_count = reply->n_files;
+    backup->files = files;
+}
+
+static hf_verdict decode_backup(void *object, struct bytes reply, uint32_t attempts,
+                                struct error *error)
+{
+    hf_backup *backup = object;
+    struct scratch scratch;
+    const Holdfast__V1__BeginBackupResponse *message =
+        decode_unpack(&scratch, &holdfast__v1__begin_backup_response__descriptor, reply, error);
+    bool good = message != NULL;
+    if (good && (message->backup_id[0] == '\0' || message->n_files == 0)) {
+        good = error_set(error, "the reply names no backup");
+    }
+    if (good) {
+        backup->verdict = HF_OK;
+        backup->message = hf_verdict_text(HF_OK);
+        backup->attempts = attempts;
+        fill_backup(backup, object_arena(object), message);
+    }
+    arena_free(&scratch.arena);
+    return good ? HF_OK : HF_VERDICT_UNSPECIFIED;
+}
+
+static void fail_backup(void *object, const struct reply_failure *failure)
+{
+    hf_backup *backup = object;
+    backup->verdict = failure->verdict;
+    backup->message = arena_copy_string(object_arena(object), failure->message);
+    backup->attempts = failure->attempts;
+}
+
+/* Another one that nobody reads is removed by its node. */
+static const struct reply_shape REPLY_BACKUP = {sizeof(hf_backup), true, decode_backup, fail_backup,
+                                                .says_resent = false};
+
+hf_verdict hf_begin_backup(hf_client *client, const char *endpoint, const hf_call_options *options,
+                           hf_backup **out)
+{
+    struct request request;
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_BACKUP, ROOM_BYTES)) {
+        request_ask_only(&request, endpoint);
+    }
+    return request_wait(&request, METHOD_PATH(begin_backup), options, out);
+}
+
+/* ---- bytes ---- */
+
+static hf_verdict fill_part(hf_backup_part *part, const ProtobufCBinaryData *bytes,
+                            uint32_t attempts, struct error *error)
+{
+    if (bytes->len == 0) {
+        error_set(error, "the reply has no bytes");
+        return HF_VERDICT_UNSPECIFIED;
+    }
+    void *data = arena_alloc(object_arena(part), bytes->len);
+    memcpy(data, bytes->data, bytes->len);
+    part->verdict = HF_OK;
+    part->message = hf_verdict_text(HF_OK);
+    part->attempts = attempts;
+    part->data = data;
+    part->size = bytes->len;
+    return HF_OK;
+}
+
+static hf_verdict decode_part(void *object, struct bytes reply, uint32_t attempts,
+                              struct error *error)
+{
+    struct scratch scratch;
+    const Holdfast__V1__ReadBackupResponse *message =
+        decode_unpack(&scratch, &holdfast__v1__read_backup_response__descriptor, reply, error);
+    hf_verdict verdict = message != NULL ? fill_part(object, &message->data, attempts, error)
+                                         : HF_VERDICT_UNSPECIFIED;
+    arena_free(&scratch.arena);
+    return verdict;
+}
+
+static hf_verdict decode_end(void *object, struct bytes reply, uint32_t attempts,
+                             struct error *error)
+{
+    struct scratch scratch;
+    const Holdfast__V1__FinishBackupResponse *message =
+        decode_unpack(&scratch, &holdfast__v1__finish_backup_response__descriptor, reply, error);
+    hf_verdict verdict = message != NULL ? fill_part(object, &message->description, attempts, error)
+                                         : HF_VERDICT_UNSPECIFIED;
+    arena_free(&scratch.arena);
+    return verdict;
+}
+
+static hf_verdict decode_nothing(void *object, struct bytes reply, uint32_t attempts,
+                                 struct error *error)
+{
+    (void)reply;
+    (void)error;
+    *(hf_backup_part *)object = (hf_backup_part){HF_OK, hf_verdict_text(HF_OK), attempts, NULL, 0};
+    return HF_OK;
+}
+
+static void fail_part(void *object, const struct reply_failure *failure)
+{
+    hf_backup_part *part = object;
+    part->verdict = failure->verdict;
+    part->message = arena_copy_string(object_arena(object), failure->message);
+    part->attempts = failure->attempts;
+}
+
+static const struct reply_shape REPLY_PART = {sizeof(hf_backup_part), true, decode_part, fail_part,
+                                              .says_resent = false};
+static const struct reply_shape REPLY_NOTHING = {sizeof(hf_backup_part), true, decode_nothing,
+                                                 fail_part, .says_resent = false};
+static const struct reply_shape REPLY_END = {sizeof(hf_backup_part), true, decode_end, fail_part,
+                                             .says_resent = false};
+
+hf_verdict hf_read_backup(hf_client *client, const char *endpoint, const char *backup_id,
+                          uint32_t file, uint64_t offset, const hf_call_options *options,
+                          hf_backup_part **out)
+{
+    struct request request;
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_PART, ROOM_BYTES)) {
+        Holdfast__V1__ReadBackupRequest message = HOLDFAST__V1__READ_BACKUP_REQUEST__INIT;
+        message.backup_id = (char *)backup_id;
+        message.file = file;
+        message.offset = offset;
+        request_check(&request, encode(&request, backup_id, &message.base));
+        request_ask_only(&request, endpoint);
+    }
+    return request_wait(&request, METHOD_PATH(read_backup), options, out);
+}
+
+static hf_verdict finish(hf_client *client, const char *endpoint, const char *backup_id,
+                         bool abandons, const hf_call_options *options, hf_backup_part **out)
+{
+    struct request request;
+    if (request_begin(&request, client, REQUEST_WAITS, abandons ? &REPLY_NOTHING : &REPLY_END,
+                      ROOM_BYTES)) {
+        Holdfast__V1__FinishBackupRequest message = HOLDFAST__V1__FINISH_BACKUP_REQUEST__INIT;
+        message.backup_id = (char *)backup_id;
+        message.abandon = abandons;
+        request_check(&request, encode(&request, backup_id, &message.base));
+        request_ask_only(&request, endpoint);
+    }
+    return request_wait(&request, METHOD_PATH(finish_backup), options, out);
+}
+
+hf_verdict hf_finish_backup(hf_client *client, const char *endpoint, const char *backup_id,
+                            const hf_call_options *options, hf_backup_part **out)
+{
+    return finish(client, endpoint, backup_id, false, options, out);
+}
+
+hf_verdict hf_abandon_backup(hf_client *client, const char *endpoint, const char *backup_id,
+                             const hf_call_options *options)
+{
+    return finish(client, endpoint, backup_id, true, options, NULL);
+}

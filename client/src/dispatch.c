@@ -1,0 +1,589 @@
+/*
+ * dispatch.c - see dispatch.h.
+ *
+ * The happy path: the preferred endpoint, which is the leader, answers the first attempt; of calls
+ * that any node can answer as well, one that was drawn.
+ *
+ * What can fail, and what then: no connection, a lost one, time that passes, a node that can't
+ * serve or lost its leadership: the endpoint is suspect for a while, and the call goes to another
+ * one after a pause, with the same bytes, and says `resent` if it may have been executed: then a
+ * refusal is the answer to every attempt. Overload: the same endpoint again after a pause. A
+ * refusal that would only be repeated ends the call at once. `may_have_executed` is true from the
+ * first attempt on whose outcome is not known, and never false again. What went together and is
+ * refused goes again one by one: the refusal is one call's.
+ */
+#include "dispatch.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "codec/encode.h"
+#include "guest.h"
+#include "rpc/client.h"
+
+#define LEADER_METADATA "holdfast-leader"
+
+/* So many requests of a kind are under way before others wait for their answers, */
+#define GATHER_UNDER_WAY 2
+/* and so long they wait at most. */
+#define GATHER_WAIT_MS 2
+
+/* So many attempts outlast an election, and so long are the pauses between them at most. */
+#define ELECTION_ATTEMPTS 10
+#define ELECTION_PAUSE_MS 200
+
+static void attempt(struct call *call);
+static void on_timer(uv_timer_t *timer);
+
+/* ---- ends ---- */
+
+static void end(struct call *call, hf_verdict verdict)
+{
+    assert(verdict != HF_VERDICT_UNSPECIFIED);
+    call->verdict = verdict;
+    call_enter(call, CALL_ENDED);
+    call->ended(call);
+}
+
+static void end_without_answer(struct call *call, hf_verdict verdict, const char *message)
+{
+    assert(verdict < 0);
+    call->shape->set_failure(
+        call->object, &(struct reply_failure){
+                          .verdict = verdict,
+                          .may_have_executed = call->may_have_executed && !call->shape->is_read,
+                          .attempts = call->attempts,
+                          .message = message,
+                      });
+    end(call, verdict);
+}
+
+void dispatch_end_closed(struct call *call)
+{
+    end_without_answer(call, HF_CLOSED, hf_verdict_text(HF_CLOSED));
+}
+
+/* What went wrong with a connection begins with its address, which stands in front of it anyway. */
+static const char *without_address(const char *what, const char *where)
+{
+    size_t len = strlen(where);
+    bool repeated = strncmp(what, where, len) == 0 && strncmp(what + len, ": ", 2) == 0;
+    return repeated ? what + len + 2 : what;
+}
+
+/* Where time runs out before the last attempt has met anything, what the one before met tells more.
+ */
+static void keep_words(struct call *call, const char *where, const char *what)
+{
+    if (call->words == NULL) {
+        call->words = memory_zalloc(sizeof *call->words);
+    }
+    call->words->attempt = call->attempts;
+    snprintf(call->words->where, sizeof call->words->where, "%s", where);
+    error_set(&call->words->what, "%s", without_address(what, where));
+}
+
+/* The words name the last attempt that had something to say: where, and what came of it. */
+static void end_after_attempt(struct call *call, struct attempt_end last, const char *where,
+                              const char *what)
+{
+    hf_verdict verdict = retry_end_verdict(last, call->shape->is_read, call->may_have_executed);
+    struct error message;
+    bool is_judged = call->guest != NULL && (verdict == HF_DENIED || verdict == HF_UNAUTHENTICATED);
+    if (verdict == HF_INVALID_ARGUMENT || verdict == HF_REFUSED || is_judged) {
+        error_set(&message, "%s", what); /* the node says why: that is all there is to say */
+    } else if (last.ran_out_of_time && call->words != NULL) {
+        error_set(&message, "%s (attempt %u, %s: %s)", hf_verdict_text(verdict),
+                  call->words->attempt, call->words->where, call->words->what.text);
+    } else {
+        error_set(&message, "%s (attempt %u, %s: %s)", hf_verdict_text(verdict), call->attempts,
+                  where, without_address(what, where));
+    }
+    end_without_answer(call, verdict, message.text);
+}
+
+/* ---- connections ---- */
+
+static struct rpc_client *open_connection(struct dispatch *dispatch, const char *address,
+                                          struct error *error)
+{
+    struct rpc_client_config config = {.address = address, .tls = dispatch->tls};
+    return rpc_client_open(dispatch->loop, &config, error);
+}
+
+/* The entry of an address that nobody gave at the start, with its connection. NONE and a reason: no
+ * such address, or no place. */
+static size_t find_endpoint(struct dispatch *dispatch, const char *address,
+                            enum endpoint_origin origin, struct error *error)
+{
+    uint64_t now_ms = uv_now(dispatch->loop);
+    void *dropped = NULL;
+    size_t index = endpoints_lookup(&dispatch->endpoints, address);
+    if (index == ENDPOINT_NONE) {
+        struct rpc_client *connection = open_connection(dispatch, address, error);
+        if (connection == NULL) {
+            return ENDPOINT_NONE;
+        }
+        index = endpoints_find(&dispatch->endpoints, address, origin, now_ms, &dropped);
+        if (index == ENDPOINT_NONE) {
+            rpc_client_close(connection, NULL, NULL);
+            error_set(error, "no place for %s: calls are under way to %d other nodes", address,
+                      LIMIT_CLIENT_ENDPOINTS);
+            return ENDPOINT_NONE;
+        }
+        dispatch->endpoints.items[index].connection = connection;
+        if (dropped != NULL) {
+            rpc_client_close(dropped, NULL, NULL);
+        }
+        return index;
+    }
+    return endpoints_find(&dispatch->endpoints, address, origin, now_ms, &dropped);
+}
+
+/* ---- attempts ---- */
+
+static void begin_pause(struct call *call, uint64_t pause_ms)
+{
+    struct dispatch *dispatch = call->dispatch;
+    call->pause_ends_ms = uv_now(dispatch->loop) + pause_ms;
+    call_enter(call, CALL_PAUSING);
+    pauses_push(&dispatch->pauses, call);
+    if (pauses_first(&dispatch->pauses) == call) {
+        int rc = uv_timer_start(&dispatch->timer, on_timer, pause_ms, 0);
+        assert(rc == 0);
+    }
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+    struct dispatch *dispatch = timer->data;
+    uint64_t now_ms = uv_now(dispatch->loop);
+    struct call *first;
+    while ((first = pauses_first(&dispatch->pauses)) != NULL && first->pause_ends_ms <= now_ms) {
+        attempt(pauses_pop(&dispatch->pauses));
+    }
+    dispatch_flush(dispatch);
+    first = pauses_first(&dispatch->pauses); /* another one, if a call has begun to pause */
+    if (first != NULL) {
+        uint64_t pause_ms = first->pause_ends_ms > now_ms ? first->pause_ends_ms - now_ms : 0;
+        int rc = uv_timer_start(timer, on_timer, pause_ms, 0);
+        assert(rc == 0);
+    }
+}
+
+/* The node that answered may name the leader. A dying leader is still named by the others for a
+ * while; endpoints_leader_named sees to that. */
+static void learn_leader(struct dispatch *dispatch, const struct rpc_outcome *outcome)
+{
+    const char *address = rpc_outcome_metadata(outcome, LEADER_METADATA);
+    if (address == NULL || address[0] == '\0') {
+        return;
+    }
+    struct error error; /* an address that is none, or no place: any node will do, it forwards */
+    size_t index = find_endpoint(dispatch, address, ENDPOINT_LEADER, &error);
+    if (index != ENDPOINT_NONE) {
+        endpoints_leader_named(&dispatch->endpoints, index, uv_now(dispatch->loop));
+    }
+}
+
+/* A node would count gathered reads as one call, and of another method. A guest's limits are its
+ * own, and are not known. */
+static void learn_limits(const struct call *call, const struct rpc_outcome *outcome)
+{
+    if (call->gathered_as != GATHERED_NEVER && call->guest == NULL) {
+        call->dispatch->gathers_reads =
+            outcome->status == RPC_OK && rpc_outcome_metadata(outcome, RPC_LIMITED_MARK) == NULL;
+    }
+}
+
+static void learn_endpoint(struct dispatch *dispatch, const struct call *call,
+                           enum attempt_class class)
+{
+    switch (class) {
+    case ATTEMPT_ANSWERED:
+    case ATTEMPT_OVERLOADED:
+    case ATTEMPT_REFUSED:
+        endpoints_answered(&dispatch->endpoints, call->endpoint);
+        break;
+    case ATTEMPT_NOT_EXECUTED:
+    case ATTEMPT_UNKNOWN:
+        endpoints_failed(&dispatch->endpoints, call->endpoint, call->attempt_began_ms,
+                         uv_now(dispatch->loop));
+        break;
+    }
+}
+
+/* A longer pause would add more to a failover than the election takes. A program that has named its
+ * own pauses gets those. */
+static bool awaits_election(const struct call *call, struct attempt_end last)
+{
+    struct retry_backoff backoff = call->dispatch->backoff;
+    return last.class != ATTEMPT_OVERLOADED && call->attempts <= ELECTION_ATTEMPTS &&
+           backoff.min_ms == DEFAULT_BACKOFF_MIN_MS && backoff.max_ms == DEFAULT_BACKOFF_MAX_MS;
+}
+
+static void retry_or_end(struct call *call, struct attempt_end last, const char *where,
+                         const char *what)
+{
+    struct dispatch *dispatch = call->dispatch;
+    bool final = last.class == ATTEMPT_REFUSED || call->only_endpoint != NULL ||
+                 (call->is_asked_once && call->may_have_executed) ||
+                 (last.class == ATTEMPT_OVERLOADED && dispatch->fail_when_overloaded);
+    if (!final) {
+        uint64_t now_ms = uv_now(dispatch->loop);
+        uint64_t left_ms = call->deadline_ms > now_ms ? call->deadline_ms - now_ms : 0;
+        uint64_t pause_ms = retry_pause_ms(dispatch->backoff, call->attempts, last.wait_ms, left_ms,
+                                           random_next(&dispatch->random));
+        if (pause_ms > ELECTION_PAUSE_MS && awaits_election(call, last)) {
+            pause_ms = ELECTION_PAUSE_MS;
+        }
+        if (pause_ms > 0) {
+            begin_pause(call, pause_ms);
+            return;
+        }
+    }
+    end_after_attempt(call, last, where, what);
+}
+
+/* Nobody has said why. A server whose deadline passed a moment before ours says what the status
+ * says anyway. */
+static bool ran_out_of_time(const struct rpc_outcome *outcome)
+{
+    return outcome->status == RPC_DEADLINE_EXCEEDED &&
+           (!outcome->answered || outcome->message[0] == '\0' ||
+            strcmp(outcome->message, rpc_status_text(outcome->status)) == 0);
+}
+
+/* Calls of which programs have always heard HF_DENIED go on to hear it. */
+static bool tells_strangers(const struct call *call)
+{
+    return call->guest != NULL || call->shape == &REPLY_IDENTITY;
+}
+
+static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
+{
+    struct dispatch *dispatch = call->dispatch;
+    struct endpoint *endpoint = &dispatch->endpoints.items[call->endpoint];
+    struct attempt_end last =
+        retry_classify(outcome->status, outcome->answered, outcome->never_sent);
+
+    if (last.class == ATTEMPT_OVERLOADED) {
+        last.wait_ms = rpc_outcome_pause_ms(outcome);
+    }
+    if (outcome->status == RPC_UNAUTHENTICATED && last.class == ATTEMPT_REFUSED &&
+        tells_strangers(call)) {
+        last.refusal = HF_UNAUTHENTICATED;
+    }
+    struct error error;
+    const char *what =
+        outcome->message[0] != '\0' ? outcome->message : rpc_status_text(outcome->status);
+    hf_verdict verdict = HF_VERDICT_UNSPECIFIED;
+    if (last.class == ATTEMPT_ANSWERED) {
+        verdict = call->shape->decode(call->object, outcome->body, call->attempts, &error);
+        if (verdict == HF_VERDICT_UNSPECIFIED) {
+            last.class = ATTEMPT_UNKNOWN;
+            what = error.text;
+        }
+    }
+    call->last_class = last.class;
+    call->may_have_executed |= last.class == ATTEMPT_UNKNOWN;
+    /* A command's is the doubt itself. */
+    last.ran_out_of_time = call->shape->is_read && ran_out_of_time(outcome);
+    if (!last.ran_out_of_time && last.class != ATTEMPT_ANSWERED) {
+        keep_words(call, endpoint->address, what);
+    }
+
+    if (!dispatch->closing) {
+        if (call->only_endpoint == NULL) { /* else it says nothing about where others should go */
+            learn_endpoint(dispatch, call, last.class);
+        }
+        learn_leader(dispatch, outcome);
+        learn_limits(call, outcome);
+    }
+    endpoints_end(&dispatch->endpoints, call->endpoint); /* last: an entry in use is not dropped */
+
+    if (last.class == ATTEMPT_ANSWERED) {
+        end(call, verdict);
+    } else if (dispatch->closing) {
+        dispatch_end_closed(call);
+    } else {
+        retry_or_end(call, last, endpoint->address, what);
+    }
+}
+
+/* ---- to a node ---- */
+
+static void on_attempt_done(void *context, const struct rpc_outcome *outcome)
+{
+    struct call *call = context;
+    struct dispatch *dispatch = call->dispatch;
+    finish_attempt(call, outcome);
+    dispatch_flush(dispatch);
+}
+
+/* The time until when the attempt may take. */
+static uint64_t begin_attempt(struct call *call, size_t index, uint64_t now_ms)
+{
+    uint64_t until_ms = now_ms + call->attempt_timeout_ms;
+    if (call->may_have_executed && call->shape->says_resent && !call->is_resent) {
+        encode_resent(&call->request);
+        call->is_resent = true;
+    }
+    call->endpoint = index;
+    call->attempt_began_ms = now_ms;
+    call->attempts++;
+    call_enter(call, CALL_ATTEMPTING);
+    endpoints_begin(&call->dispatch->endpoints, index, now_ms);
+    return until_ms < call->deadline_ms ? until_ms : call->deadline_ms;
+}
+
+static void send_to(struct call *call, size_t index, uint64_t now_ms, rpc_callback done)
+{
+    struct dispatch *dispatch = call->dispatch;
+    struct rpc_metadata metadata[GUEST_METADATA];
+    size_t metadata_count = guest_tell(call->guest, dispatch->authorization, metadata);
+    uint64_t until_ms = begin_attempt(call, index, now_ms);
+    rpc_client_call(dispatch->endpoints.items[index].connection, call->path,
+                    buffer_bytes(&call->request), until_ms, metadata, metadata_count, done, call);
+}
+
+/* ---- several calls to a node ---- */
+
+struct together {
+    struct dispatch *dispatch;
+    struct call *first;
+    size_t count;
+};
+
+static size_t count_results(struct bytes response)
+{
+    size_t count = 0;
+    struct bytes result;
+    while (gather_next_result(&response, &result)) {
+        count++;
+    }
+    return count;
+}
+
+/* One of them is at fault, and nobody says which; nothing was executed. */
+static void send_alone_next(struct call *call)
+{
+    call->goes_alone = true;
+    call->last_class = ATTEMPT_NOT_EXECUTED;
+    endpoints_answered(&call->dispatch->endpoints, call->endpoint);
+    endpoints_end(&call->dispatch->endpoints, call->endpoint);
+    begin_pause(call, 0);
+}
+
+static void on_together_done(void *context, const struct rpc_outcome *outcome)
+{
+    struct together together = *(struct together *)context;
+    struct dispatch *dispatch = together.dispatch;
+    struct attempt_end last =
+        retry_classify(outcome->status, outcome->answered, outcome->never_sent);
+    bool is_refused = last.class == ATTEMPT_REFUSED && !dispatch->closing;
+    bool has_all = count_results(outcome->body) == together.count;
+    struct bytes rest = outcome->body;
+    free(context);
+    dispatch->gathers[together.first->gathered_as].under_way--;
+    for (struct call *call = together.first, *next; call != NULL; call = next) {
+        struct rpc_outcome part = *outcome;
+        next = call->next;
+        part.body = bytes_of(NULL, 0); /* no reply, if others than asked for have come */
+        if (is_refused) {
+            send_alone_next(call);
+            continue;
+        }
+        if (has_all) {
+            gather_next_result(&rest, &part.body);
+        }
+        finish_attempt(call, &part);
+    }
+    dispatch_flush(dispatch);
+}
+
+/* Of one that has found no other to go with. */
+static void on_only_one_done(void *context, const struct rpc_outcome *outcome)
+{
+    struct call *call = context;
+    call->dispatch->gathers[call->gathered_as].under_way--;
+    on_attempt_done(call, outcome);
+}
+
+static void send_gathered(struct dispatch *dispatch, struct gather *gather)
+{
+    uint64_t now_ms = uv_now(dispatch->loop);
+    size_t index = endpoints_choose(&dispatch->endpoints, now_ms);
+    struct together *together = memory_alloc(sizeof *together);
+    together->dispatch = dispatch;
+    together->first = gather_take(gather, &together->count);
+    gather->under_way++;
+    if (together->count == 1) {
+        struct call *call = together->first;
+        free(together);
+        send_to(call, index, now_ms, on_only_one_done);
+        return;
+    }
+    uint64_t until_ms = UINT64_MAX;
+    const struct guest *guest = NULL;
+    for (struct call *call = together->first; call != NULL; call = call->next) {
+        guest = call->guest; /* of all the same */
+        uint64_t call_until_ms = begin_attempt(call, index, now_ms);
+        until_ms = call_until_ms < until_ms ? call_until_ms : until_ms;
+    }
+    struct buffer request = {0};
+    struct rpc_metadata metadata[GUEST_METADATA];
+    size_t metadata_count = guest_tell(guest, dispatch->authorization, metadata);
+    const char *path = gather_encode(together->first, &request);
+    rpc_client_call(dispatch->endpoints.items[index].connection, path, buffer_bytes(&request),
+                    until_ms, metadata, metadata_count, on_together_done, together);
+    buffer_free(&request);
+}
+
+/* Sends what waits while fewer than so many requests of its kind are under way. True: some still
+ * wait. */
+static bool send_waiting(struct dispatch *dispatch, uint32_t most_under_way)
+{
+    bool some_wait = false;
+    for (size_t kind = 0; kind < GATHERED_KINDS; kind++) {
+        struct gather *gather = &dispatch->gathers[kind];
+        while (gather->count > 0 && gather->under_way < most_under_way) {
+            send_gathered(dispatch, gather);
+        }
+        some_wait |= gather->count > 0;
+    }
+    return some_wait;
+}
+
+static void on_gather_timer(uv_timer_t *timer)
+{
+    send_waiting(timer->data, UINT32_MAX);
+}
+
+void dispatch_flush(struct dispatch *dispatch)
+{
+    if (!dispatch->closing && send_waiting(dispatch, GATHER_UNDER_WAY) &&
+        !uv_is_active((uv_handle_t *)&dispatch->gather_timer)) {
+        int rc = uv_timer_start(&dispatch->gather_timer, on_gather_timer, GATHER_WAIT_MS, 0);
+        assert(rc == 0);
+    }
+}
+
+static bool is_gathered(const struct call *call)
+{
+    return call->gathered_as == GATHERED_COMMANDS ||
+           (call->gathered_as == GATHERED_STOCKS && call->guest == NULL &&
+            call->dispatch->gathers_reads);
+}
+
+static void attempt(struct call *call)
+{
+    struct dispatch *dispatch = call->dispatch;
+    uint64_t now_ms = uv_now(dispatch->loop);
+    if (now_ms >= call->deadline_ms) { /* the loop came late */
+        const struct attempt_end last = {
+            .class = call->attempts > 0 ? call->last_class : ATTEMPT_NOT_EXECUTED,
+            .ran_out_of_time = true,
+        };
+        end_after_attempt(call, last, "not sent", "the deadline passed before it could be");
+        return;
+    }
+    struct gather *gather = &dispatch->gathers[call->gathered_as];
+    if (is_gathered(call) && gather_takes(gather, call, now_ms)) {
+        gather_add(gather, call);
+        return;
+    }
+    if (call->only_endpoint == NULL) {
+        const struct endpoints *endpoints = &dispatch->endpoints;
+        send_to(call,
+                call->is_spread
+                    ? endpoints_choose_any(endpoints, random_next(&dispatch->random), now_ms)
+                    : endpoints_choose(endpoints, now_ms),
+                now_ms, on_attempt_done);
+        return;
+    }
+    struct error error;
+    size_t index = find_endpoint(dispatch, call->only_endpoint, ENDPOINT_ASKED, &error);
+    if (index == ENDPOINT_NONE) {
+        end_without_answer(call, HF_INVALID_ARGUMENT, error.text);
+        return;
+    }
+    send_to(call, index, now_ms, on_attempt_done);
+}
+
+/* ---- life ---- */
+
+bool dispatch_open(struct dispatch *dispatch, uv_loop_t *loop, const struct dispatch_config *config,
+                   struct error *error)
+{
+    *dispatch = (struct dispatch){
+        .loop = loop,
+        .backoff = config->backoff,
+        .fail_when_overloaded = config->fail_when_overloaded,
+        .random = {config->random},
+        .tls = config->tls,
+    };
+    struct endpoints *endpoints = &dispatch->endpoints;
+    if (!endpoints_init(endpoints, config->endpoints, random_next(&dispatch->random), error)) {
+        return false;
+    }
+    int rc = uv_timer_init(loop, &dispatch->timer) + uv_timer_init(loop, &dispatch->gather_timer);
+    assert(rc == 0); /* it only links the handles */
+    dispatch->timer.data = dispatch;
+    dispatch->gather_timer.data = dispatch;
+    for (size_t kind = 0; kind < GATHERED_KINDS; kind++) {
+        gather_init(&dispatch->gathers[kind]);
+    }
+    for (size_t i = 0; i < endpoints->count; i++) {
+        struct endpoint *endpoint = &endpoints->items[i];
+        endpoint->connection = open_connection(dispatch, endpoint->address, error);
+        if (endpoint->connection == NULL) {
+            error_wrap(error, "endpoints");
+            dispatch_close(dispatch);
+            return false;
+        }
+    }
+    return true;
+}
+
+void dispatch_begin(struct dispatch *dispatch, struct call *call)
+{
+    assert(!dispatch->closing && call->state == CALL_QUEUED);
+    call->dispatch = dispatch;
+    attempt(call);
+}
+
+static void close_waiting(struct gather *gather)
+{
+    while (gather->count > 0) {
+        size_t count;
+        for (struct call *call = gather_take(gather, &count), *next; call != NULL; call = next) {
+            next = call->next;
+            dispatch_end_closed(call);
+        }
+    }
+}
+
+void dispatch_close(struct dispatch *dispatch)
+{
+    dispatch->closing = true;
+    struct call *call;
+    while ((call = pauses_pop(&dispatch->pauses)) != NULL) {
+        dispatch_end_closed(call);
+    }
+    pauses_free(&dispatch->pauses);
+    for (size_t kind = 0; kind < GATHERED_KINDS; kind++) {
+        close_waiting(&dispatch->gathers[kind]);
+    }
+    for (size_t i = 0; i < dispatch->endpoints.count; i++) {
+        struct endpoint *endpoint = &dispatch->endpoints.items[i];
+        if (endpoint->connection != NULL) {
+            rpc_client_close(endpoint->connection, NULL, NULL); /* on_attempt_done for each call */
+            endpoint->connection = NULL;
+        }
+    }
+    uv_close((uv_handle_t *)&dispatch->timer, NULL);
+    uv_close((uv_handle_t *)&dispatch->gather_timer, NULL);
+}

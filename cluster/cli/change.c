@@ -1,0 +1,438 @@
+/*
+ * change.c - one command: sent, answered, shown.
+ *
+ * The happy path: hf_call waits for the verdict, which is printed whatever it is: a refusal is an
+ * answer. What can fail: no answer (exit 3), or none that tells (exit 4, with the identity).
+ */
+#include "change.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "commands/admin/user_words.h"
+#include "commands/counts/count_missing.h"
+#include "commands/stock/warehouse.h"
+#include "output/readable.h"
+#include "output/render.h"
+#include "output/tabulate.h"
+
+hf_line *lines_of_operands(struct verb *verb, int first, int64_t warehouse, size_t *count)
+{
+    int operand_count = verb->arguments.operand_count;
+    *count = 0;
+    if (operand_count <= first) {
+        return NULL;
+    }
+    hf_line *lines = memory_alloc((size_t)(operand_count - first) * sizeof *lines);
+    for (int i = first; i < operand_count; i++) {
+        struct error error;
+        struct line_argument line;
+        if (!parse_line(verb->arguments.operands[i], &line, &error)) {
+            verb_misused(verb, error.text);
+            free(lines);
+            return NULL;
+        }
+        lines[(*count)++] = (hf_line){
+            line.sku, line.warehouse != 0 ? line.warehouse : (uint32_t)warehouse, line.quantity};
+    }
+    return lines;
+}
+
+static struct result_parts parts_of(const hf_result *result)
+{
+    struct result_parts parts = {.count = hf_result_count(result),
+                                 .adjustment = hf_result_adjustment(result)};
+    parts.placed = hf_placed_lines(result, &parts.placed_count);
+    parts.backordered = hf_backordered_lines(result, &parts.backordered_count);
+    return parts;
+}
+
+static void print_json(const hf_result *result)
+{
+    struct buffer line = {0};
+    struct json json = json_into(&line);
+    struct result_parts parts = parts_of(result);
+    render_result(&json, result, &parts);
+    verb_print_line(&line);
+    buffer_free(&line);
+}
+
+/* A slip in a SKU makes a stock that nobody wanted: so it is said that there was none. */
+static bool is_new_stock(const hf_command *command, const hf_result *result)
+{
+    const hf_stock *stock = result->stock;
+    return command->kind == HF_SET_STOCK && result->verdict == HF_OK && !result->replayed &&
+           stock != NULL && stock->version == 1 && stock->created_at_ms == stock->updated_at_ms &&
+           stock->last_index == result->log_index; /* else it had this many units already */
+}
+
+/* The same of units that are sent to a stock: which of them made it? A hint, no part of the answer:
+ * where nobody can tell, nothing is said. */
+static void print_new_stocks(struct verb *verb, const hf_request *request, const hf_result *result)
+{
+    const hf_command *command = &request->command;
+    hf_stock_list *list;
+    hf_stock_key *keys = memory_alloc(command->line_count * sizeof *keys);
+    for (size_t i = 0; i < command->line_count; i++) {
+        keys[i] = (hf_stock_key){command->lines[i].sku, request->to_warehouse};
+    }
+    verb_wait(verb);
+    hf_verdict verdict =
+        verb_waited(verb, hf_get_stocks(verb->client, keys, command->line_count, NULL, &list));
+    struct buffer line = {0};
+    for (size_t i = 0; verdict == HF_OK && i < list->count; i++) {
+        const hf_stock_item *item = &list->items[i];
+        if (item->verdict == HF_OK && item->stock.version == 1 &&
+            item->stock.created_at_ms == item->stock.updated_at_ms &&
+            item->stock.last_index == result->log_index) {
+            buffer_printf(&line, "a new stock in warehouse %" PRIu32 ": ", item->stock.warehouse);
+            append_name(&line, bytes_of_string(item->stock.sku));
+            verb_print_line(&line);
+        }
+    }
+    buffer_free(&line);
+    hf_free(list);
+    free(keys);
+}
+
+/* Of a whole warehouse the answer has no number of SKUs. A hint, too. */
+static void append_to_count(struct buffer *line, struct verb *verb, const char *count_id)
+{
+    char number[READABLE_BYTES];
+    struct missing_skus missing;
+    struct error ignored;
+    if (count_missing(verb, count_id, false, &missing, &ignored) == HF_OK) {
+        buffer_printf(line, ", SKUs to count: %s", count_missing_text(&missing, number));
+    }
+}
+
+/* "ORDER_RELEASED: the order was released" tells what was done last: where a part had been sold
+ * before, the order is DEDUCTED. */
+static bool says_state(hf_verdict verdict, hf_order_state state)
+{
+    return (verdict == HF_ORDER_EXPIRED && state == HF_STATE_EXPIRED) ||
+           (verdict == HF_ORDER_RELEASED && state == HF_STATE_RELEASED) ||
+           (verdict == HF_ORDER_DEDUCTED && state == HF_STATE_DEDUCTED) ||
+           (verdict == HF_ORDER_RETURNED && state == HF_STATE_RETURNED);
+}
+
+/* Of what was granted and shows no stock or order: what has happened. */
+static void append_deed(struct buffer *line, const hf_request *request, const hf_result *result)
+{
+    switch ((int)request->command.kind) {
+    case HF_TRANSFER:
+        buffer_printf(line, ", moved to warehouse %" PRIu32, request->to_warehouse);
+        break;
+    case HF_SHIP_TRANSFER:
+        buffer_printf(line, ", %s warehouse %" PRIu32 " until transfer receive takes it in",
+                      request->from_outside ? "expected in" : "on its way to",
+                      request->to_warehouse);
+        if (request->expected_at_ms != 0) { /* "18:00" may be another one than was meant */
+            char time[READABLE_BYTES];
+            buffer_printf(line, "; it is to be there by %s%s",
+                          readable_time(request->expected_at_ms, time),
+                          request->expected_at_ms < clock_wall_ms()
+                              ? ", which has passed: nothing of it is promised to anybody"
+                              : "");
+        }
+        break;
+    case HF_RECEIVE_TRANSFER:
+        buffer_printf(line, ", taken in");
+        break;
+    case HF_CANCEL_TRANSFER:
+        buffer_printf(
+            line, ", what had not come is where it came from, or from outside expected no more");
+        break;
+    case HF_RETIRE_SKU:
+        buffer_printf(line, ", not sold any more; to bring it back: holdfast stock set");
+        break;
+    case HF_REJECT_ADJUSTMENT:
+        buffer_printf(line, ", it is not done, and waits no more");
+        break;
+    case HF_CHANGE_SETTINGS:
+        buffer_printf(line, ", all nodes go by it from log index %" PRIu64 " on",
+                      result->log_index);
+        break;
+    case HF_SET_USER:
+        buffer_printf(line, ", ");
+        append_name(line, bytes_of_string(request->user));
+        buffer_printf(line, " may: ");
+        append_grants(line, request->grants, request->grant_count);
+        if (request->limit_count > 0) {
+            buffer_printf(line, "; at most: ");
+            append_limits(line, request->limits, request->limit_count);
+        }
+        break;
+    case HF_PUT_WAREHOUSE:
+        if (request->has_enabled) {
+            buffer_printf(line, ", orders can%s hold its stock", request->enabled ? "" : "'t");
+        }
+        break;
+    default:
+        break;
+    }
+}
+
+/* Of a refusal: what was perhaps meant instead. */
+static void append_way_out(struct buffer *line, const hf_request *request, const hf_result *result)
+{
+    const hf_command *command = &request->command;
+    static const struct {
+        hf_command_kind kind;
+        hf_verdict verdict;
+        const char *text;
+    } ways[] = {
+        {HF_ADJUST_STOCK, HF_SKU_NOT_FOUND, "for a new SKU: holdfast stock set"},
+        {HF_DEDUCT, HF_ORDER_EXPIRED, "to sell it all the same, if stock allows: --reacquire"},
+        {HF_DEDUCT, HF_ORDER_RELEASED, "to sell it all the same, if stock allows: --reacquire"},
+        {HF_RELEASE, HF_ORDER_DEDUCTED, "to take back what was sold: holdfast order return"},
+        {HF_RESERVE, HF_ORDER_CONFLICT,
+         "to add lines of other SKUs to it: --add-lines; to change its lines: --set-lines"},
+        {HF_EXTEND, HF_ORDER_EXPIRED,
+         "to hold its lines again: holdfast order reserve, with another order id"},
+        {HF_DEDUCT_NOW, HF_ORDER_DEDUCTED, "to sell more: another order id"},
+        {HF_SET_STOCK, HF_BELOW_RESERVED, "if there are no more all the same: --force"},
+        {HF_SUBMIT_COUNT, HF_COUNT_CLOSED, "to see which are open: holdfast count list"},
+        {HF_POST_COUNT, HF_COUNT_CLOSED, "to see which are open: holdfast count list"},
+        {HF_CANCEL_COUNT, HF_COUNT_CLOSED, "to see which are open: holdfast count list"},
+        {HF_APPROVE_ADJUSTMENT, HF_ADJUSTMENT_NOT_FOUND,
+         "to see what does: holdfast stock waiting"},
+        {HF_REJECT_ADJUSTMENT, HF_ADJUSTMENT_NOT_FOUND, "to see what does: holdfast stock waiting"},
+        {HF_SHIP_TRANSFER, HF_ALREADY_EXISTS, "to see it: holdfast transfer list"},
+        {HF_RECEIVE_TRANSFER, HF_TRANSFER_STATE, "to see what is: holdfast transfer list"},
+        {HF_CANCEL_TRANSFER, HF_TRANSFER_STATE, "to see what is: holdfast transfer list"},
+        {HF_ADD_TOKEN, HF_USER_NOT_FOUND, "to make the user: holdfast user set"},
+        {HF_REMOVE_TOKEN, HF_USER_NOT_FOUND, "to see all: holdfast user list"},
+        {HF_REMOVE_USER, HF_USER_NOT_FOUND, "to see all: holdfast user list"},
+    };
+    for (size_t i = 0; i < sizeof ways / sizeof *ways; i++) {
+        if (command->kind == ways[i].kind && result->verdict == ways[i].verdict &&
+            !command->add_lines && !command->reacquire && request->replaces == NULL) {
+            buffer_printf(line, "; %s", ways[i].text);
+        }
+    }
+    if (command->add_lines && result->verdict == HF_ORDER_CONFLICT) {
+        buffer_printf(line, "; to change lines that it has: --set-lines");
+    }
+    if (result->verdict == HF_COUNT_STALE && request->counted_at_ms != 0) {
+        char time[READABLE_BYTES]; /* "21:10" was yesterday's at 21:07 */
+        buffer_printf(line, "; --counted-at is %s", readable_time(request->counted_at_ms, time));
+    }
+    if (command->kind == HF_RECEIVE_TRANSFER && result->verdict == HF_QUANTITY_EXCEEDS_OPEN &&
+        result->failed_line_count > 0) {
+        buffer_printf(line, result->failed_lines[0].available == 0
+                                ? "; a line names the warehouse that it comes from, and holdfast "
+                                  "transfer list TRANSFER shows it"
+                                : "; for what came besides: holdfast stock adjust");
+    }
+    if (request->source_count > 1 && result->failed_line_count > 0) {
+        buffer_printf(line, request->split
+                                ? "; none of --sources has enough: this is the first one"
+                                : "; none of --sources has all lines: this is the first one, and "
+                                  "--split takes each line from another");
+    }
+    if (result->verdict == HF_VERSION_MISMATCH && result->stock == NULL) {
+        buffer_printf(line, "; there is no such stock");
+    }
+    if (result->verdict == HF_SKU_NOT_FOUND && command->sku != NULL) {
+        warehouse_append_hint(line, command->sku);
+    }
+}
+
+/* How far a stocktaking has come; and where orders hold more than there is. */
+static void append_count(struct buffer *line, const hf_request *request, const hf_result *result,
+                         const hf_count_totals *count)
+{
+    char counted[READABLE_BYTES];
+    char posted[READABLE_BYTES];
+    if (count == NULL || result->verdict != HF_OK) {
+        return;
+    }
+    if (request->command.kind == HF_OPEN_COUNT) {
+        if (count->lines > 0) { /* else it is of a whole warehouse, and no number is kept */
+            buffer_printf(line, ", SKUs to count: %s",
+                          readable_number(count->lines - count->counted, counted));
+        }
+        return;
+    }
+    buffer_printf(line, ", SKUs counted: %s", readable_number(count->counted, counted));
+    if (count->lines > count->counted) {
+        buffer_printf(line, " of %s", readable_number(count->lines, counted));
+    }
+    buffer_printf(line, ", posted: %s", readable_number(count->posted, posted));
+    if (request->command.kind == HF_POST_COUNT && result->failed_line_count > 0) {
+        buffer_printf(line,
+                      "; orders hold more (REQUESTED) than there is now (AVAILABLE) of these");
+    }
+}
+
+void change_append_outcome(struct buffer *line, const hf_request *request, const hf_result *result,
+                           const struct result_parts *parts)
+{
+    const hf_command *command = &request->command;
+    buffer_printf(line, "%s", hf_verdict_name(result->verdict));
+    if (result->verdict != HF_OK) {
+        buffer_printf(line,
+                      "%s: ", result->replayed ? " (as this request id was answered before)" : "");
+        append_printable(line, bytes_of_string(result->message));
+    } else if (result->replayed) {
+        /* Where this call has asked more than once, it may have been its own doing. */
+        buffer_printf(line, result->attempts > 1 ? " (an earlier attempt had done it)"
+                                                 : " (it had been done before)");
+    }
+    if (command->kind == HF_ADJUST_STOCK && result->verdict == HF_OK && !result->replayed) {
+        char change[READABLE_BYTES]; /* "5" may have been meant as the new stock */
+        buffer_printf(line, ", changed by %s%s", command->quantity > 0 ? "+" : "",
+                      readable_number(command->quantity, change));
+    }
+    if (command->kind == HF_SET_POLICY && result->stock != NULL) {
+        char kept[READABLE_BYTES];
+        char low[READABLE_BYTES];
+        buffer_printf(line, ", %s kept back from sale, low with %s available",
+                      readable_number(hf_result_details(result)->safety_stock, kept),
+                      readable_number(result->stock->low_stock_threshold, low));
+        if (hf_result_details(result)->backorder_limit > 0) {
+            buffer_printf(line, ", %s sold before they are there",
+                          readable_number(hf_result_details(result)->backorder_limit, kept));
+        }
+    }
+    if (is_new_stock(command, result)) {
+        buffer_printf(line, ", a new stock");
+        if (command->warehouse == 0) {
+            warehouse_append_hint(line, command->sku);
+        }
+    }
+    if (result->order_state != HF_STATE_NONE && !says_state(result->verdict, result->order_state)) {
+        buffer_printf(line, ", the order is %s", hf_order_state_name(result->order_state));
+    }
+    if (result->verdict == HF_OK && !result->replayed) {
+        append_deed(line, request, result);
+    }
+    append_count(line, request, result, parts->count);
+    append_way_out(line, request, result);
+    if (result->verdict == HF_AWAITS_APPROVAL) {
+        buffer_printf(line, "; they say: holdfast stock approve %" PRIu64, parts->adjustment);
+    }
+    if ((command->kind == HF_RELEASE || command->kind == HF_CANCEL) && result->verdict == HF_OK &&
+        !result->existed) {
+        buffer_printf(line,
+                      "; it had not been reserved, and a Reserve that comes later is refused");
+    }
+    if (result->expires_at_ms != 0 && result->verdict == HF_OK) {
+        char time[READABLE_BYTES];
+        buffer_printf(line, ", %s until %s",
+                      command->kind == HF_RETURN_ORDER ? "its units are held again" : "held",
+                      readable_time(result->expires_at_ms, time));
+        if (parts->backordered_count > 0 && command->ttl_ms == 0) {
+            buffer_printf(line, "; if the goods may come later: holdfast order extend ");
+            append_name(line, bytes_of_string(command->order_id));
+            buffer_printf(line, " --ttl TIME");
+        }
+    }
+}
+
+void change_print_failed_lines(const hf_result *result)
+{
+    struct table table;
+    struct buffer hints = {0};
+    if (result->failed_line_count == 0) {
+        return;
+    }
+    table_begin(&table, stdout, failed_line_headings);
+    for (size_t i = 0; i < result->failed_line_count; i++) {
+        const hf_failed_line *line = &result->failed_lines[i];
+        tabulate_failed_line(&table, line);
+        if (line->reason == HF_SKU_NOT_FOUND) {
+            warehouse_append_line_hint(&hints, line->sku, line->requested);
+        }
+    }
+    table_end(&table);
+    if (hints.len > 0) { /* after the first "; " */
+        printf("%.*s\n", (int)hints.len - 2, (const char *)hints.data + 2);
+    }
+    buffer_free(&hints);
+}
+
+static void print_lines(const char *const *headings, const hf_line *lines, size_t count)
+{
+    struct table table;
+    if (count == 0) {
+        return;
+    }
+    table_begin(&table, stdout, headings);
+    for (size_t i = 0; i < count; i++) {
+        tabulate_line(&table, &lines[i]);
+    }
+    table_end(&table);
+}
+
+void change_print_order_lines(const struct result_parts *parts)
+{
+    print_lines(placed_line_headings, parts->placed, parts->placed_count);
+    print_lines(backordered_line_headings, parts->backordered, parts->backordered_count);
+}
+
+static void print_table(struct verb *verb, const hf_request *request, const hf_result *result)
+{
+    struct table table;
+    struct buffer line = {0};
+    struct result_parts parts = parts_of(result);
+    change_append_outcome(&line, request, result, &parts);
+    if (request->command.kind == HF_OPEN_COUNT && result->verdict == HF_OK && parts.count != NULL &&
+        parts.count->lines == 0) {
+        append_to_count(&line, verb, request->count_id);
+    }
+    verb_print_line(&line);
+    buffer_free(&line);
+    change_print_failed_lines(result);
+    change_print_order_lines(&parts);
+    if (result->stock != NULL) {
+        table_begin(&table, stdout, stock_headings);
+        tabulate_stock(&table, result->stock, hf_result_details(result));
+        table_end(&table);
+    }
+}
+
+void change_show(struct verb *verb, const hf_request *request, const hf_result *result)
+{
+    bool makes_stocks =
+        request->command.kind == HF_TRANSFER || request->command.kind == HF_SHIP_TRANSFER;
+    verb->exit_code = exit_code_of(result->verdict);
+    if (verb->output == OUTPUT_JSON) {
+        print_json(result);
+        return;
+    }
+    print_table(verb, request, result);
+    if (makes_stocks && result->verdict == HF_OK && !result->replayed) {
+        print_new_stocks(verb, request, result);
+    }
+}
+
+void change_run(struct verb *verb, const hf_command *command)
+{
+    hf_request request = HF_REQUEST(command->kind);
+    request.command = *command;
+    change_run_request(verb, &request);
+}
+
+bool change_run_request(struct verb *verb, hf_request *request)
+{
+    if (verb_collected(request) || !verb_connect(verb)) {
+        return false;
+    }
+    request->command.request_id = verb->request_id;
+    hf_result *result; /* the library always sets it */
+    verb_wait(verb);
+    hf_verdict verdict = verb_waited(verb, hf_call_request(verb->client, request, NULL, &result));
+    if (verdict < 0) {
+        verb_fail_unanswered(verb, verdict, result->message, result);
+    } else {
+        change_show(verb, request, result);
+    }
+    const hf_count_totals *count = verdict == HF_OK ? hf_result_count(result) : NULL;
+    bool is_left =
+        count != NULL && request->command.kind == HF_POST_COUNT && count->posted < count->counted;
+    hf_free(result);
+    return is_left;
+}

@@ -1,0 +1,109 @@
+/*
+ * help.c - see help.h. Nothing can fail.
+ */
+#include "help.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "base/amount.h"
+#include "output/table.h"
+
+/* Where the help of an option begins. */
+#define LINE_COLUMNS 80
+#define HELP_COLUMN  34
+
+void help_usage(const struct command_syntax *syntax, struct buffer *out)
+{
+    buffer_printf(out, "usage: holdfast %s%s%s [option]...\n", syntax->verb,
+                  *syntax->operands != '\0' ? " " : "", syntax->operands);
+}
+
+void help_default(const struct command_option *option, struct buffer *out)
+{
+    char text[32] = "";
+    if (option->target == NULL) {
+        return;
+    }
+    switch (option->kind) {
+    case OPTION_TEXT:
+    case OPTION_ANY_TEXT:
+        if (*(const char **)option->target != NULL) {
+            buffer_printf(out, "%s", *(const char **)option->target);
+        }
+        return;
+    case OPTION_NUMBER:
+        if (*(int64_t *)option->target != 0) {
+            buffer_printf(out, "%" PRId64, *(int64_t *)option->target);
+        }
+        return;
+    case OPTION_TIME:
+        if (*(int64_t *)option->target != 0) {
+            amount_print((uint64_t) * (int64_t *)option->target, amount_ms, text, sizeof text);
+            buffer_printf(out, "%s", text);
+        }
+        return;
+    case OPTION_CHOICE:
+        buffer_printf(out, "%s", option->choices[*(int *)option->target]);
+        return;
+    case OPTION_FLAG:
+    case OPTION_END:
+        return;
+    }
+}
+
+static void append_option(struct buffer *out, const struct command_option *option)
+{
+    struct buffer form = {0};
+    struct buffer help = {0};
+    struct buffer initial = {0};
+    if (option->letter != '\0') {
+        buffer_printf(&form, "  -%c, --%s", option->letter, option->name);
+    } else {
+        buffer_printf(&form, "      --%s", option->name);
+    }
+    if (option->value_name != NULL) {
+        buffer_printf(&form, " %s", option->value_name);
+    }
+    help_default(option, &initial);
+    buffer_printf(&help, "%s", option->help);
+    if (initial.len > 0) {
+        buffer_printf(&help, " (default: %.*s)", (int)initial.len, (const char *)initial.data);
+    }
+    buffer_append(&help, "", 1);
+    buffer_append_bytes(out, buffer_bytes(&form));
+    if (form.len + 2 > HELP_COLUMN) {
+        buffer_printf(out, "\n%*s", HELP_COLUMN, "");
+    } else {
+        buffer_printf(out, "%*s", (int)(HELP_COLUMN - form.len), "");
+    }
+    append_wrapped(out, HELP_COLUMN, LINE_COLUMNS, (const char *)help.data);
+    buffer_free(&form);
+    buffer_free(&help);
+    buffer_free(&initial);
+}
+
+static void append_options(struct buffer *out, const struct command_option *table)
+{
+    for (const struct command_option *option = table; option->kind != OPTION_END; option++) {
+        append_option(out, option);
+    }
+}
+
+void help_verb(const struct command_syntax *syntax, struct buffer *out)
+{
+    help_usage(syntax, out);
+    buffer_printf(out, "\n");
+    append_wrapped(out, 0, LINE_COLUMNS, syntax->summary);
+    if (syntax->details != NULL) {
+        buffer_printf(out, "\n");
+        append_wrapped(out, 0, LINE_COLUMNS, syntax->details);
+    }
+    buffer_printf(out, "\n");
+    if (syntax->options->kind != OPTION_END) {
+        append_options(out, syntax->options);
+        buffer_printf(out, "\n");
+    }
+    append_options(out, syntax->common);
+    append_options(out, options_always);
+}

@@ -1,0 +1,155 @@
+/*
+ * moment.c - each form in turn, the shortest first. What is left is a cell's (cell_time.h).
+ */
+#include "moment.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+#include "files/cell_time.h"
+
+/* A time that lies ahead by no more may come from a machine whose clock does. */
+#define CLOCKS_DIFFER_MS INT64_C(3600000)
+
+#define DAY_BEGINS "00:00"
+#define DAY_ENDS   "23:59:59.999"
+
+/* "2026-11-20 ", so many days from today. */
+static void write_day(int64_t now_ms, int days, char *out, size_t size)
+{
+    time_t now = (time_t)(now_ms / 1000);
+    struct tm tm;
+    localtime_r(&now, &tm);
+    tm.tm_mday += days;
+    tm.tm_hour = 12; /* there is one each day */
+    tm.tm_isdst = -1;
+    mktime(&tm);
+    strftime(out, size, "%Y-%m-%d ", &tm);
+}
+
+static bool take_on_day(const char *time, int64_t now_ms, int days, int64_t *time_ms)
+{
+    char whole[64];
+    struct error why;
+    write_day(now_ms, days, whole, sizeof whole);
+    size_t len = strlen(whole);
+    size_t wanted = (size_t)snprintf(whole + len, sizeof whole - len, "%s", time);
+    return wanted < sizeof whole - len && cell_time(bytes_of_string(whole), time_ms, &why);
+}
+
+/* "9:00" or "09:00:30" */
+static bool is_time_of_day(const char *text)
+{
+    size_t digits = strspn(text, "0123456789");
+    return digits >= 1 && digits <= 2 && text[digits] == ':';
+}
+
+static bool take_time_of_day(const char *text, enum moment_sense sense, int64_t now_ms,
+                             int64_t *time_ms)
+{
+    if (!is_time_of_day(text) || !take_on_day(text, now_ms, 0, time_ms)) {
+        return false;
+    }
+    int days = sense == MOMENT_PAST && *time_ms > now_ms    ? -1
+               : sense == MOMENT_AHEAD && *time_ms < now_ms ? 1
+                                                            : 0;
+    return days == 0 || take_on_day(text, now_ms, days, time_ms);
+}
+
+/* "today", or "2026-11-20" */
+static bool take_day(const char *text, enum moment_sense sense, int64_t now_ms, int64_t *time_ms)
+{
+    static const char *const days[] = {"yesterday", "today", "tomorrow"};
+    const char *time = sense == MOMENT_AHEAD ? DAY_ENDS : DAY_BEGINS;
+    char whole[64];
+    struct error why;
+    for (int i = 0; i < 3; i++) {
+        if (strcmp(text, days[i]) == 0) {
+            return take_on_day(time, now_ms, i - 1, time_ms);
+        }
+    }
+    int len = snprintf(whole, sizeof whole, "%s %s", text, time);
+    return len > 0 && (size_t)len < sizeof whole &&
+           cell_time(bytes_of_string(whole), time_ms, &why);
+}
+
+/* "2h"; a number alone would be one of what? */
+static bool take_span(const char *text, enum moment_sense sense, int64_t now_ms, int64_t *time_ms)
+{
+    int64_t span_ms;
+    struct error why;
+    if (*text == '\0' || !isalpha((unsigned char)text[strlen(text) - 1]) ||
+        !cell_span(bytes_of_string(text), &span_ms, &why)) {
+        return false;
+    }
+    *time_ms = sense == MOMENT_AHEAD ? now_ms + span_ms : now_ms - span_ms;
+    return true;
+}
+
+bool moment_parse(const char *text, enum moment_sense sense, int64_t now_ms, int64_t *time_ms,
+                  struct error *error)
+{
+    struct error why;
+    *time_ms = now_ms;
+    if (strcmp(text, "now") != 0 && !take_time_of_day(text, sense, now_ms, time_ms) &&
+        !take_day(text, sense, now_ms, time_ms) &&
+        !cell_time(bytes_of_string(text), time_ms, &why) &&
+        !take_span(text, sense, now_ms, time_ms)) {
+        return error_set(error, "is no time, %s",
+                         sense == MOMENT_AHEAD ? MOMENT_AHEAD_HELP : MOMENT_HELP);
+    }
+    if (*time_ms <= 0) {
+        return error_set(error, "lies before 1970");
+    }
+    return sense != MOMENT_PAST || *time_ms <= now_ms + CLOCKS_DIFFER_MS ||
+           error_set(error, "lies ahead");
+}
+
+static bool parse_option(const char *option, const char *text, enum moment_sense sense,
+                         int64_t now_ms, int64_t *time_ms, struct error *error)
+{
+    struct error why;
+    *time_ms = 0;
+    return text == NULL || moment_parse(text, sense, now_ms, time_ms, &why) ||
+           error_set(error, "%s: '%s' %s", option, text, why.text);
+}
+
+bool take_moment(struct verb *verb, const char *option, const char *text, enum moment_sense sense,
+                 int64_t *time_ms)
+{
+    struct error error;
+    return parse_option(option, text, sense, clock_wall_ms(), time_ms, &error) ||
+           verb_misused(verb, error.text);
+}
+
+bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms, int64_t *until_ms,
+                  struct error *error)
+{
+    int64_t before_ms;
+    if (!parse_option("--since", period->since, MOMENT_PAST, now_ms, since_ms, error) ||
+        !parse_option("--until", period->until, MOMENT_END, now_ms, until_ms, error)) {
+        return false;
+    }
+    if (period->since == NULL || period->until == NULL) {
+        return true;
+    }
+    if (is_time_of_day(period->since) && is_time_of_day(period->until) &&
+        take_on_day(period->until, now_ms, -1, &before_ms) && before_ms > *since_ms) {
+        *until_ms = before_ms;
+    }
+    return *until_ms > *since_ms ||
+           error_set(error,
+                     "--until '%s' is not after --since '%s'; a day is its beginning, so all "
+                     "of yesterday is --since yesterday --until today",
+                     period->until, period->since);
+}
+
+bool take_period(struct verb *verb, const struct period *period, int64_t *since_ms,
+                 int64_t *until_ms)
+{
+    struct error error;
+    return period_parse(period, clock_wall_ms(), since_ms, until_ms, &error) ||
+           verb_misused(verb, error.text);
+}

@@ -1,0 +1,467 @@
+/*
+ * verb_client.c - between a verb and the cluster: the client that it opens, what a person sees
+ * while an answer is waited for, and what is said where none comes.
+ *
+ * What can fail: the client's start (exit 2); the call (1, 3 or 4, by its verdict). Ctrl-C at a
+ * terminal ends the wait and not the program, so that the identity of a change that may have been
+ * made can still be told; the program then ends by that signal, as shells expect.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/amount.h"
+#include "base/limits.h"
+#include "commands/admin/every_node.h"
+#include "commands/admin/leadership.h"
+#include "output/json.h"
+#include "reach.h"
+#include "verb.h"
+
+/* How long a node may take to say how it is, when another call has failed. */
+#define PROBE_TIMEOUT_MS 500
+/* How long a cluster may take to start before a person hears that there is none; from one look to
+ * the next; and how long an endpoint may be silent before it counts as one that may answer. */
+#define GRACE_MS      3000
+#define LOOK_AGAIN_MS 100
+#define SILENT_MS     500
+
+/* ---- endpoints ---- */
+
+/* False: more than LIMIT_CLIENT_GIVEN_ENDPOINTS; nothing is left to free. */
+static bool endpoints_split(struct endpoints *endpoints, const char *text)
+{
+    *endpoints = (struct endpoints){.text = memory_strdup(text)};
+    char *rest = endpoints->text;
+    for (char *each; (each = strsep(&rest, ",")) != NULL;) {
+        if (endpoints->count == LIMIT_CLIENT_GIVEN_ENDPOINTS) {
+            endpoints_free(endpoints);
+            return false;
+        }
+        endpoints->each[endpoints->count++] = each;
+    }
+    return true;
+}
+
+void endpoints_free(struct endpoints *endpoints)
+{
+    free(endpoints->text);
+    *endpoints = (struct endpoints){0};
+}
+
+/* The library would look them up, too; but verbs name each node, and ask each. */
+static bool look_up_endpoints(struct verb *verb)
+{
+    struct error error;
+    if (!srv_is_named(verb->endpoints)) {
+        return true;
+    }
+    if (!srv_look_up(verb->endpoints, &verb->found, &error)) {
+        return verb_fail(verb, error.kind == ERROR_ARGUMENT ? EXIT_CODE_USAGE : EXIT_CODE_UNREACHED,
+                         "%s", error.text);
+    }
+    verb->endpoints = verb->found.text;
+    return true;
+}
+
+bool verb_split_endpoints(struct verb *verb, struct endpoints *endpoints)
+{
+    if (!look_up_endpoints(verb)) {
+        return false;
+    }
+    return endpoints_split(endpoints, verb->endpoints) ||
+           verb_fail(verb, EXIT_CODE_USAGE, "more than %d endpoints", LIMIT_CLIENT_GIVEN_ENDPOINTS);
+}
+
+/* ---- the client ---- */
+
+/* Who does it, for the history, where a command does not say. */
+static bool find_actor(struct verb *verb, const char **actor)
+{
+    const char *given = getenv("HOLDFAST_ACTOR");
+    const char *user = getenv("USER");
+    *actor = given != NULL ? given : user;
+    if (*actor == NULL || **actor == '\0') {
+        *actor = NULL;
+    } else if (strlen(*actor) > LIMIT_TEXT_BYTES || !bytes_is_utf8(bytes_of_string(*actor))) {
+        *actor = NULL;
+        return given == NULL ||
+               verb_fail(verb, EXIT_CODE_USAGE,
+                         "HOLDFAST_ACTOR is longer than %d bytes, or not valid UTF-8",
+                         LIMIT_TEXT_BYTES);
+    }
+    return true;
+}
+
+/* NULL: plain. */
+static bool find_tls(struct verb *verb, const hf_tls **tls)
+{
+    *tls = NULL;
+    if (verb->tls.ca_file == NULL) {
+        return (verb->tls.certificate_file == NULL && verb->tls.key_file == NULL) ||
+               verb_fail(verb, EXIT_CODE_USAGE,
+                         "--tls-cert and --tls-key go with --tls-ca (HOLDFAST_TLS_CA), which says "
+                         "whose certificates the nodes must have");
+    }
+    if (strcmp(verb->tls.ca_file, "system") == 0) {
+        verb->tls.ca_file = NULL;
+    }
+    verb->tls.size = sizeof verb->tls;
+    *tls = &verb->tls;
+    return true;
+}
+
+/* The first line of the file. */
+static bool read_token(struct verb *verb, char token[LIMIT_TOKEN_BYTES + 2])
+{
+    FILE *file = fopen(verb->token_file, "re");
+    if (file == NULL || fgets(token, LIMIT_TOKEN_BYTES + 2, file) == NULL) {
+        const char *why = file == NULL || ferror(file) ? strerror(errno) : "it is empty";
+        verb_fail(verb, EXIT_CODE_USAGE, "--token-file %s: %s", verb->token_file, why);
+        if (file != NULL) {
+            fclose(file);
+        }
+        return false;
+    }
+    fclose(file);
+    token[strcspn(token, " \t\r\n")] = '\0';
+    return true;
+}
+
+/* Where the token is that is shown; NULL: there is none. An option counts for more than the
+ * environment. Never a token in the arguments: every user of the machine can read them. */
+static const char *token_source(const struct verb *verb)
+{
+    const char *token = getenv("HOLDFAST_TOKEN");
+    if (verb->token_file != NULL && (token == NULL || verb->token_given)) {
+        return verb->token_file;
+    }
+    return token != NULL && *token != '\0' ? "HOLDFAST_TOKEN" : NULL;
+}
+
+static bool show_token(struct verb *verb)
+{
+    char read[LIMIT_TOKEN_BYTES + 2];
+    const char *source = token_source(verb);
+    if (source == NULL) {
+        return true;
+    }
+    bool is_file = source == verb->token_file;
+    if (is_file && !read_token(verb, read)) {
+        return false;
+    }
+    const char *token = is_file ? read : getenv("HOLDFAST_TOKEN");
+    return token == NULL || *token == '\0' || hf_client_set_token(verb->client, token) == HF_OK ||
+           verb_fail(verb, EXIT_CODE_USAGE, "%s: %s", source, hf_last_error());
+}
+
+bool verb_open(struct verb *verb)
+{
+    hf_options options;
+    if (verb->client != NULL) {
+        return true;
+    }
+    hf_options_init(&options);
+    if (!find_actor(verb, &options.actor)) {
+        return false;
+    }
+    if (strstr(verb->endpoints, "://") != NULL) { /* as a browser's address bar has it */
+        return verb_fail(verb, EXIT_CODE_USAGE,
+                         "endpoints: \"%s\" has a URL: write HOST:PORT alone, as 127.0.0.1:7070",
+                         verb->endpoints);
+    }
+    if (!look_up_endpoints(verb)) {
+        return false;
+    }
+    options.endpoints = verb->endpoints;
+    options.timeout_ms = (uint32_t)verb->timeout_ms;
+    const hf_tls *tls;
+    if (!find_tls(verb, &tls)) {
+        return false;
+    }
+    verb->client = hf_client_open_tls(&options, tls);
+    if (verb->client == NULL) {
+        return verb_fail(verb, EXIT_CODE_USAGE, "%s", hf_last_error());
+    }
+    return show_token(verb);
+}
+
+static void fail_unreached(struct verb *verb, const char *reason, bool listens, const char *more)
+{
+    verb_fail(verb, EXIT_CODE_UNREACHED, "no node answered at %s: %s%s%s", verb->endpoints, reason,
+              listens ? "" : "; is a cluster running? start one with: holdfast playground", more);
+}
+
+/* A cluster may be just starting: so long nobody is sent away. */
+static bool await_listener(struct verb *verb, const struct endpoints *endpoints)
+{
+    const struct timespec pause = {.tv_nsec = LOOK_AGAIN_MS * 1000000L};
+    struct error reason = {0};
+    uint64_t until_ns = clock_now_ns() + GRACE_MS * UINT64_C(1000000);
+    bool found;
+    while (!(found = reach_any(endpoints, SILENT_MS, &reason)) && clock_now_ns() < until_ns) {
+        progress_line("nobody listens at %s yet: %s", verb->endpoints, reason.text);
+        nanosleep(&pause, NULL);
+    }
+    progress_clear();
+    if (!found) {
+        fail_unreached(verb, reason.text, false,
+                       "; to wait longer for one that starts: --timeout 10s");
+    }
+    return found;
+}
+
+bool verb_connect(struct verb *verb)
+{
+    struct endpoints endpoints;
+    if (verb->client != NULL || verb->timeout_given || !verb_is_watched(verb)) {
+        return verb_open(verb);
+    }
+    bool connected = verb_open(verb) && verb_split_endpoints(verb, &endpoints);
+    if (connected) {
+        connected = await_listener(verb, &endpoints);
+        endpoints_free(&endpoints);
+    }
+    return connected;
+}
+
+/* ---- waiting ---- */
+
+static volatile sig_atomic_t interrupted;
+
+static void on_interrupt(int signal_number)
+{
+    (void)signal_number;
+    interrupted = 1;
+}
+
+/* On the ticker's thread. The call under way returns with HF_CLOSED. */
+static void end_if_interrupted(void *user)
+{
+    struct verb *verb = user;
+    if (interrupted && verb->client != NULL) {
+        hf_client_close(verb->client);
+        verb->client = NULL;
+    }
+}
+
+/* Is there no node at all? Then why, in words. */
+static bool find_no_node(const struct verb *verb, const struct endpoints *endpoints,
+                         struct error *reason)
+{
+    struct nodes nodes;
+    if (!reach_any(endpoints, SILENT_MS, reason)) {
+        return true;
+    }
+    nodes_ask(&nodes, verb->client, endpoints, PROBE_TIMEOUT_MS);
+    bool found = nodes_authority(&nodes) != NULL;
+    if (!found) {
+        const char *cause;
+        int len = verb_cause_of(nodes.items[0].status->message, &cause);
+        error_set(reason, "%.*s", len, cause);
+    }
+    nodes_free(&nodes);
+    return !found;
+}
+
+/* On the ticker's thread, before it shows anything. The library tries as long as it was told, for a
+ * cluster that starts; whoever waits, and a script's log, hear why. */
+static void tell_no_node(void *user)
+{
+    struct verb *verb = user;
+    struct endpoints endpoints;
+    struct error reason;
+    char limit[32];
+    if (verb->told_waiting || !endpoints_split(&endpoints, verb->endpoints)) {
+        return;
+    }
+    if (find_no_node(verb, &endpoints, &reason)) {
+        amount_print((uint64_t)verb->timeout_ms, amount_ms, limit, sizeof limit);
+        verb_note(verb, "no node answers at %s yet: %s; trying for %s", verb->endpoints,
+                  reason.text, limit);
+        verb->told_waiting = true;
+    }
+    endpoints_free(&endpoints);
+}
+
+void verb_wait(struct verb *verb)
+{
+    if (interrupted) { /* after the last answer */
+        verb_end(verb);
+    }
+    verb->waiting = (struct ticker){
+        .what = "no answer yet from",
+        .whom = verb->endpoints,
+        .on_tick = end_if_interrupted,
+        .on_delay = tell_no_node,
+        .user = verb,
+    };
+    ticker_begin(&verb->waiting);
+    if (verb->waiting.has_thread && progress_is_seen()) {
+        signal(SIGINT, on_interrupt);
+    }
+}
+
+hf_verdict verb_waited(struct verb *verb, hf_verdict verdict)
+{
+    ticker_end(&verb->waiting);
+    if (!interrupted && progress_is_seen()) {
+        signal(SIGINT, SIG_DFL);
+    }
+    return verdict;
+}
+
+void verb_end_if_interrupted(void)
+{
+    if (interrupted) {
+        signal(SIGINT, SIG_DFL);
+        raise(SIGINT);
+    }
+}
+
+/* ---- no answer ---- */
+
+/* A program that reads JSON gets the identity where it looks for the answer. */
+static void print_unknown_outcome(const hf_result *result)
+{
+    struct buffer line = {0};
+    struct json json = json_into(&line);
+    json_object_begin(&json);
+    json_field_text(&json, "verdict", hf_verdict_name(result->verdict));
+    json_field_text(&json, "message", result->message);
+    if (result->request_id != NULL) {
+        json_field_text(&json, "request_id", result->request_id);
+        json_field_time(&json, "requested_at", result->requested_at_ms);
+    }
+    json_object_end(&json);
+    verb_print_line(&line);
+    buffer_free(&line);
+}
+
+int verb_cause_of(const char *message, const char **cause)
+{
+    *cause = message;
+    for (const char *at = message; (at = strstr(at, ": ")) != NULL;) {
+        at += 2;
+        *cause = at;
+    }
+    return (int)strcspn(*cause, ")");
+}
+
+/* A read that could have asked any one node. */
+static bool has_stale(const struct verb *verb)
+{
+    const struct command_option *option = verb->syntax->options;
+    while (option->kind != OPTION_END && strcmp(option->name, "stale") != 0) {
+        option++;
+    }
+    return option->kind != OPTION_END;
+}
+
+/* Nobody there, or somebody who could not help? A person has to do something else about each, so
+ * the nodes are asked how they are. */
+static void tell_unreachable(struct verb *verb, const struct endpoints *endpoints,
+                             const char *message)
+{
+    struct nodes nodes;
+    struct buffer text = {0};
+    struct error ignored;
+    nodes_ask(&nodes, verb->client, endpoints, PROBE_TIMEOUT_MS);
+    if (nodes_leader(&nodes) != NULL) {
+        verb_fail(verb, EXIT_CODE_UNREACHED, "%s; see: holdfast cluster status", message);
+    } else if (nodes_authority(&nodes) != NULL) {
+        leadership_append(&text, &nodes);
+        verb_fail(verb, EXIT_CODE_UNREACHED,
+                  "no node could do it, and nothing was changed. %.*s; see: holdfast cluster "
+                  "status%s",
+                  (int)text.len, (const char *)text.data,
+                  has_stale(verb) ? "; to read from any one node: --stale" : "");
+    } else {
+        const char *cause;
+        int len = verb_cause_of(nodes.items[0].status->message, &cause);
+        bool listens = reach_any(endpoints, SILENT_MS, &ignored);
+        buffer_printf(&text, "%.*s", len, cause);
+        buffer_append(&text, "", 1);
+        fail_unreached(verb, (const char *)text.data, listens, "");
+    }
+    buffer_free(&text);
+    nodes_free(&nodes);
+}
+
+static void fail_unreachable(struct verb *verb, const char *message)
+{
+    struct endpoints endpoints;
+    if (verb_split_endpoints(verb, &endpoints)) {
+        tell_unreachable(verb, &endpoints, message);
+        endpoints_free(&endpoints);
+    }
+}
+
+/* The node speaks of headers and certificates; here these have options. "": it has not denied
+ * anything. */
+static const char *explain_denial(const struct verb *verb, hf_verdict verdict, struct error *words)
+{
+    const char *source = token_source(verb);
+    if (verdict != HF_DENIED) {
+        return "";
+    }
+    if (source != NULL) {
+        error_set(words, "; the token shown is that of %s", source);
+    } else {
+        error_set(words, "; no token was shown: --token-file FILE or HOLDFAST_TOKEN has one");
+    }
+    return words->text;
+}
+
+void verb_fail_unanswered(struct verb *verb, hf_verdict verdict, const char *message,
+                          const hf_result *result)
+{
+    enum exit_code code = exit_code_of(verdict);
+    if (verdict == HF_UNREACHABLE) {
+        fail_unreachable(verb, message);
+    } else if (verdict == HF_CLOSED && (result == NULL || !result->may_have_executed)) {
+        verb_fail(verb, code, "interrupted%s", result != NULL ? "; nothing was changed" : "");
+    } else if (code == EXIT_CODE_OUTCOME_UNKNOWN && result != NULL && result->request_id != NULL) {
+        verb_fail(verb, code,
+                  "%s; to learn what became of it, run the same command again within a day with "
+                  "--request-id %s",
+                  verdict == HF_CLOSED ? "interrupted, and it may have been done" : message,
+                  result->request_id);
+    } else {
+        struct error words;
+        verb_fail(verb, code, "%s%s", message, explain_denial(verb, verdict, &words));
+    }
+    if (code == EXIT_CODE_OUTCOME_UNKNOWN && result != NULL && verb->output == OUTPUT_JSON) {
+        print_unknown_outcome(result);
+    }
+}
+
+void verb_fail_node(struct verb *verb, const char *node, hf_verdict verdict, const char *message,
+                    const char *more)
+{
+    enum exit_code before = verb->exit_code;
+    enum exit_code code = exit_code_of(verdict);
+    code = code == EXIT_CODE_USAGE ? EXIT_CODE_USAGE : EXIT_CODE_UNREACHED;
+    /* One node was asked, once: of all that the library has to say, only the cause is news. */
+    const char *cause = message;
+    int len = verdict == HF_UNREACHABLE ? verb_cause_of(message, &cause) : (int)strlen(message);
+    struct error words;
+    verb_fail(verb, code, "%s: %.*s%s%s", node, len, cause, explain_denial(verb, verdict, &words),
+              more);
+    verb->exit_code = before == EXIT_CODE_USAGE ? before : code;
+}
+
+bool verb_fail_all_nodes(struct verb *verb, const struct endpoints *endpoints)
+{
+    struct error ignored; /* each node has told its reason */
+    return verb_fail(verb, EXIT_CODE_UNREACHED, "%s",
+                     reach_any(endpoints, SILENT_MS, &ignored)
+                         ? "no node says how it is; what nodes may ask for: --tls-ca, --tls-cert "
+                           "and --tls-key, --token-file"
+                         : "no node answered; is a cluster running? start one with: holdfast "
+                           "playground");
+}

@@ -1,0 +1,407 @@
+/*
+ * backup.c - `holdfast backup DIR`: a copy of the whole ledger as it was after one log entry, taken
+ * from one node while all of them serve.
+ *
+ * The happy path: the nodes are asked how they are; one that does not lead is asked for a backup,
+ * and for its files, part by part, which go into DIR.part; holdfastd reads the copy and finds it
+ * sound; it gets its name.
+ *
+ * What can fail: this machine (exit 2: the place is taken, the disk is full, there is no
+ * holdfastd); the nodes (exit 3: each that could give a backup was asked for one, and why it gave
+ * none); the copy is not sound (exit 1). A lost connection does not matter for a while, and a node
+ * that goes away is replaced by the next one, from the beginning. DIR is there only if all went
+ * well.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "backup_check.h"
+#include "backup_directory.h"
+#include "every_node.h"
+#include "output/json.h"
+#include "output/readable.h"
+#include "output/table.h"
+#include "playground/playground_program.h"
+
+/* How long a node may take to say how it is; and a connection to come back, with one question after
+ * the other. */
+#define STATUS_TIMEOUT_MS 5000
+#define LOST_MS           15000
+#define ASK_AGAIN_MS      200
+
+/* Why a node could not do it. */
+struct refusal {
+    const char *endpoint;
+    hf_verdict verdict;
+    char *message;
+};
+
+struct backup_run {
+    struct verb *verb;
+    int64_t node_id; /* 0: whichever suits */
+    char program[PATH_MAX];
+    struct backup_directory directory;
+    struct nodes nodes;
+    struct refusal refusals[NODES_MOST]; /* told if nobody could do it */
+    size_t refusal_count;
+    hf_backup *backup; /* of the node that was asked last */
+    uint64_t bytes;
+    uint64_t copied;
+    struct backup_facts facts;
+};
+
+enum copy_end {
+    COPY_DONE,
+    COPY_NOT_HERE, /* this node can't, or not any more: another one may */
+    COPY_FAILED,   /* no node can help; said */
+};
+
+/* ---- one node ---- */
+
+static enum copy_end fail_here(struct backup_run *run, const struct error *error)
+{
+    verb_fail(run->verb, EXIT_CODE_USAGE, "%s", error->text);
+    return COPY_FAILED;
+}
+
+static enum copy_end fail_node(struct backup_run *run, const struct node_answer *node,
+                               hf_verdict verdict, const char *message)
+{
+    run->refusals[run->refusal_count++] =
+        (struct refusal){node->endpoint, verdict, memory_strdup(message)};
+    return COPY_NOT_HERE;
+}
+
+/* Is it worth while to ask the same node for the same again? */
+static bool may_pass(hf_verdict verdict)
+{
+    return verdict == HF_UNREACHABLE || verdict == HF_OVERLOADED || verdict == HF_OUTCOME_UNKNOWN;
+}
+
+/* What a question for some bytes looks like: of this file from here on; or for the description. */
+struct question {
+    bool is_last;
+    uint32_t file;
+    uint64_t offset;
+};
+
+/* The answer is the caller's, whatever the verdict. */
+static hf_verdict ask(struct backup_run *run, const char *endpoint, const struct question *question,
+                      hf_backup_part **part)
+{
+    const struct timespec pause = {.tv_nsec = ASK_AGAIN_MS * 1000000L};
+    const hf_call_options options = {.timeout_ms = LOST_MS};
+    uint64_t until_ns = clock_now_ns() + LOST_MS * UINT64_C(1000000);
+    while (true) {
+        hf_client *client = run->verb->client;
+        const char *id = run->backup->backup_id;
+        hf_verdict verdict = question->is_last
+                                 ? hf_finish_backup(client, endpoint, id, &options, part)
+                                 : hf_read_backup(client, endpoint, id, question->file,
+                                                  question->offset, &options, part);
+        if (!may_pass(verdict) || clock_now_ns() > until_ns) {
+            return verdict;
+        }
+        hf_free(*part);
+        nanosleep(&pause, NULL);
+    }
+}
+
+static void show_progress(const struct backup_run *run)
+{
+    char copied[READABLE_BYTES];
+    char total[READABLE_BYTES];
+    progress_line("%s of %s copied from node %" PRIu64, readable_size(run->copied, copied),
+                  readable_size(run->bytes, total), run->backup->node_id);
+}
+
+static enum copy_end copy_file(struct backup_run *run, const struct node_answer *node,
+                               uint32_t file)
+{
+    const hf_backup_file *about = &run->backup->files[file];
+    struct error error;
+    if (!backup_directory_begin(&run->directory, about->name, &error)) {
+        return fail_here(run, &error);
+    }
+    for (uint64_t offset = 0; offset < about->size;) {
+        const struct question question = {.file = file, .offset = offset};
+        hf_backup_part *part;
+        hf_verdict verdict = ask(run, node->endpoint, &question, &part);
+        enum copy_end end = COPY_DONE;
+        if (verdict != HF_OK) {
+            end = fail_node(run, node, verdict, part->message);
+        } else if (!backup_directory_write(&run->directory, bytes_of(part->data, part->size),
+                                           &error)) {
+            end = fail_here(run, &error);
+        } else {
+            offset += part->size;
+            run->copied += part->size;
+            show_progress(run);
+        }
+        hf_free(part);
+        if (end != COPY_DONE) {
+            return end;
+        }
+    }
+    return backup_directory_end(&run->directory, &error) ? COPY_DONE : fail_here(run, &error);
+}
+
+static enum copy_end copy_description(struct backup_run *run, const struct node_answer *node)
+{
+    const struct question question = {.is_last = true};
+    struct error error;
+    hf_backup_part *part;
+    enum copy_end end = COPY_DONE;
+    hf_verdict verdict = ask(run, node->endpoint, &question, &part);
+    if (verdict != HF_OK) {
+        end = fail_node(run, node, verdict, part->message);
+    } else if (!backup_directory_describe(&run->directory, bytes_of(part->data, part->size),
+                                          &error)) {
+        end = fail_here(run, &error);
+    }
+    hf_free(part);
+    return end;
+}
+
+static enum copy_end copy_from(struct backup_run *run, const struct node_answer *node)
+{
+    struct error error;
+    hf_free(run->backup);
+    verb_wait(run->verb);
+    hf_verdict verdict = verb_waited(
+        run->verb, hf_begin_backup(run->verb->client, node->endpoint, NULL, &run->backup));
+    if (verdict == HF_CLOSED) {
+        verb_fail_unanswered(run->verb, verdict, run->backup->message, NULL);
+        return COPY_FAILED;
+    }
+    if (verdict != HF_OK) {
+        return fail_node(run, node, verdict, run->backup->message);
+    }
+    if (!backup_directory_clear(&run->directory, &error)) {
+        return fail_here(run, &error);
+    }
+    run->bytes = 0;
+    run->copied = 0;
+    for (size_t i = 0; i < run->backup->file_count; i++) {
+        run->bytes += run->backup->files[i].size;
+    }
+    enum copy_end end = COPY_DONE;
+    for (uint32_t i = 0; end == COPY_DONE && i < run->backup->file_count; i++) {
+        end = copy_file(run, node, i);
+    }
+    end = end == COPY_DONE ? copy_description(run, node) : end;
+    if (end != COPY_DONE) {
+        const hf_call_options options = {.timeout_ms = STATUS_TIMEOUT_MS};
+        (void)hf_abandon_backup(run->verb->client, node->endpoint, run->backup->backup_id,
+                                &options); /* else the node finds out by itself */
+    }
+    progress_clear();
+    return end;
+}
+
+/* ---- which node ---- */
+
+/* The lower, the better: whoever does not vote or lead has the least to do with how fast orders
+ * are. Of two alike the one that was named first. */
+static int cost_of(const struct backup_run *run, const hf_status *status)
+{
+    const hf_status *authority = nodes_authority(&run->nodes);
+    const hf_member *member = member_of(authority, status->node_id);
+    if (member == NULL) {
+        return 4;
+    }
+    if (status->refuses[0] != '\0' || status->fetching != NULL) {
+        return 3;
+    }
+    if (status->state == HF_SERVER_LEADER) {
+        return 2;
+    }
+    return member->role == HF_ROLE_VOTER ? 1 : 0;
+}
+
+/* Takes it out of the choice; NULL: none is left. */
+static const struct node_answer *choose(struct backup_run *run, bool *was_asked)
+{
+    size_t best = NODES_MOST;
+    int best_cost = 4;
+    for (size_t i = 0; i < run->nodes.count; i++) {
+        const struct node_answer *node = &run->nodes.items[i];
+        if (was_asked[i] || !node_answered(node) ||
+            (run->node_id != 0 && node->status->node_id != (uint64_t)run->node_id)) {
+            continue;
+        }
+        int cost = cost_of(run, node->status);
+        if (cost < best_cost) {
+            best = i;
+            best_cost = cost;
+        }
+    }
+    if (best == NODES_MOST) {
+        return NULL;
+    }
+    was_asked[best] = true;
+    return &run->nodes.items[best];
+}
+
+static void tell_refusals(struct backup_run *run)
+{
+    for (size_t i = 0; i < run->refusal_count; i++) {
+        const struct refusal *refusal = &run->refusals[i];
+        verb_fail_node(run->verb, refusal->endpoint, refusal->verdict, refusal->message, "");
+    }
+    if (run->refusal_count == 0) {
+        verb_fail(run->verb, EXIT_CODE_UNREACHED,
+                  run->node_id != 0 ? "node %" PRId64 " does not answer, or is no member"
+                                    : "no node answered; see: holdfast cluster status",
+                  run->node_id);
+    }
+}
+
+static bool copy_from_any(struct backup_run *run)
+{
+    bool was_asked[NODES_MOST] = {false};
+    enum copy_end end = COPY_NOT_HERE;
+    const struct node_answer *node;
+    while (end == COPY_NOT_HERE && (node = choose(run, was_asked)) != NULL) {
+        end = copy_from(run, node);
+    }
+    if (end == COPY_NOT_HERE) {
+        tell_refusals(run);
+    }
+    while (run->refusal_count > 0) {
+        free(run->refusals[--run->refusal_count].message);
+    }
+    return end == COPY_DONE;
+}
+
+/* ---- the copy ---- */
+
+static bool judge(struct backup_run *run)
+{
+    struct error error;
+    struct ticker ticker = {.what = "the copy is checked"};
+    ticker_begin(&ticker);
+    bool good = backup_check(run->program, run->directory.part, &run->facts, &error);
+    ticker_end(&ticker);
+    if (!good) {
+        return verb_fail(run->verb, EXIT_CODE_REFUSED,
+                         "the copy from node %" PRIu64 " is not good, and was not kept: %s",
+                         run->backup->node_id, error.text);
+    }
+    return backup_directory_keep(&run->directory, &error) ||
+           verb_fail(run->verb, EXIT_CODE_USAGE, "%s", error.text);
+}
+
+static void print_json(const struct backup_run *run)
+{
+    struct buffer line = {0};
+    struct json json = json_into(&line);
+    json_object_begin(&json);
+    json_field_text(&json, "directory", run->directory.path);
+    json_field_text(&json, "cluster_id", run->backup->cluster_id);
+    json_field_uint(&json, "node_id", run->backup->node_id);
+    json_field_uint(&json, "log_index", run->backup->log_index);
+    json_field_time(&json, "taken_at", run->backup->taken_at_ms);
+    json_field_uint(&json, "bytes", run->bytes);
+    json_field_uint(&json, "stocks", run->facts.stocks);
+    json_field_uint(&json, "orders", run->facts.orders);
+    json_field_uint(&json, "history_rows", run->facts.history_rows);
+    json_field_text(&json, "digest", run->facts.digest);
+    json_object_end(&json);
+    verb_print_line(&line);
+    buffer_free(&line);
+}
+
+static void print(const struct backup_run *run)
+{
+    static const char *const headings[] = {">NODE",   ">INDEX",   ">SIZE",   ">STOCKS",
+                                           ">ORDERS", ">HISTORY", "+DIGEST", NULL};
+    char size[READABLE_BYTES];
+    struct table table;
+    if (run->verb->output == OUTPUT_JSON) {
+        print_json(run);
+        return;
+    }
+    table_begin(&table, stdout, headings);
+    table_uint(&table, run->backup->node_id);
+    table_uint(&table, run->backup->log_index);
+    table_text(&table, readable_size(run->bytes, size));
+    table_int(&table, (int64_t)run->facts.stocks);
+    table_int(&table, (int64_t)run->facts.orders);
+    table_int(&table, (int64_t)run->facts.history_rows);
+    table_text(&table, run->facts.digest);
+    table_end(&table);
+}
+
+static void run_backup(struct backup_run *run)
+{
+    struct endpoints endpoints;
+    struct error error;
+    if (!backup_directory_open(&run->directory, run->verb->arguments.operands[0], &error)) {
+        verb_fail(run->verb, EXIT_CODE_USAGE, "%s", error.text);
+        return;
+    }
+    if (verb_connect(run->verb) && verb_split_endpoints(run->verb, &endpoints)) {
+        nodes_ask(&run->nodes, run->verb->client, &endpoints, STATUS_TIMEOUT_MS);
+        if (copy_from_any(run) && judge(run)) {
+            print(run);
+        }
+        hf_free(run->backup);
+        nodes_free(&run->nodes);
+        endpoints_free(&endpoints);
+    }
+    backup_directory_close(&run->directory);
+}
+
+int verb_backup(int argc, char **argv)
+{
+    /* For the node to write what it has in memory. */
+    struct verb verb = {.timeout_ms = 60000};
+    static struct backup_run run; /* large */
+    const char *program = NULL;
+    const struct command_option options[] = {
+        {.kind = OPTION_NUMBER,
+         .name = "node",
+         .target = &run.node_id,
+         .value_name = "ID",
+         .min = 1,
+         .max = UINT32_MAX,
+         .help = "from this node; else from one that does not lead"},
+        {.kind = OPTION_TEXT,
+         .name = "holdfastd",
+         .target = &program,
+         .value_name = "PROGRAM",
+         .max = PATH_MAX,
+         .help = "the node's program, which checks the copy; else the one beside this one, or on "
+                 "the PATH"},
+        {.kind = OPTION_END}};
+    struct command_syntax syntax = {
+        .verb = "backup",
+        .operands = "DIR",
+        .summary = "Copies the whole ledger, as it is after one log entry, into a new directory, "
+                   "and checks the copy. All nodes go on serving.",
+        .details =
+            "The copy has all that was acknowledged before. It is written to DIR.part, and called "
+            "DIR only when it is whole and sound: exit 0. Exit 1: it is not sound, 2: this machine "
+            "could not take it, 3: no node could give it.\n\n"
+            "Any endpoint will do: it tells where the others are. `holdfastd --check-backup DIR` "
+            "checks a backup again, `holdfastd --restore DIR` begins a new cluster with it.",
+        .options = options,
+        .operands_min = 1,
+        .operands_max = 1,
+    };
+    struct error error;
+    if (!verb_begin(&verb, &syntax, argc, argv)) {
+        return verb.exit_code;
+    }
+    run.verb = &verb;
+    if (playground_find_program(PLAYGROUND_HOLDFASTD, program, run.program, &error)) {
+        run_backup(&run);
+    } else {
+        verb_fail(&verb, EXIT_CODE_USAGE, "the copy could not be checked: %s", error.text);
+    }
+    return verb_end(&verb);
+}

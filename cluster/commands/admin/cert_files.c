@@ -1,0 +1,108 @@
+/*
+ * cert_files.c - see the header. What can fail: files, and a CA that is missing or none.
+ */
+#include "cert_files.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "files/output_file.h"
+
+#define LIMIT_PEM_BYTES 65536
+
+bool cert_files_find(const char *directory, const char *name, struct cert_paths *paths,
+                     struct error *error)
+{
+    int certificate =
+        snprintf(paths->certificate, sizeof paths->certificate, "%s/%s.crt", directory, name);
+    int key = snprintf(paths->key, sizeof paths->key, "%s/%s.key", directory, name);
+    return (certificate < PATH_MAX && key < PATH_MAX) ||
+           error_set(error, "the path of the directory is too long");
+}
+
+static bool is_there(const char *path)
+{
+    return access(path, F_OK) == 0;
+}
+
+/* The key first, and readable by its owner alone. */
+static bool write_pair(const struct cert_paths *paths, const struct tls_pair *pair,
+                       struct error *error)
+{
+    return output_file_write(paths->key, buffer_bytes(&pair->key), 0077, error) &&
+           output_file_write(paths->certificate, buffer_bytes(&pair->certificate), 0022, error);
+}
+
+static bool read_file(const char *path, struct buffer *out, struct error *error)
+{
+    FILE *file = fopen(path, "re");
+    if (file == NULL) {
+        return error_set(error, "%s: %s", path, strerror(errno));
+    }
+    out->len = fread(buffer_reserve(out, LIMIT_PEM_BYTES), 1, LIMIT_PEM_BYTES, file);
+    bool is_read = ferror(file) == 0;
+    fclose(file);
+    return is_read || error_set(error, "%s could not be read", path);
+}
+
+bool cert_files_make_authority(const char *directory, int days, struct cert_paths *made,
+                               struct error *error)
+{
+    const struct tls_wish wish = {.holder = TLS_AUTHORITY, .name = "Holdfast CA", .days = days};
+    struct tls_pair pair = {0};
+    if (mkdir(directory, 0755) != 0 && errno != EEXIST) {
+        return error_set(error, "%s could not be made: %s", directory, strerror(errno));
+    }
+    if (!cert_files_find(directory, CERT_AUTHORITY, made, error)) {
+        return false;
+    }
+    if (is_there(made->certificate) || is_there(made->key)) {
+        return error_set(
+            error,
+            "%s has a CA already, and all that it has signed needs it; for another one "
+            "take another directory",
+            directory);
+    }
+    bool done = tls_issue(&wish, NULL, &pair, error) && write_pair(made, &pair, error);
+    tls_pair_free(&pair);
+    return done;
+}
+
+bool cert_files_read_authority(const char *directory, struct tls_pair *authority,
+                               struct error *error)
+{
+    struct cert_paths paths;
+    if (!cert_files_find(directory, CERT_AUTHORITY, &paths, error)) {
+        return false;
+    }
+    if (!is_there(paths.key)) {
+        return error_set(error,
+                         "%s is not there: make a CA with `holdfast cert ca`, or go where it was "
+                         "made",
+                         paths.key);
+    }
+    return read_file(paths.certificate, &authority->certificate, error) &&
+           read_file(paths.key, &authority->key, error);
+}
+
+bool cert_files_make(const char *directory, const char *name, const struct tls_wish *wish,
+                     bool replaces, struct cert_paths *made, struct error *error)
+{
+    struct tls_pair authority = {0};
+    struct tls_pair pair = {0};
+    if (!cert_files_find(directory, name, made, error)) {
+        return false;
+    }
+    if (strcmp(name, CERT_AUTHORITY) == 0 || (!replaces && is_there(made->certificate))) {
+        return error_set(error, "%s is there already%s", made->certificate,
+                         strcmp(name, CERT_AUTHORITY) == 0 ? ", and is the CA's"
+                                                           : "; to replace it: --overwrite");
+    }
+    bool done = cert_files_read_authority(directory, &authority, error) &&
+                tls_issue(wish, &authority, &pair, error) && write_pair(made, &pair, error);
+    tls_pair_free(&authority);
+    tls_pair_free(&pair);
+    return done;
+}

@@ -1,0 +1,154 @@
+/*
+ * cluster_prepare.c - `holdfast cluster prepare`: the files of a new cluster that asks who calls.
+ * It needs no cluster, and the machines need not be there.
+ */
+#include <limits.h>
+#include <stdio.h>
+
+#include "cli/verb.h"
+#include "founding.h"
+#include "output/json.h"
+#include "playground/playground_process.h"
+
+#define DEFAULT_DIRECTORY   "cluster"
+#define DEFAULT_CLIENT_PORT 7070
+#define DEFAULT_PEER_PORT   7071
+
+struct ports {
+    int64_t client;
+    int64_t peer;
+};
+
+static bool take_hosts(struct verb *verb, const struct ports *ports, struct founding *founding)
+{
+    struct error error;
+    if (ports->client == ports->peer) {
+        return verb_misused(verb, "clients and nodes need a port each");
+    }
+    for (int i = 0; i < verb->arguments.operand_count; i++) {
+        const char *host = verb->arguments.operands[i];
+        if (!parse_host(host, (uint16_t)ports->client, &founding->clients[i], &error) ||
+            !parse_host(host, (uint16_t)ports->peer, &founding->peers[i], &error)) {
+            return verb_misused(verb, error.text);
+        }
+        for (int before = 0; before < i; before++) {
+            if (strcasecmp(founding->clients[before].host, founding->clients[i].host) == 0) {
+                return verb_fail(verb, EXIT_CODE_USAGE,
+                                 "%s is there twice: each node needs a machine of its own", host);
+            }
+        }
+    }
+    founding->count = (size_t)verb->arguments.operand_count;
+    return true;
+}
+
+/* As a person would write it, where a shell takes it so. */
+static void append_path(struct buffer *out, const char *path)
+{
+    if (path[strspn(path, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-")] ==
+        '\0') {
+        buffer_printf(out, "%s", path);
+    } else {
+        shell_append_quoted(out, path);
+    }
+}
+
+static void print_nodes(const struct founding *founding)
+{
+    struct buffer line = {0};
+    for (size_t i = 0; i < founding->count; i++) {
+        char name[PATH_MAX];
+        snprintf(name, sizeof name, "%s/node-%zu", founding->directory, i + 1);
+        struct json json = json_into(&line);
+        json_object_begin(&json);
+        json_field_uint(&json, "node_id", i + 1);
+        json_field_text(&json, "host", founding->clients[i].host);
+        json_field_text(&json, "directory", name);
+        json_object_end(&json);
+        verb_print_line(&line);
+    }
+    buffer_free(&line);
+}
+
+/* What comes next, for people to copy, or for a shell to run as it is. */
+static void print_commands(const struct founding *founding)
+{
+    struct buffer text = {0};
+    buffer_printf(&text, "# To each machine, which has the package holdfastd, its files; then it "
+                         "can start:\n");
+    for (size_t i = 0; i < founding->count; i++) {
+        const struct address *node = &founding->clients[i];
+        bool bracketed = node->kind == ADDRESS_IPV6;
+        buffer_printf(&text, "scp ");
+        append_path(&text, founding->directory);
+        buffer_printf(&text,
+                      "/node-%zu/* root@%s%s%s:" FOUNDING_CONFIGURATION
+                      "/ && ssh root@%s systemctl enable --now holdfastd\n",
+                      i + 1, bracketed ? "[" : "", node->host, bracketed ? "]" : "", node->host);
+    }
+    buffer_printf(&text, "# From here they are asked so:\n. ");
+    /* A shell looks for a bare name elsewhere. */
+    buffer_printf(&text, "%s", founding->directory[0] == '/' ? "" : "./");
+    append_path(&text, founding->directory);
+    buffer_printf(&text, "/env\nholdfast cluster status");
+    verb_print_line(&text);
+    buffer_free(&text);
+}
+
+int verb_cluster_prepare(int argc, char **argv)
+{
+    struct verb verb = {0};
+    struct ports ports = {.client = DEFAULT_CLIENT_PORT, .peer = DEFAULT_PEER_PORT};
+    struct founding founding = {.directory = DEFAULT_DIRECTORY};
+    struct error error;
+    const struct command_option options[] = {
+        {.kind = OPTION_TEXT,
+         .name = "dir",
+         .target = &founding.directory,
+         .value_name = "DIR",
+         .max = PATH_MAX / 2,
+         .help = "where the files go, which must not be there"},
+        {.kind = OPTION_NUMBER,
+         .name = "client-port",
+         .target = &ports.client,
+         .value_name = "N",
+         .min = 1,
+         .max = UINT16_MAX,
+         .help = "where clients connect"},
+        {.kind = OPTION_NUMBER,
+         .name = "peer-port",
+         .target = &ports.peer,
+         .value_name = "N",
+         .min = 1,
+         .max = UINT16_MAX,
+         .help = "where the other nodes connect"},
+        {.kind = OPTION_END},
+    };
+    struct command_syntax syntax = {
+        .verb = "cluster prepare",
+        .operands = "HOST...",
+        .summary = "Writes all files that new nodes need to found a cluster, with TLS and a first "
+                   "token, and prints the commands that bring them to their machines.",
+        .details =
+            "HOST is the name or address of a node's machine, as clients and the other nodes reach "
+            "it. Three are usual: one may fail.\n\nThe directory also has the CA's key and the "
+            "token, which may do everything: keep it as you keep passwords. More certificates are "
+            "made there with `holdfast cert node` and `cert client`, and --dir.",
+        .options = options,
+        .operands_min = 1,
+        .operands_max = LIMIT_NODES,
+    };
+    if (!verb_begin(&verb, &syntax, argc, argv)) {
+        return verb.exit_code;
+    }
+    if (take_hosts(&verb, &ports, &founding)) {
+        if (!founding_write(&founding, &error)) {
+            verb_fail(&verb, EXIT_CODE_USAGE, "%s", error.text);
+        } else if (verb.output == OUTPUT_JSON) {
+            print_nodes(&founding);
+        } else {
+            print_commands(&founding);
+        }
+    }
+    return verb_end(&verb);
+}

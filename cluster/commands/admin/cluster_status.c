@@ -1,0 +1,240 @@
+/*
+ * cluster_status.c - `holdfast cluster status`: the endpoints, and the members that they tell of,
+ * are asked how they are, and each answers for itself.
+ *
+ * stdout has what most want to know in one line: who leads, whether anything can be written, which
+ * version; and a row for each node. stderr has what should not be overlooked. Exit 0 as soon as one
+ * node answers.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "cli/verb.h"
+#include "every_node.h"
+#include "leadership.h"
+#include "output/render.h"
+#include "output/table.h"
+#include "status_table.h"
+
+/* How long a node may take to say how it is, while nobody says otherwise. */
+#define STATUS_TIMEOUT_MS 3000
+
+static void print_json(const struct nodes *nodes)
+{
+    struct buffer line = {0};
+    for (size_t i = 0; i < nodes->count; i++) {
+        const struct node_answer *answer = &nodes->items[i];
+        struct json json = json_into(&line);
+        if (answer->status != NULL) {
+            render_status(&json, answer->endpoint, answer->status);
+        } else {
+            json_object_begin(&json);
+            json_field_text(&json, "endpoint", "");
+            json_field_text(&json, "error", "no node knows where this one's clients connect");
+            json_field_uint(&json, "node_id", answer->node_id);
+            json_object_end(&json);
+        }
+        verb_print_line(&line);
+    }
+    buffer_free(&line);
+}
+
+/* ---- the headline ---- */
+
+/* Of the programs, each once. */
+static void append_versions(struct buffer *line, const struct nodes *nodes)
+{
+    const char *before = " Version ";
+    for (size_t i = 0; i < nodes->count; i++) {
+        bool is_new = node_answered(&nodes->items[i]);
+        for (size_t k = 0; k < i && is_new; k++) {
+            is_new = !node_answered(&nodes->items[k]) ||
+                     strcmp(nodes->items[k].status->version, nodes->items[i].status->version) != 0;
+        }
+        if (is_new) {
+            buffer_printf(line, "%s", before);
+            append_printable(line, bytes_of_string(nodes->items[i].status->version));
+            before = ", ";
+        }
+    }
+    buffer_printf(line, ".");
+}
+
+static void print_headline(const struct nodes *nodes)
+{
+    struct buffer line = {0};
+    leadership_append(&line, nodes);
+    buffer_printf(&line, ".");
+    append_versions(&line, nodes);
+    verb_print_line(&line);
+    buffer_free(&line);
+}
+
+/* ---- what should not be overlooked ---- */
+
+/* Why there is no answer, and what the leader knows of the node. */
+static void tell_unreached(struct verb *verb, const struct nodes *nodes,
+                           const struct node_answer *answer)
+{
+    const hf_status *leader = nodes_leader(nodes);
+    const hf_member *member =
+        leader != NULL && answer->node_id != 0 ? member_of(leader, answer->node_id) : NULL;
+    char who[LIMIT_ADDRESS_BYTES + 32];
+    char seen[64] = "";
+    if (answer->node_id != 0) {
+        snprintf(who, sizeof who, "node %" PRIu64 " (%s)", answer->node_id, answer->endpoint);
+    } else {
+        snprintf(who, sizeof who, "%s", answer->endpoint);
+    }
+    if (member != NULL && member->heard) {
+        snprintf(seen, sizeof seen, "; the leader heard from it %" PRIu64 ".%" PRIu64 " s ago",
+                 member->last_contact_ms / 1000, member->last_contact_ms / 100 % 10);
+    } else if (member != NULL) {
+        snprintf(seen, sizeof seen, "; the leader has not heard from it");
+    }
+    verb_fail_node(verb, who, answer->status->verdict, answer->status->message, seen);
+}
+
+/* A member that has an address for the other nodes only. */
+static void tell_not_asked(struct verb *verb, const struct nodes *nodes, uint64_t node_id)
+{
+    const hf_status *leader = nodes_leader(nodes);
+    const hf_member *member = leader != NULL ? member_of(leader, node_id) : NULL;
+    bool is_unheard = member != NULL && !member->heard;
+    verb_fail(verb, EXIT_CODE_UNREACHED, "node %" PRIu64 " was not asked: %s", node_id,
+              is_unheard ? "no node has heard from it yet; is it started?"
+                         : "no node knows where its clients connect");
+}
+
+/* Nothing where the node has nothing to say. */
+static void warn(const struct node_answer *answer, const char *before, const char *behind,
+                 const char *text)
+{
+    struct buffer line = {0};
+    if (text[0] != '\0') {
+        buffer_printf(&line, "%snode %" PRIu64 "%s: ", before, answer->node_id, behind);
+        append_printable(&line, bytes_of_string(text));
+        fprintf(stderr, "%.*s\n", (int)line.len, (const char *)line.data);
+    }
+    buffer_free(&line);
+}
+
+/* Of all nodes alike, so it is said once. */
+static void tell_read_only(const struct nodes *nodes)
+{
+    const hf_status *authority = nodes_authority(nodes);
+    struct buffer line = {0};
+    if (authority->read_only[0] != '\0') {
+        append_printable(&line, bytes_of_string(authority->read_only));
+        fprintf(stderr, "%.*s\n", (int)line.len, (const char *)line.data);
+    }
+    buffer_free(&line);
+}
+
+static void tell_troubles(struct verb *verb, const struct nodes *nodes)
+{
+    for (size_t i = 0; i < nodes->count; i++) {
+        const struct node_answer *answer = &nodes->items[i];
+        if (node_answered(answer)) {
+            warn(answer, "", " refuses commands", answer->status->refuses);
+            warn(answer, "warning: ", "", answer->status->clock_warning);
+            warn(answer, "ALARM: ", "", answer->status->digest_alarm);
+            warn(answer, "warning: ", "",
+                 answer->status->history_waits && answer->status->state == HF_SERVER_LEADER
+                     ? "changes of stocks that are too old are kept until they are exported: "
+                       "holdfast export history --done FILE"
+                     : "");
+        } else if (answer->status != NULL) {
+            tell_unreached(verb, nodes, answer);
+        } else {
+            tell_not_asked(verb, nodes, answer->node_id);
+        }
+    }
+}
+
+/* Endpoints of two clusters look like one whose nodes don't answer each other. */
+static void tell_strangers(const struct nodes *nodes)
+{
+    const hf_status *authority = nodes_authority(nodes);
+    for (size_t i = 0; i < nodes->count; i++) {
+        const struct node_answer *answer = &nodes->items[i];
+        if (node_answered(answer) &&
+            strcmp(answer->status->cluster_id, authority->cluster_id) != 0) {
+            fprintf(stderr, "warning: %s belongs to another cluster: %s, not %s\n",
+                    answer->endpoint, answer->status->cluster_id, authority->cluster_id);
+        }
+    }
+}
+
+static void suggest_upgrade(const struct nodes *nodes)
+{
+    const hf_status *leader = nodes_leader(nodes);
+    if (leader != NULL && leader->ledger_version_ready > leader->ledger_version) {
+        fprintf(stderr,
+                "every member is ready for ledger version %" PRIu32 " (it is %" PRIu32
+                " now): holdfast cluster upgrade\n",
+                leader->ledger_version_ready, leader->ledger_version);
+    }
+}
+
+static void print_status(struct verb *verb, const struct endpoints *endpoints,
+                         const struct nodes *nodes)
+{
+    bool any = nodes_authority(nodes) != NULL;
+    if (verb->output == OUTPUT_JSON) {
+        print_json(nodes);
+    } else if (any) {
+        print_headline(nodes);
+        status_table_print(nodes);
+    }
+    stdout_flush();
+    tell_troubles(verb, nodes);
+    if (any) {
+        tell_read_only(nodes);
+        tell_strangers(nodes);
+        suggest_upgrade(nodes);
+        verb->exit_code = verb->exit_code == EXIT_CODE_UNREACHED ? EXIT_CODE_DONE : verb->exit_code;
+    } else if (verb->exit_code == EXIT_CODE_UNREACHED) {
+        verb_fail_all_nodes(verb, endpoints);
+    }
+}
+
+int verb_cluster_status(int argc, char **argv)
+{
+    struct verb verb = {.timeout_ms = STATUS_TIMEOUT_MS};
+    const struct command_option options[] = {
+        {.kind = OPTION_END},
+    };
+    struct command_syntax syntax = {
+        .verb = "cluster status",
+        .operands = "",
+        .summary = "Asks the endpoints, and the members that they tell of, how they are: a line "
+                   "for each. Exit 3 only if none of them answers.",
+        .details =
+            "The first line tells who leads, whether anything can be written, and which version "
+            "runs. What should not be overlooked stands on standard error: nodes that are "
+            "not reached, and why; that refuse commands; whose clock is off; states that "
+            "differ.\n\n"
+            "LAG is what a node has still to apply of what is committed, DISK FREE what its "
+            "file system has left. With --wide: LOG is the entries that its log holds, LOG "
+            "SIZE what they take on disk, LAST CONTACT how long ago the leader heard from "
+            "it, CLUSTER the id of the cluster that it belongs to, which a new node needs to "
+            "join it.",
+        .options = options,
+    };
+    struct endpoints endpoints;
+    if (!verb_begin(&verb, &syntax, argc, argv)) {
+        return verb.exit_code;
+    }
+    if (!verb_split_endpoints(&verb, &endpoints)) {
+        return verb_end(&verb);
+    }
+    if (verb_open(&verb)) {
+        struct nodes nodes;
+        nodes_ask(&nodes, verb.client, &endpoints, (uint32_t)verb.timeout_ms);
+        print_status(&verb, &endpoints, &nodes);
+        nodes_free(&nodes);
+    }
+    endpoints_free(&endpoints);
+    return verb_end(&verb);
+}

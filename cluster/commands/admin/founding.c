@@ -1,0 +1,175 @@
+/*
+ * founding.c - see founding.h. What can fail: files.
+ *
+ * Secrets are for their owner and their group. On a node the folder's group is the service's, and
+ * files that are copied there get it: so it can read them, and can't change them.
+ */
+#include "founding.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "base/bytes.h"
+#include "cert_files.h"
+#include "files/output_file.h"
+#include "playground/playground_process.h"
+#include "tls/token.h"
+
+/* What it hides from others, as a umask. */
+#define SHOWN     0022
+#define FOR_GROUP 0027
+#define FOR_OWNER 0077
+
+static void append_address(struct buffer *out, const struct address *address)
+{
+    char text[LIMIT_ADDRESS_BYTES + 1];
+    address_format(address, text);
+    buffer_printf(out, "%s", text);
+}
+
+/* Every address of the machine: its own name may lead to the machine alone, as Debian sets it up.
+ */
+static const char *everywhere(const struct address *address)
+{
+    return address->kind == ADDRESS_IPV6 ? "[::]" : "0.0.0.0";
+}
+
+static void append_configuration(struct buffer *out, const struct founding *founding, size_t node)
+{
+    const struct address *client = &founding->clients[node];
+    const struct address *peer = &founding->peers[node];
+    buffer_printf(out,
+                  "# Node %zu, as `holdfast cluster prepare` has made it. Every option of "
+                  "holdfastd(8) may stand here.\n"
+                  "id = %zu\n"
+                  "data = /var/lib/holdfast\n"
+                  "client-address = %s:%u\n"
+                  "advertise-client = ",
+                  node + 1, node + 1, everywhere(client), client->port);
+    append_address(out, client);
+    buffer_printf(out, "\npeer-address = %s:%u\ninitial-cluster = ", everywhere(peer), peer->port);
+    for (size_t i = 0; i < founding->count; i++) {
+        buffer_printf(out, "%s%zu=", i > 0 ? "," : "", i + 1);
+        append_address(out, &founding->peers[i]);
+    }
+    buffer_printf(out, "\n\n"
+                       "tls = require\n"
+                       "tls-ca = " FOUNDING_CONFIGURATION "/ca.crt\n"
+                       "node-cert = " FOUNDING_CONFIGURATION "/node.crt\n"
+                       "node-key = " FOUNDING_CONFIGURATION "/node.key\n"
+                       "access = on\n"
+                       "admin-token = " FOUNDING_CONFIGURATION "/admin.token\n");
+}
+
+static bool write_in(const char *directory, const char *name, struct bytes text, mode_t hidden,
+                     struct error *error)
+{
+    char *path = playground_path(directory, name, "");
+    bool done = output_file_write(path, text, hidden, error);
+    free(path);
+    return done;
+}
+
+static bool make_directory(const char *path, struct error *error)
+{
+    return mkdir(path, 0700) == 0 || error_set(error, "%s: %s", path, strerror(errno));
+}
+
+/* Its certificate has its host alone: clients reach it by that. */
+static bool write_pair(const struct founding *founding, size_t node, const char *directory,
+                       const struct tls_pair *authority, struct error *error)
+{
+    const char *host = founding->clients[node].host;
+    const struct tls_wish wish = {
+        .holder = TLS_NODE, .name = "node", .hosts = &host, .host_count = 1, .days = CERT_DAYS};
+    struct tls_pair pair = {0};
+    bool done = tls_issue(&wish, authority, &pair, error) &&
+                write_in(directory, "node.key", buffer_bytes(&pair.key), FOR_GROUP, error) &&
+                write_in(directory, "node.crt", buffer_bytes(&pair.certificate), SHOWN, error) &&
+                write_in(directory, "ca.crt", buffer_bytes(&authority->certificate), SHOWN, error);
+    tls_pair_free(&pair);
+    return done;
+}
+
+static bool write_node(const struct founding *founding, size_t node,
+                       const struct tls_pair *authority, struct bytes token, struct error *error)
+{
+    char name[32];
+    struct buffer configuration = {0};
+    snprintf(name, sizeof name, "node-%zu", node + 1);
+    char *directory = playground_path(founding->directory, name, "");
+    append_configuration(&configuration, founding, node);
+    bool done = make_directory(directory, error) &&
+                write_pair(founding, node, directory, authority, error) &&
+                write_in(directory, "admin.token", token, FOR_GROUP, error) &&
+                write_in(directory, "node.conf", buffer_bytes(&configuration), SHOWN, error);
+    buffer_free(&configuration);
+    free(directory);
+    return done;
+}
+
+static void append_variable(struct buffer *out, const char *name, const char *directory,
+                            const char *file)
+{
+    char *path = playground_path(directory, file, "");
+    buffer_printf(out, "export %s=", name);
+    shell_append_quoted(out, path);
+    buffer_printf(out, "\n");
+    free(path);
+}
+
+/* With whole paths: a shell may read it anywhere. */
+static bool write_environment(const struct founding *founding, struct error *error)
+{
+    struct buffer text = {0};
+    char *directory = realpath(founding->directory, NULL);
+    if (directory == NULL) {
+        return error_set(error, "%s: %s", founding->directory, strerror(errno));
+    }
+    buffer_printf(&text, "export HOLDFAST_ENDPOINTS=");
+    for (size_t i = 0; i < founding->count; i++) {
+        buffer_printf(&text, "%s", i > 0 ? "," : "");
+        append_address(&text, &founding->clients[i]);
+    }
+    buffer_printf(&text, "\n");
+    append_variable(&text, "HOLDFAST_TLS_CA", directory, "ca.crt");
+    append_variable(&text, "HOLDFAST_TOKEN_FILE", directory, "admin.token");
+    bool done = write_in(directory, "env", buffer_bytes(&text), SHOWN, error);
+    buffer_free(&text);
+    free(directory);
+    return done;
+}
+
+static bool write_all(const struct founding *founding, struct error *error)
+{
+    char token[TOKEN_TEXT_BYTES];
+    struct cert_paths made;
+    struct tls_pair authority = {0};
+    token_make(token);
+    token[TOKEN_TEXT_BYTES - 1] = '\n'; /* a line of a file, not a string any more */
+    struct bytes line = bytes_of(token, sizeof token);
+    bool done = cert_files_make_authority(founding->directory, CERT_AUTHORITY_DAYS, &made, error) &&
+                cert_files_read_authority(founding->directory, &authority, error) &&
+                write_in(founding->directory, "admin.token", line, FOR_OWNER, error);
+    for (size_t i = 0; done && i < founding->count; i++) {
+        done = write_node(founding, i, &authority, line, error);
+    }
+    tls_pair_free(&authority);
+    explicit_bzero(token, sizeof token);
+    return done && write_environment(founding, error);
+}
+
+bool founding_write(const struct founding *founding, struct error *error)
+{
+    if (!make_directory(founding->directory, error)) {
+        return false;
+    }
+    if (write_all(founding, error)) {
+        return true;
+    }
+    struct error why = *error;
+    return error_set(error, "%s; %s is not complete: remove it", why.text, founding->directory);
+}

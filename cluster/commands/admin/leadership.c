@@ -1,0 +1,52 @@
+/*
+ * leadership.c - see leadership.h. What the nodes say of themselves counts; who answers here is not
+ * always who hears from the others, so nothing is said of that.
+ */
+#include "leadership.h"
+
+#include <inttypes.h>
+
+#include "output/readable.h"
+
+static size_t count_voters(const struct nodes *nodes, bool only_answered)
+{
+    const hf_status *authority = nodes_authority(nodes);
+    size_t count = 0;
+    for (size_t i = 0; i < authority->member_count; i++) {
+        const hf_member *member = &authority->members[i];
+        count += member->role == HF_ROLE_VOTER &&
+                 (!only_answered || nodes_status_of(nodes, member->node_id) != NULL);
+    }
+    return count;
+}
+
+void leadership_append(struct buffer *line, const struct nodes *nodes)
+{
+    const hf_status *leader = nodes_leader(nodes);
+    const hf_status *authority = nodes_authority(nodes);
+    size_t voters = count_voters(nodes, false);
+    size_t answered = count_voters(nodes, true);
+    if (leader != NULL && leader->transferring_to != 0) {
+        buffer_printf(line, "Node %" PRIu64 " hands over to node %" PRIu64 "; commands wait",
+                      leader->node_id, leader->transferring_to);
+    } else if (leader != NULL) {
+        bool refuses = leader->refuses[0] != '\0' || leader->read_only[0] != '\0';
+        buffer_printf(line, "Node %" PRIu64 " leads; commands are %s", leader->node_id,
+                      refuses ? "refused" : "taken");
+    } else if (is_outsider(authority)) {
+        buffer_printf(line, "Node %" PRIu64 " %s: ask one of the members", authority->node_id,
+                      authority->removed_index != 0 ? "was removed from the cluster"
+                                                    : "waits to be added to its cluster");
+    } else if (answered <= voters / 2) {
+        size_t needed = voters / 2 + 1;
+        buffer_printf(line, "No quorum: %zu of %zu %s %s, %zu %s needed", answered, voters,
+                      readable_words(voters, "voter", "voters"),
+                      readable_words(voters == 1 ? 1 : answered, "answers", "answer"), needed,
+                      readable_words(needed, "is", "are"));
+    } else if (authority->leader_id != 0 && nodes_status_of(nodes, authority->leader_id) == NULL) {
+        buffer_printf(line, "Node %" PRIu64 " leads, as the others say; it does not answer here",
+                      authority->leader_id);
+    } else {
+        buffer_printf(line, "No node leads yet: nothing can be written until one is elected");
+    }
+}

@@ -1,0 +1,320 @@
+/*
+ * settings.c - `holdfast settings`: the numbers that the ledger goes by, and how to change them.
+ *
+ * Which there are, what they are called and what they can be, the cluster tells: so a value is
+ * understood, and a slip told, before anything is sent.
+ */
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/amount.h"
+#include "cli/change.h"
+#include "cli/reading.h"
+#include "cli/spelling.h"
+#include "output/json.h"
+#include "output/readable.h"
+#include "output/table.h"
+
+/* ---- showing ---- */
+
+static const char *value_text(const hf_setting *setting, int64_t value, char out[READABLE_BYTES])
+{
+    if (value == 0 && setting->zero[0] != '\0') {
+        snprintf(out, READABLE_BYTES, "%s", setting->zero);
+    } else if (setting->kind == HF_SETTING_DURATION) {
+        amount_print((uint64_t)value, amount_ms, out, READABLE_BYTES);
+    } else if (setting->kind == HF_SETTING_SWITCH) {
+        snprintf(out, READABLE_BYTES, "%s", value != 0 ? "yes" : "no");
+    } else {
+        readable_number(value, out);
+    }
+    return out;
+}
+
+static void print_table(const hf_settings *settings)
+{
+    static const char *const headings[] = {"SETTING", ">VALUE", ">DEFAULT", "+>LEAST",
+                                           "+>MOST",  "~",      NULL};
+    struct table table;
+    table_begin(&table, stdout, headings);
+    for (size_t i = 0; i < settings->count; i++) {
+        const hf_setting *setting = &settings->items[i];
+        const int64_t values[] = {setting->value, setting->default_value, setting->least,
+                                  setting->most};
+        bool is_switch = setting->kind == HF_SETTING_SWITCH;
+        table_text(&table, setting->name);
+        for (size_t k = 0; k < sizeof values / sizeof values[0]; k++) {
+            char text[READABLE_BYTES];
+            table_text(&table, is_switch && k >= 2 ? "" : value_text(setting, values[k], text));
+        }
+        table_text(&table, setting->about);
+    }
+    table_end(&table);
+    if (settings->changed_at_ms != 0) {
+        char time[READABLE_BYTES];
+        struct buffer line = {0};
+        buffer_printf(&line, "last changed %s", readable_time(settings->changed_at_ms, time));
+        if (settings->actor[0] != '\0') {
+            buffer_printf(&line, " by ");
+            append_name(&line, bytes_of_string(settings->actor));
+        }
+        verb_print_line(&line);
+        buffer_free(&line);
+    }
+}
+
+static void print_json(const hf_settings *settings)
+{
+    static const char *const kinds[] = {"NUMBER", "DURATION", "SWITCH"};
+    struct buffer line = {0};
+    for (size_t i = 0; i < settings->count; i++) {
+        const hf_setting *setting = &settings->items[i];
+        struct json json = json_into(&line);
+        json_object_begin(&json);
+        json_field_text(&json, "name", setting->name);
+        json_field_text(&json, "kind", (unsigned)setting->kind < 3 ? kinds[setting->kind] : "");
+        json_field_int(&json, "value", setting->value);
+        json_field_int(&json, "default_value", setting->default_value);
+        json_field_int(&json, "least", setting->least);
+        json_field_int(&json, "most", setting->most);
+        json_field_text(&json, "zero", setting->zero);
+        json_field_text(&json, "about", setting->about);
+        json_object_end(&json);
+        verb_print_line(&line);
+    }
+    buffer_free(&line);
+}
+
+/* ---- changing ---- */
+
+static const hf_setting *find_setting(const hf_settings *settings, const char *name)
+{
+    for (size_t i = 0; i < settings->count; i++) {
+        if (strcmp(settings->items[i].name, name) == 0) {
+            return &settings->items[i];
+        }
+    }
+    return NULL;
+}
+
+static bool refuse_name(const hf_settings *settings, const char *name, struct error *error)
+{
+    struct spelling spelling = spelling_of(name);
+    const char *nearest = NULL;
+    for (size_t i = 0; i < settings->count; i++) {
+        const char *known = settings->items[i].name;
+        nearest = spelling_nearer(&spelling, known) ? known : nearest;
+    }
+    return nearest != NULL
+               ? error_set(error, "there is no setting \"%.80s\"; did you mean %s?", name, nearest)
+               : error_set(error, "there is no setting \"%.80s\"", name);
+}
+
+static bool parse_switch(const char *name, const char *text, int64_t *value, struct error *error)
+{
+    bool on = strcmp(text, "yes") == 0 || strcmp(text, "on") == 0 || strcmp(text, "1") == 0;
+    bool off = strcmp(text, "no") == 0 || strcmp(text, "off") == 0 || strcmp(text, "0") == 0;
+    *value = on;
+    return on || off || error_set(error, "%s is yes or no, not \"%s\"", name, text);
+}
+
+/* Elsewhere a number alone counts seconds. Here people mean minutes, or days, and all orders would
+ * go by it. */
+static bool parse_span(const hf_setting *setting, const char *text, int64_t *value,
+                       struct error *error)
+{
+    bool has_unit = text[strspn(text, "0123456789")] != '\0';
+    if (!has_unit && strtoll(text, NULL, 10) != 0) {
+        return error_set(error, "%s: %.20s of what? %.20ss, %.20sm, %.20sh or %.20sd",
+                         setting->name, text, text, text, text, text);
+    }
+    return parse_duration_ms(setting->name, text, setting->least, setting->most, value, error);
+}
+
+static bool parse_value(const hf_setting *setting, const char *text, int64_t *value,
+                        struct error *error)
+{
+    bool has_word = setting->zero[0] != '\0';
+    if (has_word && (strcmp(text, setting->zero) == 0 || strcmp(text, "0") == 0)) {
+        *value = 0;
+        return true;
+    }
+    if (setting->kind == HF_SETTING_SWITCH) {
+        return parse_switch(setting->name, text, value, error);
+    }
+    if (setting->kind == HF_SETTING_DURATION
+            ? parse_span(setting, text, value, error)
+            : parse_number(setting->name, text, setting->least, setting->most, value, error)) {
+        return true;
+    }
+    if (has_word && isalpha((unsigned char)*text)) {
+        size_t len = strlen(error->text);
+        snprintf(error->text + len, sizeof error->text - len, "; the word that it knows is %s",
+                 setting->zero);
+    }
+    return false;
+}
+
+/* NAME=VALUE; cuts the word. */
+static bool parse_change(const hf_settings *settings, char *word, hf_setting_value *change,
+                         struct error *error)
+{
+    char *equals = strchr(word, '=');
+    if (equals == NULL) {
+        return error_set(
+            error, "\"%.80s\" is no NAME=VALUE, as default_ttl=15m; without any, all are shown",
+            word);
+    }
+    *equals = '\0';
+    for (char *c = word; *c != '\0'; c++) {
+        *c = *c == '-' ? '_' : *c; /* "default-ttl" is meant, too */
+    }
+    const hf_setting *setting = find_setting(settings, word);
+    if (setting == NULL) {
+        return refuse_name(settings, word, error);
+    }
+    change->name = setting->name;
+    return parse_value(setting, equals + 1, &change->value, error);
+}
+
+/* History that is too old goes at once, and does not come back. False: somebody at a terminal may
+ * not have meant it, and has been told. */
+static bool keeps_history(struct verb *verb, const hf_settings *settings,
+                          const hf_setting_value *change)
+{
+    for (size_t i = 0; i < settings->count; i++) {
+        const hf_setting *setting = &settings->items[i];
+        bool is_shorter = strcmp(change->name, "history_retention") == 0 &&
+                          setting->name == change->name && change->value != 0 &&
+                          (setting->value == 0 || change->value < setting->value);
+        if (is_shorter) {
+            char age[READABLE_BYTES];
+            return verb_fail(verb, EXIT_CODE_USAGE,
+                             "changes of stocks that are older than %s would be removed for good; "
+                             "if they may go: --remove-history",
+                             value_text(setting, change->value, age));
+        }
+    }
+    return true;
+}
+
+/* What was and what is, as the cluster has them: so a slip is seen at once. A hint, no part of the
+ * answer: where nobody can tell, nothing is said. */
+static void tell_changes(struct verb *verb, const hf_settings *before,
+                         const hf_setting_value *changes, size_t count)
+{
+    hf_settings *after;
+    struct buffer line = {0};
+    verb_wait(verb);
+    hf_verdict verdict = verb_waited(verb, hf_get_settings(verb->client, NULL, &after));
+    for (size_t i = 0; verdict == HF_OK && i < count; i++) {
+        char was[READABLE_BYTES];
+        char is[READABLE_BYTES];
+        const hf_setting *old = find_setting(before, changes[i].name);
+        const hf_setting *new = find_setting(after, changes[i].name);
+        if (old == NULL || new == NULL) {
+            continue;
+        }
+        buffer_printf(&line, "%s: ", new->name);
+        if (old->value != new->value) {
+            buffer_printf(&line, "%s -> ", value_text(old, old->value, was));
+        }
+        buffer_printf(&line, "%s%s", value_text(new, new->value, is),
+                      old->value == new->value ? ", as before" : "");
+        verb_print_line(&line);
+    }
+    buffer_free(&line);
+    hf_free(after);
+}
+
+static void change_settings(struct verb *verb, const hf_settings *settings, hf_request *request,
+                            bool may_remove)
+{
+    size_t count = (size_t)verb->arguments.operand_count;
+    hf_setting_value *changes = memory_zalloc(count * sizeof *changes);
+    struct error error;
+    bool good = true;
+    for (size_t i = 0; good && i < count; i++) {
+        good = parse_change(settings, verb->arguments.operands[i], &changes[i], &error);
+    }
+    bool is_meant = true;
+    for (size_t i = 0; good && is_meant && i < count && !may_remove && verb_is_watched(verb); i++) {
+        is_meant = keeps_history(verb, settings, &changes[i]);
+    }
+    if (good && is_meant) {
+        request->settings = changes;
+        request->setting_count = count;
+        change_run_request(verb, request);
+        if (verb->exit_code == EXIT_CODE_DONE && verb->output == OUTPUT_TABLE) {
+            tell_changes(verb, settings, changes, count);
+        }
+    } else if (!good) {
+        verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);
+    }
+    free(changes);
+}
+
+/* ---- the verb ---- */
+
+int verb_settings(int argc, char **argv)
+{
+    struct verb verb = {0};
+    struct reading reading = {0};
+    hf_request request = HF_REQUEST(HF_CHANGE_SETTINGS);
+    bool may_remove = false;
+    const struct command_option options[] = {
+        READING_OPTION_TABLE(reading),
+        {.kind = OPTION_FLAG,
+         .name = "remove-history",
+         .target = &may_remove,
+         .help = "a shorter history_retention is meant. A program needs no such word"},
+        {.kind = OPTION_TEXT,
+         .name = "actor",
+         .target = &request.command.actor,
+         .value_name = "WHO",
+         .max = LIMIT_TEXT_BYTES,
+         .help = "who changes them; else HOLDFAST_ACTOR, else USER"},
+        {.kind = OPTION_TEXT,
+         .name = "reason",
+         .target = &request.command.reason,
+         .value_name = "WHY",
+         .max = LIMIT_TEXT_BYTES,
+         .help = "with read_only=yes: why, for those who are refused"},
+        {.kind = OPTION_END},
+    };
+    struct command_syntax syntax = {
+        .verb = "settings",
+        .operands = "[NAME=VALUE]...",
+        .summary = "Shows the numbers that the ledger goes by, or changes those that are named.",
+        .details = "With --wide: the least and the most that each can be.\n\n"
+                   "Values as default_ttl=1h, order_retention=365d, largest_adjustment=10000, "
+                   "history_retention=forever; a span of time needs its unit. They hold for all "
+                   "nodes, from one place in the log "
+                   "on. What was granted stays: a hold keeps its end. History that is older than a "
+                   "new history_retention goes at once, and does not come back.",
+        .options = options,
+        .operands_max = -1,
+    };
+    if (!verb_begin(&verb, &syntax, argc, argv)) {
+        return verb.exit_code;
+    }
+    if (verb_connect(&verb)) {
+        hf_settings *settings;
+        reading_begin(&reading);
+        verb_wait(&verb);
+        hf_verdict verdict =
+            verb_waited(&verb, hf_get_settings(verb.client, &reading.options, &settings));
+        if (verdict != HF_OK) {
+            verb_fail_unanswered(&verb, verdict, settings->message, NULL);
+        } else if (verb.arguments.operand_count > 0) {
+            change_settings(&verb, settings, &request, may_remove);
+        } else {
+            (verb.output == OUTPUT_JSON ? print_json : print_table)(settings);
+            reading_note(&reading, settings->log_index, settings->age_ms);
+            reading_end(&verb, &reading);
+        }
+        hf_free(settings);
+    }
+    return verb_end(&verb);
+}

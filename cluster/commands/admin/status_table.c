@@ -1,0 +1,202 @@
+/*
+ * status_table.c - see status_table.h. Nothing can fail; what a node did not tell is a dash.
+ */
+#include "status_table.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "output/readable.h"
+#include "output/table.h"
+
+/* What a cell is made of: one node's answer, and what the cluster's own view is of it. */
+struct row {
+    const struct node_answer *answer;
+    const hf_status *status; /* NULL: it has not answered */
+    const hf_status *authority;
+    const hf_member *member; /* NULL: it is none */
+};
+
+struct column {
+    const char *heading;
+    void (*tabulate)(struct table *table, const struct row *row);
+    bool only_answered; /* else a dash */
+};
+
+static void tabulate_id(struct table *table, const struct row *row)
+{
+    if (row->answer->node_id != 0) {
+        table_uint(table, row->answer->node_id);
+    } else {
+        table_text(table, "?");
+    }
+}
+
+static void tabulate_role(struct table *table, const struct row *row)
+{
+    bool is_member =
+        row->member != NULL && (row->status == NULL || row->status->removed_index == 0);
+    table_text(table, is_member                   ? hf_member_role_name(row->member->role)
+                      : row->answer->node_id != 0 ? "NO MEMBER"
+                                                  : "-");
+}
+
+/* A follower that fetches a state has nothing else to tell. */
+static void tabulate_state(struct table *table, const struct row *row)
+{
+    char text[64];
+    const hf_status *status = row->status;
+    const hf_fetching *fetching = status != NULL ? status->fetching : NULL;
+    if (status == NULL) {
+        table_text(table, "UNREACHED");
+    } else if (status->removed_index != 0) {
+        table_text(table, "REMOVED");
+    } else if (status->state == HF_SERVER_LEADER && status->transferring_to != 0) {
+        table_text(table, "HANDS OVER");
+    } else if (fetching != NULL && fetching->installing) {
+        table_text(table, "INSTALLS A STATE");
+    } else if (fetching != NULL) {
+        uint64_t percent =
+            fetching->bytes_total != 0
+                ? (uint64_t)(100.0 * (double)fetching->bytes_done / (double)fetching->bytes_total)
+                : 0;
+        snprintf(text, sizeof text, "FETCHES A STATE, %" PRIu64 " %%", percent);
+        table_text(table, text);
+    } else {
+        table_text(table, hf_server_state_name(status->state));
+    }
+}
+
+static void tabulate_term(struct table *table, const struct row *row)
+{
+    table_uint(table, row->status->term);
+}
+
+static void tabulate_commit(struct table *table, const struct row *row)
+{
+    table_uint(table, row->status->commit_index);
+}
+
+static void tabulate_applied(struct table *table, const struct row *row)
+{
+    table_uint(table, row->status->applied_index);
+}
+
+static void tabulate_lag(struct table *table, const struct row *row)
+{
+    uint64_t commit = row->authority->commit_index > row->status->commit_index
+                          ? row->authority->commit_index
+                          : row->status->commit_index;
+    table_int(table, (int64_t)(commit - row->status->applied_index));
+}
+
+static void tabulate_log(struct table *table, const struct row *row)
+{
+    uint64_t end = row->status->last_index + 1;
+    uint64_t begin = row->status->log_first_index;
+    table_int(table, end > begin ? (int64_t)(end - begin) : 0);
+}
+
+static void tabulate_log_size(struct table *table, const struct row *row)
+{
+    char text[READABLE_BYTES];
+    table_text(table, readable_size(row->status->log_bytes, text));
+}
+
+static void tabulate_disk(struct table *table, const struct row *row)
+{
+    char text[READABLE_BYTES];
+    uint64_t free_bytes = row->status->disk_free_bytes; /* 0: not known yet */
+    table_text(table, free_bytes != 0 ? readable_size(free_bytes, text) : "-");
+}
+
+/* Since the leader last heard from this member. */
+static void tabulate_contact(struct table *table, const struct row *row)
+{
+    char text[32];
+    const hf_member *member = row->member;
+    bool known = member != NULL && member->heard && member->node_id != row->authority->node_id;
+    snprintf(text, sizeof text, "%" PRIu64 " ms", known ? member->last_contact_ms : 0);
+    table_text(table, known ? text : "-");
+}
+
+static void tabulate_version(struct table *table, const struct row *row)
+{
+    table_text(table, row->status->version);
+}
+
+static void tabulate_cluster(struct table *table, const struct row *row)
+{
+    table_text(table, row->status->cluster_id);
+}
+
+static void tabulate_address(struct table *table, const struct row *row)
+{
+    table_text(table, row->answer->endpoint[0] != '\0' ? row->answer->endpoint : "unknown");
+}
+
+static const struct column columns[] = {
+    {">NODE", tabulate_id, false},
+    {"ROLE", tabulate_role, false},
+    {"STATE", tabulate_state, false},
+    {"+>TERM", tabulate_term, true},
+    {"+>COMMIT", tabulate_commit, true},
+    {"+>APPLIED", tabulate_applied, true},
+    {">LAG", tabulate_lag, true},
+    {"+>LOG", tabulate_log, true},
+    {"+>LOG SIZE", tabulate_log_size, true},
+    {">DISK FREE", tabulate_disk, true},
+    {"+>LAST CONTACT", tabulate_contact, false},
+    {"+VERSION", tabulate_version, true},
+    {"+CLUSTER", tabulate_cluster, true},
+    {"ADDRESS", tabulate_address, false},
+};
+#define COLUMN_COUNT (sizeof columns / sizeof *columns)
+
+/* By id; who is not known comes last. */
+static int compare_ids(const void *a, const void *b)
+{
+    uint64_t left = (*(const struct node_answer *const *)a)->node_id - 1;
+    uint64_t right = (*(const struct node_answer *const *)b)->node_id - 1;
+    return (left > right) - (left < right);
+}
+
+static void tabulate_row(struct table *table, const struct row *row)
+{
+    for (size_t i = 0; i < COLUMN_COUNT; i++) {
+        if (columns[i].only_answered && row->status == NULL) {
+            table_text(table, "-");
+        } else {
+            columns[i].tabulate(table, row);
+        }
+    }
+}
+
+void status_table_print(const struct nodes *nodes)
+{
+    const char *headings[COLUMN_COUNT + 1];
+    const struct node_answer *sorted[NODES_MOST];
+    struct table table;
+    for (size_t i = 0; i < COLUMN_COUNT; i++) {
+        headings[i] = columns[i].heading;
+    }
+    headings[COLUMN_COUNT] = NULL;
+    for (size_t i = 0; i < nodes->count; i++) {
+        sorted[i] = &nodes->items[i];
+    }
+    qsort((void *)sorted, nodes->count, sizeof sorted[0], compare_ids);
+    table_begin(&table, stdout, headings);
+    for (size_t i = 0; i < nodes->count; i++) {
+        const struct row row = {
+            .answer = sorted[i],
+            .status = node_answered(sorted[i]) ? sorted[i]->status : NULL,
+            .authority = nodes_authority(nodes),
+            .member = sorted[i]->node_id != 0
+                          ? member_of(nodes_authority(nodes), sorted[i]->node_id)
+                          : NULL,
+        };
+        tabulate_row(&table, &row);
+    }
+    table_end(&table);
+}

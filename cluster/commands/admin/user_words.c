@@ -1,0 +1,159 @@
+/*
+ * user_words.c - see user_words.h.
+ */
+#include "user_words.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "cli/arguments.h"
+#include "cli/spelling.h"
+#include "output/table.h"
+
+/* By their numbers. */
+static const char *const roles[] = {NULL, "read", "sell", "stock", "admin"};
+#define ROLE_COUNT (sizeof roles / sizeof *roles)
+
+static bool parse_role(const char *word, hf_grant_role *role, struct error *error)
+{
+    struct spelling spelling = spelling_of(word);
+    const char *nearest = NULL;
+    for (size_t i = 1; i < ROLE_COUNT; i++) {
+        if (strcmp(word, roles[i]) == 0) {
+            *role = (hf_grant_role)i;
+            return true;
+        }
+        nearest = spelling_nearer(&spelling, roles[i]) ? roles[i] : nearest;
+    }
+    return nearest != NULL
+               ? error_set(error, "there is no role \"%.40s\"; did you mean %s?", word, nearest)
+               : error_set(error, "there is no role \"%.40s\": read, sell, stock, admin", word);
+}
+
+bool parse_grant(char *word, hf_grant *grant, struct error *error)
+{
+    *grant = (hf_grant){0};
+    char *colon = strchr(word, ':');
+    if (colon != NULL) {
+        *colon = '\0';
+        grant->sku_prefix = colon + 1;
+        if (colon[1] == '\0') {
+            return error_set(error, "\"%.40s:\" names no SKUs; for all of them: %.40s", word, word);
+        }
+    }
+    char *at = strchr(word, '@');
+    int64_t warehouse = 0;
+    if (at != NULL) {
+        *at = '\0';
+        if (!parse_number("the warehouse", at + 1, 1, UINT32_MAX, &warehouse, error)) {
+            return false;
+        }
+    }
+    grant->warehouse = (uint32_t)warehouse;
+    return parse_role(word, &grant->role, error);
+}
+
+void append_grants(struct buffer *out, const hf_grant *grants, size_t count)
+{
+    if (count == 0) {
+        buffer_printf(out, "nothing");
+    }
+    for (size_t i = 0; i < count; i++) {
+        size_t role = (size_t)grants[i].role;
+        buffer_printf(out, "%s%s", i > 0 ? ", " : "",
+                      role > 0 && role < ROLE_COUNT ? roles[role]
+                                                    : hf_grant_role_name(grants[i].role));
+        if (grants[i].warehouse != 0) {
+            buffer_printf(out, "@%" PRIu32, grants[i].warehouse);
+        }
+        if (grants[i].sku_prefix != NULL && grants[i].sku_prefix[0] != '\0') {
+            buffer_printf(out, ":");
+            append_printable(out, bytes_of_string(grants[i].sku_prefix));
+        }
+    }
+}
+
+/* ---- limits ---- */
+
+static bool parse_calls(const char *name, const char *word, uint32_t *to, struct error *error)
+{
+    int64_t number;
+    if (!parse_number(name, word, 1, LIMIT_CALL_RATE, &number, error)) {
+        return false;
+    }
+    *to = (uint32_t)number;
+    return true;
+}
+
+/* "Reserve", "50/s", "burst=100" or "at-once=10" */
+static bool parse_limit_word(char *word, hf_call_limit *limit, struct error *error)
+{
+    size_t len = strlen(word);
+    if (len > 2 && strcmp(word + len - 2, "/s") == 0) {
+        word[len - 2] = '\0';
+        return parse_calls("calls a second", word, &limit->per_second, error);
+    }
+    if (strncmp(word, "burst=", 6) == 0) {
+        return parse_calls("burst", word + 6, &limit->burst, error);
+    }
+    if (strncmp(word, "at-once=", 8) == 0) {
+        return parse_calls("at-once", word + 8, &limit->at_once, error);
+    }
+    if (limit->method != NULL || strspn(word, "0123456789=") > 0) {
+        return error_set(error,
+                         "\"%.40s\" is no limit: 50/s, burst=100, at-once=10, after a method "
+                         "or none",
+                         word);
+    }
+    limit->method = word;
+    return true;
+}
+
+bool parse_limits(char *text, hf_call_limit limits[LIMIT_CALL_LIMITS], size_t *count,
+                  struct error *error)
+{
+    char *row_end;
+    *count = 0;
+    for (char *row = strtok_r(text, ",", &row_end); row != NULL;
+         row = strtok_r(NULL, ",", &row_end)) {
+        char *word_end;
+        hf_call_limit limit = {0};
+        if (*count == LIMIT_CALL_LIMITS) {
+            return error_set(error, "there are more than %d limits", LIMIT_CALL_LIMITS);
+        }
+        for (char *word = strtok_r(row, " ", &word_end); word != NULL;
+             word = strtok_r(NULL, " ", &word_end)) {
+            if (!parse_limit_word(word, &limit, error)) {
+                return false;
+            }
+        }
+        if (limit.per_second == 0 && limit.at_once == 0) {
+            return error_set(error, "a limit says how many: 50/s, or at-once=10");
+        }
+        limits[(*count)++] = limit;
+    }
+    return true;
+}
+
+void append_limits(struct buffer *out, const hf_call_limit *limits, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        const hf_call_limit *limit = &limits[i];
+        const char *gap = "";
+        buffer_printf(out, "%s", i > 0 ? ", " : "");
+        if (limit->method != NULL && limit->method[0] != '\0') {
+            append_printable(out, bytes_of_string(limit->method));
+            gap = " ";
+        }
+        if (limit->per_second != 0) {
+            buffer_printf(out, "%s%" PRIu32 "/s", gap, limit->per_second);
+            gap = " ";
+        }
+        if (limit->burst != 0) {
+            buffer_printf(out, " burst=%" PRIu32, limit->burst);
+        }
+        if (limit->at_once != 0) {
+            buffer_printf(out, "%sat-once=%" PRIu32, gap, limit->at_once);
+        }
+    }
+}

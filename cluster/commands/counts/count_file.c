@@ -1,0 +1,377 @@
+/*
+ * count_file.c - see count_file.h.
+ *
+ * A SKU that lies in two places stands on two lines: they are summed up, and the earlier moment
+ * counts. Lines that were counted at one moment go together in a command, under a request id that
+ * is made of what they say: the same file again changes nothing. That is why each line needs its
+ * moment: without one the same numbers may be another count.
+ *
+ * What can fail: the file (exit status 2, before anything is sent); a count that is not open, SKUs
+ * that have no stock (1; the other lines are submitted); no answer (3, 4).
+ */
+#include "count_file.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "commands/import/import.h"
+#include "commands/import/import_send.h"
+#include "counted_time.h"
+#include "files/cell.h"
+#include "files/cell_time.h"
+#include "files/id_table.h"
+#include "output/readable.h"
+#include "output/summary.h"
+#include "output/table.h"
+
+enum column { COLUMN_SKU, COLUMN_COUNTED, COLUMN_COUNTED_AT, COLUMN_WAREHOUSE };
+
+/* The other names stand in docs/files.md, too. */
+static const struct table_column columns[] = {
+    [COLUMN_SKU] = {.name = "sku",
+                    .also = (const char *const[]){"stock_code", "item", "article", NULL}},
+    [COLUMN_COUNTED] = {.name = "counted",
+                        .also = (const char *const[]){"quantity", "qty", "count", NULL}},
+    [COLUMN_COUNTED_AT] = {.name = "counted_at",
+                           .optional = true,
+                           .also = (const char *const[]){"time", NULL}},
+    [COLUMN_WAREHOUSE] = {.name = "warehouse", .optional = true},
+    {.name = NULL},
+};
+
+struct row {
+    uint32_t sku; /* in skus */
+    uint64_t line;
+    int64_t counted;
+    int64_t counted_at_ms;
+    int64_t warehouse; /* 0: not said */
+};
+
+/* Rows of one moment, from `first` on. */
+struct part {
+    size_t first;
+    size_t count; /* those that can still be submitted */
+};
+
+struct run {
+    const struct counted_file *file;
+    struct import import; /* for words about lines */
+    struct id_table skus;
+    struct row *rows;
+    size_t row_count;
+    size_t capacity;
+    hf_line *lines; /* one for each row */
+    struct part *parts;
+    size_t part_count;
+    uint32_t warehouse; /* of the count */
+    int64_t opened_at_ms;
+    uint64_t submitted;
+    struct complaints refused;
+};
+
+/* ---- reading ---- */
+
+static bool take_moment(const struct run *run, const struct table_file *file, int64_t *moment_ms,
+                        struct error *error)
+{
+    struct error why;
+    struct bytes cell = table_file_text(file, COLUMN_COUNTED_AT);
+    *moment_ms = run->file->counted_at_ms;
+    if (cell.len == 0) {
+        return *moment_ms != 0 ||
+               table_file_refuse(file, COLUMN_SKU, error,
+                                 "was counted, and it is not said when: give --counted-at TIME, or "
+                                 "a column counted_at");
+    }
+    return cell_time(cell, moment_ms, &why) ||
+           table_file_refuse(file, COLUMN_COUNTED_AT, error, "%s", why.text);
+}
+
+static bool take_row(void *user, const struct table_file *file, struct error *error)
+{
+    struct run *run = user;
+    struct row row = {.line = table_file_line(file)};
+    struct bytes sku;
+    if (!table_file_id(file, COLUMN_SKU, &sku, error) ||
+        !table_file_number(file, COLUMN_COUNTED, 0, LIMIT_QUANTITY, &row.counted, error) ||
+        (table_file_text(file, COLUMN_WAREHOUSE).len != 0 &&
+         !table_file_number(file, COLUMN_WAREHOUSE, 1, UINT32_MAX, &row.warehouse, error)) ||
+        !take_moment(run, file, &row.counted_at_ms, error)) {
+        return false;
+    }
+    if (cell_is_total(table_file_text(file, COLUMN_SKU)) && !run->file->form.exact_ids) {
+        return table_file_refuse(file, COLUMN_SKU, error,
+                                 "seems to be the sum of other rows: remove this one, or give "
+                                 "--exact-ids if it is a SKU");
+    }
+    row.sku = id_table_add(&run->skus, sku);
+    if (row.sku < run->row_count) {
+        struct row *first = &run->rows[row.sku];
+        if (row.counted > LIMIT_QUANTITY - first->counted) {
+            return table_file_refuse(file, COLUMN_COUNTED, error,
+                                     "is too much together with line %" PRIu64, first->line);
+        }
+        first->counted += row.counted;
+        first->counted_at_ms =
+            row.counted_at_ms < first->counted_at_ms ? row.counted_at_ms : first->counted_at_ms;
+        return true;
+    }
+    if (run->row_count == run->capacity) {
+        run->capacity = run->capacity == 0 ? 1024 : run->capacity * 2;
+        run->rows = memory_realloc(run->rows, run->capacity * sizeof *run->rows);
+    }
+    run->rows[run->row_count++] = row;
+    return true;
+}
+
+static bool read_file(struct run *run)
+{
+    struct error error;
+    struct complaints bad = {0};
+    struct table_file *file = table_file_open(run->file->path, columns, &run->file->form, &error);
+    if (file == NULL) {
+        return verb_fail(run->file->verb, EXIT_CODE_USAGE, "%s", error.text);
+    }
+    bool good = import_read_rows(file, take_row, run, &bad);
+    if (!good) {
+        import_refuse_file(&run->import, &bad);
+    }
+    complaints_free(&bad);
+    table_file_close(file);
+    return good;
+}
+
+/* ---- the count ---- */
+
+static bool check_warehouses(const struct run *run)
+{
+    for (size_t i = 0; i < run->row_count; i++) {
+        const struct row *row = &run->rows[i];
+        if (row->warehouse != 0 && row->warehouse != run->warehouse) {
+            return verb_fail(run->file->verb, EXIT_CODE_USAGE,
+                             "%s: line %" PRIu64 " is of warehouse %" PRId64
+                             ", and the count of warehouse %" PRIu32 "; nothing was submitted",
+                             run->import.name, row->line, row->warehouse, run->warehouse);
+        }
+    }
+    return true;
+}
+
+/* Whoever waits for a cluster that is not there hears it here, too. */
+static bool check_count(struct run *run)
+{
+    struct verb *verb = run->file->verb;
+    hf_count_list *list;
+    verb_wait(verb);
+    hf_verdict verdict =
+        verb_waited(verb, hf_get_count(verb->client, run->file->count_id, NULL, &list));
+    bool good = false;
+    if (verdict < 0) {
+        verb_fail_unanswered(verb, verdict, list->message, NULL);
+    } else if (verdict != HF_OK) {
+        verb_fail(verb, EXIT_CODE_REFUSED, "no count is called %s: holdfast count open",
+                  run->file->count_id);
+    } else {
+        run->warehouse = list->items[0].warehouse;
+        run->opened_at_ms = list->items[0].opened_at_ms;
+        good = check_warehouses(run);
+    }
+    hf_free(list);
+    return good;
+}
+
+/* ---- sending ---- */
+
+static int by_moment(const void *left, const void *right)
+{
+    const struct row *a = left;
+    const struct row *b = right;
+    if (a->counted_at_ms != b->counted_at_ms) {
+        return a->counted_at_ms < b->counted_at_ms ? -1 : 1;
+    }
+    return (a->line > b->line) - (a->line < b->line);
+}
+
+/* Does the row go together with those of the last part? */
+static bool joins_last(const struct run *run, size_t row)
+{
+    const struct part *last = &run->parts[run->part_count - 1];
+    return last->count < LIMIT_LINES &&
+           run->rows[last->first].counted_at_ms == run->rows[row].counted_at_ms;
+}
+
+static void make_parts(struct run *run)
+{
+    if (run->row_count > 1) {
+        qsort(run->rows, run->row_count, sizeof *run->rows, by_moment);
+    }
+    run->lines = memory_zalloc((run->row_count + 1) * sizeof *run->lines);
+    run->parts = memory_zalloc((run->row_count + 1) * sizeof *run->parts);
+    for (size_t i = 0; i < run->row_count; i++) {
+        run->lines[i] =
+            (hf_line){id_table_text(&run->skus, run->rows[i].sku), 0, run->rows[i].counted};
+        if (run->part_count > 0 && joins_last(run, i)) {
+            run->parts[run->part_count - 1].count++;
+        } else {
+            run->parts[run->part_count++] = (struct part){.first = i, .count = 1};
+        }
+    }
+}
+
+static struct hash128 make(void *user, struct turn turn, hf_request *request)
+{
+    struct run *run = user;
+    const struct part *part = &run->parts[turn.item];
+    const struct counted_file *file = run->file;
+    request->command = *file->command;
+    request->command.kind = HF_SUBMIT_COUNT;
+    request->command.lines = &run->lines[part->first];
+    request->command.line_count = part->count;
+    request->count_id = file->count_id;
+    request->counted_at_ms = run->rows[part->first].counted_at_ms;
+    request->add = file->add;
+    const int64_t how[] = {request->counted_at_ms, file->add, (int64_t)part->count};
+    struct hash128 meaning =
+        hash128_of_pair(bytes_of_string(file->count_id), bytes_of(how, sizeof how));
+    for (size_t i = part->first; i < part->first + part->count; i++) {
+        const hf_line *line = &run->lines[i];
+        meaning =
+            hash128_add(meaning, hash128_of_pair(bytes_of_string(line->sku),
+                                                 bytes_of(&line->quantity, sizeof line->quantity)));
+    }
+    return meaning;
+}
+
+/* A line that can't be taken leaves the part, and is named; the part's last line takes its place.
+ */
+static void drop_line(struct run *run, struct part *part, size_t at, const char *why)
+{
+    struct buffer name = {0};
+    append_name(&name, bytes_of_string(run->lines[at].sku));
+    import_complain(&run->import, &run->refused, run->rows[at].line, "%.*s%s", (int)name.len,
+                    (const char *)name.data, why);
+    buffer_free(&name);
+    size_t last = part->first + --part->count;
+    run->lines[at] = run->lines[last];
+    run->rows[at].line = run->rows[last].line;
+}
+
+static void drop_failed(struct run *run, struct part *part, const hf_result *result)
+{
+    for (size_t i = 0; i < result->failed_line_count; i++) {
+        const hf_failed_line *failed = &result->failed_lines[i];
+        struct error why;
+        error_set(&why, ": %s: %s", hf_verdict_name(failed->reason),
+                  hf_verdict_text(failed->reason));
+        for (size_t at = part->first; at < part->first + part->count; at++) {
+            if (strcmp(run->lines[at].sku, failed->sku) == 0) {
+                drop_line(run, part, at, why.text);
+                break;
+            }
+        }
+    }
+}
+
+/* Those of which nobody can tell what they are to be held against. False: no answer. */
+static bool drop_moved(struct run *run)
+{
+    size_t kept = 0;
+    bool *moved = memory_alloc(LIMIT_LINES * sizeof *moved);
+    bool answered = true;
+    for (size_t i = 0; answered && i < run->part_count; i++) {
+        struct part *part = &run->parts[i];
+        answered = counted_time_find_moved(run->file->verb, run->rows[part->first].counted_at_ms,
+                                           run->opened_at_ms, run->warehouse,
+                                           run->lines + part->first, part->count, moved);
+        for (size_t k = part->count; answered && k > 0; k--) {
+            if (moved[k - 1]) {
+                drop_line(
+                    run, part, part->first + k - 1,
+                    " was sold or moved within the minute of its counted_at, before the count "
+                    "or after it: count it again, or write the second, as 14:05:30");
+            }
+        }
+        if (part->count > 0) {
+            run->parts[kept++] = *part;
+        }
+    }
+    run->part_count = kept;
+    free(moved);
+    return answered;
+}
+
+static bool settle(void *user, struct turn turn, const hf_result *result)
+{
+    struct run *run = user;
+    struct part *part = &run->parts[turn.item];
+    if (result->verdict == HF_OK) {
+        run->submitted += part->count;
+        return true;
+    }
+    if (is_old_refusal(turn, result)) {
+        return false;
+    }
+    if (result->failed_line_count > 0) {
+        drop_failed(run, part, result);
+        return part->count == 0;
+    }
+    import_complain(&run->import, &run->refused, run->rows[part->first].line,
+                    "%zu %s refused: %s: %s", part->count,
+                    readable_words(part->count, "SKU was", "SKUs were"),
+                    hf_verdict_name(result->verdict), result->message);
+    return true;
+}
+
+static bool send_parts(struct run *run)
+{
+    const struct sending sending = {.verb = run->file->verb,
+                                    .count = run->part_count,
+                                    .what = readable_words(run->part_count, "part", "parts"),
+                                    .user = run,
+                                    .make = make,
+                                    .settle = settle};
+    return sending.count == 0 || sending_run(&sending);
+}
+
+/* ---- all of it ---- */
+
+static void tell(struct run *run)
+{
+    struct verb *verb = run->file->verb;
+    char count[READABLE_BYTES];
+    const struct figure figures[] = {
+        {"skus", (double)run->row_count, 0},
+        {"submitted", (double)run->submitted, 0},
+        {"refused", (double)run->refused.count, 0},
+    };
+    summary_print(verb, figures, sizeof figures / sizeof *figures);
+    if (run->refused.count > 0) {
+        stdout_flush();
+        complaints_print(verb, &run->refused);
+        verb_fail(verb, EXIT_CODE_REFUSED,
+                  "%s refused; when that is mended, submit the same file again: what is done stays "
+                  "as it is",
+                  readable_number((int64_t)run->refused.count, count));
+    }
+}
+
+void count_file_submit(const struct counted_file *file)
+{
+    struct run run = {
+        .file = file,
+        .import = {.verb = file->verb,
+                   .name = strcmp(file->path, "-") == 0 ? "standard input" : file->path}};
+    if (read_file(&run) && verb_connect(file->verb) && check_count(&run)) {
+        make_parts(&run);
+        if (drop_moved(&run) && send_parts(&run)) {
+            tell(&run);
+        }
+    }
+    complaints_free(&run.refused);
+    id_table_free(&run.skus);
+    free(run.rows);
+    free(run.lines);
+    free(run.parts);
+}

@@ -1,0 +1,39 @@
+/*
+ * count_missing.c - see count_missing.h. What can fail: no answer.
+ */
+#include "count_missing.h"
+
+#include <stdio.h>
+
+#include "cli/pages.h"
+
+/* What somebody waits for: a second at most, mostly. */
+#define MOST_PAGES 100
+
+hf_verdict count_missing(struct verb *verb, const char *count_id, bool must_know,
+                         struct missing_skus *missing, struct error *message)
+{
+    struct pages pages = pages_of(NULL, NULL, NULL);
+    hf_verdict verdict = HF_OK;
+    *missing = (struct missing_skus){0};
+    for (int asked = 1; pages_next(&pages); asked++) {
+        hf_counted_list *page;
+        verb_wait(verb);
+        verdict = verb_waited(verb, hf_list_count_lines(verb->client, count_id, HF_LINES_TO_COUNT,
+                                                        LIMIT_PAGE_ROWS, pages.token, NULL, &page));
+        PAGES_TAKE(&pages, verdict, page);
+        missing->count += (int64_t)page->count;
+        missing->more = pages.more;
+        pages.more = pages.more && (asked < MOST_PAGES || (must_know && missing->count == 0));
+        error_set(message, "%s", page->message);
+    }
+    return verdict;
+}
+
+const char *count_missing_text(const struct missing_skus *missing, char out[READABLE_BYTES])
+{
+    char number[READABLE_BYTES];
+    snprintf(out, READABLE_BYTES, "%.32s%s", readable_number(missing->count, number),
+             missing->more ? " or more" : "");
+    return out;
+}

@@ -1,0 +1,84 @@
+/*
+ * counted_time.c - see counted_time.h. The stocks are asked for as they were at the beginning of
+ * that time and at its end: two calls for a thousand lines.
+ *
+ * What can fail: no answer. Where the history of that time has ended nothing is found, and the
+ * ledger refuses the lines with its own words.
+ */
+#include "counted_time.h"
+
+#include <stdlib.h>
+
+#include "cli/moment.h"
+
+#define MINUTE_MS INT64_C(60000)
+#define SECOND_MS INT64_C(1000)
+
+bool take_counted_time(struct verb *verb, const char *text, int64_t *time_ms)
+{
+    /* "10m" and "today" are no time at which a shelf was looked at. */
+    bool names_minute = text == NULL || strcmp(text, "now") == 0 || strchr(text, ':') != NULL ||
+                        text[strspn(text, "0123456789")] == '\0';
+    return names_minute
+               ? take_moment(verb, "--counted-at", text, MOMENT_PAST, time_ms)
+               : verb_misused(verb, "--counted-at is a time as 14:05, \"2026-11-20 14:05\" or now");
+}
+
+bool counted_time_is_minute(int64_t time_ms)
+{
+    return time_ms % MINUTE_MS == 0;
+}
+
+static void compare(const hf_past_stock_list *before, const hf_past_stock_list *after, bool *moved)
+{
+    for (size_t i = 0; i < before->count && i < after->count; i++) {
+        moved[i] = before->items[i].verdict != after->items[i].verdict ||
+                   before->items[i].on_hand != after->items[i].on_hand;
+    }
+}
+
+/* Up to LIMIT_PAGE_ROWS stocks. */
+static bool compare_times(struct verb *verb, int64_t from_ms, int64_t to_ms,
+                          const hf_stock_key *keys, size_t count, bool *moved)
+{
+    const int64_t times[] = {from_ms, to_ms};
+    hf_past_stock_list *lists[2] = {NULL, NULL};
+    hf_verdict verdict = HF_OK;
+    for (int i = 0; i < 2 && verdict == HF_OK; i++) {
+        verb_wait(verb);
+        verdict = verb_waited(
+            verb, hf_list_past_stock(verb->client, times[i], keys, count, 0, "", NULL, &lists[i]));
+        if (verdict != HF_OK && verdict != HF_INVALID_ARGUMENT) {
+            verb_fail_unanswered(verb, verdict, lists[i]->message, NULL);
+        }
+    }
+    if (verdict == HF_OK) {
+        compare(lists[0], lists[1], moved);
+    }
+    hf_free(lists[0]);
+    hf_free(lists[1]);
+    return verdict == HF_OK || verdict == HF_INVALID_ARGUMENT;
+}
+
+bool counted_time_find_moved(struct verb *verb, int64_t time_ms, int64_t opened_ms,
+                             uint32_t warehouse, const hf_line *lines, size_t count, bool *moved)
+{
+    hf_stock_key keys[LIMIT_PAGE_ROWS];
+    bool is_minute = counted_time_is_minute(time_ms);
+    /* A time without a fraction means any of its second. */
+    int64_t from_ms = is_minute ? time_ms : time_ms + SECOND_MS - 1;
+    int64_t to_ms = is_minute ? time_ms + MINUTE_MS - 1 : from_ms;
+    to_ms = opened_ms > to_ms ? opened_ms : to_ms;
+    bool is_good = from_ms >= to_ms || time_ms < opened_ms - MINUTE_MS /* the ledger refuses it */;
+    memset(moved, 0, count * sizeof *moved);
+    for (size_t first = 0; !is_good && first < count; first += LIMIT_PAGE_ROWS) {
+        size_t part = count - first < LIMIT_PAGE_ROWS ? count - first : LIMIT_PAGE_ROWS;
+        for (size_t i = 0; i < part; i++) {
+            keys[i] = (hf_stock_key){lines[first + i].sku, warehouse};
+        }
+        if (!compare_times(verb, from_ms, to_ms, keys, part, moved + first)) {
+            return false;
+        }
+    }
+    return true;
+}

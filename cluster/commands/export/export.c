@@ -1,0 +1,196 @@
+/*
+ * export.c - the frame of `holdfast export`, and `export stock`: all rows, page by page, as CSV or
+ * JSON lines, to a file or to the output.
+ *
+ * Each page is as the ledger stood when it was asked for, and not older than the page before; the
+ * rows tell the log index.
+ * What can fail: no answer (exit status 3); the file (2). Then a file is as it was before.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "cli/pages.h"
+#include "export.h"
+#include "output/readable.h"
+
+/* Without it Excel takes UTF-8 for the code page of its country. */
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
+
+void export_show_progress(const struct export *export)
+{
+    int64_t rows = export->rows;
+    char number[READABLE_BYTES];
+    if (export->file.file != NULL) {
+        progress_line("%s %s written", readable_number(rows, number),
+                      readable_words((uint64_t)rows, "row", "rows"));
+    }
+}
+
+bool export_can_write(const struct export *export)
+{
+    return !ferror(export->sheet.out);
+}
+
+/* ---- pages of stocks ---- */
+
+/* A node of an older release does not know of retired stocks, and has none. */
+static hf_verdict list_stocks(struct export *export, const char *page_token, hf_stock_list **page)
+{
+    hf_client *client = export->verb.client;
+    const hf_call_options *options = &export->reading.options;
+    if (export->with_retired) {
+        hf_verdict verdict = hf_list_all_stock(client, LIMIT_PAGE_ROWS, page_token, options, page);
+        if (verdict != HF_INVALID_ARGUMENT) {
+            return verdict;
+        }
+        hf_free(*page);
+    }
+    return hf_list_stock(client, LIMIT_PAGE_ROWS, page_token, options, page);
+}
+
+void export_read_stocks(struct export *export,
+                        bool (*take)(struct export *export, const hf_stock_list *page))
+{
+    struct verb *verb = &export->verb;
+    struct pages pages = pages_of(verb, &export->reading, export->sheet.out);
+    hf_stock_list *page;
+    while (pages_next(&pages)) {
+        bool is_first = *pages.token == '\0';
+        export_show_progress(export);
+        verb_wait(verb);
+        hf_verdict verdict = verb_waited(verb, list_stocks(export, pages.token, &page));
+        if (PAGES_TAKE(&pages, verdict, page)) {
+            export->first_index = is_first ? page->log_index : export->first_index;
+            pages.more = take(export, page) && pages.more;
+        }
+    }
+}
+
+/* ---- stock ---- */
+
+static const char *const stock_columns[] = {
+    "sku",       "warehouse",           "on_hand",         "reserved",    "available",
+    "version",   "low_stock_threshold", "created_at",      "updated_at",  "last_index",
+    "log_index", "safety_stock",        "backorder_limit", "backordered", NULL};
+
+static bool write_stocks(struct export *export, const hf_stock_list *page)
+{
+    struct sheet *sheet = &export->sheet;
+    for (size_t i = 0; i < page->count; i++) {
+        const hf_stock *stock = &page->items[i].stock;
+        sheet_text(sheet, stock->sku);
+        sheet_uint(sheet, stock->warehouse);
+        sheet_int(sheet, stock->on_hand);
+        sheet_int(sheet, stock->reserved);
+        sheet_int(sheet, stock->available);
+        sheet_uint(sheet, stock->version);
+        sheet_int(sheet, stock->low_stock_threshold);
+        sheet_time(sheet, stock->created_at_ms);
+        sheet_time(sheet, stock->updated_at_ms);
+        sheet_uint(sheet, stock->last_index);
+        sheet_uint(sheet, page->log_index);
+        const hf_stock_details *details = hf_stock_list_details(page, i);
+        sheet_int(sheet, details->safety_stock);
+        sheet_int(sheet, details->backorder_limit);
+        sheet_int(sheet, details->backordered);
+    }
+    export->rows += (int64_t)page->count;
+    return export_can_write(export);
+}
+
+/* ---- the verbs ---- */
+
+static bool names_file(const struct verb *verb)
+{
+    return verb->arguments.operand_count > 0 && strcmp(verb->arguments.operands[0], "-") != 0;
+}
+
+/* Standard output is verb_end's. */
+static bool open_output(struct export *export)
+{
+    struct error error;
+    if (!names_file(&export->verb)) {
+        return true;
+    }
+    if (!output_file_open(&export->file, export->verb.arguments.operands[0], &error)) {
+        return verb_fail(&export->verb, EXIT_CODE_USAGE, "%s", error.text);
+    }
+    if (!export->as_json) {
+        fputs(BYTE_ORDER_MARK, export->file.file);
+    }
+    return true;
+}
+
+static void close_output(struct export *export)
+{
+    struct error error;
+    progress_clear();
+    if (export->file.file == NULL) {
+        return;
+    }
+    if (export->verb.exit_code != EXIT_CODE_DONE || export->is_unneeded) {
+        output_file_abandon(&export->file);
+    } else if (!output_file_finish(&export->file, &error)) {
+        verb_fail(&export->verb, EXIT_CODE_USAGE, "%s", error.text);
+    }
+}
+
+int export_run(struct command_syntax *syntax, const struct command_option *own, void *user,
+               const bool *needs_file, const char *const *columns,
+               void (*write)(struct export *export), int argc, char **argv)
+{
+    struct export export = {.user = user};
+    const struct command_option none = {.kind = OPTION_END};
+    const struct command_option options[] = {
+        {.kind = OPTION_FLAG,
+         .name = "json",
+         .target = &export.as_json,
+         .help = "JSON lines in place of CSV; -o json is the same"},
+        READING_OPTION_TABLE(export.reading),
+        own != NULL ? own[0] : none,
+        own != NULL ? own[1] : none,
+        none,
+    };
+    syntax->operands = "[FILE]";
+    syntax->operands_max = 1;
+    syntax->options = options;
+    if (!verb_begin(&export.verb, syntax, argc, argv)) {
+        return export.verb.exit_code;
+    }
+    export.as_json = export.as_json || export.verb.output == OUTPUT_JSON;
+    if (needs_file != NULL && *needs_file && !names_file(&export.verb)) {
+        verb_misused(&export.verb, "a FILE is needed: whether what goes elsewhere is safe, nobody "
+                                   "here can tell");
+    } else if (verb_connect(&export.verb) && open_output(&export)) {
+        reading_begin(&export.reading);
+        sheet_begin(&export.sheet, export.file.file != NULL ? export.file.file : stdout,
+                    export.as_json, columns);
+        write(&export);
+        sheet_end(&export.sheet);
+        close_output(&export);
+        if (export.finished != NULL && export.verb.exit_code == EXIT_CODE_DONE) {
+            export.finished(&export);
+        }
+        reading_end(&export.verb, &export.reading);
+    }
+    return verb_end(&export.verb);
+}
+
+static void write_all(struct export *export)
+{
+    export_read_stocks(export, write_stocks);
+}
+
+int verb_export_stock(int argc, char **argv)
+{
+    struct command_syntax syntax = {
+        .verb = "export stock",
+        .summary = "Writes all stocks, by SKU, then warehouse: to FILE, or to the output.",
+        .details =
+            "The CSV opens in spreadsheets, and import reads it again (Files, in holdfast(1)). The "
+            "column log_index tells as of which index a row was read: rows of one page of 1,000 "
+            "have the same. FILE is replaced when all of it is there.",
+    };
+    return export_run(&syntax, NULL, NULL, NULL, stock_columns, write_all, argc, argv);
+}

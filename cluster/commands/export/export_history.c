@@ -1,0 +1,298 @@
+/*
+ * export_history.c - `holdfast export history`: the changes of every stock.
+ *
+ * The stocks come page by page; the histories of those of one page are asked for together, since
+ * each is a call of its own. What can fail: no answer (exit status 3).
+ */
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "base/limits.h"
+#include "commands/admin/every_node.h"
+#include "export.h"
+#include "history_place.h"
+#include "output/readable.h"
+
+/* Threads that ask for histories: a call takes as long as many. And the rows that each asks for at
+ * first: those of a whole page of stocks are held in memory, about 300 bytes each. */
+#define ASKERS          16
+#define FIRST_PAGE_ROWS 100
+_Static_assert(ASKERS <= NODES_MOST, "all of them must be asked at once");
+
+static const char *const history_columns[] = {"sku",
+                                              "warehouse",
+                                              "log_index",
+                                              "sub",
+                                              "op",
+                                              "on_hand_change",
+                                              "on_hand_before",
+                                              "on_hand_after",
+                                              "reserved_change",
+                                              "reserved_before",
+                                              "reserved_after",
+                                              "order_id",
+                                              "request_id",
+                                              "time",
+                                              "actor",
+                                              "reason",
+                                              "remark",
+                                              "trace_id",
+                                              "backordered_change",
+                                              "backordered_before",
+                                              "backordered_after",
+                                              "low_stock_threshold",
+                                              "safety_stock",
+                                              "requested",
+                                              "available",
+                                              "other_warehouse",
+                                              "approved_by",
+                                              "asked_by",
+                                              NULL};
+
+struct history_export {
+    bool done;
+    const char *after; /* the file to go on from; NULL: none */
+    struct history_place place;
+    int64_t gone_until_ms; /* what came after that place is no longer kept up to then; 0: it is */
+};
+
+struct history_page {
+    const hf_stock *stock;
+    hf_history *page; /* NULL: the first is to come */
+    hf_verdict verdict;
+};
+
+static void read_history(struct export *export, struct history_page *history, uint32_t rows)
+{
+    /* What the page of stocks shows is in any node's state as of that index. */
+    const hf_call_options options = {.consistency = HF_STALE,
+                                     .min_log_index = export->reading.options.min_log_index};
+    const struct history_export *wanted = export->user;
+    hf_history_filter filter = HF_HISTORY_FILTER;
+    hf_history *before = history->page;
+    filter.sku = history->stock->sku;
+    filter.warehouse = history->stock->warehouse;
+    filter.since_ms = wanted->place.time_ms;
+    history->verdict =
+        hf_find_history(export->verb.client, &filter, rows,
+                        before != NULL ? before->next_page_token : "", &options, &history->page);
+    hf_free(before);
+}
+
+/* A share of the stocks of one page. */
+struct asker {
+    struct export *export;
+    struct history_page *histories;
+    size_t count;
+};
+
+static void ask(void *item)
+{
+    struct asker *asker = item;
+    for (size_t i = 0; i < asker->count; i++) {
+        read_history(asker->export, &asker->histories[i], FIRST_PAGE_ROWS);
+        if (asker->histories[i].verdict < 0) {
+            return; /* and the others have waited long enough */
+        }
+    }
+}
+
+/* What came while the file was being written belongs to the next one. */
+static bool is_wanted(const struct export *export, const hf_history_row *row)
+{
+    const struct history_export *wanted = export->user;
+    return row->log_index > wanted->place.log_index && row->log_index <= export->first_index;
+}
+
+static void write_history_page(struct export *export, const struct history_page *history)
+{
+    struct sheet *sheet = &export->sheet;
+    struct history_export *wanted = export->user;
+    if (history->page->incomplete_until_ms > wanted->place.time_ms) {
+        wanted->gone_until_ms = history->page->incomplete_until_ms;
+    }
+    for (size_t i = 0; i < history->page->count; i++) {
+        const hf_history_row *row = &history->page->rows[i];
+        if (!is_wanted(export, row)) {
+            continue;
+        }
+        sheet_text(sheet, history->stock->sku);
+        sheet_uint(sheet, history->stock->warehouse);
+        sheet_uint(sheet, row->log_index);
+        sheet_uint(sheet, row->sub);
+        sheet_text(sheet, hf_history_op_name(row->op));
+        sheet_int(sheet, row->on_hand_change);
+        sheet_int(sheet, row->on_hand_before);
+        sheet_int(sheet, row->on_hand_after);
+        sheet_int(sheet, row->reserved_change);
+        sheet_int(sheet, row->reserved_before);
+        sheet_int(sheet, row->reserved_after);
+        sheet_text(sheet, row->order_id);
+        sheet_text(sheet, row->request_id);
+        sheet_time(sheet, row->time_ms);
+        sheet_text(sheet, row->actor);
+        sheet_text(sheet, row->reason);
+        sheet_text(sheet, row->remark);
+        sheet_text(sheet, row->trace_id);
+        const hf_history_details *details = &history->page->details[i];
+        sheet_int(sheet, details->backordered_after - details->backordered_before);
+        sheet_int(sheet, details->backordered_before);
+        sheet_int(sheet, details->backordered_after);
+        sheet_int(sheet, details->low_stock_threshold);
+        sheet_int(sheet, details->safety_stock);
+        sheet_int(sheet, details->requested);
+        sheet_int(sheet, details->available);
+        sheet_uint(sheet, details->other_warehouse);
+        sheet_text(sheet, details->approved_by);
+        sheet_text(sheet, details->asked_by);
+        export->rows++;
+    }
+}
+
+/* Writes all pages, the first of which is there. False: no answer, which has been said, or nobody
+ * who takes more. */
+static bool write_history(struct export *export, struct history_page *history)
+{
+    for (;;) {
+        if (history->verdict < 0) {
+            verb_fail_unanswered(&export->verb, history->verdict, history->page->message, NULL);
+            return false;
+        }
+        write_history_page(export, history);
+        if (!export_can_write(export) || *history->page->next_page_token == '\0') {
+            return export_can_write(export);
+        }
+        export_show_progress(export);
+        read_history(export, history, LIMIT_PAGE_ROWS);
+    }
+}
+
+static bool write_histories(struct export *export, const hf_stock_list *page)
+{
+    const struct history_export *wanted = export->user;
+    struct history_page *histories = memory_zalloc((page->count + 1) * sizeof *histories);
+    struct asker askers[ASKERS];
+    size_t count = 0;
+    bool good = true;
+    for (size_t i = 0; i < page->count; i++) {
+        if (page->items[i].stock.last_index > wanted->place.log_index) {
+            histories[count++].stock = &page->items[i].stock;
+        }
+    }
+    for (size_t i = 0; i < ASKERS; i++) {
+        size_t first = count * i / ASKERS;
+        askers[i] = (struct asker){.export = export,
+                                   .histories = histories + first,
+                                   .count = count * (i + 1) / ASKERS - first};
+    }
+    nodes_ask_each(ask, askers, ASKERS, sizeof askers[0]);
+    for (size_t i = 0; i < count; i++) {
+        good = good && write_history(export, &histories[i]);
+        hf_free(histories[i].page);
+    }
+    free(histories);
+    return good;
+}
+
+/* Every page was read at this index, or after it: all changes up to it are in the file. */
+static void tell_done(struct export *export)
+{
+    const hf_setting_value exported = {"history_exported", (int64_t) export->first_index};
+    hf_request request = HF_REQUEST(HF_CHANGE_SETTINGS);
+    hf_result *result;
+    request.settings = &exported;
+    request.setting_count = 1;
+    verb_wait(&export->verb);
+    hf_verdict verdict =
+        verb_waited(&export->verb, hf_call_request(export->verb.client, &request, NULL, &result));
+    if (verdict < 0) {
+        verb_fail_unanswered(&export->verb, verdict, result->message, result);
+    } else if (verdict != HF_OK) {
+        verb_fail(&export->verb, EXIT_CODE_REFUSED, "the file is written, but: %s: %s",
+                  hf_verdict_name(verdict), result->message);
+    }
+    hf_free(result);
+}
+
+/* Then the changes that it has, and nobody else perhaps, would be gone. */
+static bool is_same_file(const struct export *export, const char *path)
+{
+    struct stat after;
+    struct stat file;
+    const struct verb *verb = &export->verb;
+    return verb->arguments.operand_count > 0 && stat(path, &after) == 0 &&
+           stat(verb->arguments.operands[0], &file) == 0 && after.st_dev == file.st_dev &&
+           after.st_ino == file.st_ino;
+}
+
+static bool read_place(struct export *export)
+{
+    struct history_export *wanted = export->user;
+    struct error error;
+    if (wanted->after == NULL) {
+        return true;
+    }
+    if (is_same_file(export, wanted->after)) {
+        return verb_fail(&export->verb, EXIT_CODE_USAGE,
+                         "what comes after %s can't take its place: name another FILE",
+                         wanted->after);
+    }
+    return history_place_read(wanted->after, &wanted->place, &error) ||
+           verb_fail(&export->verb, EXIT_CODE_USAGE, "%s", error.text);
+}
+
+static void write_all(struct export *export)
+{
+    const struct history_export *wanted = export->user;
+    export->with_retired = true;
+    export->finished = wanted->done ? tell_done : NULL;
+    if (!read_place(export)) {
+        return;
+    }
+    export_read_stocks(export, write_histories);
+    progress_clear();
+    if (wanted->after != NULL && wanted->gone_until_ms != 0) {
+        char time[READABLE_BYTES];
+        verb_note(&export->verb,
+                  "changes after %s and up to %s may be missing: they are no longer "
+                  "kept",
+                  wanted->after, readable_time(wanted->gone_until_ms, time));
+    }
+    /* The next one could not go on from a file without changes. */
+    export->is_unneeded = wanted->after != NULL && export->rows == 0;
+    if (export->is_unneeded && export->file.file != NULL &&
+        export->verb.exit_code == EXIT_CODE_DONE) {
+        verb_note(&export->verb, "nothing has changed since %s: no file was written",
+                  wanted->after);
+    }
+}
+
+int verb_export_history(int argc, char **argv)
+{
+    struct history_export wanted = {.done = false};
+    const struct command_option own[] = {
+        {.kind = OPTION_FLAG,
+         .name = "done",
+         .target = &wanted.done,
+         .help = "tell the ledger, once FILE is safe: history that waits for its export can end"},
+        {.kind = OPTION_TEXT,
+         .name = "after",
+         .target = &wanted.after,
+         .value_name = "LAST",
+         .max = 4096,
+         .help = "go on from this file of an earlier export; else all that is kept is written"},
+    };
+    struct command_syntax syntax = {
+        .verb = "export history",
+        .summary = "Writes the changes of all stocks, oldest first for each: to FILE, or to the "
+                   "output.",
+        .details =
+            "Stocks come by SKU, then warehouse. log_index and sub tell the order of all "
+            "changes. FILE is replaced when all of it is there.\n\n"
+            "Each file has all changes that are kept, up to when it was begun. With --after "
+            "it has those that the last one lacks, each once: export history tuesday.csv "
+            "--after monday.csv. If there are none, no FILE is written, and the next one goes "
+            "on from the same.",
+    };
+    return export_run(&syntax, own, &wanted, &wanted.done, history_columns, write_all, argc, argv);
+}

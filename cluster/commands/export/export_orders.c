@@ -1,0 +1,92 @@
+/*
+ * export_orders.c - `holdfast export orders`: a row for each line of an order.
+ *
+ * All orders are listed by their ids, and those that are closed left out here. The list of open
+ * orders alone would be shorter, but is sorted by their ends: an order whose end moves meanwhile
+ * may stand in it twice, and an import would hold it twice.
+ * What can fail: no answer (exit status 3).
+ */
+#include "base/limits.h"
+#include "cli/pages.h"
+#include "export.h"
+
+/* `quantity`, `created_at` and `expires_at` are what an import of open holds looks for. */
+static const char *const columns[] = {
+    "order_id",  "sku",      "warehouse", "quantity",  "state",       "reserved",
+    "deducted",  "released", "expired",   "returned",  "created_at",  "expires_at",
+    "closed_at", "actor",    "reason",    "log_index", "backordered", NULL};
+
+static void write_line(struct export *export, const hf_order *order, size_t at, uint64_t log_index)
+{
+    const hf_order_line *line = &order->lines[at];
+    struct sheet *sheet = &export->sheet;
+    sheet_text(sheet, order->order_id);
+    sheet_text(sheet, line->sku);
+    sheet_uint(sheet, line->warehouse);
+    sheet_int(sheet, line->open);
+    sheet_text(sheet, hf_order_state_name(order->state));
+    sheet_int(sheet, line->reserved);
+    sheet_int(sheet, line->deducted);
+    sheet_int(sheet, line->released);
+    sheet_int(sheet, line->expired);
+    sheet_int(sheet, line->returned);
+    sheet_time(sheet, order->created_at_ms);
+    sheet_time(sheet, order->expires_at_ms);
+    sheet_time(sheet, order->closed_at_ms);
+    sheet_text(sheet, order->actor);
+    sheet_text(sheet, order->reason);
+    sheet_uint(sheet, log_index);
+    sheet_int(sheet, order->backordered[at]);
+    export->rows++;
+}
+
+static void write_page(struct export *export, const hf_order_list *page)
+{
+    const bool *closed_too = export->user;
+    for (size_t i = 0; i < page->count; i++) {
+        const hf_order *order = &page->items[i];
+        for (size_t k = 0; k < order->line_count; k++) {
+            if (*closed_too || order->lines[k].open > 0) {
+                write_line(export, order, k, page->log_index);
+            }
+        }
+    }
+}
+
+static void write_all(struct export *export)
+{
+    struct verb *verb = &export->verb;
+    struct pages pages = pages_of(verb, &export->reading, export->sheet.out);
+    hf_order_list *page;
+    while (pages_next(&pages)) {
+        export_show_progress(export);
+        verb_wait(verb);
+        hf_verdict verdict =
+            verb_waited(verb, hf_list_orders(verb->client, NULL, LIMIT_PAGE_ROWS, pages.token,
+                                             &export->reading.options, &page));
+        if (PAGES_TAKE(&pages, verdict, page)) {
+            write_page(export, page);
+        }
+    }
+}
+
+int verb_export_orders(int argc, char **argv)
+{
+    bool closed_too = false;
+    const struct command_option own[] = {
+        {.kind = OPTION_FLAG,
+         .name = "all",
+         .target = &closed_too,
+         .help = "orders that are closed, and lines of which nothing is held, too"},
+        {.kind = OPTION_END},
+    };
+    struct command_syntax syntax = {
+        .verb = "export orders",
+        .summary = "Writes the lines that orders hold, by order, SKU and warehouse: to FILE, or to "
+                   "the output.",
+        .details =
+            "quantity is what is still held of a line, reserved what was ordered. import reads the "
+            "file again, as open holds. FILE is replaced when all of it is there.",
+    };
+    return export_run(&syntax, own, &closed_too, NULL, columns, write_all, argc, argv);
+}

@@ -1,0 +1,58 @@
+/*
+ * export_warehouses.c - `holdfast export warehouses`: a row for each that somebody has put.
+ *
+ * What can fail: no answer (exit status 3).
+ */
+#include "base/limits.h"
+#include "cli/pages.h"
+#include "export.h"
+
+static const char *const columns[] = {"warehouse",  "name",      "address",    "contact",
+                                      "kind",       "enabled",   "created_at", "updated_at",
+                                      "last_index", "log_index", NULL};
+
+static void write_page(struct export *export, const hf_warehouse_list *page)
+{
+    struct sheet *sheet = &export->sheet;
+    for (size_t i = 0; i < page->count; i++) {
+        const hf_warehouse *warehouse = &page->items[i];
+        sheet_uint(sheet, warehouse->warehouse);
+        sheet_text(sheet, warehouse->name);
+        sheet_text(sheet, warehouse->address);
+        sheet_text(sheet, warehouse->contact);
+        sheet_text(sheet, warehouse->kind);
+        sheet_uint(sheet, warehouse->enabled);
+        sheet_time(sheet, warehouse->created_at_ms);
+        sheet_time(sheet, warehouse->updated_at_ms);
+        sheet_uint(sheet, warehouse->last_index);
+        sheet_uint(sheet, page->log_index);
+        export->rows++;
+    }
+}
+
+static void write_all(struct export *export)
+{
+    struct verb *verb = &export->verb;
+    struct pages pages = pages_of(verb, &export->reading, export->sheet.out);
+    hf_warehouse_list *page;
+    while (pages_next(&pages)) {
+        verb_wait(verb);
+        hf_verdict verdict =
+            verb_waited(verb, hf_list_warehouses(verb->client, LIMIT_PAGE_ROWS, pages.token,
+                                                 &export->reading.options, &page));
+        if (PAGES_TAKE(&pages, verdict, page)) {
+            write_page(export, page);
+        }
+    }
+}
+
+int verb_export_warehouses(int argc, char **argv)
+{
+    struct command_syntax syntax = {
+        .verb = "export warehouses",
+        .summary = "Writes the warehouses that somebody has put, by number: to FILE, or to the "
+                   "output.",
+        .details = "import reads the file again. FILE is replaced when all of it is there.",
+    };
+    return export_run(&syntax, NULL, NULL, NULL, columns, write_all, argc, argv);
+}

@@ -1,0 +1,50 @@
+/*
+ * history_place.c - see history_place.h. The file is read to its end, for its rows stand by stock.
+ * What can fail: the file.
+ */
+#include "history_place.h"
+
+#include "files/cell_time.h"
+#include "files/table_file.h"
+
+enum column { COLUMN_LOG_INDEX, COLUMN_TIME, COLUMN_OP };
+
+static const struct table_column columns[] = {
+    [COLUMN_LOG_INDEX] = {.name = "log_index"},
+    [COLUMN_TIME] = {.name = "time"},
+    [COLUMN_OP] = {.name = "op"}, /* which other exports don't have */
+    {.name = NULL},
+};
+
+static bool take_row(const struct table_file *file, struct history_place *place,
+                     struct error *error)
+{
+    struct error why;
+    int64_t log_index;
+    int64_t time_ms;
+    if (!table_file_number(file, COLUMN_LOG_INDEX, 1, INT64_MAX, &log_index, error)) {
+        return false;
+    }
+    if (!cell_time(table_file_text(file, COLUMN_TIME), &time_ms, &why)) {
+        return table_file_refuse(file, COLUMN_TIME, error, "%s", why.text);
+    }
+    if ((uint64_t)log_index > place->log_index) {
+        *place = (struct history_place){(uint64_t)log_index, time_ms};
+    }
+    return true;
+}
+
+bool history_place_read(const char *path, struct history_place *place, struct error *error)
+{
+    const struct table_form form = {.guarded_ids = true};
+    struct table_file *file = table_file_open(path, columns, &form, error);
+    enum table_outcome outcome = TABLE_FILE_FAILED;
+    *place = (struct history_place){0};
+    if (file != NULL) {
+        while ((outcome = table_file_next(file, error)) == TABLE_FILE_ROW &&
+               take_row(file, place, error)) {
+        }
+    }
+    table_file_close(file);
+    return outcome == TABLE_FILE_END;
+}

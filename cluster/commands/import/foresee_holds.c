@@ -1,0 +1,102 @@
+/*
+ * foresee_holds.c - what an import of holds would do: for which orders the stocks suffice, one
+ * after the other. What can fail: no answer.
+ */
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "files/stock_keys.h"
+#include "import_holds.h"
+
+/* What is left of each stock, orders of this file taken off; below 0: there is none, or it is
+ * retired. */
+struct stocks {
+    struct id_table keys;
+    int64_t *available;
+    int64_t *promises; /* so many more units, to orders that may wait for them */
+};
+
+static bool look_for_stocks(struct holds_import *run, struct stocks *stocks)
+{
+    struct verb *verb = run->import->verb;
+    uint32_t total = stocks->keys.count;
+    hf_stock_key *keys = memory_alloc(LIMIT_QUERY_ITEMS * sizeof *keys);
+    hf_verdict verdict = HF_OK;
+    stocks->available = memory_zalloc((total + 1) * sizeof *stocks->available);
+    stocks->promises = memory_zalloc((total + 1) * sizeof *stocks->promises);
+    for (uint32_t first = 0; verdict == HF_OK && first < total; first += LIMIT_QUERY_ITEMS) {
+        uint32_t count = total - first < LIMIT_QUERY_ITEMS ? total - first : LIMIT_QUERY_ITEMS;
+        hf_stock_list *list;
+        for (uint32_t i = 0; i < count; i++) {
+            keys[i] = stock_keys_at(&stocks->keys, first + i);
+        }
+        verb_wait(verb);
+        verdict = verb_waited(verb, hf_get_stocks(verb->client, keys, count, NULL, &list));
+        for (uint32_t i = 0; verdict == HF_OK && i < count; i++) {
+            const hf_stock_item *item = &list->items[i];
+            const hf_stock_details *details = hf_stock_list_details(list, i);
+            bool is_sold = item->verdict == HF_OK && !details->retired;
+            int64_t promises = details->backorder_limit - details->backordered;
+            stocks->available[first + i] = is_sold ? item->stock.available : -1;
+            stocks->promises[first + i] = is_sold && promises > 0 ? promises : 0;
+        }
+        if (verdict != HF_OK) {
+            verb_fail_unanswered(verb, verdict, list->message, NULL);
+        }
+        hf_free(list);
+    }
+    free(keys);
+    return verdict == HF_OK;
+}
+
+static uint32_t stock_of(struct stocks *stocks, const hf_line *line)
+{
+    return stock_keys_add(&stocks->keys, bytes_of_string(line->sku), line->warehouse);
+}
+
+/* All lines or none, as the ledger does. */
+static void foresee(struct holds_import *run, size_t item, struct stocks *stocks)
+{
+    const struct held_order *order = live_order(run, item);
+    const hf_line *lines = run->list.lines + order->first_line;
+    for (size_t i = 0; i < order->line_count; i++) {
+        uint32_t stock = stock_of(stocks, &lines[i]);
+        int64_t available = stocks->available[stock];
+        int64_t promises = order->may_wait ? stocks->promises[stock] : 0;
+        if (available < lines[i].quantity - promises) {
+            refuse_hold_line(run, item, &lines[i], available >= 0, available + promises);
+            return;
+        }
+    }
+    for (size_t i = 0; i < order->line_count; i++) {
+        uint32_t stock = stock_of(stocks, &lines[i]);
+        int64_t available = stocks->available[stock] - lines[i].quantity;
+        stocks->available[stock] = available > 0 ? available : 0;
+        stocks->promises[stock] += available < 0 ? available : 0;
+    }
+    run->held++;
+}
+
+static void note_stocks(const struct holds_import *run, size_t item, struct stocks *stocks)
+{
+    const struct held_order *order = live_order(run, item);
+    for (size_t i = 0; i < order->line_count; i++) {
+        stock_of(stocks, &run->list.lines[order->first_line + i]);
+    }
+}
+
+bool foresee_holds(struct holds_import *run)
+{
+    struct stocks stocks = {.available = NULL};
+    for (size_t i = 0; i < run->live_count; i++) {
+        note_stocks(run, i, &stocks);
+    }
+    bool answered = look_for_stocks(run, &stocks);
+    for (size_t i = 0; answered && i < run->live_count; i++) {
+        foresee(run, i, &stocks);
+    }
+    free(stocks.available);
+    free(stocks.promises);
+    id_table_free(&stocks.keys);
+    return answered;
+}

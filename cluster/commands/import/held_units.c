@@ -1,0 +1,98 @@
+/*
+ * held_units.c - see held_units.h. What can fail: the file, and whatever hold_list.c finds in it.
+ */
+#include "held_units.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "hold_list.h"
+#include "output/table.h"
+
+/* Of a stock that is new in the list: with nothing held yet. */
+static struct held_stock *find(struct held_units *held, struct bytes sku, uint32_t warehouse)
+{
+    uint32_t known = held->keys.count;
+    uint32_t number = stock_keys_add(&held->keys, sku, warehouse);
+    if (number == held->capacity) {
+        held->capacity = held->capacity == 0 ? 1024 : held->capacity * 2;
+        held->stocks = memory_realloc(held->stocks, held->capacity * sizeof *held->stocks);
+    }
+    if (number == known) {
+        held->stocks[number] = (struct held_stock){.units = 0};
+    }
+    return &held->stocks[number];
+}
+
+static void add_orders(struct held_units *held, const struct hold_list *list)
+{
+    for (uint32_t i = 0; i < list->ids.count; i++) {
+        const struct held_order *order = &list->orders[i];
+        for (size_t k = 0; k < order->line_count; k++) {
+            const hf_line *line = &list->lines[order->first_line + k];
+            struct held_stock *stock = find(held, bytes_of_string(line->sku), line->warehouse);
+            stock->line = stock->units == 0 ? order->line : stock->line;
+            /* What is beyond stays so, and is refused with the stock's number. */
+            stock->units += stock->units <= LIMIT_QUANTITY ? line->quantity : 0;
+        }
+    }
+}
+
+bool held_units_read(struct held_units *held, const struct import *import, const char *path,
+                     struct complaints *complaints)
+{
+    struct import as_holds = *import;
+    struct table_form form = *import->form;
+    struct hold_list list;
+    struct error error;
+    as_holds.name = path;
+    form.columns = NULL; /* they are the stock list's */
+    *held = (struct held_units){.name = path};
+    struct table_file *file = table_file_open_any(path, hold_kinds, &form, &error);
+    if (file == NULL) {
+        complaints_add(complaints, 0, error.text);
+        return false;
+    }
+    if (hold_list_read(&list, &as_holds, file, complaints)) {
+        add_orders(held, &list);
+        hold_list_free(&list);
+    }
+    table_file_close(file);
+    return complaints->count == 0;
+}
+
+int64_t held_units_of(struct held_units *held, struct bytes sku, uint32_t warehouse)
+{
+    struct held_stock *stock = find(held, sku, warehouse);
+    stock->is_listed = true;
+    return stock->units;
+}
+
+void held_units_check(const struct held_units *held, struct complaints *complaints)
+{
+    for (uint32_t i = 0; i < held->keys.count; i++) {
+        const struct held_stock *stock = &held->stocks[i];
+        if (!stock->is_listed) {
+            hf_stock_key key = stock_keys_at(&held->keys, i);
+            struct buffer name = {0};
+            struct error text;
+            append_name(&name, bytes_of_string(key.sku));
+            error_set(&text,
+                      "%s: line %" PRIu64 ": an order holds %.*s in warehouse %" PRIu32
+                      ", which the stock list does not have: add it there, with what is left of it",
+                      held->name, stock->line, (int)name.len, (const char *)name.data,
+                      key.warehouse);
+            complaints_add(complaints, stock->line, text.text);
+            buffer_free(&name);
+        }
+    }
+}
+
+void held_units_free(struct held_units *held)
+{
+    id_table_free(&held->keys);
+    free(held->stocks);
+    *held = (struct held_units){.name = NULL};
+}

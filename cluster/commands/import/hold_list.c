@@ -1,0 +1,314 @@
+/*
+ * hold_list.c - from the rows of a table to orders and their lines.
+ *
+ * The happy path: rows that hold nothing any more are counted and left out; each other is checked
+ * by itself; then all are sorted by order, SKU and warehouse, and those of one stock are summed, so
+ * that the same order always has the same lines.
+ * What can fail: a cell; a time that can't be; too many lines, or too large a sum, of one order.
+ */
+#include "hold_list.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "files/cell_time.h"
+#include "files/json_lines.h"
+#include "hold_tables.h"
+#include "output/readable.h"
+
+/* Clocks of two machines may be so far apart. */
+#define AHEAD_MS 300000
+
+struct row {
+    uint32_t order;
+    uint32_t sku;
+    uint32_t warehouse;
+    int64_t quantity;
+};
+
+/* While rows are read. */
+struct reader {
+    struct hold_list *list;
+    const struct import *import;
+    struct row *rows;
+    size_t row_capacity;
+    size_t order_capacity;
+};
+
+/* ---- times ---- */
+
+struct span {
+    int64_t end_ms; /* 0: it is not told */
+    int64_t ttl_ms; /* then from the import on */
+    bool is_assumed;
+};
+
+/* An empty cell leaves 0. */
+static bool take_time(const struct table_file *file, enum hold_column column, int64_t *time_ms,
+                      struct error *error)
+{
+    struct error why;
+    struct bytes cell = table_file_text(file, column);
+    return cell.len == 0 || cell_time(cell, time_ms, &why) ||
+           table_file_refuse(file, column, error, "%s", why.text);
+}
+
+static bool check_span(const struct reader *reader, const struct table_file *file, int64_t since_ms,
+                       int64_t until_ms, struct span span, struct error *error)
+{
+    int64_t now_ms = reader->import->now_ms;
+    int64_t left_ms = span.end_ms != 0 ? span.end_ms - now_ms : span.ttl_ms;
+    enum hold_column end = until_ms != 0 ? HOLD_UNTIL : HOLD_TTL;
+    char now[READABLE_BYTES];
+    if (since_ms > now_ms + AHEAD_MS) {
+        return table_file_refuse(file, HOLD_SINCE, error,
+                                 "lies ahead of now, %s: is its zone right?",
+                                 readable_time(now_ms, now));
+    }
+    if (until_ms != 0 && until_ms < since_ms) {
+        return table_file_refuse(file, HOLD_UNTIL, error, "lies before since");
+    }
+    return left_ms <= LIMIT_TTL_DAYS * INT64_C(86400000) ||
+           table_file_refuse(file, end, error,
+                             "lies more than %d days ahead, which is the longest that an order can "
+                             "be held: write an earlier end",
+                             LIMIT_TTL_DAYS);
+}
+
+static bool take_span(const struct reader *reader, const struct table_file *file, struct span *span,
+                      struct error *error)
+{
+    struct error why;
+    int64_t since_ms = 0;
+    int64_t until_ms = 0;
+    int64_t ttl_ms = reader->import->ttl_ms;
+    struct bytes ttl = table_file_text(file, HOLD_TTL);
+    if (!take_time(file, HOLD_SINCE, &since_ms, error) ||
+        !take_time(file, HOLD_UNTIL, &until_ms, error)) {
+        return false;
+    }
+    if (ttl.len > 0 && !cell_span(ttl, &ttl_ms, &why)) {
+        return table_file_refuse(file, HOLD_TTL, error, "%s", why.text);
+    }
+    if (until_ms != 0) {
+        *span = (struct span){.end_ms = until_ms};
+    } else if (since_ms != 0) {
+        *span = (struct span){.end_ms = since_ms + ttl_ms};
+    } else {
+        *span = (struct span){.ttl_ms = ttl_ms};
+    }
+    span->is_assumed = until_ms == 0 && ttl.len == 0;
+    return check_span(reader, file, since_ms, until_ms, *span, error);
+}
+
+int64_t held_order_end_ms(const struct held_order *order, int64_t now_ms)
+{
+    int64_t end_ms = order->ttl_ms != 0 ? now_ms + order->ttl_ms : 0;
+    return order->end_ms > end_ms ? order->end_ms : end_ms;
+}
+
+/* ---- rows ---- */
+
+static struct held_order *add_row(struct reader *reader, struct bytes order, uint64_t line,
+                                  struct span span, struct row row)
+{
+    struct hold_list *list = reader->list;
+    uint32_t known = list->ids.count;
+    row.order = id_table_add(&list->ids, order);
+    if (row.order == reader->order_capacity) {
+        reader->order_capacity = reader->order_capacity == 0 ? 1024 : reader->order_capacity * 2;
+        list->orders = memory_realloc(list->orders, reader->order_capacity * sizeof *list->orders);
+    }
+    struct held_order *held = &list->orders[row.order];
+    if (row.order == known) {
+        *held = (struct held_order){.line = line};
+    }
+    held->end_ms = span.end_ms > held->end_ms ? span.end_ms : held->end_ms;
+    held->ttl_ms = span.ttl_ms > held->ttl_ms ? span.ttl_ms : held->ttl_ms;
+    held->is_assumed = held->is_assumed || span.is_assumed;
+    if (list->row_count == reader->row_capacity) {
+        reader->row_capacity = reader->row_capacity == 0 ? 4096 : reader->row_capacity * 2;
+        reader->rows = memory_realloc(reader->rows, reader->row_capacity * sizeof *reader->rows);
+    }
+    reader->rows[list->row_count++] = row;
+    return held;
+}
+
+/* What a row says of the order, whichever way its lines stand in it. */
+struct head {
+    struct bytes order;
+    uint64_t line; /* of the file */
+    struct span span;
+};
+
+/* One line of an order; its columns begin at `first`. */
+static bool take_line(struct reader *reader, const struct head *head, const struct table_file *file,
+                      size_t first, struct error *error)
+{
+    struct row row = {0};
+    struct bytes sku;
+    int64_t warehouse = 0;
+    int64_t backordered = 0;
+    if (!table_file_id(file, first + LINE_SKU, &sku, error) ||
+        !table_file_number(file, first + LINE_QUANTITY, 1, LIMIT_QUANTITY, &row.quantity, error) ||
+        (table_file_text(file, first + LINE_WAREHOUSE).len > 0 &&
+         !table_file_number(file, first + LINE_WAREHOUSE, 0, UINT32_MAX, &warehouse, error)) ||
+        (table_file_text(file, first + LINE_BACKORDERED).len > 0 &&
+         !table_file_number(file, first + LINE_BACKORDERED, 0, row.quantity, &backordered,
+                            error))) {
+        return false;
+    }
+    row.warehouse = warehouse == 0 ? 1 : (uint32_t)warehouse;
+    row.sku = id_table_add(&reader->list->skus, sku);
+    struct held_order *of = add_row(reader, head->order, head->line, head->span, row);
+    of->may_wait |= backordered > 0;
+    of->may_be_old |= table_file_text(file, first + LINE_BACKORDERED).len > 0;
+    return true;
+}
+
+/* [{"goods_id": 7, "num": 2}]: a table of objects, once each stands on a line of its own. */
+static bool take_lines(struct reader *reader, const struct head *head,
+                       const struct table_file *file, struct error *error)
+{
+    const struct table_form form = {.exact_ids = reader->import->form->exact_ids};
+    struct buffer lines = {0};
+    if (!json_lines_of_list(table_file_text(file, HOLD_LIST), &lines)) {
+        return table_file_refuse(file, HOLD_LIST, error,
+                                 "is no list of objects such as [{\"goods_id\": 7, \"num\": 2}]");
+    }
+    struct bytes text = buffer_bytes(&lines);
+    struct table_file *list = text.len == 0
+                                  ? NULL
+                                  : table_file_open_source(bytes_source, &text, "its goods",
+                                                           hold_line_columns, &form, error);
+    bool good = list != NULL || lines.len == 0;
+    while (good && list != NULL) {
+        enum table_outcome outcome = table_file_next(list, error);
+        if (outcome == TABLE_FILE_END) {
+            break;
+        }
+        good = outcome == TABLE_FILE_ROW && take_line(reader, head, list, 0, error);
+    }
+    reader->list->left_out += lines.len == 0;
+    table_file_close(list);
+    buffer_free(&lines);
+    return good || table_file_place(file, error);
+}
+
+static bool take_row(void *user, const struct table_file *file, struct error *error)
+{
+    struct reader *reader = user;
+    struct head head = {.line = table_file_line(file)};
+    bool is_open = false;
+    if (!hold_table_is_open(file, &is_open, error)) {
+        return false;
+    }
+    if (!is_open) {
+        reader->list->left_out++;
+        return true;
+    }
+    return table_file_id(file, HOLD_ORDER, &head.order, error) &&
+           take_span(reader, file, &head.span, error) &&
+           (hold_table_has_lists(file) ? take_lines(reader, &head, file, error)
+                                       : take_line(reader, &head, file, HOLD_LINE, error));
+}
+
+/* ---- orders ---- */
+
+/* By order, SKU and warehouse. SKUs by their names: their numbers hang on where they stand in the
+ * file. */
+static int compare_rows(const void *a, const void *b, void *user)
+{
+    const struct hold_list *list = user;
+    const struct row *left = a;
+    const struct row *right = b;
+    if (left->order != right->order) {
+        return left->order < right->order ? -1 : 1;
+    }
+    int by_sku = left->sku == right->sku ? 0
+                                         : strcmp(id_table_text(&list->skus, left->sku),
+                                                  id_table_text(&list->skus, right->sku));
+    return by_sku != 0
+               ? by_sku
+               : (left->warehouse > right->warehouse) - (left->warehouse < right->warehouse);
+}
+
+static void join_row(struct hold_list *list, const struct row *row, const struct row *before)
+{
+    struct held_order *order = &list->orders[row->order];
+    if (before != NULL && compare_rows(row, before, list) == 0) {
+        int64_t *sum = &list->lines[list->line_count - 1].quantity;
+        *sum += *sum <= LIMIT_QUANTITY ? row->quantity : 0; /* what is beyond stays so */
+        return;
+    }
+    order->first_line = order->line_count == 0 ? list->line_count : order->first_line;
+    order->line_count++;
+    list->lines[list->line_count++] = (hf_line){.sku = id_table_text(&list->skus, row->sku),
+                                                .warehouse = row->warehouse,
+                                                .quantity = row->quantity};
+}
+
+static void check_orders(const struct hold_list *list, const struct import *import,
+                         struct complaints *complaints)
+{
+    for (uint32_t i = 0; i < list->ids.count; i++) {
+        const struct held_order *order = &list->orders[i];
+        const char *id = id_table_text(&list->ids, i);
+        if (order->line_count > LIMIT_LINES) {
+            import_complain(import, complaints, order->line,
+                            "order %.100s has more than %d lines: split it", id, LIMIT_LINES);
+        }
+        for (size_t k = 0; k < order->line_count; k++) {
+            const hf_line *line = &list->lines[order->first_line + k];
+            if (line->quantity > LIMIT_QUANTITY) {
+                import_complain(import, complaints, order->line,
+                                "order %.100s: the quantities of %.100s add up beyond 2^53-1", id,
+                                line->sku);
+            }
+        }
+    }
+}
+
+static void tell(const struct import *import, const struct table_file *file)
+{
+    bool has_times = table_file_column_name(file, HOLD_SINCE) != NULL ||
+                     table_file_column_name(file, HOLD_UNTIL) != NULL;
+    char now[READABLE_BYTES];
+    struct error words;
+    error_set(&words, "times without a zone are read as %s (--zone names another)",
+              strrchr(readable_time(import->now_ms, now), ' ') + 1);
+    import_tell_columns(import, file, "open holds", has_times ? words.text : NULL);
+}
+
+bool hold_list_read(struct hold_list *list, const struct import *import, struct table_file *file,
+                    struct complaints *complaints)
+{
+    struct reader reader = {.list = list, .import = import};
+    *list = (struct hold_list){.row_count = 0};
+    if (!hold_table_is_ours(file)) {
+        tell(import, file);
+    }
+    if (import_read_rows(file, take_row, &reader, complaints) && list->row_count > 0) {
+        qsort_r(reader.rows, list->row_count, sizeof *reader.rows, compare_rows, list);
+        list->lines = memory_alloc(list->row_count * sizeof *list->lines);
+        for (size_t i = 0; i < list->row_count; i++) {
+            join_row(list, &reader.rows[i], i > 0 ? &reader.rows[i - 1] : NULL);
+        }
+        check_orders(list, import, complaints);
+    }
+    free(reader.rows);
+    if (complaints->count > 0) {
+        hold_list_free(list);
+    }
+    return complaints->count == 0;
+}
+
+void hold_list_free(struct hold_list *list)
+{
+    id_table_free(&list->ids);
+    id_table_free(&list->skus);
+    free(list->orders);
+    free(list->lines);
+    *list = (struct hold_list){.row_count = 0};
+}

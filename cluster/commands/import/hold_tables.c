@@ -1,0 +1,121 @@
+/*
+ * hold_tables.c - see hold_tables.h. What can fail: a status that may mean either.
+ */
+#include "hold_tables.h"
+
+#include "files/cell.h"
+#include "import.h"
+#include "shop_columns.h"
+
+/* The other names stand in docs/files.md, too. */
+static const struct table_column our_columns[] = {
+    [HOLD_ORDER] = {.name = "order",
+                    .also = COLUMN_NAMES("order_id", "order_number", "invoice", "invoice_no")},
+    [HOLD_SINCE] = {.name = "since",
+                    .optional = true,
+                    .also = COLUMN_NAMES("created_at", "reserved_at")},
+    [HOLD_UNTIL] = {.name = "until", .optional = true, .also = COLUMN_NAMES("expires_at")},
+    [HOLD_TTL] = {.name = "ttl", .optional = true},
+    [HOLD_STATUS] = {.name = "status", .optional = true},
+    [HOLD_DELETED] = {.name = "deleted_at", .optional = true},
+    [HOLD_CHANGE] = {.name = "operation_type", .optional = true},
+    [HOLD_LINE + LINE_SKU] = {.name = "sku", .also = COLUMN_NAMES("stock_code", "item", "article")},
+    [HOLD_LINE +
+        LINE_QUANTITY] = {.name = "quantity", .also = COLUMN_NAMES("qty", "reserved", "held")},
+    [HOLD_LINE + LINE_WAREHOUSE] = {.name = "warehouse", .optional = true},
+    [HOLD_LINE + LINE_BACKORDERED] = {.name = "backordered", .optional = true},
+    {.name = NULL},
+};
+
+/* The same as shops' databases call it: */
+#define SHOP_ROW                                                                                   \
+    [HOLD_ORDER] = {.name = "order", SHOP_COLUMN("order_id", "order_sn", "order_no")},             \
+    [HOLD_SINCE] = {.name = "since",                                                               \
+                    .optional = true,                                                              \
+                    SHOP_COLUMN("lock_time", "reserved_at", "created_at")},                        \
+    [HOLD_UNTIL] = {.name = "until", .optional = true, SHOP_COLUMN("expires_at", "expire_time")},  \
+    [HOLD_TTL] = {.name = "ttl", .optional = true},                                                \
+    [HOLD_STATUS] = {.name = "status", .optional = true}, [HOLD_DELETED] = SHOP_DELETED,           \
+    [HOLD_CHANGE] = {.name = "operation_type", .optional = true, SHOP_COLUMN("change_type")}
+#define SHOP_QUANTITY                                                                              \
+    {                                                                                              \
+        .name = "quantity", SHOP_COLUMN("qty", "num")                                              \
+    }
+
+/* a table of reservations, */
+static const struct table_column reservation_columns[] = {
+    SHOP_ROW,
+    [HOLD_LINE + LINE_SKU] = SHOP_SKU,
+    [HOLD_LINE + LINE_QUANTITY] = SHOP_QUANTITY,
+    [HOLD_LINE + LINE_WAREHOUSE] = SHOP_WAREHOUSE,
+    [HOLD_LINE + LINE_BACKORDERED] = {.name = "backordered", .optional = true},
+    {.name = NULL},
+};
+
+/* or one of orders. */
+static const struct table_column order_columns[] = {
+    SHOP_ROW,
+    [HOLD_LIST] = {.name = "detail", .is_list = true, SHOP_COLUMN("details", "items")},
+    {.name = NULL},
+};
+const struct table_column hold_line_columns[] = {
+    [LINE_SKU] = SHOP_SKU,
+    [LINE_QUANTITY] = SHOP_QUANTITY,
+    [LINE_WAREHOUSE] = SHOP_WAREHOUSE,
+    [LINE_BACKORDERED] = {.name = "backordered", .optional = true},
+    {.name = NULL},
+};
+
+const struct table_column *const hold_kinds[IMPORT_TABLES_MOST] = {our_columns, reservation_columns,
+                                                                   order_columns};
+
+bool hold_table_has_lists(const struct table_file *file)
+{
+    return table_file_columns(file) == order_columns;
+}
+
+bool hold_table_is_ours(const struct table_file *file)
+{
+    return table_file_columns(file) == our_columns;
+}
+
+/* ---- status ---- */
+
+/* The numbers are those of a lock: locked, sold, given back. */
+static const struct status {
+    const char *word;
+    bool is_open;
+} statuses[] = {
+    {"1", true},         {"2", false},         {"3", false},         {"active", true},
+    {"locked", true},    {"reserved", true},   {"pending", true},    {"held", true},
+    {"open", true},      {"confirmed", false}, {"deducted", false},  {"sold", false},
+    {"paid", false},     {"completed", false}, {"cancelled", false}, {"canceled", false},
+    {"released", false}, {"returned", false},  {"unlocked", false},  {"expired", false},
+};
+
+static const struct status *find_status(struct bytes word)
+{
+    for (size_t i = 0; i < sizeof statuses / sizeof *statuses; i++) {
+        if (cell_is_name(word, statuses[i].word)) {
+            return &statuses[i];
+        }
+    }
+    return NULL;
+}
+
+bool hold_table_is_open(const struct table_file *file, bool *is_open, struct error *error)
+{
+    struct bytes word = table_file_text(file, HOLD_STATUS);
+    const struct status *status = find_status(word);
+    bool is_deleted = table_file_text(file, HOLD_DELETED).len > 0;
+    *is_open = !is_deleted && (status == NULL || status->is_open);
+    if (table_file_text(file, HOLD_CHANGE).len > 0) {
+        return table_file_refuse(file, HOLD_CHANGE, error,
+                                 "stands in a history of changes, which does not tell what is held "
+                                 "now: export the table of open holds");
+    }
+    return status != NULL || word.len == 0 || is_deleted ||
+           table_file_refuse(file, HOLD_STATUS, error,
+                             "may mean a hold that is open or one that is not: export the open "
+                             "ones alone, without this column");
+}

@@ -1,0 +1,280 @@
+/*
+ * import_holds.c - what an import makes of another system's open holds: an order of the same id for
+ * each, held until the same time.
+ *
+ * Orders that are here already are settled before (known_holds.c). The ledger knows the request
+ * that made an order for as long as it knows the order: so two imports at once come to the same.
+ *
+ * What can fail: the file; an order whose stock does not suffice, or that is there with other lines
+ * (exit status 1); no answer (3, 4).
+ */
+#include "import_holds.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/amount.h"
+#include "base/limits.h"
+#include "import_send.h"
+#include "output/readable.h"
+#include "output/summary.h"
+#include "output/table.h"
+
+/* ---- words ---- */
+
+void refuse_hold(struct holds_import *run, size_t item, const char *format, ...)
+{
+    struct buffer id = {0};
+    struct error rest;
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(rest.text, sizeof rest.text, format, arguments);
+    va_end(arguments);
+    append_name(&id, bytes_of_string(live_order_id(run, item)));
+    import_complain(run->import, &run->refused, live_order(run, item)->line, "order %.*s: %s",
+                    (int)id.len, (const char *)id.data, rest.text);
+    buffer_free(&id);
+}
+
+void refuse_hold_line(struct holds_import *run, size_t item, const hf_line *line, bool has_stock,
+                      int64_t available)
+{
+    struct buffer name = {0};
+    append_name(&name, bytes_of_string(line->sku));
+    if (line->warehouse != 1) {
+        buffer_printf(&name, " in warehouse %" PRIu32, line->warehouse);
+    }
+    buffer_append(&name, "", 1);
+    if (has_stock) {
+        refuse_hold(run, item,
+                    "%" PRId64 " of %s are needed, and %" PRId64
+                    " available: add to the stock, or release other orders",
+                    line->quantity, (const char *)name.data, available);
+    } else {
+        refuse_hold(run, item, "%s has no stock, or is retired: import the stock list first",
+                    (const char *)name.data);
+    }
+    buffer_free(&name);
+}
+
+/* ---- sending ---- */
+
+/* What was asked for, but for how much time is left of it. */
+static struct hash128 meaning_of(const struct hold_list *list, const struct held_order *order,
+                                 const char *id)
+{
+    struct buffer text = {0};
+    buffer_printf(&text, "%" PRId64 " %" PRId64 "%s", order->end_ms, order->ttl_ms,
+                  order->may_wait ? " waits" : "");
+    for (size_t i = 0; i < order->line_count; i++) {
+        const hf_line *line = &list->lines[order->first_line + i];
+        buffer_printf(&text, "\n%" PRId64 " %" PRIu32 " %s", line->quantity, line->warehouse,
+                      line->sku);
+    }
+    struct hash128 meaning = hash128_of_pair(bytes_of_string(id), buffer_bytes(&text));
+    buffer_free(&text);
+    return meaning;
+}
+
+static struct hash128 make(void *user, struct turn turn, hf_request *request)
+{
+    struct holds_import *run = user;
+    const struct held_order *order = live_order(run, turn.item);
+    const char *id = live_order_id(run, turn.item);
+    int64_t now_ms = clock_wall_ms();
+    int64_t left_ms = held_order_end_ms(order, now_ms) - now_ms;
+    if (!order->may_wait && left_ms > run->longest_ttl_ms) {
+        left_ms = run->longest_ttl_ms; /* the most without a promise */
+    }
+    request->allow_backorder = order->may_wait;
+    request->command = (hf_command){
+        .kind = HF_RESERVE,
+        .order_id = id,
+        .lines = run->list.lines + order->first_line,
+        .line_count = order->line_count,
+        .ttl_ms = left_ms > 0 ? left_ms : 1, /* it ended on the way */
+        .reason = IMPORT_REASON,
+    };
+    return meaning_of(&run->list, order, id);
+}
+
+static void refuse(struct holds_import *run, size_t item, const hf_result *result)
+{
+    switch (result->verdict) {
+    case HF_SKU_NOT_FOUND:
+    case HF_INSUFFICIENT_STOCK:
+        if (result->failed_line_count > 0) {
+            const hf_failed_line *failed = &result->failed_lines[0];
+            const hf_line line = {failed->sku, failed->warehouse, failed->requested};
+            refuse_hold_line(run, item, &line, failed->reason != HF_SKU_NOT_FOUND,
+                             failed->available);
+            return;
+        }
+        break;
+    case HF_ORDER_CONFLICT:
+        refuse_hold(run, item, "is here already, with other lines, and stays as it is");
+        return;
+    case HF_ORDER_DEDUCTED:
+    case HF_ORDER_RELEASED:
+    case HF_ORDER_EXPIRED:
+    case HF_ORDER_RETURNED:
+        refuse_hold(run, item, "is here already, and is %s",
+                    hf_order_state_name(result->order_state));
+        return;
+    default:
+        break;
+    }
+    refuse_hold(run, item, "%s: %s", hf_verdict_name(result->verdict), result->message);
+}
+
+static bool settle(void *user, struct turn turn, const hf_result *result)
+{
+    struct holds_import *run = user;
+    if (is_old_refusal(turn, result)) {
+        return false;
+    }
+    if (result->verdict != HF_OK) {
+        refuse(run, turn.item, result);
+    } else if (result->replayed && result->attempts == 1) {
+        run->unchanged++;
+    } else {
+        run->held++;
+    }
+    return true;
+}
+
+/* How long an order may be held here. It is the first question to the cluster: who waits for one
+ * that is not there is told what to say. *log_index: of the answer. */
+static bool learn_limits(struct holds_import *run, uint64_t *log_index)
+{
+    struct verb *verb = run->import->verb;
+    hf_settings *settings;
+    run->longest_ttl_ms = DEFAULT_LONGEST_TTL_DAYS * INT64_C(86400000); /* of an older node */
+    run->longest_hold_ms = DEFAULT_LONGEST_HOLD_DAYS * INT64_C(86400000);
+    verb_wait(verb);
+    hf_verdict verdict = verb_waited(verb, hf_get_settings(verb->client, NULL, &settings));
+    for (size_t i = 0; verdict == HF_OK && i < settings->count; i++) {
+        if (strcmp(settings->items[i].name, "longest_ttl") == 0) {
+            run->longest_ttl_ms = settings->items[i].value;
+        } else if (strcmp(settings->items[i].name, "longest_hold") == 0) {
+            run->longest_hold_ms = settings->items[i].value;
+        }
+    }
+    *log_index = settings->log_index;
+    bool known = verdict >= 0 || verdict == HF_UNSUPPORTED;
+    if (!known) {
+        verb_fail_unanswered(verb, verdict, settings->message, NULL);
+    }
+    hf_free(settings);
+    return known;
+}
+
+/* No order may be held for longer: that is looked at before anything is changed. */
+static bool check_ends(struct holds_import *run, uint64_t *log_index)
+{
+    struct complaints bad = {0};
+    char longest[READABLE_BYTES];
+    if (!learn_limits(run, log_index)) {
+        return false;
+    }
+    for (size_t i = 0; i < run->live_count; i++) {
+        const struct held_order *order = live_order(run, i);
+        int64_t now_ms = run->import->now_ms;
+        int64_t longest_ms = order->may_be_old ? run->longest_hold_ms : run->longest_ttl_ms;
+        if (held_order_end_ms(order, now_ms) - now_ms > longest_ms) {
+            amount_print((uint64_t)longest_ms, amount_ms, longest, sizeof longest);
+            import_complain(run->import, &bad, order->line,
+                            "its order would be held for longer than %s, which is the longest here "
+                            "(holdfast settings: %s): write an earlier end",
+                            longest, order->may_be_old ? "longest_hold" : "longest_ttl");
+        }
+    }
+    bool good = bad.count == 0;
+    if (!good) {
+        import_refuse_file(run->import, &bad);
+    }
+    complaints_free(&bad);
+    return good;
+}
+
+static bool send(struct holds_import *run)
+{
+    const struct sending sending = {
+        .verb = run->import->verb,
+        .count = run->live_count,
+        .what = readable_words(run->live_count, "order", "orders"),
+        .user = run,
+        .make = make,
+        .settle = settle,
+    };
+    return run->live_count == 0 || sending_run(&sending);
+}
+
+/* ---- the import ---- */
+
+/* Parts those that have ended from the others, and tells them. */
+static void sort_out(struct holds_import *run)
+{
+    const struct import *import = run->import;
+    struct complaints ended = {0};
+    run->live = memory_alloc((run->list.ids.count + 1) * sizeof *run->live);
+    for (uint32_t i = 0; i < run->list.ids.count; i++) {
+        const struct held_order *order = &run->list.orders[i];
+        int64_t end_ms = held_order_end_ms(order, import->now_ms);
+        if (end_ms > import->now_ms) {
+            run->live[run->live_count++] = i;
+            continue;
+        }
+        char time[READABLE_BYTES];
+        struct buffer id = {0};
+        run->ended++;
+        append_name(&id, bytes_of_string(id_table_text(&run->list.ids, i)));
+        import_complain(import, &ended, order->line, "order %.*s is left out: its hold ended %s%s",
+                        (int)id.len, (const char *)id.data, readable_time(end_ms, time),
+                        order->is_assumed ? "; for longer holds: --ttl" : "");
+        buffer_free(&id);
+    }
+    complaints_print(import->verb, &ended);
+    complaints_free(&ended);
+}
+
+static void tell(const struct holds_import *run, double seconds)
+{
+    const struct figure figures[] = {
+        {"lines", (double)run->list.row_count, 0},
+        {"orders", (double)run->list.ids.count, 0},
+        {"held", (double)run->held, 0},
+        {"unchanged", (double)run->unchanged, 0},
+        {"ended", (double)run->ended, 0},
+        {"refused", (double)run->refused.count, 0},
+        {"left_out", (double)run->list.left_out, 0},
+        {"seconds", seconds, 3},
+    };
+    size_t count = sizeof figures / sizeof *figures;
+    summary_print(run->import->verb, figures, run->import->dry_run ? count - 1 : count);
+}
+
+void import_holds(const struct import *import, struct table_file *file)
+{
+    struct holds_import run = {.import = import};
+    struct complaints bad = {0};
+    if (!hold_list_read(&run.list, import, file, &bad)) {
+        import_refuse_file(import, &bad);
+        complaints_free(&bad);
+        return;
+    }
+    uint64_t start_ns = clock_now_ns();
+    uint64_t log_index;
+    sort_out(&run);
+    if (verb_connect(import->verb) && check_ends(&run, &log_index) &&
+        settle_known_holds(&run, log_index) &&
+        (import->dry_run ? foresee_holds(&run) : send(&run))) {
+        tell(&run, (double)(clock_now_ns() - start_ns) / 1e9);
+    }
+    import_tell_refused(import, &run.refused);
+    complaints_free(&run.refused);
+    free(run.live);
+    hold_list_free(&run.list);
+}

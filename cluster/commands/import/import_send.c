@@ -1,0 +1,200 @@
+/*
+ * import_send.c - see import_send.h.
+ *
+ * The happy path: each of CALLS slots fills a call with the next items, sends it, and goes on in
+ * its callback until there are no more.
+ * What can fail: no answer (exit status 3, 4). The first failure is kept, and each slot stops
+ * after its call under way.
+ */
+#include "import_send.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "cli/call_room.h"
+#include "cli/completion.h"
+#include "output/readable.h"
+
+/* Calls under way at once: while one is applied, the next ones are on their way through the log.
+ * An entry of a thousand commands is the heaviest that a node's loop applies by itself. */
+#define CALLS         4
+#define CALL_COMMANDS 1000
+/* The pace of the progress line. */
+#define PROGRESS_MS 200
+
+#define ID_BYTES 64
+
+/* Under completion.lock once calls are under way. */
+struct run {
+    const struct sending *sending;
+    struct completion completion;
+    size_t next;        /* the first item that no slot has taken */
+    struct buffer back; /* struct turn: what is to be sent once more, or did not fit */
+    size_t settled;
+    bool failed;
+    enum exit_code failure_code;
+    struct error failure;
+};
+
+struct slot {
+    struct run *run;
+    size_t count;
+    struct turn turns[CALL_COMMANDS];
+    hf_request requests[CALL_COMMANDS];
+    char ids[CALL_COMMANDS][ID_BYTES];
+};
+
+/* ---- filling a call ---- */
+
+static void give_back(struct run *run, struct turn turn)
+{
+    buffer_append(&run->back, &turn, sizeof turn);
+}
+
+static bool take_turn(struct run *run, struct turn *turn)
+{
+    if (run->back.len > 0) {
+        run->back.len -= sizeof *turn;
+        memcpy(turn, run->back.data + run->back.len, sizeof *turn);
+        return true;
+    }
+    *turn = (struct turn){.item = run->next, .try = 1};
+    run->next += run->next < run->sending->count;
+    return turn->item < run->sending->count;
+}
+
+static void name_request(char id[ID_BYTES], struct hash128 meaning, uint32_t try)
+{
+    int len = snprintf(id, ID_BYTES, "import-%016" PRIx64 "%016" PRIx64, meaning.high, meaning.low);
+    if (try > 1) {
+        snprintf(id + len, ID_BYTES - (size_t)len, "-%" PRIu32, try);
+    }
+}
+
+/* The import may have a name of its own: then the same file under another one is another import. */
+static struct hash128 meaning_of(const struct verb *verb, struct hash128 meaning)
+{
+    return verb->request_id == NULL ? meaning
+                                    : hash128_of_pair(bytes_of_string(verb->request_id),
+                                                      bytes_of(&meaning, sizeof meaning));
+}
+
+static bool fill(struct slot *slot)
+{
+    const struct sending *sending = slot->run->sending;
+    struct call_room room = {0};
+    struct turn turn;
+    slot->count = 0;
+    while (slot->count < CALL_COMMANDS && take_turn(slot->run, &turn)) {
+        hf_request *request = &slot->requests[slot->count];
+        *request = (hf_request)HF_REQUEST(HF_SET_STOCK);
+        struct hash128 meaning = sending->make(sending->user, turn, request);
+        if (!call_room_take(&room, &request->command, CALL_COMMANDS)) {
+            give_back(slot->run, turn);
+            break;
+        }
+        name_request(slot->ids[slot->count], meaning_of(sending->verb, meaning), turn.try);
+        request->command.request_id = slot->ids[slot->count];
+        slot->turns[slot->count++] = turn;
+    }
+    return slot->count > 0;
+}
+
+/* ---- a call's way ---- */
+
+static void keep_failure(struct run *run, hf_verdict verdict, const char *text)
+{
+    if (!run->failed) { /* the first one tells what happened, the others are its echo */
+        run->failed = true;
+        run->failure_code = exit_code_of(verdict);
+        error_set(&run->failure, "%s", text);
+    }
+}
+
+static void on_answer(void *user, hf_results *results);
+
+/* Sends the next call, or leaves. The lock must not be held. */
+static void advance(struct slot *slot)
+{
+    struct run *run = slot->run;
+    pthread_mutex_lock(&run->completion.lock);
+    bool more = !run->failed && fill(slot);
+    if (!more) {
+        completion_leave(&run->completion);
+    }
+    pthread_mutex_unlock(&run->completion.lock);
+    if (!more) {
+        return;
+    }
+    int rc = hf_submit_requests(run->sending->verb->client, slot->requests, slot->count, NULL,
+                                on_answer, slot);
+    if (rc < 0) {
+        pthread_mutex_lock(&run->completion.lock);
+        keep_failure(run, (hf_verdict)rc, hf_last_error());
+        completion_leave(&run->completion);
+        pthread_mutex_unlock(&run->completion.lock);
+    }
+}
+
+static void take_answer(struct run *run, struct turn turn, const hf_result *result)
+{
+    const struct sending *sending = run->sending;
+    if (result->verdict < 0) {
+        keep_failure(run, result->verdict, result->message);
+    } else if (sending->settle(sending->user, turn, result)) {
+        run->settled++;
+    } else {
+        give_back(run, (struct turn){turn.item, turn.try + 1});
+    }
+}
+
+/* On the library's thread. */
+static void on_answer(void *user, hf_results *results)
+{
+    struct slot *slot = user;
+    struct run *run = slot->run;
+    pthread_mutex_lock(&run->completion.lock);
+    for (size_t i = 0; i < results->count; i++) {
+        take_answer(run, slot->turns[i], &results->items[i]);
+    }
+    pthread_mutex_unlock(&run->completion.lock);
+    hf_free(results);
+    advance(slot);
+}
+
+static void wait_for_calls(struct run *run)
+{
+    bool over;
+    do {
+        pthread_mutex_lock(&run->completion.lock);
+        over = completion_wait_ms(&run->completion, PROGRESS_MS);
+        size_t settled = run->settled;
+        pthread_mutex_unlock(&run->completion.lock);
+        progress_show(settled, run->sending->count, run->sending->what);
+    } while (!over);
+    progress_clear();
+}
+
+bool sending_run(const struct sending *sending)
+{
+    struct run run = {.sending = sending};
+    struct slot *slots = memory_zalloc(CALLS * sizeof *slots);
+    completion_init(&run.completion, CALLS);
+    for (size_t i = 0; i < CALLS; i++) {
+        slots[i].run = &run;
+        advance(&slots[i]);
+    }
+    wait_for_calls(&run);
+    completion_destroy(&run.completion);
+    buffer_free(&run.back);
+    free(slots);
+    char settled[READABLE_BYTES];
+    char count[READABLE_BYTES];
+    return !run.failed ||
+           verb_fail(sending->verb, run.failure_code,
+                     "stopped after %s of %s %s: %s; the same command again goes on from there",
+                     readable_number((int64_t)run.settled, settled),
+                     readable_number((int64_t)sending->count, count), sending->what,
+                     run.failure.text);
+}

@@ -1,0 +1,429 @@
+/*
+ * import_stocks.c - what an import makes of a stock list.
+ *
+ * Each row is asked for as a stock that is new. So whatever has become of it since, the same file
+ * does not set it again. Only then, and only with --overwrite, it is set as one that is there. Its
+ * policy, where the row names one, follows in the next call.
+ *
+ * What can fail: the file; a stock that is there, has changed or has more units held, a ledger that
+ * knows no policies (exit status 1); no answer (3, 4).
+ */
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "commands/stock/stock_list.h"
+#include "import_send.h"
+#include "output/readable.h"
+#include "output/summary.h"
+#include "output/table.h"
+
+/* What has become of a row's stock. */
+enum outcome { OUTCOME_OPEN, OUTCOME_CREATED, OUTCOME_CHANGED, OUTCOME_UNCHANGED };
+
+struct stocks_import {
+    const struct import *import;
+    struct stock_list list;
+    enum outcome *outcomes; /* by row; one that is not open waits for its policy */
+    bool knows_policies;    /* the ledger does */
+    uint64_t created;
+    uint64_t changed;
+    uint64_t unchanged;
+    struct complaints refused;
+    struct complaints changes; /* with --dry-run: what would be changed */
+};
+
+/* ---- words ---- */
+
+static void note(struct stocks_import *run, struct complaints *notes, size_t row,
+                 const char *format, ...) __attribute__((format(printf, 4, 5)));
+
+/* "FILE: line 5: apple in warehouse 2 " and the rest. */
+static void note(struct stocks_import *run, struct complaints *notes, size_t row,
+                 const char *format, ...)
+{
+    hf_stock_key key = stock_list_key(&run->list, row);
+    struct buffer name = {0};
+    struct error rest;
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(rest.text, sizeof rest.text, format, arguments);
+    va_end(arguments);
+    append_name(&name, bytes_of_string(key.sku));
+    if (key.warehouse != 1) {
+        buffer_printf(&name, " in warehouse %" PRIu32, key.warehouse);
+    }
+    import_complain(run->import, notes, run->list.rows[row].line, "%.*s %s", (int)name.len,
+                    (const char *)name.data, rest.text);
+    buffer_free(&name);
+}
+
+static void refuse_existing(struct stocks_import *run, size_t row, const hf_stock *stock)
+{
+    note(run, &run->refused, row,
+         "has %" PRId64 " on hand already, and stays so; to set it to %" PRId64 ": --overwrite",
+         stock->on_hand, run->list.rows[row].on_hand);
+}
+
+static void refuse_held(struct stocks_import *run, size_t row, const hf_stock *stock)
+{
+    note(run, &run->refused, row,
+         "has %" PRId64 " %s held for orders, more than %" PRId64
+         ": release or deduct orders, or write a higher number",
+         stock->reserved, readable_words((uint64_t)stock->reserved, "unit", "units"),
+         run->list.rows[row].on_hand);
+}
+
+static void refuse_newer(struct stocks_import *run, size_t row, const hf_stock *stock)
+{
+    if (stock == NULL) {
+        note(run, &run->refused, row, "has no stock here: to make one, leave its version empty");
+    } else {
+        note(run, &run->refused, row,
+             "has changed since the file was written, to %" PRId64
+             " on hand, and stays so; to set it to %" PRId64 ", leave its version empty",
+             stock->on_hand, run->list.rows[row].on_hand);
+    }
+}
+
+/* What the stock's policy is, and what the file says. */
+static void note_policy(struct stocks_import *run, struct complaints *notes, size_t row,
+                        struct import_policy present, bool refuses)
+{
+    struct import_policy wanted = run->list.rows[row].policy;
+    struct buffer is = {0};
+    struct buffer to_be = {0};
+    import_policy_append(&is, wanted, present);
+    import_policy_append(&to_be, wanted, wanted);
+    note(run, notes, row,
+         refuses ? "has %.*s already, and stays so; for %.*s: --overwrite"
+                 : "has %.*s, and would have %.*s",
+         (int)is.len, (const char *)is.data, (int)to_be.len, (const char *)to_be.data);
+    buffer_free(&is);
+    buffer_free(&to_be);
+}
+
+static void refuse_retired(struct stocks_import *run, size_t row)
+{
+    note(run, &run->refused, row, "is retired, and stays so; to sell it again: --overwrite");
+}
+
+/* ---- sending ---- */
+
+static bool is_as_new(const struct stocks_import *run, struct turn turn)
+{
+    return !run->import->overwrite || turn.try == 1;
+}
+
+static struct hash128 make_policy(const struct stocks_import *run, struct turn turn,
+                                  hf_request *request)
+{
+    struct import_policy policy = run->list.rows[turn.item].policy;
+    hf_stock_key key = stock_list_key(&run->list, turn.item);
+    request->command = (hf_command){
+        .kind = HF_SET_POLICY, .sku = key.sku, .warehouse = key.warehouse, .reason = IMPORT_REASON};
+    import_policy_fill(policy, request);
+    const uint64_t list[] = {run->list.content.low, run->list.content.high,
+                             (uint64_t)policy.low_stock_threshold, (uint64_t)policy.safety_stock,
+                             (uint64_t)policy.backorder_limit};
+    const char *text = id_table_text(&run->list.keys, (uint32_t)turn.item);
+    return hash128_of_pair(bytes_of(list, sizeof list), bytes_of_string(text));
+}
+
+static struct hash128 make(void *user, struct turn turn, hf_request *request)
+{
+    struct stocks_import *run = user;
+    if (run->outcomes[turn.item] != OUTCOME_OPEN) {
+        return make_policy(run, turn, request);
+    }
+    const struct stock_row *row = &run->list.rows[turn.item];
+    hf_stock_key key = stock_list_key(&run->list, turn.item);
+    bool as_new = is_as_new(run, turn);
+    bool names_version = !as_new && row->version >= 0;
+    request->command = (hf_command){
+        .kind = HF_SET_STOCK,
+        .sku = key.sku,
+        .warehouse = key.warehouse,
+        .quantity = row->on_hand,
+        .has_expected_version = as_new || names_version,
+        .expected_version = names_version ? (uint64_t)row->version : 0,
+        .reason = IMPORT_REASON,
+    };
+    const uint64_t list[] = {run->list.content.low, run->list.content.high, as_new};
+    const char *text = id_table_text(&run->list.keys, (uint32_t)turn.item);
+    return hash128_of_pair(bytes_of(list, sizeof list), bytes_of_string(text));
+}
+
+static enum outcome outcome_of(const hf_result *result)
+{
+    const hf_stock *stock = result->stock;
+    bool done_before = result->replayed && result->attempts == 1;
+    bool as_it_was = !result->replayed && stock != NULL && stock->last_index != result->log_index;
+    if (done_before || as_it_was) {
+        return OUTCOME_UNCHANGED;
+    }
+    /* One that was retired comes back with the version that it had. */
+    bool was_there =
+        stock != NULL && (stock->version > 1 || stock->created_at_ms != stock->updated_at_ms);
+    return was_there ? OUTCOME_CHANGED : OUTCOME_CREATED;
+}
+
+static void count(struct stocks_import *run, enum outcome outcome)
+{
+    run->created += outcome == OUTCOME_CREATED;
+    run->changed += outcome == OUTCOME_CHANGED;
+    run->unchanged += outcome == OUTCOME_UNCHANGED;
+}
+
+static void refuse_for(struct stocks_import *run, size_t item, const hf_result *result)
+{
+    note(run, &run->refused, item, "was refused: %s: %s", hf_verdict_name(result->verdict),
+         result->message);
+}
+
+static bool settle_policy(struct stocks_import *run, struct turn turn, const hf_result *result)
+{
+    enum outcome outcome = run->outcomes[turn.item];
+    if (is_old_refusal(turn, result)) {
+        return false;
+    }
+    if (result->verdict != HF_OK) {
+        refuse_for(run, turn.item, result);
+    } else if (outcome == OUTCOME_UNCHANGED && outcome_of(result) != OUTCOME_UNCHANGED) {
+        count(run, OUTCOME_CHANGED);
+    } else {
+        count(run, outcome);
+    }
+    return true;
+}
+
+/* The stock is as the row says. Whether its policy is sent, too, is for the file alone to say: what
+ * others have made of the policy since does not make the same import another one. */
+static bool settle_stock(struct stocks_import *run, struct turn turn, enum outcome outcome)
+{
+    struct import_policy policy = run->list.rows[turn.item].policy;
+    bool is_next = run->knows_policies && (is_as_new(run, turn) ? import_policy_is_set(policy)
+                                                                : import_policy_is_named(policy));
+    if (is_next) {
+        run->outcomes[turn.item] = outcome;
+    } else {
+        count(run, outcome);
+    }
+    return !is_next;
+}
+
+/* A stock that was there before this list, with the same number. */
+static void settle_existing(struct stocks_import *run, size_t item, const hf_stock *stock,
+                            const hf_stock_details *details)
+{
+    struct import_policy present = import_policy_of(stock, details);
+    if (details->retired) {
+        refuse_retired(run, item);
+    } else if (import_policy_is_met(run->list.rows[item].policy, present)) {
+        run->unchanged++;
+    } else {
+        note_policy(run, &run->refused, item, present, true);
+    }
+}
+
+static bool settle(void *user, struct turn turn, const hf_result *result)
+{
+    struct stocks_import *run = user;
+    const hf_stock *stock = result->stock;
+    bool equal = stock != NULL && stock->on_hand == run->list.rows[turn.item].on_hand;
+    if (run->outcomes[turn.item] != OUTCOME_OPEN) {
+        return settle_policy(run, turn, result);
+    }
+    if (result->verdict == HF_OK) {
+        return settle_stock(run, turn, outcome_of(result));
+    }
+    if (result->verdict == HF_AWAITS_APPROVAL) { /* the same import again would not ask once more */
+        note(run, &run->refused, turn.item, "is not set yet: %s", result->message);
+        return true;
+    }
+    if (result->verdict == HF_ALREADY_EXISTS && run->import->overwrite && turn.try == 1) {
+        return false; /* also if it has this number: then the ledger knows that it was set */
+    }
+    if (equal && result->verdict == HF_VERSION_MISMATCH && !hf_result_details(result)->retired) {
+        return settle_stock(run, turn, OUTCOME_UNCHANGED);
+    }
+    if (equal && result->verdict == HF_ALREADY_EXISTS) {
+        settle_existing(run, turn.item, stock, hf_result_details(result));
+    } else if (is_old_refusal(turn, result)) {
+        return false;
+    } else if (result->verdict == HF_ALREADY_EXISTS && !run->import->overwrite && stock != NULL) {
+        refuse_existing(run, turn.item, stock);
+    } else if (result->verdict == HF_BELOW_RESERVED && stock != NULL) {
+        refuse_held(run, turn.item, stock);
+    } else if (result->verdict == HF_VERSION_MISMATCH || result->verdict == HF_ALREADY_EXISTS) {
+        refuse_newer(run, turn.item, stock);
+    } else {
+        refuse_for(run, turn.item, result);
+    }
+    return true;
+}
+
+/* ---- looking ---- */
+
+static void foresee_change(struct stocks_import *run, size_t item, const hf_stock *stock,
+                           const hf_stock_details *details)
+{
+    const struct stock_row *row = &run->list.rows[item];
+    struct import_policy present = import_policy_of(stock, details);
+    run->changed++;
+    if (details->retired) {
+        note(run, &run->changes, item, "is retired, and would be sold again");
+    }
+    if (stock->on_hand != row->on_hand) {
+        note(run, &run->changes, item, "has %" PRId64 " on hand, and would be set to %" PRId64,
+             stock->on_hand, row->on_hand);
+    }
+    if (!import_policy_is_met(row->policy, present)) {
+        note_policy(run, &run->changes, item, present, false);
+    }
+}
+
+static void foresee(struct stocks_import *run, size_t item, const hf_stock_item *found,
+                    const hf_stock_details *details)
+{
+    const struct stock_row *row = &run->list.rows[item];
+    const hf_stock *stock = &found->stock;
+    bool names_version = run->import->overwrite && row->version >= 0;
+    if (found->verdict != HF_OK) {
+        run->created++;
+        return;
+    }
+    bool equal = stock->on_hand == row->on_hand;
+    bool is_met = import_policy_is_met(row->policy, import_policy_of(stock, details));
+    if (equal && !run->import->overwrite) {
+        settle_existing(run, item, stock, details);
+    } else if (equal && is_met && !details->retired) {
+        run->unchanged++;
+    } else if (!run->import->overwrite) {
+        refuse_existing(run, item, stock);
+    } else if ((!equal || details->retired) && names_version &&
+               stock->version != (uint64_t)row->version) {
+        refuse_newer(run, item, stock);
+    } else if (!equal && stock->reserved > row->on_hand) {
+        refuse_held(run, item, stock);
+    } else {
+        foresee_change(run, item, stock, details);
+    }
+}
+
+/* Reads the stocks of so many rows, and has `foresee` look at each. */
+static bool look_at(struct stocks_import *run, size_t first, size_t count, bool foresees)
+{
+    struct verb *verb = run->import->verb;
+    hf_stock_key *keys = memory_alloc(count * sizeof *keys);
+    for (size_t i = 0; i < count; i++) {
+        keys[i] = stock_list_key(&run->list, first + i);
+    }
+    hf_stock_list *list;
+    verb_wait(verb);
+    hf_verdict verdict = verb_waited(verb, hf_get_stocks(verb->client, keys, count, NULL, &list));
+    if (verdict != HF_OK) {
+        verb_fail_unanswered(verb, verdict, list->message, NULL);
+    }
+    for (size_t i = 0; foresees && verdict == HF_OK && i < count; i++) {
+        foresee(run, first + i, &list->items[i], hf_stock_list_details(list, i));
+    }
+    hf_free(list);
+    free(keys);
+    return verdict == HF_OK;
+}
+
+static bool look(struct stocks_import *run)
+{
+    size_t count = stock_list_count(&run->list);
+    for (size_t first = 0; first < count; first += LIMIT_QUERY_ITEMS) {
+        size_t left = count - first;
+        if (!look_at(run, first, left < LIMIT_QUERY_ITEMS ? left : LIMIT_QUERY_ITEMS, true)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Where the list names policies: does the ledger know any? One that does not has none to clear,
+ * either. False: it can't do what a row says. */
+static bool check_policies(struct stocks_import *run)
+{
+    const struct stock_row *first_set = NULL;
+    bool are_named = false;
+    for (size_t i = 0; i < stock_list_count(&run->list) && first_set == NULL; i++) {
+        const struct stock_row *row = &run->list.rows[i];
+        are_named = are_named || import_policy_is_named(row->policy);
+        first_set = import_policy_is_set(row->policy) ? row : NULL;
+    }
+    unsigned version = are_named ? import_ledger_version(run->import->verb) : 0;
+    run->knows_policies = version == 0 || version >= IMPORT_POLICY_VERSION;
+    return run->knows_policies || first_set == NULL ||
+           verb_fail(run->import->verb, EXIT_CODE_REFUSED,
+                     "%s: line %" PRIu64
+                     ": low_stock_threshold, safety_stock and backorder_limit need ledger version "
+                     "%d, and this cluster's is %u: raise it (holdfast cluster upgrade), or remove "
+                     "these columns; nothing was changed",
+                     run->import->name, first_set->line, IMPORT_POLICY_VERSION, version);
+}
+
+/* The first look is for whoever waits for a cluster that is not there: it knows what to say. */
+static bool begin(struct stocks_import *run)
+{
+    return stock_list_count(&run->list) == 0 || (look_at(run, 0, 1, false) && check_policies(run));
+}
+
+static bool send(struct stocks_import *run)
+{
+    size_t count = stock_list_count(&run->list);
+    const struct sending sending = {
+        .verb = run->import->verb,
+        .count = count,
+        .what = readable_words(count, "stock", "stocks"),
+        .user = run,
+        .make = make,
+        .settle = settle,
+    };
+    return sending.count == 0 || sending_run(&sending);
+}
+
+/* ---- the import ---- */
+
+static void tell(const struct stocks_import *run, double seconds)
+{
+    const struct figure figures[] = {
+        {"lines", (double)stock_list_count(&run->list), 0},
+        {"created", (double)run->created, 0},
+        {"changed", (double)run->changed, 0},
+        {"unchanged", (double)run->unchanged, 0},
+        {"refused", (double)run->refused.count, 0},
+        {"left_out", (double)run->list.left_out, 0},
+        {"seconds", seconds, 3},
+    };
+    size_t count = sizeof figures / sizeof *figures;
+    summary_print(run->import->verb, figures, run->import->dry_run ? count - 1 : count);
+}
+
+void import_stocks(const struct import *import, struct table_file *file)
+{
+    struct stocks_import run = {.import = import};
+    struct complaints bad = {0};
+    if (!stock_list_read(&run.list, import, file, &bad)) {
+        import_refuse_file(import, &bad);
+        complaints_free(&bad);
+        return;
+    }
+    uint64_t start_ns = clock_now_ns();
+    run.outcomes = memory_zalloc((stock_list_count(&run.list) + 1) * sizeof *run.outcomes);
+    if (verb_connect(import->verb) && begin(&run) && (import->dry_run ? look(&run) : send(&run))) {
+        tell(&run, (double)(clock_now_ns() - start_ns) / 1e9);
+    }
+    complaints_print(import->verb, &run.changes);
+    import_tell_refused(import, &run.refused);
+    complaints_free(&run.changes);
+    complaints_free(&run.refused);
+    free(run.outcomes);
+    stock_list_free(&run.list);
+}

@@ -1,0 +1,251 @@
+/*
+ * import_warehouses.c - what an import makes of a list of warehouses.
+ *
+ * Each is looked for, and put if nobody has put it yet. One that is there with other words, or
+ * takes holds where the file says that it doesn't, stays as it is, and is named; with --overwrite
+ * it becomes what the file says. An empty cell leaves what is there.
+ *
+ * What can fail: the file; a warehouse that is another one already (exit status 1); no answer (3,
+ * 4).
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "files/cell.h"
+#include "files/id_table.h"
+#include "import.h"
+#include "output/summary.h"
+
+enum column {
+    COLUMN_WAREHOUSE,
+    COLUMN_ENABLED,
+    COLUMN_NAME, /* texts from here on */
+    COLUMN_ADDRESS,
+    COLUMN_CONTACT,
+    COLUMN_KIND,
+    COLUMN_SKU
+};
+enum { TEXTS = COLUMN_SKU - COLUMN_NAME };
+
+static const struct table_column warehouse_list_columns[] = {
+    [COLUMN_WAREHOUSE] = {.name = "warehouse"},
+    [COLUMN_ENABLED] = {.name = "enabled"},
+    [COLUMN_NAME] = {.name = "name", .optional = true},
+    [COLUMN_ADDRESS] = {.name = "address", .optional = true},
+    [COLUMN_CONTACT] = {.name = "contact", .optional = true},
+    [COLUMN_KIND] = {.name = "kind", .optional = true},
+    [COLUMN_SKU] = {.name = "sku", .optional = true}, /* to be refused */
+    {.name = NULL},
+};
+
+const struct table_column *const warehouse_kinds[IMPORT_TABLES_MOST] = {warehouse_list_columns};
+
+struct warehouse_row {
+    uint64_t line;
+    uint32_t warehouse;
+    bool enabled;
+    char *texts[TEXTS]; /* NULL: the file says nothing */
+};
+
+struct warehouses_import {
+    const struct import *import;
+    struct id_table numbers; /* as texts; in the order of the rows */
+    struct warehouse_row *rows;
+    uint64_t created;
+    uint64_t changed;
+    uint64_t unchanged;
+    struct complaints refused;
+    struct complaints changes; /* with --dry-run: what would be changed */
+};
+
+/* ---- the file ---- */
+
+static bool take_enabled(const struct table_file *file, bool *enabled, struct error *error)
+{
+    static const char *const words[] = {"1", "yes", "true", "0", "no", "false"};
+    const size_t count = sizeof words / sizeof *words;
+    struct bytes cell = table_file_text(file, COLUMN_ENABLED);
+    size_t i = 0;
+    while (i < count && !cell_is_name(cell, words[i])) {
+        i++;
+    }
+    *enabled = i < count / 2;
+    return i < count || table_file_refuse(file, COLUMN_ENABLED, error, "is neither yes nor no");
+}
+
+static bool take_text(const struct table_file *file, size_t column, char **text,
+                      struct error *error)
+{
+    struct bytes words = table_file_words(file, column);
+    if (words.len > LIMIT_TEXT_BYTES) {
+        return table_file_refuse(file, column, error, "is longer than %d bytes", LIMIT_TEXT_BYTES);
+    }
+    if (words.len > 0) {
+        *text = memory_zalloc(words.len + 1);
+        memcpy(*text, words.data, words.len);
+    }
+    return true;
+}
+
+static bool take_row(void *user, const struct table_file *file, struct error *error)
+{
+    struct warehouses_import *run = user;
+    struct warehouse_row row = {.line = table_file_line(file)};
+    int64_t number;
+    char name[24];
+    if (table_file_text(file, COLUMN_SKU).len != 0) {
+        return table_file_refuse(file, COLUMN_SKU, error,
+                                 "stands in a list of warehouses; a stock list has a column "
+                                 "on_hand");
+    }
+    if (!table_file_number(file, COLUMN_WAREHOUSE, 1, UINT32_MAX, &number, error) ||
+        !take_enabled(file, &row.enabled, error)) {
+        return false;
+    }
+    snprintf(name, sizeof name, "%" PRId64, number);
+    uint32_t known = run->numbers.count;
+    uint32_t at = id_table_add(&run->numbers, bytes_of_string(name));
+    if (at != known) {
+        return table_file_refuse(file, COLUMN_WAREHOUSE, error,
+                                 "stands on line %" PRIu64 " already", run->rows[at].line);
+    }
+    row.warehouse = (uint32_t)number;
+    run->rows = memory_realloc(run->rows, (known + 1) * sizeof *run->rows);
+    run->rows[known] = row;
+    bool good = true;
+    for (size_t i = 0; good && i < TEXTS; i++) {
+        good = take_text(file, COLUMN_NAME + i, &run->rows[known].texts[i], error);
+    }
+    return good;
+}
+
+/* ---- the ledger ---- */
+
+static bool is_met(const struct warehouse_row *row, const hf_warehouse *there)
+{
+    const char *const texts[TEXTS] = {there->name, there->address, there->contact, there->kind};
+    bool met = row->enabled == there->enabled;
+    for (size_t i = 0; i < TEXTS; i++) {
+        met = met && (row->texts[i] == NULL || strcmp(row->texts[i], texts[i]) == 0);
+    }
+    return met;
+}
+
+/* False: no answer, which has been said. */
+static bool put(struct warehouses_import *run, const struct warehouse_row *row, uint64_t *count)
+{
+    struct verb *verb = run->import->verb;
+    hf_request request = HF_REQUEST(HF_PUT_WAREHOUSE);
+    hf_result *result;
+    request.command.warehouse = row->warehouse;
+    request.command.reason = IMPORT_REASON;
+    request.has_enabled = true;
+    request.enabled = row->enabled;
+    request.name = row->texts[0];
+    request.address = row->texts[1];
+    request.contact = row->texts[2];
+    request.warehouse_kind = row->texts[3];
+    verb_wait(verb);
+    hf_verdict verdict = verb_waited(verb, hf_call_request(verb->client, &request, NULL, &result));
+    if (verdict < 0) {
+        verb_fail_unanswered(verb, verdict, result->message, result);
+    } else if (verdict == HF_OK) {
+        ++*count;
+    } else {
+        import_complain(run->import, &run->refused, row->line, "was refused: %s: %s",
+                        hf_verdict_name(verdict), result->message);
+    }
+    hf_free(result);
+    return verdict >= 0;
+}
+
+static bool settle(struct warehouses_import *run, const struct warehouse_row *row,
+                   const hf_warehouse *there)
+{
+    const struct import *import = run->import;
+    uint64_t *count = there == NULL ? &run->created : &run->changed;
+    if (there != NULL && is_met(row, there)) {
+        run->unchanged++;
+        return true;
+    }
+    if (there != NULL && !import->overwrite) {
+        import_complain(import, &run->refused, row->line,
+                        "warehouse %" PRIu32 " is there already, otherwise, and stays so; to "
+                        "change it: --overwrite",
+                        row->warehouse);
+        return true;
+    }
+    if (!import->dry_run) {
+        return put(run, row, count);
+    }
+    if (there != NULL) {
+        import_complain(import, &run->changes, row->line,
+                        "warehouse %" PRIu32 " is there already, and would be changed",
+                        row->warehouse);
+    }
+    ++*count;
+    return true;
+}
+
+static bool look_at(struct warehouses_import *run, const struct warehouse_row *row)
+{
+    struct verb *verb = run->import->verb;
+    hf_warehouse_list *list;
+    verb_wait(verb);
+    hf_verdict verdict =
+        verb_waited(verb, hf_get_warehouse(verb->client, row->warehouse, NULL, &list));
+    bool good = verdict >= 0 && settle(run, row, verdict == HF_OK ? &list->items[0] : NULL);
+    if (verdict < 0) {
+        verb_fail_unanswered(verb, verdict, list->message, NULL);
+    }
+    hf_free(list);
+    return good;
+}
+
+/* ---- the import ---- */
+
+static void tell(const struct warehouses_import *run)
+{
+    const struct figure figures[] = {
+        {"lines", (double)run->numbers.count, 0},   {"created", (double)run->created, 0},
+        {"changed", (double)run->changed, 0},       {"unchanged", (double)run->unchanged, 0},
+        {"refused", (double)run->refused.count, 0},
+    };
+    summary_print(run->import->verb, figures, sizeof figures / sizeof *figures);
+}
+
+static void run_import(struct warehouses_import *run)
+{
+    bool good = verb_connect(run->import->verb);
+    for (uint32_t i = 0; good && i < run->numbers.count; i++) {
+        good = look_at(run, &run->rows[i]);
+    }
+    if (good) {
+        tell(run);
+    }
+    complaints_print(run->import->verb, &run->changes);
+    import_tell_refused(run->import, &run->refused);
+}
+
+void import_warehouses(const struct import *import, struct table_file *file)
+{
+    struct warehouses_import run = {.import = import};
+    struct complaints bad = {0};
+    if (import_read_rows(file, take_row, &run, &bad)) {
+        run_import(&run);
+    } else {
+        import_refuse_file(import, &bad);
+    }
+    for (uint32_t i = 0; i < run.numbers.count; i++) {
+        for (size_t k = 0; k < TEXTS; k++) {
+            free(run.rows[i].texts[k]);
+        }
+    }
+    free(run.rows);
+    id_table_free(&run.numbers);
+    complaints_free(&bad);
+    complaints_free(&run.changes);
+    complaints_free(&run.refused);
+}

@@ -1,0 +1,113 @@
+/*
+ * known_holds.c - which orders of an import are here already, and what becomes of them. An import
+ * and its dry run both begin with it, and so come to the same.
+ *
+ * Such an order stays as it is, whatever has become of it since an import made it. It is held for
+ * longer if the file tells a later end. What can fail: no answer.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "commands/orders/order_search.h"
+#include "import_holds.h"
+
+/* The clocks here and there, and the way of the command: an end that lies so much later is none. */
+#define SAME_END_MS INT64_C(60000)
+
+struct known {
+    enum { KNOWN_NOT, KNOWN_SAME, KNOWN_LONGER, KNOWN_OTHER, KNOWN_CLOSED } what;
+    hf_order_state state;
+};
+
+struct search {
+    const struct holds_import *run;
+    struct known *known; /* by item */
+};
+
+/* Whatever has become of them since. */
+static bool has_same_lines(const struct holds_import *run, size_t item, const hf_order *order)
+{
+    const struct held_order *held = live_order(run, item);
+    const hf_line *lines = run->list.lines + held->first_line;
+    bool same = order->line_count == held->line_count;
+    for (size_t i = 0; same && i < order->line_count; i++) {
+        same = strcmp(order->lines[i].sku, lines[i].sku) == 0 &&
+               order->lines[i].warehouse == lines[i].warehouse &&
+               order->lines[i].reserved == lines[i].quantity;
+    }
+    return same;
+}
+
+/* Of those that the file tells, and no time from now on; as far as it can be had. */
+static bool ends_later(const struct holds_import *run, const struct held_order *held,
+                       const hf_order *order)
+{
+    int64_t now_ms = run->import->now_ms;
+    bool can_be_had = held->may_wait || held->end_ms - now_ms <= run->longest_ttl_ms;
+    return can_be_had && held->end_ms > order->expires_at_ms + SAME_END_MS;
+}
+
+static void note_order(void *user, size_t item, const hf_order *order)
+{
+    struct search *search = user;
+    const struct holds_import *run = search->run;
+    struct known *known = &search->known[item];
+    bool is_later = ends_later(run, live_order(run, item), order);
+    bool is_imported = strcmp(order->reason, IMPORT_REASON) == 0;
+    known->state = order->state;
+    known->what = order->state != HF_STATE_ACTIVE && (is_later || !is_imported) ? KNOWN_CLOSED
+                  : !has_same_lines(run, item, order)                           ? KNOWN_OTHER
+                  : is_later                                                    ? KNOWN_LONGER
+                                                                                : KNOWN_SAME;
+}
+
+static const char *id_of(const void *user, size_t item)
+{
+    const struct search *search = user;
+    return live_order_id(search->run, item);
+}
+
+/* Is it still to be held? */
+static bool settle(struct holds_import *run, size_t item, const struct known *known)
+{
+    switch (known->what) {
+    case KNOWN_NOT:
+        return true;
+    case KNOWN_SAME:
+        run->unchanged++;
+        return false;
+    case KNOWN_LONGER:
+        if (run->import->dry_run) {
+            run->held++; /* it takes no stock */
+        }
+        return !run->import->dry_run;
+    case KNOWN_OTHER:
+        refuse_hold(run, item, "is here already, with other lines, and stays as it is");
+        return false;
+    case KNOWN_CLOSED:
+        refuse_hold(run, item, "is here already, and is %s", hf_order_state_name(known->state));
+        return false;
+    }
+    return true;
+}
+
+bool settle_known_holds(struct holds_import *run, uint64_t log_index)
+{
+    struct search found = {run, memory_zalloc((run->live_count + 1) * sizeof *found.known)};
+    const struct order_search search = {.verb = run->import->verb,
+                                        .count = run->live_count,
+                                        .log_index = log_index,
+                                        .user = &found,
+                                        .id = id_of,
+                                        .on_found = note_order};
+    bool answered = run->live_count == 0 || order_search_run(&search);
+    size_t kept = 0;
+    for (size_t i = 0; answered && i < run->live_count; i++) {
+        if (settle(run, i, &found.known[i])) {
+            run->live[kept++] = run->live[i];
+        }
+    }
+    run->live_count = answered ? kept : run->live_count;
+    free(found.known);
+    return answered;
+}

@@ -1,0 +1,292 @@
+/*
+ * batch.c - `holdfast batch`: the changes that the lines of a file name, made together or not at
+ * all.
+ *
+ * The happy path: each line is given to its verb, which checks it as ever and hands over the
+ * command that it would send; all commands go out as one. What can fail: a line that can't be read,
+ * or is no change, and then nothing is sent (exit 2); one that the ledger refuses, and then none is
+ * done (exit 1).
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "cli/change.h"
+#include "cli/verbs.h"
+#include "cli/words.h"
+#include "files/input_file.h"
+#include "output/render.h"
+
+/* More than goes into one message, comments and all. */
+#define FILE_BYTES ((size_t)4 * LIMIT_MESSAGE_BYTES)
+/* Bad lines that are told, as many as a person reads. */
+#define BAD_LINES 10
+
+struct batch {
+    struct verb *verb;
+    const char *file; /* as messages name it */
+    struct buffer text;
+    struct words words;
+    hf_request *requests;
+    uint32_t *lines; /* where each stands */
+    uint32_t count;
+    uint32_t capacity;
+    uint32_t line; /* at hand */
+    uint32_t bad_lines;
+};
+
+static void free_batch(struct batch *batch)
+{
+    for (uint32_t i = 0; i < batch->count; i++) {
+        free((void *)batch->requests[i].command.lines);
+        free((void *)batch->requests[i].sources);
+        free((void *)batch->requests[i].grants);
+    }
+    free(batch->requests);
+    free(batch->lines);
+    words_free(&batch->words);
+    buffer_free(&batch->text);
+}
+
+/* ---- lines to commands ---- */
+
+static void take_request(void *user, const hf_request *request)
+{
+    struct batch *batch = user;
+    if (batch->count == batch->capacity) {
+        batch->capacity = batch->capacity * 2 + 8;
+        batch->requests =
+            memory_realloc(batch->requests, batch->capacity * sizeof *batch->requests);
+        batch->lines = memory_realloc(batch->lines, batch->capacity * sizeof *batch->lines);
+    }
+    hf_request *taken = &batch->requests[batch->count];
+    *taken = *request;
+    if (request->command.line_count > 0) {
+        taken->command.lines = memory_copy(
+            request->command.lines, request->command.line_count * sizeof *request->command.lines);
+    }
+    if (request->source_count > 0) {
+        taken->sources =
+            memory_copy(request->sources, request->source_count * sizeof *request->sources);
+    }
+    if (request->grant_count > 0) {
+        taken->grants =
+            memory_copy(request->grants, request->grant_count * sizeof *request->grants);
+    }
+    batch->lines[batch->count++] = batch->line;
+}
+
+static bool refuse_line(struct batch *batch, const char *text)
+{
+    return verb_fail(batch->verb, EXIT_CODE_USAGE, "%s:%" PRIu32 ": %s", batch->file, batch->line,
+                     text);
+}
+
+/* "holdfast" may stand in front, as where the line comes from a script. */
+static bool read_command(struct batch *batch, char *line)
+{
+    struct error error;
+    int verb_words;
+    char where[512];
+    if (!words_split(&batch->words, line, &error)) {
+        return refuse_line(batch, error.text);
+    }
+    char **words = batch->words.items;
+    int count = batch->words.count;
+    if (count > 0 && strcmp(words[0], "holdfast") == 0) {
+        words++;
+        count--;
+    }
+    const struct verb_entry *entry = verbs_find(count, words, &verb_words);
+    if (entry == NULL) {
+        return refuse_line(batch,
+                           "no verb of holdfast; a line begins as in: stock adjust apple +5");
+    }
+    snprintf(where, sizeof where, "holdfast batch: %s:%" PRIu32, batch->file, batch->line);
+    enum exit_code code = verb_collect(entry->run, count - verb_words, words + verb_words, where,
+                                       take_request, batch);
+    batch->verb->exit_code = code != EXIT_CODE_DONE ? code : batch->verb->exit_code;
+    return code == EXIT_CODE_DONE;
+}
+
+/* Ends the line with a NUL; the next one, or NULL. */
+static char *cut_line(char *line)
+{
+    char *end = line + strcspn(line, "\n");
+    char *next = *end == '\n' ? end + 1 : NULL;
+    end -= end > line && end[-1] == '\r';
+    *end = '\0';
+    return next;
+}
+
+static bool read_commands(struct batch *batch)
+{
+    char *next;
+    for (char *line = (char *)batch->text.data; line != NULL; line = next) {
+        next = cut_line(line);
+        batch->line++;
+        const char *first = line + strspn(line, " \t");
+        if (*first == '\0' || *first == '#') {
+            continue;
+        }
+        batch->bad_lines += !read_command(batch, line);
+        if (batch->bad_lines == BAD_LINES) {
+            return verb_fail(batch->verb, EXIT_CODE_USAGE,
+                             "the lines that follow were not looked at; nothing was changed");
+        }
+    }
+    if (batch->bad_lines > 0) {
+        return verb_fail(batch->verb, EXIT_CODE_USAGE, "nothing was changed");
+    }
+    if (batch->count == 0) {
+        verb_fail(batch->verb, EXIT_CODE_USAGE, "%s: no line has a change", batch->file);
+        return false;
+    }
+    return true;
+}
+
+/* All of it, with a NUL after it. */
+static bool read_text(struct batch *batch, const char *path)
+{
+    struct error error;
+    struct input_file *input = input_file_open(path, &error);
+    long len = input != NULL ? 1 : -1;
+    while (len > 0 && batch->text.len <= FILE_BYTES) {
+        len = input_file_read(input, buffer_reserve(&batch->text, 1 << 16), 1 << 16, &error);
+        batch->text.len += len > 0 ? (size_t)len : 0;
+    }
+    input_file_close(input);
+    if (len < 0) {
+        return verb_fail(batch->verb, EXIT_CODE_USAGE, "%s: %s", batch->file, error.text);
+    }
+    if (len > 0) {
+        return verb_fail(batch->verb, EXIT_CODE_USAGE,
+                         "%s is larger than the changes of one call may be", batch->file);
+    }
+    if (memchr(batch->text.data, 0, batch->text.len) != NULL) {
+        return verb_fail(batch->verb, EXIT_CODE_USAGE, "%s is no text: it has NULs", batch->file);
+    }
+    buffer_append(&batch->text, "", 1);
+    return true;
+}
+
+/* ---- what came of them ---- */
+
+static struct result_parts parts_at(const hf_results *results, size_t at)
+{
+    struct result_parts parts = {0};
+    parts.placed = hf_placed_lines_at(results, at, &parts.placed_count);
+    parts.adjustment = hf_result_adjustment_at(results, at);
+    parts.backordered = hf_backordered_lines_at(results, at, &parts.backordered_count);
+    return parts;
+}
+
+static void print_json(const hf_results *results)
+{
+    struct buffer line = {0};
+    for (size_t i = 0; i < results->count; i++) {
+        struct json json = json_into(&line);
+        struct result_parts parts = parts_at(results, i);
+        render_result(&json, &results->items[i], &parts);
+        verb_print_line(&line);
+    }
+    buffer_free(&line);
+}
+
+/* A line for each change; if one was refused, that one alone. */
+static void print_table(const struct batch *batch, const hf_results *results)
+{
+    struct buffer line = {0};
+    for (size_t i = 0; i < results->count; i++) {
+        const hf_result *result = &results->items[i];
+        if (result->verdict == HF_BATCH_REFUSED) {
+            continue;
+        }
+        buffer_printf(&line, "line %" PRIu32 ": ", batch->lines[i]);
+        struct result_parts parts = parts_at(results, i);
+        change_append_outcome(&line, &batch->requests[i], result, &parts);
+        verb_print_line(&line);
+        change_print_failed_lines(result);
+        change_print_order_lines(&parts);
+    }
+    if (results->verdict != HF_OK) {
+        puts("nothing was changed");
+    }
+    buffer_free(&line);
+}
+
+/* "commands[3]: why", in the library's words and the node's, is about the fourth change. */
+static void fail_unanswered(struct batch *batch, const hf_results *results)
+{
+    const char *why = results->items[0].message;
+    const char *at = strstr(why, "commands[");
+    unsigned long number = 0;
+    if (at != NULL) {
+        char *end;
+        number = strtoul(at + strlen("commands["), &end, 10);
+        why = end + strspn(end, "]: ");
+    }
+    if (results->verdict == HF_INVALID_ARGUMENT && number < batch->count) {
+        verb_fail(batch->verb, EXIT_CODE_USAGE, "%s:%" PRIu32 ": %s; nothing was changed",
+                  batch->file, batch->lines[number], why);
+    } else {
+        verb_fail_unanswered(batch->verb, results->verdict, results->items[0].message,
+                             &results->items[0]);
+    }
+}
+
+static void send(struct batch *batch)
+{
+    struct verb *verb = batch->verb;
+    hf_results *results;
+    if (!verb_connect(verb)) {
+        return;
+    }
+    verb_wait(verb);
+    hf_verdict verdict =
+        verb_waited(verb, hf_execute_atomic(verb->client, batch->requests, batch->count,
+                                            verb->request_id, 0, NULL, &results));
+    if (verdict < 0) {
+        fail_unanswered(batch, results);
+    } else {
+        verb->exit_code = exit_code_of(verdict);
+        verb->output == OUTPUT_JSON ? print_json(results) : print_table(batch, results);
+    }
+    hf_free(results);
+}
+
+int verb_batch(int argc, char **argv)
+{
+    struct verb verb = {0};
+    struct batch batch = {.verb = &verb};
+    const struct command_option options[] = {{.kind = OPTION_END}};
+    struct command_syntax syntax = {
+        .verb = "batch",
+        .operands = "FILE",
+        .summary =
+            "Makes the changes that the lines of a file name, all of them or none. Exit 1 if "
+            "one is refused, which is told.",
+        .details = "Each line is a verb that changes one thing, as it stands after holdfast: stock "
+                   "adjust \"TEA SET\" +2 --reason BUNDLE. Quotes are those of a shell, and "
+                   "nothing is expanded. A program may write a line as a list in JSON instead: "
+                   "[\"stock\", \"adjust\", \"TEA SET\", \"+2\", \"--reason\", "
+                   "\"BUNDLE\"]. Empty lines, and those that begin with #, are passed over; with "
+                   "- as FILE they come from standard input.\n\n"
+                   "The lines are judged in their order, each as the ones before have left things. "
+                   "The same file under the same --request-id is done once.",
+        .options = options,
+        .operands_min = 1,
+        .operands_max = 1,
+    };
+    if (!verb_begin(&verb, &syntax, argc, argv)) {
+        return verb.exit_code;
+    }
+    const char *path = verb.arguments.operands[0];
+    batch.file = strcmp(path, "-") == 0 ? "standard input" : path;
+    if (read_text(&batch, path) && read_commands(&batch)) {
+        send(&batch);
+    }
+    free_batch(&batch);
+    return verb_end(&verb);
+}

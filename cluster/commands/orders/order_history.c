@@ -1,0 +1,159 @@
+/*
+ * order_history.c - `holdfast order history`: everything that happened to one order, over all of
+ * its stocks.
+ *
+ * What was done to it under ledger version 1 gets its place in the order of all changes only some
+ * time after the ledger was raised. Until then it is looked up in the histories of the order's
+ * SKUs, from when the order was made on.
+ */
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "cli/pages.h"
+#include "cli/reading.h"
+#include "commands/stock/history_rows.h"
+#include "output/table.h"
+
+struct order_run {
+    struct verb *verb;
+    const char *order_id;
+    struct reading reading;
+    hf_history **pages;
+    size_t page_count;
+    int64_t incomplete_until_ms; /* in its SKUs' own histories, too */
+};
+
+/* Keeps every page of the answer. False: there was none, which has been said. */
+static bool read_pages(struct order_run *run, const hf_history_filter *filter)
+{
+    struct pages pages = pages_of(run->verb, &run->reading, NULL);
+    hf_verdict verdict = HF_OK;
+    pages.are_kept = true;
+    while (pages_next(&pages)) {
+        hf_history *page;
+        verb_wait(run->verb);
+        verdict =
+            verb_waited(run->verb, hf_find_history(run->verb->client, filter, LIMIT_PAGE_ROWS,
+                                                   pages.token, &run->reading.options, &page));
+        run->pages = memory_realloc(run->pages, (run->page_count + 1) * sizeof(hf_history *));
+        run->pages[run->page_count++] = page;
+        if (!PAGES_TAKE(&pages, verdict, page) && verdict > 0) {
+            verb_fail(run->verb, EXIT_CODE_REFUSED, "%s: %s", hf_verdict_name(verdict),
+                      hf_verdict_text(verdict));
+        }
+    }
+    return verdict == HF_OK;
+}
+
+/* Up to this time, line by line. */
+static bool read_first_version(struct order_run *run, int64_t until_ms)
+{
+    hf_order *order;
+    verb_wait(run->verb);
+    hf_verdict verdict = verb_waited(
+        run->verb, hf_get_order(run->verb->client, run->order_id, &run->reading.options, &order));
+    if (verdict < 0) {
+        verb_fail_unanswered(run->verb, verdict, order->message, NULL);
+    }
+    bool good = verdict >= 0;
+    for (size_t i = 0; good && verdict == HF_OK && i < order->line_count; i++) {
+        hf_history_filter filter = HF_HISTORY_FILTER;
+        filter.sku = order->lines[i].sku;
+        filter.warehouse = order->lines[i].warehouse;
+        filter.order_id = run->order_id;
+        filter.since_ms = order->created_at_ms;
+        filter.until_ms = until_ms + 1;
+        good = read_pages(run, &filter);
+        run->incomplete_until_ms = run->pages[run->page_count - 1]->incomplete_until_ms;
+    }
+    hf_free(order);
+    return good;
+}
+
+struct found {
+    const hf_stock_key *stock;
+    const hf_history_row *row;
+    const hf_history_details *details;
+};
+
+static int by_place(const void *a, const void *b)
+{
+    const hf_history_row *left = ((const struct found *)a)->row;
+    const hf_history_row *right = ((const struct found *)b)->row;
+    if (left->log_index != right->log_index) {
+        return left->log_index < right->log_index ? -1 : 1;
+    }
+    return (left->sub > right->sub) - (left->sub < right->sub);
+}
+
+/* All in their order; what both ways have found, once. */
+static void show_rows(struct order_run *run)
+{
+    struct history_rows rows;
+    size_t count = 0;
+    size_t all = 0;
+    for (size_t i = 0; i < run->page_count; i++) {
+        all += run->pages[i]->count;
+    }
+    struct found *found = memory_alloc((all + 1) * sizeof *found);
+    for (size_t i = 0; i < run->page_count; i++) {
+        for (size_t k = 0; k < run->pages[i]->count; k++) {
+            const hf_history *page = run->pages[i];
+            found[count++] = (struct found){&page->stocks[k], &page->rows[k], &page->details[k]};
+        }
+    }
+    qsort(found, count, sizeof *found, by_place);
+    history_rows_begin(&rows, run->verb, true);
+    rows.incomplete_until_ms = run->incomplete_until_ms;
+    for (size_t i = 0; i < count; i++) {
+        if (i == 0 || by_place(&found[i - 1], &found[i]) != 0) {
+            history_rows_add(&rows, found[i].stock, found[i].row, found[i].details);
+        }
+    }
+    history_rows_flush(&rows);
+    history_rows_end(&rows);
+    free(found);
+}
+
+int verb_order_history(int argc, char **argv)
+{
+    struct verb verb = {0};
+    struct order_run run = {.verb = &verb};
+    struct error error;
+    const struct command_option options[] = {
+        READING_OPTION_TABLE(run.reading),
+        {.kind = OPTION_END},
+    };
+    struct command_syntax syntax = {
+        .verb = "order history",
+        .operands = "ORDER",
+        .summary = "Shows everything that happened to an order, over all of its SKUs, oldest "
+                   "first.",
+        .options = options,
+        .operands_min = 1,
+        .operands_max = 1,
+    };
+    if (!verb_begin(&verb, &syntax, argc, argv)) {
+        return verb.exit_code;
+    }
+    run.order_id = verb.arguments.operands[0];
+    if (!check_id("the order id", bytes_of_string(run.order_id), &error)) {
+        verb_misused(&verb, error.text);
+    } else if (verb_connect(&verb)) {
+        hf_history_filter filter = HF_HISTORY_FILTER;
+        filter.order_id = run.order_id;
+        reading_begin(&run.reading);
+        if (read_pages(&run, &filter)) {
+            int64_t until_ms = run.pages[0]->incomplete_until_ms;
+            if (until_ms == 0 || read_first_version(&run, until_ms)) {
+                show_rows(&run);
+                reading_end(&verb, &run.reading);
+            }
+        }
+        for (size_t i = 0; i < run.page_count; i++) {
+            hf_free(run.pages[i]);
+        }
+        free((void *)run.pages);
+    }
+    return verb_end(&verb);
+}

@@ -1,0 +1,71 @@
+/*
+ * order_search.c - some threads, each with a share of the orders.
+ *
+ * What can fail: no answer. Whoever gets none stops; the first such answer is told.
+ */
+#include "order_search.h"
+
+#include "commands/admin/every_node.h"
+#include "output/readable.h"
+
+#define SHARES 16
+_Static_assert(SHARES <= NODES_MOST, "all of them must be asked at once");
+
+struct share {
+    const struct order_search *search;
+    size_t first;
+    size_t end;
+    hf_verdict failure; /* HF_OK: none */
+    hf_order *failed;   /* the answer that was none */
+};
+
+static void look_through(void *item)
+{
+    struct share *share = item;
+    const struct order_search *search = share->search;
+    /* What was there at that index is in any node's state as of it. */
+    const hf_call_options options = {.consistency =
+                                         search->log_index != 0 ? HF_STALE : HF_LINEARIZABLE,
+                                     .min_log_index = search->log_index};
+    for (size_t i = share->first; i < share->end; i++) {
+        const char *id = search->id(search->user, i);
+        if (id == NULL) {
+            continue;
+        }
+        hf_order *order;
+        hf_verdict verdict = hf_get_order(search->verb->client, id, &options, &order);
+        if (verdict < 0) {
+            share->failure = verdict;
+            share->failed = order;
+            return;
+        }
+        if (verdict == HF_OK) {
+            search->on_found(search->user, i, order);
+        }
+        hf_free(order);
+    }
+}
+
+bool order_search_run(const struct order_search *search)
+{
+    struct share shares[SHARES];
+    bool answered = true;
+    for (size_t i = 0; i < SHARES; i++) {
+        shares[i] = (struct share){.search = search,
+                                   .first = search->count * i / SHARES,
+                                   .end = search->count * (i + 1) / SHARES,
+                                   .failure = HF_OK};
+    }
+    progress_show(0, search->count,
+                  readable_words(search->count, "order looked for", "orders looked for"));
+    nodes_ask_each(look_through, shares, SHARES, sizeof shares[0]);
+    progress_clear();
+    for (size_t i = 0; i < SHARES; i++) {
+        if (shares[i].failure != HF_OK && answered) {
+            verb_fail_unanswered(search->verb, shares[i].failure, shares[i].failed->message, NULL);
+            answered = false;
+        }
+        hf_free(shares[i].failed);
+    }
+    return answered;
+}

@@ -1,0 +1,61 @@
+/*
+ * history_rows.c - see history_rows.h. Nothing can fail.
+ */
+#include "history_rows.h"
+
+#include "output/readable.h"
+#include "output/render.h"
+#include "output/tabulate.h"
+
+void history_rows_begin(struct history_rows *rows, struct verb *verb, bool of_many)
+{
+    *rows = (struct history_rows){.verb = verb, .of_many = of_many};
+    table_begin(&rows->table, stdout, of_many ? change_headings : history_headings);
+}
+
+void history_rows_add(struct history_rows *rows, const hf_stock_key *stock,
+                      const hf_history_row *row, const hf_history_details *details)
+{
+    if (rows->verb->output == OUTPUT_TABLE) {
+        tabulate_history_row(&rows->table, rows->of_many ? stock : NULL, row, details);
+        return;
+    }
+    struct buffer line = {0};
+    struct json json = json_into(&line);
+    render_history_row(&json, stock, row, details);
+    verb_print_line(&line);
+    buffer_free(&line);
+}
+
+void history_rows_add_page(struct history_rows *rows, const hf_history *page, bool backwards)
+{
+    for (size_t i = 0; i < page->count; i++) {
+        size_t at = backwards ? page->count - 1 - i : i;
+        history_rows_add(rows, &page->stocks[at], &page->rows[at], &page->details[at]);
+    }
+    rows->incomplete_until_ms = page->incomplete_until_ms;
+}
+
+void history_rows_flush(struct history_rows *rows)
+{
+    if (rows->verb->output == OUTPUT_TABLE && rows->table.cell_count > 0) {
+        table_flush(&rows->table);
+    }
+}
+
+void history_rows_end(struct history_rows *rows)
+{
+    const struct verb *verb = rows->verb;
+    char time[READABLE_BYTES];
+    if (verb->output == OUTPUT_TABLE && verb->exit_code == EXIT_CODE_DONE && !rows->table.headed) {
+        table_flush(&rows->table);
+    }
+    table_free(&rows->table);
+    if (rows->incomplete_until_ms != 0) {
+        stdout_flush();
+        verb_note(verb,
+                  "changes up to %s may be missing: they are no longer kept, or were made before "
+                  "the ledger was raised to version 2, and then stand in the history of each SKU",
+                  readable_time(rows->incomplete_until_ms, time));
+    }
+}

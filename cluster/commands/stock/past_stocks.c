@@ -1,0 +1,92 @@
+/*
+ * past_stocks.c - see past_stocks.h. Named stocks are asked for in parts that one call takes.
+ */
+#include "past_stocks.h"
+
+#include "base/limits.h"
+#include "cli/pages.h"
+#include "output/readable.h"
+#include "output/render.h"
+#include "output/tabulate.h"
+#include "stock_verbs.h"
+
+/* A stock that is there today was not there then, or there is none at all. */
+static void fail_missing(struct verb *verb, const hf_past_stock *stock)
+{
+    char time[READABLE_BYTES];
+    struct buffer name = {0};
+    if (stock->created_at_ms == 0) {
+        fail_missing_stock(verb, stock->sku, stock->verdict);
+        return;
+    }
+    append_name(&name, bytes_of_string(stock->sku));
+    verb_fail(verb, EXIT_CODE_REFUSED,
+              "%.*s: %s: nothing was known of it at that time; it is known since %s", (int)name.len,
+              (const char *)name.data, hf_verdict_name(stock->verdict),
+              readable_time(stock->created_at_ms, time));
+    buffer_free(&name);
+}
+
+/* ListPastStock has no filter. */
+static bool is_asked_for(const hf_past_stock *stock, const hf_stock_filter *filter)
+{
+    const char *prefix = filter->sku_prefix != NULL ? filter->sku_prefix : "";
+    return (filter->warehouse == 0 || stock->warehouse == filter->warehouse) &&
+           strncmp(stock->sku, prefix, strlen(prefix)) == 0;
+}
+
+static void print_page(struct verb *verb, const hf_past_stock_list *page,
+                       const hf_stock_filter *filter, struct table *table)
+{
+    struct buffer line = {0};
+    for (size_t i = 0; i < page->count; i++) {
+        const hf_past_stock *stock = &page->items[i];
+        if (filter != NULL && !is_asked_for(stock, filter)) {
+            continue;
+        }
+        if (stock->verdict != HF_OK) {
+            verb->exit_code = exit_code_of(stock->verdict);
+        }
+        if (verb->output == OUTPUT_JSON) {
+            struct json json = json_into(&line);
+            render_past_stock(&json, stock);
+            verb_print_line(&line);
+        } else if (stock->verdict == HF_OK) {
+            tabulate_past_stock(table, stock);
+        } else {
+            fail_missing(verb, stock);
+        }
+    }
+    if (table->cell_count > 0) {
+        table_flush(table);
+    }
+    buffer_free(&line);
+}
+
+void show_past_stocks(struct verb *verb, int64_t at_ms, const hf_stock_key *keys, size_t count,
+                      const hf_stock_filter *filter, struct reading *reading)
+{
+    struct pages pages = pages_of(verb, reading, stdout);
+    struct table table;
+    hf_past_stock_list *page;
+    size_t asked = 0;
+    table_begin(&table, stdout, past_stock_headings);
+    reading_begin(reading);
+    while (pages_next(&pages)) {
+        size_t part = count - asked < LIMIT_PAGE_ROWS ? count - asked : LIMIT_PAGE_ROWS;
+        verb_wait(verb);
+        hf_verdict verdict = verb_waited(
+            verb, hf_list_past_stock(verb->client, at_ms, keys != NULL ? keys + asked : NULL, part,
+                                     LIMIT_PAGE_ROWS, pages.token, &reading->options, &page));
+        asked += part;
+        if (PAGES_TAKE(&pages, verdict, page)) {
+            print_page(verb, page, filter, &table);
+            pages.more = pages.more || asked < count;
+        }
+    }
+    if (verb->output == OUTPUT_TABLE && verb->exit_code == EXIT_CODE_DONE && !table.headed) {
+        table_flush(&table);
+    }
+    reading_end(verb, reading);
+    table_free(&table);
+}

@@ -1,0 +1,139 @@
+/*
+ * stock_history.c - `holdfast stock history`: the changes of one SKU in one warehouse, or of all,
+ * page by page; or the last of them, which are asked for newest first.
+ */
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "cli/moment.h"
+#include "cli/pages.h"
+#include "cli/reading.h"
+#include "history_rows.h"
+#include "stock_verbs.h"
+#include "warehouse.h"
+
+struct history_run {
+    struct verb *verb;
+    hf_history_filter filter;
+    struct reading reading;
+    struct history_rows rows;
+    int64_t last; /* so many rows; 0: all */
+    bool newest_first;
+};
+
+/* False: there is no answer, or no such stock, which has been said. */
+static bool read_page(struct history_run *run, struct pages *pages, size_t size, hf_history **page)
+{
+    verb_wait(run->verb);
+    hf_verdict verdict =
+        verb_waited(run->verb, hf_find_history(run->verb->client, &run->filter, (uint32_t)size,
+                                               pages->token, &run->reading.options, page));
+    bool good = PAGES_TAKE(pages, verdict, *page);
+    if (!good && verdict > 0) {
+        fail_missing_stock(run->verb, run->filter.sku, verdict);
+    }
+    return good;
+}
+
+static void show_all(struct history_run *run)
+{
+    struct pages pages = pages_of(run->verb, &run->reading, stdout);
+    hf_history *page;
+    while (pages_next(&pages)) {
+        if (read_page(run, &pages, LIMIT_PAGE_ROWS, &page)) {
+            history_rows_add_page(&run->rows, page, false);
+            history_rows_flush(&run->rows);
+        }
+    }
+}
+
+/* They come newest first, and are kept until the first of them is there. */
+static void show_last(struct history_run *run)
+{
+    struct pages pages = pages_of(run->verb, &run->reading, NULL);
+    size_t left = (size_t)run->last;
+    hf_history **kept = NULL;
+    size_t count = 0;
+    pages.are_kept = true;
+    while (left > 0 && pages_next(&pages)) {
+        kept = memory_realloc(kept, (count + 1) * sizeof(hf_history *));
+        read_page(run, &pages, left < LIMIT_PAGE_ROWS ? left : LIMIT_PAGE_ROWS, &kept[count]);
+        left -= kept[count]->count < left ? kept[count]->count : left;
+        count++;
+    }
+    for (size_t i = 0; i < count; i++) {
+        size_t at = run->newest_first ? i : count - 1 - i;
+        if (run->verb->exit_code == EXIT_CODE_DONE) {
+            history_rows_add_page(&run->rows, kept[at], !run->newest_first);
+        }
+        hf_free(kept[at]);
+    }
+    history_rows_flush(&run->rows);
+    free((void *)kept);
+}
+
+static void show_history(struct history_run *run)
+{
+    run->filter.newest_first = run->newest_first || run->last > 0;
+    history_rows_begin(&run->rows, run->verb, run->filter.sku == NULL);
+    reading_begin(&run->reading);
+    if (run->last > 0) {
+        show_last(run);
+    } else {
+        show_all(run);
+    }
+    history_rows_end(&run->rows);
+    reading_end(run->verb, &run->reading); /* the rows say nothing of it, as JSON either */
+}
+
+int verb_stock_history(int argc, char **argv)
+{
+    struct verb verb = {0};
+    struct history_run run = {.verb = &verb, .filter = HF_HISTORY_FILTER};
+    struct period period = {0};
+    int64_t warehouse = 0;
+    const struct command_option options[] = {
+        {.kind = OPTION_NUMBER,
+         .name = "last",
+         .target = &run.last,
+         .value_name = "N",
+         .min = 1,
+         .max = LIMIT_QUERY_ITEMS,
+         .help = "the newest N changes alone"},
+        PERIOD_OPTION_TABLE(period),
+        {.kind = OPTION_TEXT,
+         .name = "actor",
+         .target = &run.filter.actor,
+         .value_name = "NAME",
+         .max = LIMIT_TEXT_BYTES,
+         .help = "only what this actor did"},
+        {.kind = OPTION_FLAG,
+         .name = "newest-first",
+         .target = &run.newest_first,
+         .help = "the newest change comes first"},
+        WAREHOUSE_OPTION(warehouse, "the warehouse; else 1, or without a SKU any"),
+        READING_OPTION_TABLE(run.reading),
+        {.kind = OPTION_END},
+    };
+    struct command_syntax syntax = {
+        .verb = "stock history",
+        .operands = "[SKU]",
+        .summary = "Shows the changes of one SKU in one warehouse, or of all, oldest first.",
+        .details = "What changed since nine: holdfast stock history --since 9:00.\n\nON HAND and "
+                   "HELD tell by how many units they changed, AFTER how many there were then, W "
+                   "the warehouse, where it is not 1. Times are those of this machine's zone. With "
+                   "--wide: ACTOR, and AFTER of many SKUs, too.",
+        .options = options,
+        .operands_max = 1,
+    };
+    if (!verb_begin(&verb, &syntax, argc, argv)) {
+        return verb.exit_code;
+    }
+    run.filter.warehouse = (uint32_t)warehouse;
+    if ((verb.arguments.operand_count == 0 || take_sku(&verb, 0, &run.filter.sku)) &&
+        take_period(&verb, &period, &run.filter.since_ms, &run.filter.until_ms) &&
+        verb_connect(&verb)) {
+        show_history(&run);
+    }
+    return verb_end(&verb);
+}

@@ -1,0 +1,285 @@
+/*
+ * stock_sums.c - SKUs in all warehouses together: `holdfast stock get --all-warehouses`, and `stock
+ * promise`, which tells how many can be promised for a later time.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "cli/moment.h"
+#include "output/readable.h"
+#include "output/render.h"
+#include "output/table.h"
+#include "stock_verbs.h"
+#include "warehouse.h"
+
+/* ---- JSON ---- */
+
+/* What StockPlace and StockSum have both. */
+static void render_coming(struct json *json, int64_t arriving, int64_t overdue, int64_t undated,
+                          int64_t promisable)
+{
+    json_field_int(json, "arriving", arriving);
+    json_field_int(json, "overdue", overdue);
+    json_field_int(json, "undated", undated);
+    json_field_int(json, "promisable", promisable);
+}
+
+static void render_arrivals(struct json *json, const hf_stock_place *place)
+{
+    json_key(json, "arrivals");
+    json_array_begin(json);
+    for (size_t i = 0; i < place->arrival_count; i++) {
+        json_object_begin(json);
+        if (place->arrivals[i].expected_at_ms != 0) {
+            json_field_time(json, "expected_at", place->arrivals[i].expected_at_ms);
+        }
+        json_field_int(json, "quantity", place->arrivals[i].quantity);
+        json_object_end(json);
+    }
+    json_array_end(json);
+}
+
+static void render_place(struct json *json, const hf_stock_place *place, bool promises)
+{
+    json_object_begin(json);
+    json_key(json, "stock");
+    render_stock(json, place->stock, place->details);
+    json_field_bool(json, "disabled", place->disabled);
+    if (promises) {
+        render_coming(json, place->arriving, place->overdue, place->undated, place->promisable);
+        render_arrivals(json, place);
+    }
+    json_object_end(json);
+}
+
+/* StockSum, and what tells of which moment it is. */
+static void render_sum(struct json *json, const hf_stock_sum *sum, const hf_stock_sums *sums,
+                       bool promises, bool with_age)
+{
+    json_object_begin(json);
+    json_field_text(json, "verdict", hf_verdict_name(sum->verdict));
+    json_field_text(json, "sku", sum->sku);
+    json_field_int(json, "on_hand", sum->on_hand);
+    json_field_int(json, "reserved", sum->reserved);
+    json_field_int(json, "available", sum->available);
+    json_field_int(json, "incoming", sum->incoming);
+    if (promises) {
+        render_coming(json, sum->arriving, sum->overdue, sum->undated, sum->promisable);
+    }
+    json_key(json, "places");
+    json_array_begin(json);
+    for (size_t i = 0; i < sum->place_count; i++) {
+        render_place(json, sum->places[i], promises);
+    }
+    json_array_end(json);
+    json_field_uint(json, "log_index", sums->log_index);
+    render_age(json, with_age, sums->age_ms);
+    json_object_end(json);
+}
+
+/* ---- tables ---- */
+
+static const char *const sum_headings[] = {"SKU",        ">WAREHOUSE", ">ON HAND", ">RESERVED",
+                                           ">AVAILABLE", "~",          NULL};
+static const char *const promise_headings[] = {"SKU",       ">WAREHOUSE", ">AVAILABLE NOW",
+                                               ">ARRIVING", "?>PROMISED", ">CAN BE PROMISED",
+                                               "~",         NULL};
+
+static void append_units(struct buffer *out, int64_t units, const char *what)
+{
+    char number[READABLE_BYTES];
+    if (units > 0) {
+        buffer_printf(out, "%s%s %s", out->len > 0 ? ", " : "", readable_number(units, number),
+                      what);
+    }
+}
+
+/* A row's last cell: why there is less than one may think. `place` NULL: all of them. */
+static void tabulate_remark(struct table *table, const hf_stock_place *place, int64_t incoming,
+                            int64_t overdue, int64_t undated, bool promises)
+{
+    struct buffer remark = {0};
+    if (place != NULL && place->disabled) {
+        buffer_printf(&remark, "takes no new holds");
+    }
+    if (place != NULL && place->details->retired) {
+        buffer_printf(&remark, "%sretired", remark.len > 0 ? ", " : "");
+    }
+    append_units(&remark, place != NULL ? place->details->safety_stock : 0, "kept back");
+    append_units(&remark, place != NULL ? place->details->overcommitted : 0, "missing for orders");
+    if (promises) {
+        append_units(&remark, overdue, "overdue");
+        append_units(&remark, undated, "undated");
+    } else {
+        append_units(&remark, place != NULL ? place->details->backordered : 0, "backordered");
+        append_units(&remark, incoming, "coming");
+    }
+    buffer_append(&remark, "", 1);
+    table_text(table, (const char *)remark.data);
+    buffer_free(&remark);
+}
+
+static void tabulate_place(struct table *table, const hf_stock_place *place, bool promises)
+{
+    const hf_stock *stock = place->stock;
+    int64_t available = place->disabled ? 0 : stock->available;
+    table_text(table, stock->sku);
+    table_uint(table, stock->warehouse);
+    table_int(table, promises ? available : stock->on_hand);
+    table_int(table, promises ? place->arriving : stock->reserved);
+    if (promises) {
+        table_some(table, place->details->backordered);
+    }
+    table_int(table, promises ? place->promisable : available);
+    tabulate_remark(table, place, place->details->incoming, place->overdue, place->undated,
+                    promises);
+}
+
+static void tabulate_sum(struct table *table, const hf_stock_sum *sum, bool promises)
+{
+    int64_t backordered = 0;
+    for (size_t i = 0; i < sum->place_count; i++) {
+        tabulate_place(table, sum->places[i], promises);
+        if (__builtin_add_overflow(backordered, sum->places[i]->details->backordered,
+                                   &backordered)) {
+            backordered = INT64_MAX;
+        }
+    }
+    table_text(table, sum->sku);
+    table_text(table, "all");
+    table_int(table, promises ? sum->available : sum->on_hand);
+    table_int(table, promises ? sum->arriving : sum->reserved);
+    if (promises) {
+        table_some(table, backordered);
+    }
+    table_int(table, promises ? sum->promisable : sum->available);
+    tabulate_remark(table, NULL, sum->incoming, sum->overdue, sum->undated, promises);
+}
+
+static const char *const arrival_headings[] = {"SKU", ">WAREHOUSE", "EXPECTED", ">UNITS", NULL};
+
+/* When it comes, which a sum does not tell. */
+static void print_arrivals(const hf_stock_sums *sums)
+{
+    struct table table;
+    size_t count = 0;
+    char time[READABLE_BYTES];
+    table_begin(&table, stdout, arrival_headings);
+    for (size_t i = 0; i < sums->count; i++) {
+        for (size_t k = 0; k < sums->items[i]->place_count; k++) {
+            const hf_stock_place *place = sums->items[i]->places[k];
+            for (size_t n = 0; n < place->arrival_count; n++, count++) {
+                const hf_arrival *arrival = &place->arrivals[n];
+                table_text(&table, place->stock->sku);
+                table_uint(&table, place->stock->warehouse);
+                table_text(&table, arrival->expected_at_ms != 0
+                                       ? readable_time(arrival->expected_at_ms, time)
+                                       : "no date");
+                table_int(&table, arrival->quantity);
+            }
+        }
+    }
+    if (count > 0) {
+        table_flush(&table);
+    }
+    table_free(&table);
+}
+
+static void print_sums(struct verb *verb, const hf_stock_sums *sums, bool promises, bool with_age)
+{
+    struct table table;
+    struct buffer line = {0};
+    bool found = false;
+    table_begin(&table, stdout, promises ? promise_headings : sum_headings);
+    for (size_t i = 0; i < sums->count; i++) {
+        const hf_stock_sum *sum = sums->items[i];
+        if (verb->output == OUTPUT_JSON) {
+            struct json json = json_into(&line);
+            render_sum(&json, sum, sums, promises, with_age);
+            verb_print_line(&line);
+            verb->exit_code = sum->verdict != HF_OK ? exit_code_of(sum->verdict) : verb->exit_code;
+        } else if (sum->verdict == HF_OK) {
+            tabulate_sum(&table, sum, promises);
+            found = true;
+        } else {
+            verb_fail(verb, EXIT_CODE_REFUSED, "%s: %s: no warehouse has a stock of this SKU",
+                      sum->sku, hf_verdict_name(sum->verdict));
+        }
+    }
+    if (found) {
+        table_flush(&table);
+        print_arrivals(sums);
+    }
+    table_free(&table);
+    buffer_free(&line);
+}
+
+void show_stock_sums(struct verb *verb, const char *const *skus, size_t count,
+                     int64_t promise_by_ms, struct reading *reading)
+{
+    hf_stock_sums *sums;
+    reading_begin(reading);
+    verb_wait(verb);
+    hf_verdict verdict = verb_waited(
+        verb, hf_sum_stock(verb->client, skus, count, promise_by_ms, &reading->options, &sums));
+    if (verdict == HF_OK) {
+        print_sums(verb, sums, promise_by_ms != 0, reading->stale);
+    } else {
+        verb_fail_unanswered(verb, verdict, sums->message, NULL);
+    }
+    if (verdict == HF_OK && verb->output == OUTPUT_TABLE) {
+        reading_note(reading, sums->log_index, sums->age_ms);
+        reading_end(verb, reading);
+    }
+    hf_free(sums);
+}
+
+/* ---- promise ---- */
+
+int verb_stock_promise(int argc, char **argv)
+{
+    struct verb verb = {0};
+    struct reading reading = {0};
+    const char *by = NULL;
+    int64_t by_ms = 0;
+    const struct command_option options[] = {
+        {.kind = OPTION_TEXT,
+         .name = "by",
+         .target = &by,
+         .value_name = "WHEN",
+         .max = LIMIT_TEXT_BYTES,
+         .help = "for when, " MOMENT_AHEAD_HELP "; needed"},
+        READING_OPTION_TABLE(reading),
+        {.kind = OPTION_END},
+    };
+    struct command_syntax syntax = {
+        .verb = "stock promise",
+        .operands = "SKU...",
+        .summary =
+            "Tells how many units can be promised for a later time, in each warehouse and in "
+            "all together. Exit 1 if a SKU is missing.",
+        .details = "That is what is available now, and what transfers and deliveries are expected "
+                   "to bring until then, less what was PROMISED already: units that orders wait "
+                   "for. What is overdue, or has no date, is not counted, but shown. Nothing is "
+                   "held.",
+        .options = options,
+        .operands_min = 1,
+        .operands_max = LIMIT_SUMMED_SKUS,
+    };
+    if (!verb_begin(&verb, &syntax, argc, argv)) {
+        return verb.exit_code;
+    }
+    size_t count = (size_t)verb.arguments.operand_count;
+    const char **skus = memory_alloc(count * sizeof *skus);
+    bool good = by != NULL ? take_moment(&verb, "--by", by, MOMENT_AHEAD, &by_ms)
+                           : verb_misused(&verb, "--by is needed: for when, as 2d or tomorrow");
+    for (size_t i = 0; good && i < count; i++) {
+        good = take_sku(&verb, (int)i, &skus[i]);
+    }
+    if (good && verb_connect(&verb)) {
+        show_stock_sums(&verb, skus, count, by_ms, &reading);
+    }
+    free(skus);
+    return verb_end(&verb);
+}

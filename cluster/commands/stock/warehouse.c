@@ -1,0 +1,79 @@
+/*
+ * warehouse.c - see warehouse.h.
+ */
+#include "warehouse.h"
+
+#include <inttypes.h>
+
+#include "output/table.h"
+
+/* "apple@2", taken apart; without a SKU in front it is none. */
+struct reading_of_sku {
+    struct bytes sku;
+    int64_t warehouse;
+};
+
+static struct reading_of_sku take_apart(const char *text)
+{
+    struct reading_of_sku parts = {0};
+    struct error ignored;
+    const char *at = strrchr(text, '@');
+    if (at != NULL && at[1] >= '0' && at[1] <= '9' &&
+        parse_number("", at + 1, 0, UINT32_MAX, &parts.warehouse, &ignored)) {
+        parts.sku = bytes_of(text, (size_t)(at - text));
+    }
+    return parts;
+}
+
+bool parse_sources(const char *text, struct source_list *out, struct error *error)
+{
+    char one[16];
+    out->count = 0;
+    for (const char *next = text; next != NULL; next = strchr(next, ',')) {
+        next += *next == ',';
+        size_t length = strcspn(next, ",");
+        int64_t warehouse;
+        if (out->count == LIMIT_SOURCES) {
+            return error_set(error, "--sources names more than %d warehouses", LIMIT_SOURCES);
+        }
+        snprintf(one, sizeof one, "%.*s", (int)length, next);
+        if (length >= sizeof one ||
+            !parse_number("a warehouse", one, 0, UINT32_MAX, &warehouse, error)) {
+            return error_set(error, "--sources is \"%s\": warehouses with commas between, as 2,1",
+                             text);
+        }
+        out->warehouses[out->count++] = (uint32_t)warehouse;
+    }
+    return true;
+}
+
+bool warehouse_seems_named(const char *sku)
+{
+    return take_apart(sku).sku.len > 0;
+}
+
+static void append_meaning(struct buffer *out, const struct reading_of_sku *parts)
+{
+    buffer_printf(out, "; for warehouse %" PRId64 " of ", parts->warehouse);
+    append_name(out, parts->sku);
+    buffer_printf(out, ": ");
+}
+
+void warehouse_append_hint(struct buffer *out, const char *sku)
+{
+    struct reading_of_sku parts = take_apart(sku);
+    if (parts.sku.len > 0) {
+        append_meaning(out, &parts);
+        buffer_printf(out, "--warehouse %" PRId64, parts.warehouse);
+    }
+}
+
+void warehouse_append_line_hint(struct buffer *out, const char *sku, int64_t quantity)
+{
+    struct reading_of_sku parts = take_apart(sku);
+    if (parts.sku.len > 0) {
+        append_meaning(out, &parts);
+        append_name(out, parts.sku);
+        buffer_printf(out, "=%" PRId64 "@%" PRId64, quantity, parts.warehouse);
+    }
+}

@@ -1,0 +1,336 @@
+/*
+ * watch.c - `holdfast watch`: everything that happens in the ledger, a line for each event, until
+ * somebody ends it. At the end it says where to go on.
+ *
+ * The library goes on at another node by itself. What can fail: nobody answers at the beginning
+ * (exit 3), or the position can't be gone on from (exit 2). Later nobody is waited for in silence:
+ * a line on stderr tells that no node serves, and the watch goes on when one does.
+ */
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#include "base/limits.h"
+#include "cli/verb.h"
+#include "output/readable.h"
+#include "output/render.h"
+#include "output/tabulate.h"
+#include "warehouse.h"
+
+/* How soon a signal is seen. */
+#define LOOK_MS 200
+/* The last number of an op that could have a name. */
+#define LAST_OP 63
+
+struct watch_run {
+    struct verb *verb;
+    struct table table;
+    hf_watch_options options;
+    hf_history_op ops[LIMIT_WATCHED];
+    int64_t exit_after; /* events; 0: never */
+    int64_t shown;
+    bool is_served; /* now; and since when not: */
+    uint64_t lost_ns;
+    bool told_lost;
+    char *position; /* of the last event */
+};
+
+static volatile sig_atomic_t is_ended;
+
+static void on_signal(int number)
+{
+    (void)number;
+    is_ended = 1;
+}
+
+/* ---- what is shown ---- */
+
+static const char *const headings[] = {
+    "TIME", "OP", "SKU", ">W", ">ON HAND", "+>AFTER", ">HELD", "+>AFTER", "~ORDER, REASON", NULL};
+
+static void tabulate_change(struct table *table, const hf_event *event)
+{
+    const hf_history_row *row = event->change;
+    char time[READABLE_BYTES];
+    table_text(table, readable_local_time(row->time_ms, time));
+    table_text(table, hf_history_op_name(row->op));
+    table_text(table, event->sku);
+    table_uint(table, event->warehouse);
+    table_change(table, row->on_hand_change);
+    table_int(table, row->on_hand_after);
+    table_change(table, row->reserved_change);
+    table_int(table, row->reserved_after);
+    tabulate_about(table, row, &event->details);
+}
+
+static void tabulate_expiring(struct table *table, const hf_order *order)
+{
+    char time[READABLE_BYTES];
+    char note[READABLE_BYTES + 16];
+    snprintf(note, sizeof note, "until %s", readable_local_time(order->expires_at_ms, time));
+    table_text(table, "");
+    table_text(table, hf_history_op_name(HF_OP_EXPIRING));
+    for (int i = 0; i < 6; i++) {
+        table_text(table, "");
+    }
+    table_texts(table, (const char *[]){order->order_id, order->reason, note, NULL});
+}
+
+static void print_json(const hf_event *event)
+{
+    struct buffer line = {0};
+    struct json json = json_into(&line);
+    json_object_begin(&json);
+    json_field_text(&json, "position", event->position);
+    if (event->change != NULL) {
+        json_field_text(&json, "sku", event->sku);
+        json_field_uint(&json, "warehouse", event->warehouse);
+        json_key(&json, "change");
+        render_history_row(&json, NULL, event->change, &event->details);
+    } else if (event->expiring != NULL) {
+        json_key(&json, "expiring");
+        render_listed_order(&json, event->expiring);
+    }
+    json_object_end(&json);
+    verb_print_line(&line);
+    buffer_free(&line);
+}
+
+static void show(struct watch_run *run, const hf_event *event)
+{
+    bool is_news = event->op != 0;
+    bool has_moved = strcmp(run->position, event->position) != 0;
+    if (has_moved) {
+        free(run->position);
+        run->position = memory_strdup(event->position);
+    }
+    run->shown += is_news;
+    if (run->verb->output == OUTPUT_JSON) {
+        if (is_news || has_moved) { /* a program goes on from there */
+            print_json(event);
+            stdout_flush();
+        }
+    } else if (is_news) {
+        if (event->change != NULL) {
+            tabulate_change(&run->table, event);
+        } else {
+            tabulate_expiring(&run->table, event->expiring);
+        }
+        table_flush(&run->table);
+        stdout_flush();
+    }
+}
+
+/* ---- the stream ---- */
+
+/* False: it is over. */
+static bool wait_on(struct watch_run *run, const hf_event *event)
+{
+    uint64_t waited_ms = (clock_now_ns() - run->lost_ns) / 1000000;
+    if (run->position[0] == '\0' && waited_ms >= (uint64_t)run->verb->timeout_ms) {
+        verb_fail_unanswered(run->verb, event->verdict, event->message, NULL);
+        return false;
+    }
+    if (run->position[0] != '\0' && !run->told_lost && waited_ms >= 1000) {
+        verb_note(run->verb, "no node serves the events now (%s); trying again", event->message);
+        run->told_lost = true;
+    }
+    return true;
+}
+
+static bool take(struct watch_run *run, hf_watch *watch)
+{
+    hf_event *event;
+    bool goes_on = true;
+    hf_verdict verdict = hf_watch_next(watch, LOOK_MS, &event);
+    if (verdict == HF_OK) {
+        run->is_served = true;
+        run->told_lost = false;
+        show(run, event);
+    } else if (verdict == HF_UNREACHABLE) {
+        run->lost_ns = run->is_served ? clock_now_ns() : run->lost_ns;
+        run->is_served = false;
+        goes_on = wait_on(run, event);
+    } else {
+        verb_fail_unanswered(run->verb, verdict, event->message, NULL);
+        goes_on = false;
+    }
+    hf_free(event);
+    return goes_on;
+}
+
+static void follow(struct watch_run *run)
+{
+    const struct sigaction ends = {.sa_handler = on_signal};
+    hf_watch *watch = hf_watch_open(run->verb->client, &run->options);
+    if (watch == NULL) {
+        verb_fail(run->verb, EXIT_CODE_USAGE, "%s", hf_last_error());
+        return;
+    }
+    sigaction(SIGINT, &ends, NULL);
+    sigaction(SIGTERM, &ends, NULL);
+    run->position = memory_strdup("");
+    run->lost_ns = clock_now_ns();
+    table_begin(&run->table, stdout, headings);
+    run->table.widths[1] = strlen("RECOVERED"); /* rows come one by one: the first are narrow */
+    run->table.widths[2] = 12;
+    while (is_ended == 0 && !ferror(stdout) && take(run, watch) &&
+           (run->exit_after == 0 || run->shown < run->exit_after)) {
+    }
+    hf_watch_close(watch);
+    table_free(&run->table);
+    if (run->position[0] != '\0') {
+        stdout_flush();
+        verb_note(run->verb, "to go on from here: --from %s", run->position);
+    }
+    free(run->position);
+}
+
+/* ---- the command line ---- */
+
+static const char *op_name(int op)
+{
+    return hf_history_op_name((hf_history_op)op);
+}
+
+/* Their numbers have gaps. */
+static bool is_op(int op)
+{
+    return strcmp(op_name(op), op_name(-1)) != 0;
+}
+
+static bool refuse_op(struct verb *verb, const char *word, size_t len)
+{
+    struct buffer text = {0};
+    buffer_printf(&text, "--op: \"%.*s\" is none of ", (int)len, word);
+    for (int op = 1; op <= LAST_OP; op++) {
+        if (is_op(op)) {
+            buffer_printf(&text, "%s%s", op > 1 ? ", " : "", op_name(op));
+        }
+    }
+    buffer_append(&text, "", 1);
+    verb_misused(verb, (const char *)text.data);
+    buffer_free(&text);
+    return false;
+}
+
+/* "low_stock,RECOVERED" */
+static bool take_ops(struct watch_run *run, const char *text)
+{
+    for (const char *at = text; text != NULL && at != NULL;) {
+        size_t len = strcspn(at, ",");
+        int op = 1;
+        while (op <= LAST_OP && (!is_op(op) || strlen(op_name(op)) != len ||
+                                 strncasecmp(op_name(op), at, len) != 0)) {
+            op++;
+        }
+        if (op > LAST_OP) {
+            return refuse_op(run->verb, at, len);
+        }
+        if (run->options.op_count == LIMIT_WATCHED) {
+            return verb_misused(run->verb, "--op names too many");
+        }
+        run->ops[run->options.op_count++] = (hf_history_op)op;
+        at = at[len] == ',' ? at + len + 1 : NULL;
+    }
+    run->options.ops = run->ops;
+    return true;
+}
+
+/* --expiring asks for them, whatever else is to be shown. */
+static bool take_expiring(struct watch_run *run)
+{
+    bool is_named = false;
+    for (size_t i = 0; i < run->options.op_count; i++) {
+        is_named = is_named || run->ops[i] == HF_OP_EXPIRING;
+    }
+    if (run->options.expiring_ahead_ms == 0) {
+        return !is_named ||
+               verb_misused(run->verb, "--op expiring needs --expiring: how long before the end");
+    }
+    if (run->options.op_count > 0 && !is_named && run->options.op_count < LIMIT_WATCHED) {
+        run->ops[run->options.op_count++] = HF_OP_EXPIRING;
+    }
+    return true;
+}
+
+int verb_watch(int argc, char **argv)
+{
+    struct verb verb = {0};
+    struct watch_run run = {.verb = &verb, .options = HF_WATCH_OPTIONS};
+    const char *ops = NULL;
+    int64_t warehouse = 0;
+    const struct command_option options[] = {
+        {.kind = OPTION_TEXT,
+         .name = "from",
+         .target = &run.options.position,
+         .value_name = "POSITION",
+         .max = INT64_C(2) * LIMIT_PAGE_TOKEN_BYTES,
+         .help = "after the event that had this position"},
+        {.kind = OPTION_FLAG,
+         .name = "from-oldest",
+         .target = &run.options.from_oldest,
+         .help = "from the first change that is kept; else from now on"},
+        {.kind = OPTION_TEXT,
+         .name = "sku-prefix",
+         .target = &run.options.sku_prefix,
+         .value_name = "TEXT",
+         .max = LIMIT_ID_BYTES,
+         .help = "SKUs that begin so, too"},
+        WAREHOUSE_OPTION(warehouse, "only this warehouse"),
+        {.kind = OPTION_TEXT,
+         .name = "op",
+         .target = &ops,
+         .value_name = "OP,...",
+         .max = LIMIT_ID_BYTES,
+         .help = "only such events, as low_stock,recovered"},
+        {.kind = OPTION_TEXT,
+         .name = "order",
+         .target = &run.options.order_id,
+         .value_name = "ORDER",
+         .max = LIMIT_ID_BYTES,
+         .help = "only what happens to this order"},
+        {.kind = OPTION_TIME,
+         .name = "expiring",
+         .target = &run.options.expiring_ahead_ms,
+         .value_name = "TIME",
+         .min = 1,
+         .max = INT64_C(24) * 3600 * 1000 * LIMIT_TTL_DAYS,
+         .help = "also orders whose hold ends so soon"},
+        {.kind = OPTION_NUMBER,
+         .name = "exit-after",
+         .target = &run.exit_after,
+         .value_name = "N",
+         .min = 1,
+         .max = INT64_MAX,
+         .help = "end after N events; else at Ctrl-C"},
+        {.kind = OPTION_END},
+    };
+    struct command_syntax syntax = {
+        .verb = "watch",
+        .operands = "[SKU]...",
+        .summary = "Follows what happens in the ledger, live: all of it, or these SKUs.",
+        .details =
+            "At the end it prints the position to go on from with --from, on standard error; as "
+            "JSON each line has one. Whoever keeps it with each event gets each event once, "
+            "whatever happens to the nodes or to this program.\n\nA line of JSON with a position "
+            "alone says that nothing which fits has happened up to there.",
+        .options = options,
+        .operands_max = LIMIT_WATCHED,
+    };
+    if (!verb_begin(&verb, &syntax, argc, argv)) {
+        return verb.exit_code;
+    }
+    uint32_t warehouses[] = {(uint32_t)warehouse};
+    run.options.skus = (const char *const *)verb.arguments.operands;
+    run.options.sku_count = (size_t)verb.arguments.operand_count;
+    run.options.warehouses = warehouses;
+    run.options.warehouse_count = warehouse != 0;
+    if (run.options.from_oldest && run.options.position != NULL) {
+        verb_misused(&verb, "--from and --from-oldest are both given");
+    } else if (take_ops(&run, ops) && take_expiring(&run) && verb_connect(&verb)) {
+        follow(&run);
+    }
+    return verb_end(&verb);
+}

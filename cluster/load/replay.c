@@ -1,0 +1,257 @@
+/*
+ * replay.c - `holdfast replay`: runs a file of real orders through the cluster.
+ *
+ * The happy path: the file is read and planned as a whole; the cluster is asked whether it has any
+ * of it already; every SKU gets its stock; the invoices run.
+ *
+ * What can fail: the file (exit status 2, before anything is sent); stocks or orders that are there
+ * already (1, before anything is changed); and what the stages in replay.h say.
+ */
+#include "replay.h"
+
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "output/readable.h"
+#include "output/summary.h"
+
+/* Reads and plans the whole file: what is wrong with it shows before anything is sent. */
+static bool load(struct replay *replay, const char *path, const struct table_form *form)
+{
+    struct error error;
+    if (!orders_read_file(&replay->orders, path, form, &error)) {
+        return verb_fail(replay->verb, EXIT_CODE_USAGE, "%s", error.text);
+    }
+    if (!replay_plan_make(&replay->plan, &replay->orders, &error)) {
+        return verb_fail(replay->verb, EXIT_CODE_USAGE, "%s: %s", path, error.text);
+    }
+    replay->lines = memory_alloc(replay->plan.line_count * sizeof *replay->lines);
+    for (size_t i = 0; i < replay->plan.line_count; i++) {
+        const struct plan_line *line = &replay->plan.lines[i];
+        replay->lines[i] = (hf_line){
+            .sku = id_table_text(&replay->orders.skus, line->sku),
+            .quantity = line->quantity,
+        };
+    }
+    return true;
+}
+
+static void note_doubts(const struct replay *replay)
+{
+    const struct replay_plan *plan = &replay->plan;
+    if (plan->doubtful_count > 0) {
+        verb_note(replay->verb,
+                  "%zu %s skipped, the first: %.64s: C at the beginning marks a return, but "
+                  "no quantity is below 0; if it is an order, its number has to begin otherwise",
+                  plan->doubtful_count,
+                  readable_words(plan->doubtful_count, "invoice is", "invoices are"),
+                  id_table_text(&replay->orders.invoices, plan->doubtful));
+    }
+}
+
+static void unload(struct replay *replay)
+{
+    free(replay->lines);
+    replay_plan_free(&replay->plan);
+    orders_free(&replay->orders);
+}
+
+/* "A, B, C and 17 more" */
+static void name_found(struct buffer *out, const struct replay_found *found)
+{
+    for (size_t i = 0; i < found->count && i < REPLAY_NAMED; i++) {
+        buffer_printf(out, "%s%.64s", i > 0 ? ", " : "", found->names[i]);
+    }
+    if (found->count > REPLAY_NAMED) {
+        buffer_printf(out, " and %zu more", found->count - REPLAY_NAMED);
+    }
+    buffer_append(out, "", 1);
+}
+
+/* Says so if what the cluster has already forbids the replay. */
+static bool may_begin(const struct replay *replay, const struct replay_present *present)
+{
+    struct verb *verb = replay->verb;
+    struct buffer names = {0};
+    bool may = true;
+    if (present->orders.count > 0) {
+        name_found(&names, &present->orders);
+        may = verb_fail(verb, EXIT_CODE_REFUSED,
+                        "orders of this file exist already: %s; nothing was changed. A file can be "
+                        "replayed once on a cluster",
+                        (const char *)names.data);
+    } else if (present->stocks.count > 0 && !replay->overwrite) {
+        name_found(&names, &present->stocks);
+        may = verb_fail(verb, EXIT_CODE_REFUSED,
+                        "SKUs of this file have a stock already: %s; nothing was changed. To set "
+                        "all of them to %lld %s, give --overwrite",
+                        (const char *)names.data, (long long)replay->stock,
+                        readable_words((uint64_t)replay->stock, "unit", "units"));
+    } else if (present->held_sku != NULL) {
+        uint64_t held = (uint64_t)present->held;
+        may = verb_fail(verb, EXIT_CODE_REFUSED,
+                        "%lld %s of %s %s held for orders, more than --stock %lld; nothing was "
+                        "changed",
+                        (long long)present->held, readable_words(held, "unit", "units"),
+                        present->held_sku, readable_words(held, "is", "are"),
+                        (long long)replay->stock);
+    }
+    buffer_free(&names);
+    return may;
+}
+
+static void print_plan(const struct replay *replay, const struct replay_present *present)
+{
+    const struct replay_plan *plan = &replay->plan;
+    double orders = 0;
+    double units[2] = {0, 0}; /* ordered, returned */
+    for (size_t i = 0; i < plan->invoice_count; i++) {
+        const struct plan_invoice *invoice = &plan->invoices[i];
+        orders += !invoice->is_return;
+        for (size_t line = 0; line < invoice->line_count; line++) {
+            units[invoice->is_return] += (double)plan->lines[invoice->first_line + line].quantity;
+        }
+    }
+    const struct figure figures[] = {
+        {"lines", (double)replay->orders.row_count, 0},
+        {"orders", orders, 0},
+        {"returns", (double)plan->invoice_count - orders, 0},
+        {"skipped", (double)plan->skipped_count, 0},
+        {"units_ordered", units[0], 0},
+        {"returned_units", units[1], 0},
+        {"skus", replay->orders.skus.count, 0},
+        {"existing_skus", (double)present->stocks.count, 0},
+        {"existing_orders", (double)present->orders.count, 0},
+    };
+    summary_print(replay->verb, figures, sizeof figures / sizeof *figures);
+}
+
+static void print_outcome(const struct replay *replay, const struct replay_outcome *outcome)
+{
+    double orders = (double)(outcome->granted + outcome->refused);
+    double per_second = outcome->seconds > 0 ? 1 / outcome->seconds : 0;
+    const struct figure figures[] = {
+        {"orders", orders, 0},
+        {"granted", (double)outcome->granted, 0},
+        {"refused", (double)outcome->refused, 0},
+        {"skipped", (double)replay->plan.skipped_count, 0},
+        {"returned_units", (double)outcome->returned_units, 0},
+        {"units_sold", (double)outcome->units_sold, 0},
+        {"seconds", outcome->seconds, 3},
+        {"orders_per_s", orders * per_second, 1},
+        {"lines_per_s", (double)outcome->reserve_lines * per_second, 1},
+        {"p50_ms", histogram_percentile_ms(&outcome->latency, 50), 3},
+        {"p99_ms", histogram_percentile_ms(&outcome->latency, 99), 3},
+        {"max_ms", histogram_max_ms(&outcome->latency), 3},
+    };
+    summary_print(replay->verb, figures, sizeof figures / sizeof *figures);
+}
+
+static void run(const struct replay *replay, bool dry_run)
+{
+    struct replay_present present;
+    note_doubts(replay);
+    if (!verb_connect(replay->verb) || !replay_look(replay, &present)) {
+        return;
+    }
+    if (dry_run) {
+        print_plan(replay, &present);
+    }
+    if (!may_begin(replay, &present) || dry_run || !replay_set_stocks(replay)) {
+        return;
+    }
+    struct replay_outcome *outcome = memory_zalloc(sizeof *outcome);
+    if (replay_run(replay, outcome)) {
+        print_outcome(replay, outcome);
+    }
+    free(outcome);
+}
+
+int verb_replay(int argc, char **argv)
+{
+    /* Long enough for a cluster to lose its leader and find another. */
+    struct verb verb = {.timeout_ms = 30000};
+    struct replay replay = {.verb = &verb, .clients = 1, .batch = 1};
+    struct table_form form = {.encoding = NULL};
+    bool stock_given = false;
+    bool dry_run = false;
+    const struct command_option options[] = {
+        {.kind = OPTION_NUMBER,
+         .name = "stock",
+         .target = &replay.stock,
+         .given = &stock_given,
+         .value_name = "N",
+         .min = 0,
+         .max = LIMIT_QUANTITY,
+         .help = "units on hand of every SKU at the start (needed)"},
+        {.kind = OPTION_FLAG,
+         .name = "overwrite",
+         .target = &replay.overwrite,
+         .help = "set stocks that are there already, too"},
+        {.kind = OPTION_FLAG,
+         .name = "dry-run",
+         .target = &dry_run,
+         .help = "tell what would be done, and change nothing"},
+        {.kind = OPTION_NUMBER,
+         .name = "clients",
+         .target = &replay.clients,
+         .value_name = "C",
+         .min = 1,
+         .max = LIMIT_LOAD_CALLERS,
+         .help = "invoices under way at once"},
+        {.kind = OPTION_NUMBER,
+         .name = "batch",
+         .target = &replay.batch,
+         .value_name = "B",
+         .min = 1,
+         .max = LIMIT_BATCH_COMMANDS,
+         .help = "invoices that go together in one call"},
+        FORM_OPTION_TABLE(form),
+        {.kind = OPTION_END},
+    };
+    struct command_syntax syntax = {
+        .verb = "replay",
+        .operands = "FILE.csv[.gz]",
+        .summary = "Runs the orders of a file through the cluster.",
+        .details =
+            "The file is a table with the columns invoice, stock_code and quantity, which may have "
+            "other names, as InvoiceNo, order_id, SKU or qty; a row for each line of an invoice, "
+            "as spreadsheets save it (Files, in holdfast(1)).\n\n"
+            "An invoice is an order: its quantities above 0, summed per SKU, are reserved under "
+            "the invoice's number, and deducted if that was granted. An invoice that begins with C "
+            "is a return: its quantities below 0, summed per SKU, are added to the stocks. So is "
+            "one that begins with c and has no quantity above 0. An invoice of which no row counts "
+            "is skipped. Invoices run in the order in which they first appear; the time is not "
+            "read.\n\n"
+            "The whole file is read and checked before anything is sent. Then the cluster is asked "
+            "whether it has any of it already. If an order of the file exists, the replay ends "
+            "with exit status 1 and has changed nothing: a file can be replayed once on a cluster. "
+            "The same if a SKU of the file has a stock, unless --overwrite is given. Then the "
+            "stock of each SKU in the file is set to --stock, and the orders begin.\n\n"
+            "With one client the outcome is a function of the file and --stock alone. An order "
+            "that is refused for want of stock is counted; any other refusal ends the replay with "
+            "exit status 1.\n\n"
+            "--dry-run reads the file, asks the cluster, and prints what would be done. It changes "
+            "nothing, and ends with exit status 1 if the replay would be refused.\n\n"
+            "The first release set the stocks without asking. A script that replays several files "
+            "with the same SKUs on one playground needs --overwrite from the second file on.",
+        .options = options,
+        .operands_min = 1,
+        .operands_max = 1,
+    };
+    if (!verb_begin(&verb, &syntax, argc, argv)) {
+        return verb.exit_code;
+    }
+    if (!stock_given) {
+        verb_misused(&verb, "--stock is needed");
+    } else if (replay.clients * replay.batch > LIMIT_LOAD_COMMANDS) {
+        struct error error;
+        error_set(&error, "clients times batch is more than %d", LIMIT_LOAD_COMMANDS);
+        verb_misused(&verb, error.text);
+    } else if (load(&replay, verb.arguments.operands[0], &form)) {
+        run(&replay, dry_run);
+    }
+    int code = verb_end(&verb); /* ends the library's thread before what it uses is freed */
+    unload(&replay);
+    return code;
+}

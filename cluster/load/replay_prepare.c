@@ -1,0 +1,182 @@
+/*
+ * replay_prepare.c - what comes before the first order of a replay: a look at what the cluster has
+ * already of what the file names, and the stock of each SKU.
+ *
+ * The look reads the stocks, then the orders as of the same log index or a later one. It is
+ * complete before anything is changed.
+ *
+ * What can fail: no answer (exit status 3, 4); a stock that cannot be set (1), because it has
+ * appeared since the look, or because more of it is held by now.
+ */
+#include <stdlib.h>
+
+#include "commands/orders/order_search.h"
+#include "output/readable.h"
+#include "replay.h"
+
+/* Stocks that one call reads or sets. */
+#define STOCKS_PER_CALL 1000
+
+static void found_add(struct replay_found *found, const char *id)
+{
+    if (found->count < REPLAY_NAMED) {
+        found->names[found->count] = id;
+    }
+    found->count++;
+}
+
+/* ---- the look: stocks ---- */
+
+static uint32_t stocks_from(const struct replay *replay, uint32_t first)
+{
+    uint32_t left = replay->orders.skus.count - first;
+    return left < STOCKS_PER_CALL ? left : STOCKS_PER_CALL;
+}
+
+static void note_stocks(const struct replay *replay, uint32_t first, const hf_stock_list *list,
+                        struct replay_present *present)
+{
+    for (uint32_t i = 0; i < list->count; i++) {
+        const char *sku = id_table_text(&replay->orders.skus, first + i);
+        if (list->items[i].verdict != HF_OK) {
+            continue;
+        }
+        found_add(&present->stocks, sku);
+        if (list->items[i].stock.reserved > replay->stock && present->held_sku == NULL) {
+            present->held_sku = sku;
+            present->held = list->items[i].stock.reserved;
+        }
+    }
+}
+
+/* The log index of the last answer goes to `log_index`. */
+static bool look_for_stocks(const struct replay *replay, struct replay_present *present,
+                            uint64_t *log_index)
+{
+    uint32_t total = replay->orders.skus.count;
+    hf_stock_key *keys = memory_zalloc(STOCKS_PER_CALL * sizeof *keys);
+    hf_verdict verdict = HF_OK;
+    for (uint32_t first = 0; verdict == HF_OK && first < total; first += STOCKS_PER_CALL) {
+        uint32_t count = stocks_from(replay, first);
+        for (uint32_t i = 0; i < count; i++) {
+            keys[i].sku = id_table_text(&replay->orders.skus, first + i);
+        }
+        hf_stock_list *list;
+        progress_show(first, total, readable_words(total, "stock looked for", "stocks looked for"));
+        verb_wait(replay->verb);
+        verdict = verb_waited(replay->verb,
+                              hf_get_stocks(replay->verb->client, keys, count, NULL, &list));
+        if (verdict == HF_OK) {
+            note_stocks(replay, first, list, present);
+            *log_index = list->log_index;
+        } else {
+            progress_clear();
+            verb_fail_unanswered(replay->verb, verdict, list->message, NULL);
+        }
+        hf_free(list);
+    }
+    free(keys);
+    return verdict == HF_OK;
+}
+
+/* ---- the look: orders ---- */
+
+struct invoices {
+    const struct replay *replay;
+    bool *exist; /* by their place in the plan */
+};
+
+/* A return makes no order. */
+static const char *id_of_order(const void *user, size_t invoice)
+{
+    const struct invoices *invoices = user;
+    bool is_return = invoices->replay->plan.invoices[invoice].is_return;
+    return is_return ? NULL : replay_invoice_id(invoices->replay, invoice);
+}
+
+static void note_order(void *user, size_t invoice, const hf_order *order)
+{
+    struct invoices *invoices = user;
+    (void)order;
+    invoices->exist[invoice] = true;
+}
+
+static bool look_for_orders(const struct replay *replay, uint64_t log_index,
+                            struct replay_found *found)
+{
+    size_t count = replay->plan.invoice_count;
+    struct invoices invoices = {replay, memory_zalloc(count + 1)};
+    const struct order_search search = {.verb = replay->verb,
+                                        .count = count,
+                                        .log_index = log_index,
+                                        .user = &invoices,
+                                        .id = id_of_order,
+                                        .on_found = note_order};
+    bool answered = order_search_run(&search);
+    for (size_t i = 0; i < count; i++) {
+        if (invoices.exist[i]) {
+            found_add(found, replay_invoice_id(replay, i));
+        }
+    }
+    free(invoices.exist);
+    return answered;
+}
+
+bool replay_look(const struct replay *replay, struct replay_present *present)
+{
+    uint64_t log_index = 0;
+    *present = (struct replay_present){0};
+    return look_for_stocks(replay, present, &log_index) &&
+           look_for_orders(replay, log_index, &present->orders);
+}
+
+/* ---- the stocks ---- */
+
+static void fail_to_set(struct verb *verb, const char *sku, const hf_result *result)
+{
+    if (result->verdict < 0) {
+        verb_fail_unanswered(verb, result->verdict, result->message, result);
+    } else if (result->verdict == HF_ALREADY_EXISTS) {
+        verb_fail(verb, EXIT_CODE_REFUSED,
+                  "the stock of %s was not set: somebody has made it since this replay began", sku);
+    } else {
+        verb_fail(verb, EXIT_CODE_REFUSED, "the stock of %s was not set: %s: %s", sku,
+                  hf_verdict_name(result->verdict), result->message);
+    }
+}
+
+static bool set_stocks_call(const struct replay *replay, uint32_t first)
+{
+    uint32_t count = stocks_from(replay, first);
+    hf_command *commands = memory_zalloc(count * sizeof *commands);
+    for (uint32_t i = 0; i < count; i++) {
+        commands[i].kind = HF_SET_STOCK;
+        commands[i].sku = id_table_text(&replay->orders.skus, first + i);
+        commands[i].quantity = replay->stock;
+        commands[i].has_expected_version = !replay->overwrite; /* 0: there is none yet */
+    }
+    hf_results *results;
+    hf_verdict verdict = hf_execute(replay->verb->client, commands, count, NULL, &results);
+    for (uint32_t i = 0; verdict != HF_OK && i < results->count; i++) {
+        if (results->items[i].verdict == verdict) {
+            progress_clear();
+            fail_to_set(replay->verb, commands[i].sku, &results->items[i]);
+            break;
+        }
+    }
+    hf_free(results);
+    free(commands);
+    return verdict == HF_OK;
+}
+
+bool replay_set_stocks(const struct replay *replay)
+{
+    uint32_t total = replay->orders.skus.count;
+    for (uint32_t first = 0; first < total; first += STOCKS_PER_CALL) {
+        progress_show(first, total, readable_words(total, "stock set", "stocks set"));
+        if (!set_stocks_call(replay, first)) {
+            return false;
+        }
+    }
+    return true;
+}

@@ -1,0 +1,412 @@
+/*
+ * replay_run.c - the invoices of a replay, through the cluster.
+ *
+ * The happy path: each worker takes the next group of invoices (--batch of them), sends their
+ * Reserves and AdjustStocks in order, then the Deducts of the orders that were granted, and takes
+ * the next group. A worker has one call under way and moves on in its callback, so a thousand of
+ * them cost no thread.
+ *
+ * With one worker the outcome is a function of the file and the stock alone: a deduct changes no
+ * SKU's available units, so it does not matter how late a group's Deducts come.
+ *
+ * What can fail: a refusal other than for want of stock (exit status 1); no answer (3, 4). The
+ * first failure is kept; every worker stops after its call under way.
+ */
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "cli/call_room.h"
+#include "cli/completion.h"
+#include "output/readable.h"
+#include "replay.h"
+
+/* The pace of the progress line. */
+#define PROGRESS_MS 200
+
+/* All but `replay` is under completion.lock once workers run. */
+struct run {
+    const struct replay *replay;
+    struct completion completion;
+    size_t next_invoice; /* of the plan: what no worker has taken */
+    bool failed;
+    enum exit_code failure_code;
+    struct error failure;
+    struct replay_outcome *outcome;
+};
+
+enum worker_phase { PHASE_RESERVE, PHASE_DEDUCT, PHASE_DONE };
+
+/* One command under way: which invoice of the plan, and which line of a return. */
+struct sent {
+    size_t invoice;
+    size_t line;
+};
+
+struct worker {
+    const struct replay *replay;
+    struct run *run;
+    enum worker_phase phase;
+    size_t first; /* the group: plan invoices first to end - 1 */
+    size_t end;
+    size_t invoice;       /* the next one to put into a call */
+    uint32_t return_line; /* of a return: its next line */
+    bool *granted;        /* by invoice - first */
+
+    hf_command *commands;
+    struct sent *sent;
+    size_t command_count;
+    size_t command_capacity;
+    struct call_room room;
+    uint64_t sent_at_ns;
+};
+
+/* Counts stay exact up to 2^63: beyond what 2^53 units of every SKU would need 1,024 SKUs for, they
+ * stand still. */
+static int64_t add_units(int64_t sum, int64_t units)
+{
+    int64_t result;
+    return __builtin_add_overflow(sum, units, &result) ? INT64_MAX : result;
+}
+
+/* ---- filling a call ---- */
+
+/* Adds the command unless the call is full; an empty call takes any command. */
+static bool call_add(struct worker *worker, const hf_command *command, struct sent sent)
+{
+    /* Without --batch every command is a call of its own. */
+    size_t most = worker->replay->batch == 1 ? 1 : LIMIT_BATCH_COMMANDS;
+    if (!call_room_take(&worker->room, command, most)) {
+        return false;
+    }
+    if (worker->command_count == worker->command_capacity) {
+        worker->command_capacity = worker->command_capacity == 0 ? 1 : worker->command_capacity * 2;
+        worker->commands =
+            memory_realloc(worker->commands, worker->command_capacity * sizeof *worker->commands);
+        worker->sent =
+            memory_realloc(worker->sent, worker->command_capacity * sizeof *worker->sent);
+    }
+    worker->commands[worker->command_count] = *command;
+    worker->sent[worker->command_count] = sent;
+    worker->command_count++;
+    return true;
+}
+
+static bool call_add_reserve(struct worker *worker)
+{
+    const struct replay *replay = worker->replay;
+    const struct plan_invoice *invoice = &replay->plan.invoices[worker->invoice];
+    hf_command command = {
+        .kind = HF_RESERVE,
+        .order_id = replay_invoice_id(replay, worker->invoice),
+        .lines = replay->lines + invoice->first_line,
+        .line_count = invoice->line_count,
+    };
+    return call_add(worker, &command, (struct sent){worker->invoice, 0});
+}
+
+/* As many lines of the return as fit; true when all of them did. */
+static bool call_add_return(struct worker *worker)
+{
+    const struct replay *replay = worker->replay;
+    const struct plan_invoice *invoice = &replay->plan.invoices[worker->invoice];
+    for (; worker->return_line < invoice->line_count; worker->return_line++) {
+        size_t line = invoice->first_line + worker->return_line;
+        hf_command command = {
+            .kind = HF_ADJUST_STOCK,
+            .sku = replay->lines[line].sku,
+            .quantity = replay->lines[line].quantity,
+            .reason = "RETURN",
+        };
+        if (!call_add(worker, &command, (struct sent){worker->invoice, line})) {
+            return false;
+        }
+    }
+    worker->return_line = 0;
+    return true;
+}
+
+static void fill_reserves(struct worker *worker)
+{
+    for (; worker->invoice < worker->end; worker->invoice++) {
+        bool is_return = worker->replay->plan.invoices[worker->invoice].is_return;
+        if (!(is_return ? call_add_return(worker) : call_add_reserve(worker))) {
+            return;
+        }
+    }
+}
+
+static void fill_deducts(struct worker *worker)
+{
+    for (; worker->invoice < worker->end; worker->invoice++) {
+        hf_command command = {
+            .kind = HF_DEDUCT,
+            .order_id = replay_invoice_id(worker->replay, worker->invoice),
+        };
+        if (worker->granted[worker->invoice - worker->first] &&
+            !call_add(worker, &command, (struct sent){worker->invoice, 0})) {
+            return;
+        }
+    }
+}
+
+/* ---- the worker's way through its groups ---- */
+
+static bool take_group(struct worker *worker)
+{
+    const struct replay *replay = worker->replay;
+    struct run *run = worker->run;
+    size_t left = replay->plan.invoice_count - run->next_invoice;
+    size_t count = (size_t)replay->batch < left ? (size_t)replay->batch : left;
+    worker->first = run->next_invoice;
+    worker->end = worker->first + count;
+    worker->invoice = worker->first;
+    worker->phase = PHASE_RESERVE;
+    memset(worker->granted, 0, count * sizeof *worker->granted);
+    run->next_invoice = worker->end;
+    return count > 0;
+}
+
+/* Fills the next call of the group, or of the next group; false when there is none. */
+static bool next_call(struct worker *worker)
+{
+    worker->command_count = 0;
+    worker->room = (struct call_room){0};
+    for (;;) {
+        if (worker->phase == PHASE_RESERVE) {
+            fill_reserves(worker);
+        } else if (worker->phase == PHASE_DEDUCT) {
+            fill_deducts(worker);
+        }
+        if (worker->command_count > 0) {
+            return true;
+        }
+        if (worker->phase == PHASE_RESERVE) {
+            worker->phase = PHASE_DEDUCT;
+            worker->invoice = worker->first;
+        } else if (!take_group(worker)) {
+            worker->phase = PHASE_DONE;
+            return false;
+        }
+    }
+}
+
+static void keep_failure(struct run *run, enum exit_code code, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
+static void keep_failure(struct run *run, enum exit_code code, const char *format, ...)
+{
+    if (run->failed) {
+        return; /* the first one tells what happened, the others are its echo */
+    }
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(run->failure.text, sizeof run->failure.text, format, arguments);
+    va_end(arguments);
+    run->failed = true;
+    run->failure_code = code;
+}
+
+static void worker_done(void *user, hf_results *results);
+
+/* Sends the next call, or leaves. The lock must not be held. */
+static void worker_advance(struct worker *worker)
+{
+    struct run *run = worker->run;
+    pthread_mutex_lock(&run->completion.lock);
+    bool more = !run->failed && next_call(worker);
+    if (!more) {
+        completion_leave(&run->completion);
+    }
+    pthread_mutex_unlock(&run->completion.lock);
+    if (!more) {
+        return;
+    }
+    worker->sent_at_ns = clock_now_ns();
+    int rc = hf_submit(run->replay->verb->client, worker->commands, worker->command_count, NULL,
+                       worker_done, worker);
+    if (rc < 0) {
+        pthread_mutex_lock(&run->completion.lock);
+        keep_failure(run, exit_code_of((hf_verdict)rc), "invoice %s: %s",
+                     replay_invoice_id(run->replay, worker->sent[0].invoice), hf_last_error());
+        completion_leave(&run->completion);
+        pthread_mutex_unlock(&run->completion.lock);
+    }
+}
+
+/* ---- what became of a call ---- */
+
+static void keep_unanswered(struct run *run, const char *id, const hf_result *result)
+{
+    const char *request_id = result->request_id;
+    keep_failure(run, exit_code_of(result->verdict), "invoice %.100s: %s%s%.255s", id,
+                 result->message, request_id != NULL ? "; request id " : "",
+                 request_id != NULL ? request_id : "");
+}
+
+static bool exists_already(const hf_result *result)
+{
+    switch (result->verdict) {
+    case HF_OK:
+        /* Replayed at the first attempt: somebody else reserved it. After a retry it may well have
+         * been this replay. */
+        return result->replayed && result->attempts == 1;
+    case HF_ORDER_CONFLICT:
+    case HF_ORDER_EXPIRED:
+    case HF_ORDER_RELEASED:
+    case HF_ORDER_DEDUCTED:
+    case HF_ORDER_RETURNED:
+        return true;
+    default:
+        return false;
+    }
+}
+
+static void on_reserved(struct worker *worker, size_t invoice, const hf_result *result)
+{
+    struct run *run = worker->run;
+    const char *id = replay_invoice_id(run->replay, invoice);
+    if (exists_already(result)) {
+        keep_failure(run, EXIT_CODE_REFUSED,
+                     "order %.100s exists already (%s): somebody has made it since this replay "
+                     "began",
+                     id, hf_verdict_name(result->verdict));
+        return;
+    }
+    if (result->verdict == HF_OK) {
+        worker->granted[invoice - worker->first] = true;
+        run->outcome->granted++;
+    } else if (result->verdict == HF_INSUFFICIENT_STOCK) {
+        run->outcome->refused++;
+    } else {
+        keep_failure(run, EXIT_CODE_REFUSED, "order %.100s: Reserve was refused: %s: %s", id,
+                     hf_verdict_name(result->verdict), result->message);
+        return;
+    }
+    run->outcome->reserve_lines += run->replay->plan.invoices[invoice].line_count;
+}
+
+static void on_deducted(struct run *run, size_t invoice, const hf_result *result)
+{
+    const struct plan_invoice *order = &run->replay->plan.invoices[invoice];
+    if (result->verdict != HF_OK) {
+        keep_failure(run, EXIT_CODE_REFUSED, "order %.100s: Deduct was refused: %s: %s",
+                     replay_invoice_id(run->replay, invoice), hf_verdict_name(result->verdict),
+                     result->message);
+        return;
+    }
+    for (size_t i = 0; i < order->line_count; i++) {
+        const hf_line *line = &run->replay->lines[order->first_line + i];
+        run->outcome->units_sold = add_units(run->outcome->units_sold, line->quantity);
+    }
+}
+
+static void on_returned(struct run *run, struct sent sent, const hf_result *result)
+{
+    const hf_line *line = &run->replay->lines[sent.line];
+    if (result->verdict != HF_OK) {
+        keep_failure(run, EXIT_CODE_REFUSED,
+                     "return %.100s: AdjustStock of %.100s was refused: %s: %s",
+                     replay_invoice_id(run->replay, sent.invoice), line->sku,
+                     hf_verdict_name(result->verdict), result->message);
+        return;
+    }
+    run->outcome->returned_units = add_units(run->outcome->returned_units, line->quantity);
+}
+
+static void on_result(struct worker *worker, size_t position, const hf_result *result)
+{
+    struct run *run = worker->run;
+    struct sent sent = worker->sent[position];
+    if (result->verdict < 0) {
+        keep_unanswered(run, replay_invoice_id(run->replay, sent.invoice), result);
+        return;
+    }
+    switch (worker->commands[position].kind) {
+    case HF_RESERVE:
+        on_reserved(worker, sent.invoice, result);
+        return;
+    case HF_DEDUCT:
+        on_deducted(run, sent.invoice, result);
+        return;
+    default:
+        on_returned(run, sent, result);
+    }
+}
+
+/* On the library's thread. */
+static void worker_done(void *user, hf_results *results)
+{
+    struct worker *worker = user;
+    struct run *run = worker->run;
+    uint64_t took_ns = clock_now_ns() - worker->sent_at_ns;
+    pthread_mutex_lock(&run->completion.lock);
+    histogram_record(&run->outcome->latency, took_ns);
+    for (size_t i = 0; i < results->count; i++) {
+        on_result(worker, i, &results->items[i]);
+    }
+    pthread_mutex_unlock(&run->completion.lock);
+    hf_free(results);
+    worker_advance(worker);
+}
+
+/* ---- all workers ---- */
+
+static struct worker *make_workers(struct run *run, size_t count)
+{
+    struct worker *workers = memory_zalloc(count * sizeof *workers);
+    for (size_t i = 0; i < count; i++) {
+        workers[i].replay = run->replay;
+        workers[i].run = run;
+        workers[i].phase = PHASE_DONE;
+        workers[i].granted = memory_zalloc((size_t)run->replay->batch * sizeof(bool));
+    }
+    return workers;
+}
+
+static void free_workers(struct worker *workers, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        free(workers[i].granted);
+        free(workers[i].commands);
+        free(workers[i].sent);
+    }
+    free(workers);
+}
+
+static void wait_for_workers(struct run *run)
+{
+    bool over;
+    do {
+        pthread_mutex_lock(&run->completion.lock);
+        over = completion_wait_ms(&run->completion, PROGRESS_MS);
+        size_t taken = run->next_invoice;
+        pthread_mutex_unlock(&run->completion.lock);
+        size_t total = run->replay->plan.invoice_count;
+        progress_show(taken, total, readable_words(total, "invoice", "invoices"));
+    } while (!over);
+    progress_clear();
+}
+
+bool replay_run(const struct replay *replay, struct replay_outcome *outcome)
+{
+    struct run run = {.replay = replay, .outcome = outcome};
+    size_t count = (size_t)replay->clients;
+    struct worker *workers = make_workers(&run, count);
+    memset(outcome, 0, sizeof *outcome);
+    completion_init(&run.completion, count);
+    uint64_t start_ns = clock_now_ns();
+    for (size_t i = 0; i < count; i++) {
+        worker_advance(&workers[i]);
+    }
+    wait_for_workers(&run);
+    outcome->seconds = (double)(clock_now_ns() - start_ns) / 1e9;
+    completion_destroy(&run.completion);
+    free_workers(workers, count);
+    uint64_t orders = outcome->granted + outcome->refused;
+    return !run.failed ||
+           verb_fail(replay->verb, run.failure_code, "stopped after %" PRIu64 " %s: %s", orders,
+                     readable_words(orders, "order", "orders"), run.failure.text);
+}

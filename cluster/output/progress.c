@@ -1,0 +1,129 @@
+/*
+ * progress.c - see progress.h. Nothing can fail: a thread that can't be started shows nothing.
+ */
+#include "progress.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include "cli/verb.h"
+#include "readable.h"
+
+#define TICK_MS        200
+#define SILENCE_MS     1000
+#define LEAST_COLUMNS  20
+#define COLUMNS_UNSAID 80
+
+bool progress_is_seen(void)
+{
+    return isatty(STDERR_FILENO) == 1;
+}
+
+/* One less than there are: a line that fills the last one may begin the next. */
+static int columns(void)
+{
+    struct winsize size;
+    bool known = ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col >= LEAST_COLUMNS;
+    return (known ? size.ws_col : COLUMNS_UNSAID) - 1;
+}
+
+/* What stands there now. One thread at a time shows anything (progress.h). */
+static char shown[512];
+
+void progress_line(const char *format, ...)
+{
+    char text[sizeof shown];
+    va_list arguments;
+    if (!progress_is_seen()) {
+        return;
+    }
+    va_start(arguments, format);
+    vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    if (strcmp(text, shown) != 0) {
+        snprintf(shown, sizeof shown, "%s", text);
+        fprintf(stderr, "\r%.*s\033[K", columns(), text);
+        fflush(stderr);
+    }
+}
+
+void progress_show(uint64_t done, uint64_t total, const char *what)
+{
+    char done_text[READABLE_BYTES];
+    char total_text[READABLE_BYTES];
+    progress_line("%s of %s %s", readable_number((int64_t)done, done_text),
+                  readable_number((int64_t)total, total_text), what);
+}
+
+void progress_clear(void)
+{
+    if (shown[0] != '\0') {
+        shown[0] = '\0';
+        fputs("\r\033[K", stderr);
+        fflush(stderr);
+    }
+}
+
+static void show_tick(const struct ticker *ticker, uint64_t seconds)
+{
+    char count[48] = "";
+    if (ticker->total > 0) {
+        snprintf(count, sizeof count, "%" PRIu64 " of %" PRIu64 " ", ticker->done, ticker->total);
+    }
+    bool has_whom = ticker->whom != NULL;
+    progress_line("%" PRIu64 " s: %s%s%s%s", seconds, count, ticker->what, has_whom ? " " : "",
+                  has_whom ? ticker->whom : "");
+}
+
+static void *tick(void *argument)
+{
+    struct ticker *ticker = argument;
+    uint64_t start_ns = clock_now_ns();
+    bool delayed = false;
+    pthread_mutex_lock(&ticker->completion.lock);
+    while (!completion_wait_ms(&ticker->completion, TICK_MS)) {
+        uint64_t waited_ms = (clock_now_ns() - start_ns) / 1000000;
+        if (waited_ms >= SILENCE_MS && !delayed && ticker->on_delay != NULL) {
+            ticker->on_delay(ticker->user);
+        }
+        delayed = waited_ms >= SILENCE_MS;
+        if (delayed) {
+            show_tick(ticker, waited_ms / 1000);
+        }
+        if (ticker->on_tick != NULL && progress_is_seen()) {
+            ticker->on_tick(ticker->user);
+        }
+    }
+    pthread_mutex_unlock(&ticker->completion.lock);
+    progress_clear();
+    return NULL;
+}
+
+void ticker_begin(struct ticker *ticker)
+{
+    ticker->has_thread = false;
+    if (progress_is_seen() || ticker->on_delay != NULL) {
+        completion_init(&ticker->completion, 1);
+        ticker->has_thread = pthread_create(&ticker->thread, NULL, tick, ticker) == 0;
+    }
+}
+
+void ticker_end(struct ticker *ticker)
+{
+    if (!ticker->has_thread) {
+        return;
+    }
+    pthread_mutex_lock(&ticker->completion.lock);
+    completion_leave(&ticker->completion);
+    pthread_mutex_unlock(&ticker->completion.lock);
+    int rc = pthread_join(ticker->thread, NULL);
+    assert(rc == 0); /* it is ours, and joined once */
+    (void)rc;
+    completion_destroy(&ticker->completion);
+    ticker->has_thread = false;
+}

@@ -1,0 +1,121 @@
+/*
+ * playground_processes.c - see playground_processes.h. One that somebody started again is no
+ * child of ours: it is found through its pid file, and held by a descriptor, so that no other
+ * process can be meant.
+ */
+#include "playground_processes.h"
+
+#include <poll.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/pidfd.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "cli/verb.h"
+
+#define STOP_TIMEOUT_MS 10000
+#define STOP_PAUSE_MS   50
+
+void playground_block_signals(struct playground_processes *processes)
+{
+    sigemptyset(&processes->signals);
+    sigaddset(&processes->signals, SIGINT);
+    sigaddset(&processes->signals, SIGTERM);
+    sigaddset(&processes->signals, SIGHUP);
+    sigaddset(&processes->signals, SIGCHLD);
+    pthread_sigmask(SIG_BLOCK, &processes->signals, NULL);
+}
+
+bool playground_wait_signal(struct playground_processes *processes, int timeout_ms)
+{
+    struct timespec timeout = {timeout_ms / 1000, (long)(timeout_ms % 1000) * 1000000};
+    int signal_number = timeout_ms < 0 ? sigwaitinfo(&processes->signals, NULL)
+                                       : sigtimedwait(&processes->signals, NULL, &timeout);
+    return signal_number > 0 && signal_number != SIGCHLD;
+}
+
+static void say_exit(const struct playground_process *process, int status, struct buffer *out)
+{
+    if (WIFSIGNALED(status)) {
+        buffer_printf(out, "%s was killed by signal %d (%s)", process->title, WTERMSIG(status),
+                      strsignal(WTERMSIG(status)));
+    } else {
+        buffer_printf(out, "%s ended with exit status %d", process->title, WEXITSTATUS(status));
+    }
+}
+
+struct playground_process *playground_reap(struct playground_processes *processes,
+                                           struct buffer *text)
+{
+    for (int i = 0; i < processes->count; i++) {
+        struct playground_process *process = processes->all[i];
+        int status;
+        if (process->pid > 0 && waitpid(process->pid, &status, WNOHANG) == process->pid) {
+            process->pid = 0;
+            say_exit(process, status, text);
+            return process;
+        }
+    }
+    return NULL;
+}
+
+static void open_adopted(struct playground_processes *processes, struct pollfd *adopted)
+{
+    for (int i = 0; i < processes->count; i++) {
+        pid_t pid = playground_process_adopted(processes->all[i]);
+        adopted[i] = (struct pollfd){.fd = pid > 0 ? pidfd_open(pid, 0) : -1, .events = POLLIN};
+    }
+}
+
+static void signal_all(struct playground_processes *processes, const struct pollfd *adopted,
+                       int signal_number)
+{
+    for (int i = 0; i < processes->count; i++) {
+        if (processes->all[i]->pid > 0) {
+            kill(processes->all[i]->pid, signal_number);
+        }
+        if (adopted[i].fd >= 0) {
+            pidfd_send_signal(adopted[i].fd, signal_number, NULL, 0);
+        }
+    }
+}
+
+/* Closes the descriptors of those that have ended; true once all have. */
+static bool all_ended(struct playground_processes *processes, struct pollfd *adopted)
+{
+    struct buffer ignored = {0};
+    while (playground_reap(processes, &ignored) != NULL) {
+        buffer_clear(&ignored);
+    }
+    buffer_free(&ignored);
+    bool ended = true;
+    poll(adopted, (nfds_t)processes->count, 0);
+    for (int i = 0; i < processes->count; i++) {
+        if (adopted[i].fd >= 0 && (adopted[i].revents & POLLIN) != 0) {
+            close(adopted[i].fd);
+            adopted[i].fd = -1;
+        }
+        ended = ended && processes->all[i]->pid == 0 && adopted[i].fd < 0;
+    }
+    return ended;
+}
+
+void playground_stop_all(struct playground_processes *processes)
+{
+    struct pollfd adopted[PLAYGROUND_PROCESSES];
+    open_adopted(processes, adopted);
+    uint64_t until_ns = clock_now_ns() + STOP_TIMEOUT_MS * UINT64_C(1000000);
+    bool killed = false;
+    signal_all(processes, adopted, SIGTERM);
+    while (!all_ended(processes, adopted)) {
+        /* A second Ctrl-C means: now. */
+        bool impatient = playground_wait_signal(processes, STOP_PAUSE_MS);
+        if (!killed && (impatient || clock_now_ns() > until_ns)) {
+            fputs("holdfast playground: what has not stopped is killed\n", stderr);
+            signal_all(processes, adopted, SIGKILL);
+            killed = true;
+        }
+    }
+}

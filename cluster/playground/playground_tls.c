@@ -1,0 +1,84 @@
+/*
+ * playground_tls.c - see playground_tls.h. What can fail: files that can't be written.
+ */
+#include "playground_tls.h"
+
+#include <stdio.h>
+#include <unistd.h>
+
+#include "commands/admin/cert_files.h"
+#include "playground_process.h"
+
+#define DAYS    3650
+#define NODE    "node"
+#define GATEWAY "gateway"
+
+/* For this machine. */
+static bool make_server(const char *certs, enum tls_holder holder, const char *name,
+                        struct cert_paths *made, struct error *error)
+{
+    static const char *const hosts[] = {"127.0.0.1", "localhost"};
+    const struct tls_wish wish = {
+        .holder = holder, .name = name, .hosts = hosts, .host_count = 2, .days = DAYS};
+    return cert_files_make(certs, name, &wish, false, made, error);
+}
+
+static bool make_missing(const char *certs, struct cert_paths *authority, struct cert_paths *node,
+                         struct error *error)
+{
+    return access(node->certificate, F_OK) == 0 ||
+           (cert_files_make_authority(certs, DAYS, authority, error) &&
+            make_server(certs, TLS_NODE, NODE, node, error));
+}
+
+static void append_option(struct buffer *options, const char *name, const char *path)
+{
+    buffer_printf(options, " --%s ", name);
+    shell_append_quoted(options, path);
+}
+
+static bool find(const char *directory, const char *name, char certs[PATH_MAX],
+                 struct cert_paths *authority, struct cert_paths *own, struct error *error)
+{
+    if (snprintf(certs, PATH_MAX, "%s/certs", directory) >= PATH_MAX) {
+        return error_set(error, "the path of the directory is too long");
+    }
+    return cert_files_find(certs, CERT_AUTHORITY, authority, error) &&
+           cert_files_find(certs, name, own, error);
+}
+
+bool playground_tls_prepare(const char *directory, char authority[PATH_MAX], struct buffer *options,
+                            struct error *error)
+{
+    char certs[PATH_MAX];
+    struct cert_paths ours;
+    struct cert_paths node;
+    if (!find(directory, NODE, certs, &ours, &node, error) ||
+        !make_missing(certs, &ours, &node, error)) {
+        return false;
+    }
+    memcpy(authority, ours.certificate, PATH_MAX);
+    buffer_printf(options, " --tls require");
+    append_option(options, "tls-ca", authority);
+    append_option(options, "node-cert", node.certificate);
+    append_option(options, "node-key", node.key);
+    return true;
+}
+
+bool playground_tls_append_gateway(const char *directory, struct buffer *options,
+                                   struct error *error)
+{
+    char certs[PATH_MAX];
+    struct cert_paths ours;
+    struct cert_paths gateway;
+    if (!find(directory, GATEWAY, certs, &ours, &gateway, error) ||
+        (access(gateway.certificate, F_OK) != 0 &&
+         !make_server(certs, TLS_SERVER, GATEWAY, &gateway, error))) {
+        return false;
+    }
+    buffer_printf(options, " --tls accept");
+    append_option(options, "tls-ca", ours.certificate);
+    append_option(options, "server-cert", gateway.certificate);
+    append_option(options, "server-key", gateway.key);
+    return true;
+}

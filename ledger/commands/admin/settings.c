@@ -1,0 +1,317 @@
+/*
+ * settings.c - ChangeSettings: the numbers of the rules become others, for all nodes at one entry.
+ *
+ * What a command does not name stays as it is. What was granted stays so: a hold keeps its end, and
+ * an order its lines. Refusals (LIMIT_EXCEEDED): settings that contradict each other.
+ *
+ * Request ids and a retention that changes. A request is judged as new for as long as any attempt
+ * at it would still be remembered (repetition.c), so both go by one number. What was judged before
+ * the number grew is remembered for the old time, however: judged by the new one, an old request
+ * would run twice. So the ledger keeps a floor: what was made before the change - or up to the
+ * margin after it, as the clocks may differ - is told by the old number for good. A shorter one
+ * needs none, and gets one all the same: there is one rule. Where a floor still counts when the
+ * next one comes, the shorter of the two old numbers goes on: no request that was refused for its
+ * age is ever granted.
+ *
+ *   settings  each i64, in the order of settings.h, but for larger_adjustments_wait and read_only;
+ *             the floor 2 x i64; changed i64; actor
+ *   settings, the same, with these two; at the end, if it is read-only: since i64, actor, reason
+ *   format 2
+ *
+ * The older format is written where it can hold all.
+ */
+#include "machine.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "base/amount.h"
+#include "records/record_parts.h"
+
+const struct ledger_setting ledger_setting_table[LEDGER_SETTING_COUNT] = {
+#define X(name, kind, normal, least, most, zero, about)                                            \
+    {#name, SETTING_##kind, normal, least, most, zero, about},
+    LEDGER_SETTINGS(X)
+#undef X
+};
+
+int64_t *ledger_setting_value(struct ledger_settings *settings, unsigned number)
+{
+    static const size_t offsets[LEDGER_SETTING_COUNT] = {
+#define X(name, ...) offsetof(struct ledger_settings, name),
+        LEDGER_SETTINGS(X)
+#undef X
+    };
+    assert(number < LEDGER_SETTING_COUNT);
+    return (int64_t *)(void *)((char *)settings + offsets[number]);
+}
+
+/* ---- in words ---- */
+
+enum { VALUE_BYTES = 32 };
+
+static const char *in_words(const struct ledger_setting *setting, int64_t value,
+                            char room[VALUE_BYTES])
+{
+    if (setting->kind == SETTING_DURATION) {
+        amount_print((uint64_t)value, amount_ms, room, VALUE_BYTES);
+    } else {
+        snprintf(room, VALUE_BYTES, "%" PRId64, value);
+    }
+    return room;
+}
+
+static bool is_allowed(const struct ledger_setting *setting, int64_t value)
+{
+    return (value == 0 && setting->zero != NULL) ||
+           (value >= setting->least && value <= setting->most);
+}
+
+bool ledger_setting_check(const char *name, int64_t value, struct error *error)
+{
+    const struct ledger_setting *setting = ledger_setting_table;
+    while (strcmp(setting->name, name) != 0) {
+        setting++;
+        assert(setting < ledger_setting_table + LEDGER_SETTING_COUNT);
+    }
+    if (is_allowed(setting, value)) {
+        return true;
+    }
+    char least[VALUE_BYTES];
+    char most[VALUE_BYTES];
+    in_words(setting, setting->least, least);
+    in_words(setting, setting->most, most);
+    return setting->zero == NULL ? error_set(error, "%s must be %s to %s", name, least, most)
+                                 : error_set(error, "%s must be %s to %s, or 0 (%s)", name, least,
+                                             most, setting->zero);
+}
+
+void ledger_refuse_by_setting(struct ledger *ledger, struct ledger_result *result,
+                              enum ledger_setting_number number)
+{
+    const struct ledger_setting *setting = &ledger_setting_table[number];
+    char value[VALUE_BYTES];
+    snprintf(ledger->words, sizeof ledger->words, "more than the setting %s allows: %s, %s",
+             setting->name,
+             in_words(setting, *ledger_setting_value(&ledger->settings, number), value),
+             setting->about);
+    result->verdict = LEDGER_LIMIT_EXCEEDED;
+    result->words = ledger->words;
+}
+
+bool ledger_refuse_long_ttl(struct ledger *ledger, const struct ledger_command *command,
+                            struct ledger_result *result)
+{
+    enum ledger_setting_number longest =
+        command->allow_backorder ? LEDGER_SETTING_longest_hold : LEDGER_SETTING_longest_ttl;
+    bool is_long =
+        command->has_ttl && command->ttl_ms > *ledger_setting_value(&ledger->settings, longest);
+    if (is_long) {
+        ledger_refuse_by_setting(ledger, result, longest);
+    }
+    return is_long;
+}
+
+bool ledger_refuse_many_lines(struct ledger *ledger, uint32_t count, struct ledger_result *result)
+{
+    bool are_many = count > ledger->settings.most_lines;
+    if (are_many) {
+        ledger_refuse_by_setting(ledger, result, LEDGER_SETTING_most_lines);
+    }
+    return are_many;
+}
+
+/* ---- the record ---- */
+
+#define SETTINGS_FORMAT 2
+
+static bool has_setting(uint8_t format, unsigned number)
+{
+    return format == SETTINGS_FORMAT ||
+           (number != LEDGER_SETTING_larger_adjustments_wait && number != LEDGER_SETTING_read_only);
+}
+
+void settings_record_encode(struct buffer *out, const struct settings_record *record)
+{
+    struct ledger_settings settings = record->settings;
+    bool is_old = settings.larger_adjustments_wait == 0 && settings.read_only == 0;
+    uint8_t format = is_old ? RECORD_FORMAT : SETTINGS_FORMAT;
+    write_u8(out, format);
+    for (unsigned i = 0; i < LEDGER_SETTING_COUNT; i++) {
+        if (has_setting(format, i)) {
+            write_i64(out, *ledger_setting_value(&settings, i));
+        }
+    }
+    write_i64(out, record->floor.before_ms);
+    write_i64(out, record->floor.retention_ms);
+    write_i64(out, record->changed_ms);
+    write_bytes16(out, record->actor);
+    if (record->settings.read_only != 0) {
+        write_i64(out, record->read_only.since_ms);
+        write_bytes16(out, record->read_only.actor);
+        write_bytes16(out, record->read_only.reason);
+    }
+}
+
+bool settings_record_decode(struct bytes value, struct settings_record *record, struct error *error)
+{
+    struct reader in = reader_of(value);
+    *record = (struct settings_record){0};
+    uint8_t format = read_format_to(&in, "settings", SETTINGS_FORMAT, error);
+    if (format == 0) {
+        return false;
+    }
+    for (unsigned i = 0; i < LEDGER_SETTING_COUNT; i++) {
+        int64_t one = has_setting(format, i) ? read_i64(&in) : 0;
+        in.failed = in.failed || !is_allowed(&ledger_setting_table[i], one);
+        *ledger_setting_value(&record->settings, i) = one;
+    }
+    record->floor.before_ms = read_time(&in);
+    record->floor.retention_ms = read_time(&in);
+    record->changed_ms = read_time(&in);
+    record->actor = read_bytes16(&in);
+    if (record->settings.read_only != 0) {
+        record->read_only.since_ms = read_time(&in);
+        record->read_only.actor = read_bytes16(&in);
+        record->read_only.reason = read_bytes16(&in);
+    }
+    return read_end(&in, "settings", error);
+}
+
+bool ledger_get_settings(struct ledger *ledger, struct settings_record *record, struct error *error)
+{
+    struct ledger_key key;
+    ledger_key_meta(&key, LEDGER_META_SETTINGS);
+    struct bytes value;
+    bool found;
+    if (!ledger_load(ledger, &key, &value, &found, error)) {
+        return false;
+    }
+    *record = (struct settings_record){.settings = ledger_settings_default()};
+    return !found || settings_record_decode(value, record, error);
+}
+
+bool ledger_load_settings(struct ledger *ledger, struct error *error)
+{
+    struct settings_record record;
+    if (!ledger_get_settings(ledger, &record, error)) {
+        return false;
+    }
+    ledger->settings = record.settings;
+    ledger->request_floor = record.floor;
+    return true;
+}
+
+bool ledger_is_read_only(const struct ledger *ledger)
+{
+    return ledger->settings.read_only != 0;
+}
+
+/* ---- requests ---- */
+
+int64_t ledger_request_life_ms(const struct ledger *ledger, int64_t requested_at_ms)
+{
+    int64_t life_ms = ledger->settings.request_retention;
+    const struct ledger_request_floor *floor = &ledger->request_floor;
+    return requested_at_ms < floor->before_ms && floor->retention_ms < life_ms ? floor->retention_ms
+                                                                               : life_ms;
+}
+
+struct ledger_request_floor ledger_next_floor(const struct ledger *ledger)
+{
+    int64_t now_ms = ledger_now_ms(ledger);
+    int64_t life_ms = ledger->settings.request_retention;
+    /* Can a request from before the last floor still be taken as new? */
+    if (ledger->request_floor.before_ms != 0 &&
+        ledger->request_floor.before_ms >= now_ms - (life_ms - LEDGER_REQUEST_MARGIN_MS)) {
+        life_ms = ledger_request_life_ms(ledger, ledger->request_floor.before_ms - 1);
+    }
+    return (struct ledger_request_floor){now_ms + LEDGER_REQUEST_MARGIN_MS + 1, life_ms};
+}
+
+/* ---- the command ---- */
+
+static bool take_named(const struct ledger_command *command, struct ledger_settings *settings)
+{
+    bool changes = false;
+#define X(name, ...)                                                                               \
+    if (command->has_##name && settings->name != command->settings.name) {                         \
+        settings->name = command->settings.name;                                                   \
+        changes = true;                                                                            \
+    }
+    LEDGER_SETTINGS(X)
+#undef X
+    return changes;
+}
+
+/* What does not go together; NULL: it does. An order and its tombstone must be known for as long as
+ * an attempt at its Reserve can be taken as new. */
+static const char *contradiction(const struct ledger *ledger, const struct ledger_settings *wanted)
+{
+    return wanted->default_ttl > wanted->longest_ttl
+               ? "default_ttl would be longer than longest_ttl"
+           : wanted->longest_ttl > wanted->longest_hold
+               ? "longest_ttl would be longer than longest_hold"
+           : wanted->request_retention > wanted->order_retention
+               ? "request_retention would be longer than order_retention"
+           : wanted->history_exported > (int64_t)ledger->index
+               ? "history_exported lies beyond the end of the log: it is another cluster's"
+               : NULL;
+}
+
+/* Who has made the ledger read-only stays named, whoever changes something else meanwhile. */
+static bool name_who_stops(const struct ledger *ledger, const struct ledger_command *command,
+                           struct bytes before, struct settings_record *record, struct error *error)
+{
+    struct settings_record old;
+    if (record->settings.read_only != 0 && ledger->settings.read_only != 0) {
+        if (!settings_record_decode(before, &old, error)) {
+            return false;
+        }
+        record->read_only = old.read_only;
+    } else if (record->settings.read_only != 0) {
+        record->read_only.since_ms = ledger_now_ms(ledger);
+        record->read_only.actor = command->actor;
+        record->read_only.reason = command->reason;
+    }
+    return true;
+}
+
+bool ledger_change_settings(struct ledger *ledger, const struct ledger_command *command,
+                            struct ledger_result *result, struct error *error)
+{
+    struct ledger_key key;
+    ledger_key_meta(&key, LEDGER_META_SETTINGS);
+    struct settings_record record = {
+        .settings = ledger->settings,
+        .floor = ledger->request_floor,
+        .changed_ms = ledger_now_ms(ledger),
+        .actor = command->actor,
+    };
+    struct bytes value;
+    bool found;
+    result->verdict = LEDGER_OK;
+    if (!take_named(command, &record.settings)) {
+        return true;
+    }
+    result->words = contradiction(ledger, &record.settings);
+    if (result->words != NULL) {
+        result->verdict = LEDGER_LIMIT_EXCEEDED;
+        return true;
+    }
+    if (!ledger_load(ledger, &key, &value, &found, error) ||
+        !name_who_stops(ledger, command, value, &record, error)) {
+        return false;
+    }
+    struct hash128 before = found ? ledger_record_hash(&key, value) : (struct hash128){0};
+    if (record.settings.request_retention != ledger->settings.request_retention) {
+        record.floor = ledger_next_floor(ledger);
+    }
+    ledger->settings = record.settings;
+    ledger->request_floor = record.floor;
+    ledger->history_due_ms = 0; /* perhaps */
+    struct buffer *encoded = ledger_value(ledger);
+    settings_record_encode(encoded, &record);
+    return ledger_put(ledger, &key, found ? &before : NULL, buffer_bytes(encoded), NULL, error);
+}

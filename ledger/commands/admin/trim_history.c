@@ -1,0 +1,262 @@
+/*
+ * trim_history.c - the changes of stocks end by age, if the setting history_retention says when:
+ * oldest first, in the order that changes.c keeps. A record of that order goes as a whole, with all
+ * rows that it names, once the last of them is too old. So what is left begins at one place, for
+ * every stock alike.
+ *
+ * The newest record stays, whatever its age, and what is too new for a record: there is always a
+ * first change, and who follows the changes from before it can be told (ledger_first_change).
+ *
+ * Before all rows of ledger version 1 have their places in that order (old_changes.c), nothing
+ * ends.
+ *
+ * Orders and stocks may outlive their rows: no rule looks at these but SubmitCount, which refuses a
+ * moment whose rows may be gone. With history_awaits_export a row stays until history_exported has
+ * passed it. What can fail: the store; a row that is named and not there.
+ *
+ *   history  the last row in the order that is gone: index u64, sub u32, its time i64 (0: none is);
+ *            where version 1 ended: index u64, sub u32 (0: all that it did has a place, or it did
+ *            nothing), time i64; when rows of it got their places last: i64; the key of the first
+ *            that has none
+ */
+#include "machine.h"
+
+#include "records/record_parts.h"
+
+/* ---- the record ---- */
+
+void trimmed_record_encode(struct buffer *out, const struct trimmed_record *trimmed)
+{
+    write_u8(out, RECORD_FORMAT);
+    write_u64(out, trimmed->last.index);
+    write_u32(out, trimmed->last.sub);
+    write_i64(out, trimmed->last_ms);
+    write_u64(out, trimmed->old_end.index);
+    write_u32(out, trimmed->old_end.sub);
+    write_i64(out, trimmed->old_end_ms);
+    write_i64(out, trimmed->old_step_ms);
+    write_bytes16(out, trimmed->old_from);
+}
+
+bool trimmed_record_decode(struct bytes value, struct trimmed_record *trimmed, struct error *error)
+{
+    struct reader in = reader_of(value);
+    if (!read_format(&in, "history", error)) {
+        return false;
+    }
+    trimmed->last.index = read_u64(&in);
+    trimmed->last.sub = read_u32(&in);
+    trimmed->last_ms = read_time(&in);
+    trimmed->old_end.index = read_u64(&in);
+    trimmed->old_end.sub = read_u32(&in);
+    trimmed->old_end_ms = read_time(&in);
+    trimmed->old_step_ms = read_time(&in);
+    trimmed->old_from = read_bytes16(&in);
+    in.failed = in.failed || trimmed->old_from.len >= sizeof((struct ledger_key *)0)->data;
+    return read_end(&in, "history", error);
+}
+
+bool ledger_load_trimmed(struct ledger *ledger, struct error *error)
+{
+    struct ledger_key key;
+    ledger_key_meta(&key, LEDGER_META_HISTORY);
+    struct bytes value;
+    bool found;
+    ledger->history_due_ms = ledger->settings.history_retention != 0 ? 0 : INT64_MAX;
+    ledger_key_of(&ledger->old_from, LEDGER_KIND_HISTORY, bytes_of(NULL, 0));
+    if (!ledger_load(ledger, &key, &value, &found, error)) {
+        return false;
+    }
+    if (!found) {
+        return true;
+    }
+    if (!trimmed_record_decode(value, &ledger->trimmed, error)) {
+        return false;
+    }
+    ledger_key_of(&ledger->old_from, LEDGER_KIND_HISTORY, ledger->trimmed.old_from);
+    if (ledger->trimmed.old_end.index != 0) {
+        ledger->history_due_ms = 0;
+    }
+    return true;
+}
+
+bool ledger_save_trimmed(struct ledger *ledger, struct error *error)
+{
+    struct ledger_key key;
+    ledger_key_meta(&key, LEDGER_META_HISTORY);
+    struct bytes value;
+    bool found;
+    if (!ledger_load(ledger, &key, &value, &found, error)) {
+        return false;
+    }
+    struct hash128 before = found ? ledger_record_hash(&key, value) : (struct hash128){0};
+    struct buffer *encoded = ledger_value(ledger);
+    ledger->trimmed.old_from = ledger_key_bytes(&ledger->old_from);
+    trimmed_record_encode(encoded, &ledger->trimmed);
+    return ledger_put(ledger, &key, found ? &before : NULL, buffer_bytes(encoded), NULL, error);
+}
+
+/* ---- when ---- */
+
+bool ledger_trimmed_history(const struct ledger *ledger, struct ledger_position *last,
+                            int64_t *last_ms)
+{
+    *last = ledger->trimmed.last;
+    *last_ms = ledger->trimmed.last_ms;
+    return last->index != 0;
+}
+
+int64_t ledger_incomplete_until_ms(const struct ledger *ledger, bool by_stock, int64_t since_ms)
+{
+    const struct trimmed_record *trimmed = &ledger->trimmed;
+    int64_t until_ms =
+        by_stock || trimmed->old_end_ms == 0 ? trimmed->last_ms : trimmed->old_end_ms;
+    return since_ms <= until_ms ? until_ms : 0;
+}
+
+bool ledger_history_waits(const struct ledger *ledger)
+{
+    return ledger->history_waits;
+}
+
+/* Are changes of that time, up to that index, to go? Else ledger->history_due_ms tells when they
+ * may be. */
+static bool is_due(struct ledger *ledger, int64_t time_ms, uint64_t index)
+{
+    const struct ledger_settings *settings = &ledger->settings;
+    int64_t due_ms = time_ms + settings->history_retention + 1;
+    if (due_ms > ledger_now_ms(ledger)) {
+        ledger->history_due_ms = due_ms < ledger->history_due_ms ? due_ms : ledger->history_due_ms;
+        return false;
+    }
+    ledger->history_waits =
+        settings->history_awaits_export != 0 && index > (uint64_t)settings->history_exported;
+    return !ledger->history_waits;
+}
+
+/* ---- what has a place in the order ---- */
+
+/* The oldest record of the order. */
+struct oldest {
+    struct buffer *record; /* empty: there is none */
+    struct ledger_position last;
+    bool is_only;
+    bool damaged;
+};
+
+static bool visit_oldest(void *context, struct bytes key, struct bytes value)
+{
+    struct oldest *oldest = context;
+    if (oldest->record->len != 0) {
+        oldest->is_only = false;
+        return false;
+    }
+    buffer_append_bytes(oldest->record, value);
+    oldest->damaged = !ledger_key_read_changes(key, &oldest->last.index, &oldest->last.sub);
+    return !oldest->damaged;
+}
+
+static bool find_oldest(struct ledger *ledger, struct oldest *oldest, struct error *error)
+{
+    struct ledger_position last = ledger->trimmed.last;
+    struct ledger_key from;
+    ledger_key_changes(&from, last.index, last.sub + 1);
+    *oldest = (struct oldest){.record = &ledger->due, .is_only = true};
+    buffer_clear(oldest->record);
+    return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_CHANGES,
+                                   ledger_key_bytes(&from), bytes_of(NULL, 0), visit_oldest, oldest,
+                                   error) &&
+           (!oldest->damaged || ledger_contradiction(error, "a record of changes has no place"));
+}
+
+/* How many rows it names, one more for itself, and when the last one was written. */
+static bool weigh(struct ledger *ledger, const struct oldest *oldest, uint32_t *count,
+                  int64_t *time_ms, struct error *error)
+{
+    struct change_reader reader = change_reader_of(buffer_bytes(oldest->record));
+    struct change change;
+    struct history_record row;
+    *count = 1;
+    while (ledger_read_change(&reader, &change)) {
+        ++*count;
+    }
+    if (!reader_finished(&reader.in) || *count == 1) {
+        return ledger_contradiction(error, "the oldest changes are damaged");
+    }
+    if (!ledger_load_change(ledger, &change, &row, error)) {
+        return false;
+    }
+    *time_ms = row.time_ms;
+    return true;
+}
+
+static bool remove_row(struct ledger *ledger, const struct ledger_key *key, struct error *error)
+{
+    struct bytes value;
+    bool found;
+    return ledger_load(ledger, key, &value, &found, error) &&
+           (found || ledger_contradiction(error, "a change that is to end has no history row")) &&
+           ledger_remove(ledger, key, ledger_record_hash(key, value), error);
+}
+
+static bool remove_oldest(struct ledger *ledger, const struct oldest *oldest, struct error *error)
+{
+    struct ledger_key key;
+    ledger_key_changes(&key, oldest->last.index, oldest->last.sub);
+    struct change_reader reader = change_reader_of(buffer_bytes(oldest->record));
+    struct change change;
+    while (ledger_read_change(&reader, &change)) {
+        struct ledger_key row;
+        ledger_key_history(&row, change.sku, change.warehouse, change.at.index, change.at.sub);
+        if (!remove_row(ledger, &row, error)) {
+            return false;
+        }
+    }
+    return ledger_remove(ledger, &key, ledger_record_hash(&key, buffer_bytes(oldest->record)),
+                         error);
+}
+
+/* One record at least, if one is due: *left is what else may go. */
+static bool trim_ordered(struct ledger *ledger, uint32_t *left, bool *has_trimmed,
+                         struct error *error)
+{
+    struct oldest oldest;
+    uint32_t count = 0;
+    int64_t time_ms = 0;
+    for (;;) {
+        if (!find_oldest(ledger, &oldest, error)) {
+            return false;
+        }
+        ledger->awaits_changes = oldest.is_only;
+        if (oldest.is_only) {
+            return true;
+        }
+        if (!weigh(ledger, &oldest, &count, &time_ms, error)) {
+            return false;
+        }
+        if (!is_due(ledger, time_ms, oldest.last.index)) {
+            return true;
+        }
+        if (*has_trimmed && count > *left) {
+            ledger->history_due_ms = 0;
+            return true;
+        }
+        if (!ledger_touch(ledger, count, error) || !remove_oldest(ledger, &oldest, error)) {
+            return false;
+        }
+        *left -= count < *left ? count : *left;
+        *has_trimmed = true;
+        ledger->trimmed.last = oldest.last;
+        ledger->trimmed.last_ms = time_ms;
+    }
+}
+
+bool ledger_trim_history(struct ledger *ledger, uint32_t most_rows, struct error *error)
+{
+    bool has_trimmed = false;
+    ledger->history_due_ms = INT64_MAX; /* unless something turns up */
+    ledger->history_waits = false;
+    return ledger->settings.history_retention == 0 ||
+           (trim_ordered(ledger, &most_rows, &has_trimmed, error) &&
+            (!has_trimmed || ledger_save_trimmed(ledger, error)));
+}

@@ -1,0 +1,625 @@
+/*
+ * record.c - records to bytes and back. Every record begins with its format version; then every
+ * field has its place, so that equal records have equal bytes on every node and the digest can rest
+ * on them. A record is written in the oldest format that can hold it: a program that knows no newer
+ * one reads all that its ledger version writes.
+ *
+ *   stock    on_hand, reserved, low_stock_threshold i64, version u64, created, updated i64,
+ *            last_index u64
+ *   stock,   the same, and safety_stock, incoming i64, flags u8 (1: retired); with flag 4
+ *   format 2 counted i64, counted_version u64; with flag 2 backorder_limit, backordered i64, and
+ *            where that is not 0 waits_index u64, waits_sub u32
+ *   order    state u8, tombstone u8, created, expires (hold time), closed, purge i64,
+ *            actor, reason, line count u32, then for each line sku, warehouse u32, reserved,
+ *            deducted, released, expired, returned i64
+ *   order,   the same, but: expires in ledger time if it is closed; after reason the request's id
+ *   format 2 and fields 2 x u64; tombstone may also have 2: each line has released_last i64 at its
+ *            end; 16: each has backordered i64, and where that is not 0 waits_index u64, waits_sub
+ *            u32; 4: after the lines are the times of changes, length u16 and i64 each; 8: version
+ *            1 has closed it, and expires is in hold time
+ *   history  op u8, on_hand before, after, reserved before, after, time i64, order_id, request_id,
+ *            actor, reason, remark, trace_id; of alarms low_stock_threshold, safety_stock i64; of
+ *            RESERVE_FAILED requested, available i64; of REJECTED requested i64, asked_by
+ *   history, the same, and backordered before, after i64
+ *   format 2
+ *   history, the same, and approved_by
+ *   format 3
+ *   request  hash of the fields 2 x u64, purge i64, verdict u8, order state u8, existed u8,
+ *            has stock u8 (and then the stock's fields), failed line count u32, then for each
+ *            sku, warehouse u32, requested, available i64, reason u8
+ *   request, the same, with a stock of format 2
+ *   format 2
+ *   request, the same as format 1, and refused u32
+ *   format 3
+ *   request, the same, but has stock is 0 or the stock's format, and the end is adjustment u64,
+ *   format 4 rejected_by, rejected_why
+ *   clock    ledger version u16, time, credits i64, last index u64
+ *   clock,   the same, and the last changes up to its end
+ *   format 2
+ *   node     incarnation u64, registered i64
+ *   digest   2 x u64
+ *   texts and ids: length u16, bytes; integers little-endian
+ *
+ * What can fail: decoding bytes that are cut, left over, of a format this program doesn't know, or
+ * that hold a value no writer gives. Behind a decoder quantities and times lie within their limits,
+ * and ids have the length of ids, so that the rules may calculate with them and make keys of them.
+ * Sums between records are not looked at here (audit.c).
+ */
+#include "ledger/record.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "commands/lines.h"
+#include "record_parts.h"
+
+#define ORDER_FORMAT    2
+#define STOCK_FORMAT    2 /* of requests that have one, too */
+#define BATCH_FORMAT    3 /* of a batch's request that was refused */
+#define WAITING_FORMAT  4 /* of a request that waits for a second person, or has waited */
+#define CLOCK_FORMAT    2
+#define HISTORY_FORMAT  2
+#define APPROVED_FORMAT 3 /* of a history row that names two people */
+
+enum {
+    ORDER_LINE_LEAST_BYTES = 2 + 4 + 5 * 8,
+    FAILED_LINE_LEAST_BYTES = 2 + 4 + 2 * 8 + 1,
+};
+
+/* SKU and warehouse of a line. */
+static struct bytes read_line_stock(struct reader *in, uint32_t *warehouse)
+{
+    struct bytes sku = read_bytes16(in);
+    *warehouse = read_u32(in);
+    in->failed = in->failed || sku.len == 0 || sku.len > LIMIT_ID_BYTES || *warehouse == 0;
+    return sku;
+}
+
+static enum ledger_verdict read_verdict(struct reader *in)
+{
+    return (enum ledger_verdict)read_enum(in, LEDGER_OK, LEDGER_VERDICTS - 1);
+}
+
+/* ---- stock ---- */
+
+/* What else a stock of format 2 says. */
+enum { STOCK_RETIRED = 1, STOCK_BACKORDERS = 2, STOCK_COUNTED = 4 };
+
+static bool has_backorders(const struct stock_record *stock)
+{
+    return (stock->backorder_limit | stock->backordered) != 0;
+}
+
+static uint8_t format_of_stock(const struct stock_record *stock)
+{
+    bool is_first = stock->safety_stock == 0 && stock->incoming == 0 && !stock->retired &&
+                    stock->counted_version == 0 && !has_backorders(stock);
+    return is_first ? 1 : STOCK_FORMAT;
+}
+
+static void write_more_of_stock(struct buffer *out, const struct stock_record *stock)
+{
+    write_i64(out, stock->safety_stock);
+    write_i64(out, stock->incoming);
+    write_u8(out, (uint8_t)((stock->retired ? STOCK_RETIRED : 0) |
+                            (has_backorders(stock) ? STOCK_BACKORDERS : 0) |
+                            (stock->counted_version != 0 ? STOCK_COUNTED : 0)));
+    if (stock->counted_version != 0) {
+        write_i64(out, stock->counted_ms);
+        write_u64(out, stock->counted_version);
+    }
+    if (has_backorders(stock)) {
+        write_i64(out, stock->backorder_limit);
+        write_i64(out, stock->backordered);
+    }
+    if (stock->backordered != 0) {
+        write_u64(out, stock->waits_index);
+        write_u32(out, stock->waits_sub);
+    }
+}
+
+static void write_stock(struct buffer *out, const struct stock_record *stock)
+{
+    write_i64(out, stock->on_hand);
+    write_i64(out, stock->reserved);
+    write_i64(out, stock->low_stock_threshold);
+    write_u64(out, stock->version);
+    write_i64(out, stock->created_ms);
+    write_i64(out, stock->updated_ms);
+    write_u64(out, stock->last_index);
+    if (format_of_stock(stock) == STOCK_FORMAT) {
+        write_more_of_stock(out, stock);
+    }
+}
+
+static void read_stock(struct reader *in, uint8_t format, struct stock_record *stock)
+{
+    *stock = (struct stock_record){0};
+    stock->on_hand = read_quantity(in);
+    stock->reserved = read_quantity(in);
+    stock->low_stock_threshold = read_quantity(in);
+    stock->version = read_u64(in);
+    stock->created_ms = read_time(in);
+    stock->updated_ms = read_time(in);
+    stock->last_index = read_u64(in);
+    if (format == STOCK_FORMAT) {
+        stock->safety_stock = read_quantity(in);
+        stock->incoming = read_quantity(in);
+        unsigned flags = read_enum(in, 0, STOCK_RETIRED | STOCK_BACKORDERS | STOCK_COUNTED);
+        stock->retired = (flags & STOCK_RETIRED) != 0;
+        if ((flags & STOCK_COUNTED) != 0) {
+            stock->counted_ms = read_time(in);
+            stock->counted_version = read_u64(in);
+            in->failed = in->failed || stock->counted_version == 0;
+        }
+        if ((flags & STOCK_BACKORDERS) != 0) {
+            stock->backorder_limit = read_quantity(in);
+            stock->backordered = read_quantity(in);
+            in->failed = in->failed || !has_backorders(stock);
+        }
+        if (stock->backordered != 0) {
+            stock->waits_index = read_u64(in);
+            stock->waits_sub = read_u32(in);
+        }
+    }
+}
+
+void stock_record_encode(struct buffer *out, const struct stock_record *stock)
+{
+    write_u8(out, format_of_stock(stock));
+    write_stock(out, stock);
+}
+
+bool stock_record_decode(struct bytes value, struct stock_record *stock, struct error *error)
+{
+    struct reader in = reader_of(value);
+    uint8_t format = read_format_to(&in, "stock", STOCK_FORMAT, error);
+    if (format == 0) {
+        return false;
+    }
+    read_stock(&in, format, stock);
+    return read_end(&in, "stock", error);
+}
+
+/* ---- order ---- */
+
+void order_lines_free(struct order_lines *lines)
+{
+    free(lines->items);
+    *lines = (struct order_lines){0};
+}
+
+static bool has_request(const struct order_record *order)
+{
+    return (order->request.id | order->request.fields) != 0;
+}
+
+/* What stands in the place of the tombstone's flag: that, or which parts the record has. An order
+ * that version 1 has closed keeps its end in hold time: what each line has more. Only an order that
+ * is closed has released_last, and only one that is open waits for units. */
+enum {
+    ORDER_TOMBSTONE = 1,
+    ORDER_RELEASED_LAST = 2,
+    ORDER_CHANGED = 4,
+    ORDER_CLOSED_BY_1 = 8,
+    ORDER_BACKORDERED = 16,
+    ORDER_PARTS = ORDER_RELEASED_LAST | ORDER_CHANGED | ORDER_CLOSED_BY_1 | ORDER_BACKORDERED
+};
+
+static uint8_t what_lines_have_more(const struct order_record *order)
+{
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        if ((order->lines[i].released_last | order->lines[i].backordered) != 0) {
+            return order->lines[i].released_last != 0 ? ORDER_RELEASED_LAST : ORDER_BACKORDERED;
+        }
+    }
+    return 0;
+}
+
+static void write_backordered(struct buffer *out, const struct order_line *line)
+{
+    write_i64(out, line->backordered);
+    if (line->backordered != 0) {
+        write_u64(out, line->waits_index);
+        write_u32(out, line->waits_sub);
+    }
+}
+
+void order_record_encode(struct buffer *out, const struct order_record *order)
+{
+    uint8_t lines_have = what_lines_have_more(order);
+    uint8_t parts = (uint8_t)((order->tombstone ? ORDER_TOMBSTONE : 0) | lines_have |
+                              (order->changed.len != 0 ? ORDER_CHANGED : 0));
+    bool is_first_format =
+        order->expires_ms == 0 && !has_request(order) && parts <= ORDER_TOMBSTONE;
+    if (!is_first_format && order->state != ORDER_ACTIVE && order->expires_hold_ms != 0) {
+        parts |= ORDER_CLOSED_BY_1;
+    }
+    write_u8(out, is_first_format ? 1 : ORDER_FORMAT);
+    write_u8(out, (uint8_t)order->state);
+    write_u8(out, parts);
+    write_i64(out, order->created_ms);
+    write_i64(out, order->expires_ms != 0 ? order->expires_ms : order->expires_hold_ms);
+    write_i64(out, order->closed_ms);
+    write_i64(out, order->purge_ms);
+    write_bytes16(out, order->actor);
+    write_bytes16(out, order->reason);
+    if (!is_first_format) {
+        write_u64(out, order->request.id);
+        write_u64(out, order->request.fields);
+    }
+    write_u32(out, order->line_count);
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        const struct order_line *line = &order->lines[i];
+        write_bytes16(out, line->sku);
+        write_u32(out, line->warehouse);
+        write_i64(out, line->reserved);
+        write_i64(out, line->deducted);
+        write_i64(out, line->released);
+        write_i64(out, line->expired);
+        write_i64(out, line->returned);
+        if ((parts & ORDER_RELEASED_LAST) != 0) {
+            write_i64(out, line->released_last);
+        } else if ((parts & ORDER_BACKORDERED) != 0) {
+            write_backordered(out, line);
+        }
+    }
+    if (order->changed.len != 0) {
+        write_bytes16(out, order->changed);
+    }
+}
+
+static void read_backordered(struct reader *in, struct order_line *line)
+{
+    line->backordered = read_quantity(in);
+    if (line->backordered != 0) {
+        line->waits_index = read_u64(in);
+        line->waits_sub = read_u32(in);
+    }
+}
+
+static void read_order_lines(struct reader *in, struct order_record *order, uint8_t parts,
+                             struct order_lines *room)
+{
+    uint32_t count = read_u32(in);
+    if (count > reader_left(in) / ORDER_LINE_LEAST_BYTES) {
+        in->failed = true;
+        return;
+    }
+    room->items = array_grow(room->items, &room->capacity, count, sizeof *room->items);
+    for (uint32_t i = 0; i < count; i++) {
+        struct order_line *line = &room->items[i];
+        line->sku = read_line_stock(in, &line->warehouse);
+        line->reserved = read_quantity(in);
+        line->deducted = read_quantity(in);
+        line->released = read_quantity(in);
+        line->expired = read_quantity(in);
+        line->returned = read_quantity(in);
+        line->released_last = (parts & ORDER_RELEASED_LAST) != 0 ? read_quantity(in) : 0;
+        line->backordered = 0;
+        if ((parts & ORDER_BACKORDERED) != 0) {
+            read_backordered(in, line);
+        }
+        in->failed = in->failed || line->reserved == 0 || order_line_held(line) < 0 ||
+                     line->returned > line->deducted || line->released_last > line->released;
+    }
+    order->lines = room->items;
+    order->line_count = count;
+}
+
+static void read_order_times(struct reader *in, struct order_record *order)
+{
+    order->changed = read_bytes16(in);
+    struct reader times = reader_of(order->changed);
+    int64_t before_ms = 0;
+    while (reader_left(&times) > 0) {
+        int64_t time_ms = read_time(&times);
+        in->failed = in->failed || time_ms <= before_ms;
+        before_ms = time_ms;
+    }
+    in->failed = in->failed || times.failed || before_ms == 0 ||
+                 order->changed.len > LIMIT_ORDER_TIMES * sizeof(int64_t);
+}
+
+bool order_record_decode(struct bytes value, struct order_record *order, struct order_lines *room,
+                         struct error *error)
+{
+    struct reader in = reader_of(value);
+    *order = (struct order_record){0};
+    uint8_t format = read_format_to(&in, "order", ORDER_FORMAT, error);
+    if (format == 0) {
+        return false;
+    }
+    order->state = (enum order_state)read_enum(&in, ORDER_ACTIVE, ORDER_EXPIRED);
+    uint8_t parts = read_enum(&in, 0, format == 1 ? ORDER_TOMBSTONE : ORDER_PARTS);
+    order->tombstone = parts == ORDER_TOMBSTONE;
+    in.failed = in.failed || ((parts & ORDER_TOMBSTONE) != 0 && !order->tombstone);
+    order->created_ms = read_time(&in);
+    bool is_over =
+        format == ORDER_FORMAT && order->state != ORDER_ACTIVE && (parts & ORDER_CLOSED_BY_1) == 0;
+    *(is_over ? &order->expires_ms : &order->expires_hold_ms) = read_time(&in);
+    order->closed_ms = read_time(&in);
+    order->purge_ms = read_time(&in);
+    order->actor = read_bytes16(&in);
+    order->reason = read_bytes16(&in);
+    if (format == ORDER_FORMAT) {
+        order->request.id = read_u64(&in);
+        order->request.fields = read_u64(&in);
+    }
+    read_order_lines(&in, order, parts, room);
+    if ((parts & ORDER_CHANGED) != 0) {
+        read_order_times(&in, order);
+    }
+    return read_end(&in, "order", error);
+}
+
+void order_record_read_times(struct bytes value, int64_t *created_ms, int64_t *closed_ms)
+{
+    struct reader in = reader_of(value);
+    (void)read_raw(&in, 3); /* format, state, parts */
+    *created_ms = read_i64(&in);
+    (void)read_i64(&in); /* expires */
+    *closed_ms = read_i64(&in);
+}
+
+enum order_state order_outcome(const struct order_record *order)
+{
+    bool sold = false;
+    bool kept = false;
+    if (order->state == ORDER_ACTIVE) {
+        return ORDER_ACTIVE;
+    }
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        sold = sold || order->lines[i].deducted > 0;
+        kept = kept || order->lines[i].deducted > order->lines[i].returned;
+    }
+    return kept ? ORDER_DEDUCTED : sold ? ORDER_RETURNED : order->state;
+}
+
+/* ---- history ---- */
+
+void history_record_encode(struct buffer *out, const struct history_record *row)
+{
+    bool is_approved = row->approved_by.len != 0;
+    bool has_backordered = is_approved || (row->backordered_before | row->backordered_after) != 0;
+    write_u8(out, is_approved ? APPROVED_FORMAT : has_backordered ? HISTORY_FORMAT : RECORD_FORMAT);
+    write_u8(out, (uint8_t)row->op);
+    write_i64(out, row->on_hand_before);
+    write_i64(out, row->on_hand_after);
+    write_i64(out, row->reserved_before);
+    write_i64(out, row->reserved_after);
+    write_i64(out, row->time_ms);
+    write_bytes16(out, row->order_id);
+    write_bytes16(out, row->request_id);
+    write_bytes16(out, row->actor);
+    write_bytes16(out, row->reason);
+    write_bytes16(out, row->remark);
+    write_bytes16(out, row->trace_id);
+    if (history_op_is_alarm(row->op)) {
+        write_i64(out, row->low_stock_threshold);
+        write_i64(out, row->safety_stock);
+    } else if (row->op == HISTORY_RESERVE_FAILED) {
+        write_i64(out, row->requested);
+        write_i64(out, row->available);
+    } else if (row->op == HISTORY_REJECTED) {
+        write_i64(out, row->requested);
+        write_bytes16(out, row->asked_by);
+    }
+    if (has_backordered) {
+        write_i64(out, row->backordered_before);
+        write_i64(out, row->backordered_after);
+    }
+    if (is_approved) {
+        write_bytes16(out, row->approved_by);
+    }
+}
+
+bool history_record_decode(struct bytes value, struct history_record *row, struct error *error)
+{
+    struct reader in = reader_of(value);
+    *row = (struct history_record){0};
+    uint8_t format = read_format_to(&in, "history", APPROVED_FORMAT, error);
+    if (format == 0) {
+        return false;
+    }
+    row->op = (enum history_op)read_enum(&in, HISTORY_SET, HISTORY_REJECTED);
+    in.failed |= row->op > HISTORY_COVER && history_op_moves_units(row->op);
+    row->on_hand_before = read_quantity(&in);
+    row->on_hand_after = read_quantity(&in);
+    row->reserved_before = read_quantity(&in);
+    row->reserved_after = read_quantity(&in);
+    row->time_ms = read_time(&in);
+    row->order_id = read_bytes16(&in);
+    row->request_id = read_bytes16(&in);
+    row->actor = read_bytes16(&in);
+    row->reason = read_bytes16(&in);
+    row->remark = read_bytes16(&in);
+    row->trace_id = read_bytes16(&in);
+    if (history_op_is_alarm(row->op)) {
+        row->low_stock_threshold = read_quantity(&in);
+        row->safety_stock = read_quantity(&in);
+    } else if (row->op == HISTORY_RESERVE_FAILED) {
+        row->requested = read_quantity(&in);
+        row->available = read_quantity(&in);
+    } else if (row->op == HISTORY_REJECTED) {
+        row->requested = read_i64(&in);
+        row->asked_by = read_bytes16(&in);
+        in.failed = in.failed || row->requested == 0 || row->requested > LIMIT_QUANTITY ||
+                    row->requested < -LIMIT_QUANTITY || row->asked_by.len == 0;
+    }
+    if (format >= HISTORY_FORMAT) {
+        row->backordered_before = read_quantity(&in);
+        row->backordered_after = read_quantity(&in);
+    }
+    if (format == APPROVED_FORMAT) {
+        row->approved_by = read_bytes16(&in);
+        in.failed = in.failed || row->approved_by.len == 0;
+    } else if (format == HISTORY_FORMAT) {
+        in.failed = in.failed || (row->backordered_before | row->backordered_after) == 0;
+    }
+    return read_end(&in, "history", error);
+}
+
+/* ---- request ---- */
+
+void failed_lines_free(struct failed_lines *lines)
+{
+    free(lines->items);
+    *lines = (struct failed_lines){0};
+}
+
+void request_record_encode(struct buffer *out, const struct request_record *request)
+{
+    assert(request->failed_line_count <= LIMIT_STORED_FAILED_LINES);
+    uint8_t stock_format = request->has_stock ? format_of_stock(&request->stock) : 0;
+    write_u8(out, request->refused != 0      ? BATCH_FORMAT
+                  : request->adjustment != 0 ? WAITING_FORMAT
+                  : request->has_stock       ? stock_format
+                                             : RECORD_FORMAT);
+    write_u64(out, request->fields.low);
+    write_u64(out, request->fields.high);
+    write_i64(out, request->purge_ms);
+    write_u8(out, (uint8_t)request->verdict);
+    write_u8(out, (uint8_t)request->order_state);
+    write_u8(out, request->existed);
+    write_u8(out, request->adjustment != 0 ? stock_format : request->has_stock);
+    if (request->has_stock) {
+        write_stock(out, &request->stock);
+    }
+    write_u32(out, request->failed_line_count);
+    for (uint32_t i = 0; i < request->failed_line_count; i++) {
+        const struct ledger_failed_line *line = &request->failed_lines[i];
+        write_bytes16(out, line->sku);
+        write_u32(out, line->warehouse);
+        write_i64(out, line->requested);
+        write_i64(out, line->available);
+        write_u8(out, (uint8_t)line->reason);
+    }
+    if (request->refused != 0) {
+        write_u32(out, request->refused);
+    } else if (request->adjustment != 0) {
+        write_u64(out, request->adjustment);
+        write_bytes16(out, request->rejected_by);
+        write_bytes16(out, request->rejected_why);
+    }
+}
+
+static void read_failed_lines(struct reader *in, struct request_record *request,
+                              struct failed_lines *room)
+{
+    uint32_t count = read_u32(in);
+    if (count > LIMIT_STORED_FAILED_LINES || count > reader_left(in) / FAILED_LINE_LEAST_BYTES) {
+        in->failed = true;
+        return;
+    }
+    room->items = array_grow(room->items, &room->capacity, count, sizeof *room->items);
+    for (uint32_t i = 0; i < count; i++) {
+        struct ledger_failed_line *line = &room->items[i];
+        line->sku = read_line_stock(in, &line->warehouse);
+        line->requested = read_quantity(in);
+        line->available = read_quantity(in);
+        line->reason = read_verdict(in);
+    }
+    request->failed_lines = room->items;
+    request->failed_line_count = count;
+}
+
+bool request_record_decode(struct bytes value, struct request_record *request,
+                           struct failed_lines *room, struct error *error)
+{
+    struct reader in = reader_of(value);
+    *request = (struct request_record){0};
+    uint8_t format = read_format_to(&in, "request", WAITING_FORMAT, error);
+    if (format == 0) {
+        return false;
+    }
+    request->fields.low = read_u64(&in);
+    request->fields.high = read_u64(&in);
+    request->purge_ms = read_time(&in);
+    request->verdict = read_verdict(&in);
+    request->order_state = (enum order_state)read_enum(&in, ORDER_STATE_NONE, ORDER_RETURNED);
+    request->existed = read_flag(&in);
+    uint8_t stock_format = read_enum(&in, 0, format == WAITING_FORMAT ? STOCK_FORMAT : 1);
+    request->has_stock = stock_format != 0;
+    if (request->has_stock) {
+        read_stock(&in, format == WAITING_FORMAT ? stock_format : format, &request->stock);
+    }
+    read_failed_lines(&in, request, room);
+    if (format == BATCH_FORMAT) {
+        request->refused = read_u32(&in);
+        in.failed = in.failed || request->refused == 0;
+    } else if (format == WAITING_FORMAT) {
+        request->adjustment = read_u64(&in);
+        request->rejected_by = read_bytes16(&in);
+        request->rejected_why = read_bytes16(&in);
+        in.failed = in.failed || request->adjustment == 0;
+    }
+    return read_end(&in, "request", error);
+}
+
+/* ---- clock, node, digest ---- */
+
+void clock_record_encode(struct buffer *out, const struct clock_record *clock)
+{
+    write_u8(out, clock->changes.len != 0 ? CLOCK_FORMAT : RECORD_FORMAT);
+    write_u16(out, clock->ledger_version);
+    write_i64(out, clock->time_ms);
+    write_i64(out, clock->credits_ms);
+    write_u64(out, clock->last_index);
+    buffer_append_bytes(out, clock->changes);
+}
+
+bool clock_record_decode(struct bytes value, struct clock_record *clock, struct error *error)
+{
+    struct reader in = reader_of(value);
+    uint8_t format = read_format_to(&in, "clock", CLOCK_FORMAT, error);
+    if (format == 0) {
+        return false;
+    }
+    clock->ledger_version = read_u16(&in);
+    clock->time_ms = read_within(&in, LIMIT_TIME_MS);
+    clock->credits_ms = read_within(&in, clock->time_ms);
+    clock->last_index = read_u64(&in);
+    clock->changes = (struct bytes){NULL, 0};
+    if (format == CLOCK_FORMAT) {
+        in.failed = in.failed || reader_left(&in) == 0;
+        clock->changes = read_raw(&in, reader_left(&in));
+    }
+    return read_end(&in, "clock", error);
+}
+
+void node_record_encode(struct buffer *out, const struct node_record *node)
+{
+    write_u8(out, RECORD_FORMAT);
+    write_u64(out, node->incarnation);
+    write_i64(out, node->registered_ms);
+}
+
+bool node_record_decode(struct bytes value, struct node_record *node, struct error *error)
+{
+    struct reader in = reader_of(value);
+    if (!read_format(&in, "node", error)) {
+        return false;
+    }
+    node->incarnation = read_u64(&in);
+    node->registered_ms = read_time(&in);
+    return read_end(&in, "node", error);
+}
+
+void digest_record_encode(struct buffer *out, struct hash128 digest)
+{
+    write_u8(out, RECORD_FORMAT);
+    write_u64(out, digest.low);
+    write_u64(out, digest.high);
+}
+
+bool digest_record_decode(struct bytes value, struct hash128 *digest, struct error *error)
+{
+    struct reader in = reader_of(value);
+    if (!read_format(&in, "digest", error)) {
+        return false;
+    }
+    digest->low = read_u64(&in);
+    digest->high = read_u64(&in);
+    return read_end(&in, "digest", error);
+}

@@ -1,0 +1,87 @@
+/*
+ * transfer_record.c - what is on its way, to bytes and back (record.c has the rules).
+ *
+ *   transfer  to_warehouse u32, from_outside u8, created, expected i64, actor, reason, line count
+ *             u32, then for each line sku, warehouse u32, quantity i64
+ *   arrivals  quantity i64
+ */
+#include <stdlib.h>
+
+#include "commands/lines.h"
+#include "ledger/record.h"
+#include "record_parts.h"
+
+void transfer_lines_free(struct transfer_lines *lines)
+{
+    free(lines->items);
+    *lines = (struct transfer_lines){0};
+}
+
+void transfer_record_encode(struct buffer *out, const struct transfer_record *transfer)
+{
+    write_u8(out, RECORD_FORMAT);
+    write_u32(out, transfer->to_warehouse);
+    write_u8(out, transfer->from_outside);
+    write_i64(out, transfer->created_ms);
+    write_i64(out, transfer->expected_ms);
+    write_bytes16(out, transfer->actor);
+    write_bytes16(out, transfer->reason);
+    write_u32(out, transfer->line_count);
+    for (uint32_t i = 0; i < transfer->line_count; i++) {
+        write_bytes16(out, transfer->lines[i].sku);
+        write_u32(out, transfer->lines[i].warehouse);
+        write_i64(out, transfer->lines[i].quantity);
+    }
+}
+
+bool transfer_record_decode(struct bytes value, struct transfer_record *transfer,
+                            struct transfer_lines *room, struct error *error)
+{
+    struct reader in = reader_of(value);
+    *transfer = (struct transfer_record){0};
+    if (!read_format(&in, "transfer", error)) {
+        return false;
+    }
+    transfer->to_warehouse = read_u32(&in);
+    transfer->from_outside = read_flag(&in);
+    transfer->created_ms = read_time(&in);
+    transfer->expected_ms = read_time(&in);
+    transfer->actor = read_bytes16(&in);
+    transfer->reason = read_bytes16(&in);
+    uint32_t count = read_u32(&in);
+    if (count == 0 || count > reader_left(&in) / LEDGER_LINE_LEAST_BYTES ||
+        transfer->to_warehouse == 0) {
+        in.failed = true;
+        count = 0; /* no room is made for more than the bytes can hold */
+    }
+    room->items = array_grow(room->items, &room->capacity, count, sizeof *room->items);
+    for (uint32_t i = 0; i < count; i++) {
+        struct transfer_line *line = &room->items[i];
+        line->sku = read_bytes16(&in);
+        line->warehouse = read_u32(&in);
+        line->quantity = read_quantity(&in);
+        in.failed = in.failed || line->sku.len == 0 || line->sku.len > LIMIT_ID_BYTES ||
+                    line->warehouse == 0 || line->quantity == 0;
+    }
+    transfer->lines = room->items;
+    transfer->line_count = count;
+    return read_end(&in, "transfer", error);
+}
+
+void arrivals_record_encode(struct buffer *out, int64_t quantity)
+{
+    write_u8(out, RECORD_FORMAT);
+    write_i64(out, quantity);
+}
+
+bool arrivals_record_decode(struct bytes value, int64_t *quantity, struct error *error)
+{
+    struct reader in = reader_of(value);
+    *quantity = 0;
+    if (!read_format(&in, "arrivals", error)) {
+        return false;
+    }
+    *quantity = read_quantity(&in);
+    in.failed = in.failed || *quantity == 0;
+    return read_end(&in, "arrivals", error);
+}

@@ -1,0 +1,364 @@
+/*
+ * backups.c - the phases of backups.h, one function for the end of each.
+ *
+ * The sums in the description are of the bytes as they left the disk, taken while they do: the
+ * state is read once, at the pace of whoever copies it. A part that is asked for again, because its
+ * answer was lost, is not counted again.
+ *
+ * Invariants: `reader` exists while files are there to be read; one piece of work in the pool at
+ * most, and `wait` is who waits for it, if anybody does.
+ */
+#include "backups.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "core/core.h"
+
+enum backups_phase {
+    BACKUPS_IDLE,
+    BACKUPS_TAKING,
+    BACKUPS_HELD,
+    BACKUPS_READING,
+    BACKUPS_REMOVING,
+};
+
+/* How much of a file has left, from its beginning on, and its sum so far. */
+struct progress {
+    uint64_t offset;
+    uint32_t sum;
+};
+
+struct backups {
+    struct pool_work work; /* first */
+    struct core *core;
+    enum backups_phase phase;
+    char *path;
+    bool is_left; /* something may lie there */
+
+    struct backup_description description;
+    struct hash128 name;
+    struct progress *progress; /* of each file */
+    struct checkpoint_reader *reader;
+    struct buffer finished; /* the description with its sums; empty: not all was read */
+    uint64_t asked_ms;
+
+    /* In the pool. */
+    struct backup_wait *wait;
+    bool ok;
+    struct error error;
+    size_t file;
+    uint64_t offset;
+    size_t max_bytes;
+};
+
+struct backups *backups_new(struct core *core)
+{
+    struct backups *backups = memory_zalloc(sizeof *backups);
+    backups->core = core;
+    backups->path = data_directory_backup_path(core->directory);
+    return backups;
+}
+
+static void close_reader(struct backups *backups)
+{
+    if (backups->reader != NULL) {
+        checkpoint_reader_close(backups->reader);
+        backups->reader = NULL;
+    }
+}
+
+/* Of the last one nothing is known any more; its files may still lie there. */
+static void forget(struct backups *backups)
+{
+    close_reader(backups);
+    checkpoint_list_free(&backups->description.list);
+    free(backups->progress);
+    backups->progress = NULL;
+    buffer_free(&backups->finished);
+    backups->description = (struct backup_description){0};
+    backups->name = (struct hash128){0};
+}
+
+void backups_free(struct backups *backups)
+{
+    if (backups == NULL) {
+        return;
+    }
+    assert(backups->wait == NULL);
+    forget(backups);
+    free(backups->path);
+    free(backups);
+}
+
+bool backups_is_taking(const struct backups *backups)
+{
+    return backups->phase == BACKUPS_TAKING;
+}
+
+static bool start_work(struct backups *backups, enum backups_phase phase,
+                       void (*run)(struct pool_work *work), void (*done)(struct pool_work *work),
+                       struct error *error)
+{
+    backups->work = (struct pool_work){run, done};
+    backups->ok = false;
+    if (!core_work_start(backups->core, &backups->work, error)) {
+        return false;
+    }
+    backups->phase = phase;
+    return true;
+}
+
+/* Tells who waits; a disk that has failed ends the node. */
+static void end_work(struct backups *backups, enum backups_phase phase)
+{
+    struct core *core = backups->core;
+    struct backup_wait *wait = backups->wait;
+    backups->phase = phase;
+    backups->wait = NULL;
+    backups->asked_ms = core_now_ms(core);
+    if (!backups->ok) {
+        core_fail(core, &backups->error);
+    }
+    if (wait != NULL) {
+        wait->ok = backups->ok;
+        wait->error = backups->error;
+        wait->ended(wait);
+    }
+    core_work_ended(core);
+}
+
+/* ---- taking ---- */
+
+static bool remove_left(struct backups *backups)
+{
+    const struct file_system *files = backups->core->config.files;
+    backups->ok =
+        !backups->is_left || files->remove_tree(files->context, backups->path, &backups->error);
+    return backups->ok;
+}
+
+static void take(struct pool_work *work)
+{
+    struct backups *backups = (struct backups *)work;
+    const struct core *core = backups->core;
+    const struct state_store *state = &core->applier.state;
+    struct backup_description *description = &backups->description;
+    backups->ok =
+        remove_left(backups) &&
+        state->ops->checkpoint(state->state, backups->path, &description->index, &backups->error) &&
+        checkpoint_list_measure(core->config.files, backups->path, &description->list,
+                                &backups->error);
+}
+
+static void take_done(struct pool_work *work)
+{
+    struct backups *backups = (struct backups *)work;
+    struct backup_description *description = &backups->description;
+    backups->is_left = true;
+    if (backups->ok) {
+        struct buffer encoded = {0};
+        backup_description_encode(description, &encoded);
+        backups->name = hash128_of(buffer_bytes(&encoded));
+        buffer_free(&encoded);
+        backups->progress = memory_zalloc(description->list.count * sizeof *backups->progress);
+        backups->reader =
+            checkpoint_reader_open(backups->core->config.files, backups->path, &description->list);
+    }
+    end_work(backups, BACKUPS_HELD);
+}
+
+static bool is_wanted(const struct backups *backups)
+{
+    return backups->reader != NULL && core_now_ms(backups->core) - backups->asked_ms <
+                                          backups->core->config.checkpoint_kept_ms;
+}
+
+static bool may_begin(const struct backups *backups, struct error *why)
+{
+    const struct core *core = backups->core;
+    if (!core_is_working(core)) {
+        return error_set(why, "this node is stopping");
+    }
+    if (backups->phase == BACKUPS_TAKING || backups->wait != NULL || is_wanted(backups)) {
+        return error_set(why,
+                         "another backup is being copied from this node, or was until less than "
+                         "%" PRIu64 " s ago: ask another node, or again then",
+                         core->config.checkpoint_kept_ms / 1000);
+    }
+    if (disk_watch_is_low(core->disk_watch)) {
+        return error_set(why, "the disk of this node is nearly full: ask another node");
+    }
+    return !fetching_is_staged(core->fetching) ||
+           error_set(why, "this node is about to replace its state by another node's: ask again");
+}
+
+bool backups_begin(struct backups *backups, struct backup_wait *wait, struct error *why)
+{
+    const struct core *core = backups->core;
+    if (!may_begin(backups, why)) {
+        return false;
+    }
+    forget(backups);
+    backups->description = (struct backup_description){
+        .cluster_id = core->cluster_id,
+        .node_id = core->config.id,
+        .taken_ms = core->env.wall_ms(core->env.context),
+    };
+    backups->wait = wait;
+    if (backups->phase == BACKUPS_REMOVING) {
+        return true; /* remove_done goes on */
+    }
+    if (!start_work(backups, BACKUPS_TAKING, take, take_done, why)) {
+        backups->wait = NULL;
+        return false;
+    }
+    return true;
+}
+
+/* ---- reading ---- */
+
+struct hash128 backups_name(const struct backups *backups)
+{
+    return backups->name;
+}
+
+const struct backup_description *backups_find(const struct backups *backups, struct hash128 name)
+{
+    bool is_there = backups->description.list.count > 0 && hash128_equal(backups->name, name);
+    return is_there && backups->phase != BACKUPS_TAKING ? &backups->description : NULL;
+}
+
+static bool refuse_gone(struct error *why)
+{
+    return error_set(why, "this node does not have that backup any more: it was restarted, nobody "
+                          "asked for long, or its disk was nearly full; begin another one");
+}
+
+static void read_part(struct pool_work *work)
+{
+    struct backups *backups = (struct backups *)work;
+    backups->ok = checkpoint_reader_read(backups->reader, backups->file, backups->offset,
+                                         backups->max_bytes, &backups->wait->data, &backups->error);
+}
+
+static void read_part_done(struct pool_work *work)
+{
+    struct backups *backups = (struct backups *)work;
+    struct progress *progress = &backups->progress[backups->file];
+    const struct buffer *data = &backups->wait->data;
+    if (backups->ok && progress->offset == backups->offset) {
+        progress->sum = crc32c(progress->sum, data->data, data->len);
+        progress->offset += data->len;
+    }
+    end_work(backups, BACKUPS_HELD);
+}
+
+bool backups_read(struct backups *backups, struct hash128 name, size_t file, uint64_t offset,
+                  size_t max_bytes, struct backup_wait *wait, struct error *why)
+{
+    const struct backup_description *description = backups_find(backups, name);
+    if (description == NULL || backups->reader == NULL) {
+        return refuse_gone(why);
+    }
+    if (backups->phase != BACKUPS_HELD) {
+        return error_set(why, "another part of this backup is being read: ask again");
+    }
+    if (file >= description->list.count || offset >= description->list.files[file].size ||
+        offset > backups->progress[file].offset) {
+        return error_refuse(why, ERROR_ARGUMENT,
+                            "byte %" PRIu64
+                            " of file %zu can't be asked for: there is none, or the "
+                            "bytes before it were not read yet",
+                            offset, file);
+    }
+    backups->file = file;
+    backups->offset = offset;
+    backups->max_bytes = max_bytes;
+    backups->asked_ms = core_now_ms(backups->core);
+    backups->wait = wait;
+    if (!start_work(backups, BACKUPS_READING, read_part, read_part_done, why)) {
+        backups->wait = NULL;
+        return false;
+    }
+    return true;
+}
+
+/* ---- the end ---- */
+
+bool backups_finish(struct backups *backups, struct hash128 name, struct bytes *description,
+                    struct error *why)
+{
+    struct checkpoint_list *list = &backups->description.list;
+    if (backups_find(backups, name) == NULL) {
+        return refuse_gone(why);
+    }
+    if (backups->finished.len == 0) {
+        for (size_t i = 0; i < list->count; i++) {
+            if (backups->progress[i].offset < list->files[i].size) {
+                return backups->reader == NULL
+                           ? refuse_gone(why)
+                           : error_refuse(why, ERROR_ARGUMENT,
+                                          "file %zu of the backup was not read to its end", i);
+            }
+            list->files[i].crc = backups->progress[i].sum;
+        }
+        backup_description_encode(&backups->description, &backups->finished);
+    }
+    *description = buffer_bytes(&backups->finished);
+    return true;
+}
+
+void backups_abandon(struct backups *backups, struct hash128 name)
+{
+    if (backups_find(backups, name) !=
+        NULL) { /* as if it had not been asked for in all that time */
+        backups->asked_ms = core_now_ms(backups->core) - backups->core->config.checkpoint_kept_ms;
+    }
+}
+
+static void remove_files(struct pool_work *work)
+{
+    remove_left((struct backups *)work);
+}
+
+/* Somebody has asked for another one meanwhile. False: it can't be taken any more, and was told. */
+static bool take_next(struct backups *backups)
+{
+    struct backup_wait *next = backups->wait;
+    const struct core *core = backups->core;
+    if (core_is_working(core) && !fetching_is_staged(core->fetching) &&
+        start_work(backups, BACKUPS_TAKING, take, take_done, &next->error)) {
+        return true;
+    }
+    backups->wait = NULL;
+    next->ok = false;
+    error_set(&next->error, "this node stops, or replaces its state: ask again, or another node");
+    next->ended(next);
+    return false;
+}
+
+static void remove_done(struct pool_work *work)
+{
+    struct backups *backups = (struct backups *)work;
+    bool is_removed = backups->ok;
+    backups->is_left = !is_removed;
+    if (is_removed && backups->wait != NULL && take_next(backups)) {
+        core_work_ended(backups->core);
+        return;
+    }
+    backups->ok = is_removed;
+    end_work(backups, BACKUPS_IDLE);
+}
+
+void backups_upkeep(struct backups *backups)
+{
+    struct error ignored; /* asked again at the next upkeep */
+    bool is_needed = is_wanted(backups) && backups->finished.len == 0 &&
+                     !disk_watch_is_low(backups->core->disk_watch);
+    if (backups->phase == BACKUPS_HELD && !is_needed) {
+        close_reader(backups);
+        (void)start_work(backups, BACKUPS_REMOVING, remove_files, remove_done, &ignored);
+    }
+}

@@ -1,0 +1,117 @@
+/*
+ * query.c - each read: decode, ask the ledger, fill the response in the arena, pack. Requests have
+ * passed query_check, so decoding them again can't fail. A new read is its messages in
+ * ledger.proto, a row in query_parts.h, and the two functions that this row declares.
+ */
+#include "query.h"
+
+#include <assert.h>
+
+#include "query_parts.h"
+#include "requests/message_check.h"
+#include "requests/proto_time.h"
+
+struct query {
+    const ProtobufCMessageDescriptor *request;
+    /* Where it says how fresh the answer must be, as every read does. */
+    size_t consistency_offset;
+    size_t min_log_index_offset;
+    bool (*check)(const void *request, struct error *error);
+    bool (*run)(struct query_run *run, const void *request);
+    bool needs_view;
+};
+
+static const struct query queries[] = {
+#define QUERY(Name, name, needs_view)                                                              \
+    {&holdfast__v1__##name##_request__descriptor,                                                  \
+     offsetof(Holdfast__V1__##Name##Request, consistency),                                         \
+     offsetof(Holdfast__V1__##Name##Request, min_log_index),                                       \
+     query_check_##name,                                                                           \
+     query_run_##name,                                                                             \
+     needs_view},
+#define X(Name, name) QUERY(Name, name, false)
+    QUERIES(X)
+#undef X
+#define X(Name, name) QUERY(Name, name, true)
+        VIEW_QUERIES(X)
+#undef X
+#undef QUERY
+};
+
+const struct query *query_of(const ProtobufCMessageDescriptor *request)
+{
+    for (size_t i = 0; i < sizeof queries / sizeof queries[0]; i++) {
+        if (queries[i].request == request) {
+            return &queries[i];
+        }
+    }
+    return NULL;
+}
+
+bool query_needs_view(const struct query *query)
+{
+    return query->needs_view;
+}
+
+static void *decode(const struct query *query, struct arena *arena, struct bytes request)
+{
+    return protobuf_c_message_unpack(query->request, &arena->allocator, request.len, request.data);
+}
+
+bool query_check(const struct query *query, struct arena *arena, struct bytes request,
+                 struct query_freshness *freshness, struct error *error)
+{
+    arena_reset(arena);
+    if (!message_check(query->request, request, error)) {
+        return false;
+    }
+    const char *decoded = decode(query, arena, request);
+    if (decoded == NULL) {
+        return error_set(error, "%s can't be decoded", query->request->short_name);
+    }
+    const void *consistency = decoded + query->consistency_offset;
+    const void *min_log_index = decoded + query->min_log_index_offset;
+    bool stale =
+        *(const Holdfast__V1__Consistency *)consistency == HOLDFAST__V1__CONSISTENCY__STALE;
+    freshness->consistency = stale ? READ_STALE : READ_LINEARIZABLE;
+    freshness->min_index = *(const uint64_t *)min_log_index;
+    return query->check(decoded, error);
+}
+
+const void *query_read_request(const struct query *query, struct arena *arena, struct bytes request,
+                               const ProtobufCMessageDescriptor **type)
+{
+    arena_reset(arena);
+    *type = query->request;
+    return decode(query, arena, request);
+}
+
+/* Where nothing is written, ledger time stands still in the ledger, and goes on all the same. */
+static int64_t later(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
+
+enum query_outcome query_run(const struct query *query, struct arena *arena, struct arena *replies,
+                             const struct query_state *state, struct bytes request,
+                             struct buffer *response, struct error *error)
+{
+    arena_reset(arena);
+    arena_reset(replies);
+    Google__Protobuf__Duration age;
+    struct query_run run = {
+        .arena = replies,
+        .ledger = state->ledger,
+        .applied_index = state->applied_index,
+        .now_ms = later(state->now_ms, ledger_time_ms(state->ledger)),
+        .age = state->age_ms != NULL ? proto_duration_to(&age, *state->age_ms) : NULL,
+        .breaks = state->breaks,
+        .response = response,
+        .error = error,
+    };
+    const void *decoded = decode(query, arena, request);
+    assert(decoded != NULL);
+    return query->run(&run, decoded)       ? QUERY_DONE
+           : error->kind == ERROR_ARGUMENT ? QUERY_REFUSED
+                                           : QUERY_FAILED;
+}

@@ -1,0 +1,165 @@
+/*
+ * query_gets.c - reads of what the request names, one or many.
+ */
+#include <stdlib.h>
+
+#include "query_parts.h"
+#include "requests/reply.h"
+
+/* One stock into *response; false on a store error. */
+static bool fill_stock(struct query_run *run, const char *sku, uint32_t warehouse,
+                       Holdfast__V1__GetStockResponse *response)
+{
+    struct stock_record stock;
+    bool found;
+    struct bytes key = bytes_of_string(sku);
+    if (!ledger_get_stock(run->ledger, key, warehouse, &stock, &found, run->error)) {
+        return false;
+    }
+    response->verdict = found ? HOLDFAST__V1__VERDICT__OK : HOLDFAST__V1__VERDICT__SKU_NOT_FOUND;
+    response->log_index = run->applied_index;
+    if (found) {
+        response->stock = reply_stock(run->arena, key, ledger_warehouse(warehouse), &stock);
+    }
+    return true;
+}
+
+bool query_run_get_stock(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__GetStockRequest *request = decoded;
+    Holdfast__V1__GetStockResponse response = HOLDFAST__V1__GET_STOCK_RESPONSE__INIT;
+    if (!fill_stock(run, request->sku, request->warehouse, &response)) {
+        return false;
+    }
+    response.age = run->age;
+    reply_pack(run->response, &response.base);
+    return true;
+}
+
+bool query_run_batch_get_stock(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__BatchGetStockRequest *request = decoded;
+    Holdfast__V1__BatchGetStockResponse response = HOLDFAST__V1__BATCH_GET_STOCK_RESPONSE__INIT;
+    response.log_index = run->applied_index;
+    response.age = run->age;
+    /* Packed one by one: no array of 10,000 pointers. */
+    for (size_t i = 0; i < request->n_keys; i++) {
+        Holdfast__V1__GetStockResponse one = HOLDFAST__V1__GET_STOCK_RESPONSE__INIT;
+        if (!fill_stock(run, request->keys[i]->sku, request->keys[i]->warehouse, &one)) {
+            return false;
+        }
+        reply_pack_field(run->response, 1, &one.base);
+    }
+    reply_pack(run->response, &response.base);
+    return true;
+}
+
+bool query_run_check_stock(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__CheckStockRequest *request = decoded;
+    struct ledger_line *lines = memory_alloc(request->n_lines * sizeof *lines);
+    for (size_t i = 0; i < request->n_lines; i++) {
+        lines[i] = (struct ledger_line){
+            .sku = bytes_of_string(request->lines[i]->sku),
+            .warehouse = request->lines[i]->warehouse,
+            .quantity = request->lines[i]->quantity,
+        };
+    }
+    const struct ledger_failed_line *failed;
+    uint32_t failed_count;
+    bool ok = ledger_check_stock(run->ledger, lines, (uint32_t)request->n_lines,
+                                 bytes_of_string(request->replaces), request->allow_backorder,
+                                 &failed, &failed_count, run->error);
+    if (ok) {
+        Holdfast__V1__CheckStockResponse response = HOLDFAST__V1__CHECK_STOCK_RESPONSE__INIT;
+        response.available = failed_count == 0;
+        response.n_failed_lines = failed_count;
+        response.failed_lines = reply_failed_lines(run->arena, failed, failed_count);
+        response.log_index = run->applied_index;
+        response.age = run->age;
+        reply_pack(run->response, &response.base);
+    }
+    free(lines);
+    return ok;
+}
+
+bool query_run_get_warehouse(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__GetWarehouseRequest *request = decoded;
+    Holdfast__V1__GetWarehouseResponse response = HOLDFAST__V1__GET_WAREHOUSE_RESPONSE__INIT;
+    struct warehouse_record warehouse;
+    bool found;
+    if (!ledger_get_warehouse(run->ledger, request->warehouse, &warehouse, &found, run->error)) {
+        return false;
+    }
+    response.verdict =
+        found ? HOLDFAST__V1__VERDICT__OK : HOLDFAST__V1__VERDICT__WAREHOUSE_NOT_FOUND;
+    response.log_index = run->applied_index;
+    response.age = run->age;
+    if (found) {
+        response.warehouse =
+            reply_warehouse(run->arena, ledger_warehouse(request->warehouse), &warehouse);
+    }
+    reply_pack(run->response, &response.base);
+    return true;
+}
+
+bool query_run_get_transfer(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__GetTransferRequest *request = decoded;
+    Holdfast__V1__GetTransferResponse response = HOLDFAST__V1__GET_TRANSFER_RESPONSE__INIT;
+    struct transfer_record transfer;
+    bool found;
+    struct bytes id = bytes_of_string(request->transfer_id);
+    if (!ledger_get_transfer(run->ledger, id, &transfer, &found, run->error)) {
+        return false;
+    }
+    response.verdict = found ? HOLDFAST__V1__VERDICT__OK : HOLDFAST__V1__VERDICT__TRANSFER_STATE;
+    response.log_index = run->applied_index;
+    response.age = run->age;
+    if (found) {
+        response.transfer = reply_transfer(run->arena, id, &transfer, true);
+    }
+    reply_pack(run->response, &response.base);
+    return true;
+}
+
+bool query_run_get_count(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__GetCountRequest *request = decoded;
+    Holdfast__V1__GetCountResponse response = HOLDFAST__V1__GET_COUNT_RESPONSE__INIT;
+    struct count_record count;
+    bool found;
+    struct bytes id = bytes_of_string(request->count_id);
+    if (!ledger_get_count(run->ledger, id, &count, &found, run->error)) {
+        return false;
+    }
+    response.verdict = found ? HOLDFAST__V1__VERDICT__OK : HOLDFAST__V1__VERDICT__COUNT_CLOSED;
+    response.log_index = run->applied_index;
+    response.age = run->age;
+    if (found) {
+        response.count = reply_count(run->arena, id, &count);
+    }
+    reply_pack(run->response, &response.base);
+    return true;
+}
+
+bool query_run_get_order(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__GetOrderRequest *request = decoded;
+    Holdfast__V1__GetOrderResponse response = HOLDFAST__V1__GET_ORDER_RESPONSE__INIT;
+    struct order_record order;
+    bool found;
+    struct bytes id = bytes_of_string(request->order_id);
+    if (!ledger_get_order(run->ledger, id, &order, &found, run->error)) {
+        return false;
+    }
+    response.verdict = found ? HOLDFAST__V1__VERDICT__OK : HOLDFAST__V1__VERDICT__ORDER_NOT_FOUND;
+    response.log_index = run->applied_index;
+    response.age = run->age;
+    if (found) {
+        response.order = reply_order(run->arena, id, &order);
+    }
+    reply_pack(run->response, &response.base);
+    return true;
+}

@@ -1,0 +1,246 @@
+/*
+ * query_history.c - the past: changes, their sums, and stocks as they were.
+ *
+ * The last two may read much. They run on a frozen view, in the pool (view_query.h).
+ */
+#include <stdlib.h>
+#include <time.h>
+
+#include "query_page.h"
+#include "requests/proto_time.h"
+#include "requests/reply.h"
+
+/* What query_check has seen to; 0: not given. */
+static int64_t time_of(const struct query_run *run, const Google__Protobuf__Timestamp *time)
+{
+    int64_t ms = 0;
+    if (time != NULL) {
+        (void)proto_time_from(time->seconds, time->nanos, "time", &ms, run->error);
+    }
+    return ms;
+}
+
+/* ---- changes ---- */
+
+/* Its rows wait for the end of the search: then the ledger can be asked about them. */
+struct changes {
+    struct page page;
+    Holdfast__V1__HistoryRow **rows;
+    uint32_t transfers;
+};
+
+static bool visit_change(void *context, struct bytes sku, uint32_t warehouse,
+                         const struct history_record *row, struct bytes cursor)
+{
+    struct changes *changes = context;
+    struct page *page = &changes->page;
+    if (changes->transfers == LIMIT_PAGE_TRANSFERS && page->rows < page->size) {
+        page->size = page->rows + 1; /* this row ends it */
+    }
+    if (!page_takes(page, cursor)) {
+        return false;
+    }
+    Holdfast__V1__HistoryRow *change = reply_change(page->run->arena, sku, warehouse, row);
+    changes->transfers += reply_lacks_other_end(change);
+    changes->rows[page->rows - 1] = change;
+    return true;
+}
+
+static bool pack_changes(const struct changes *changes)
+{
+    struct query_run *run = changes->page.run;
+    for (uint32_t i = 0; i < changes->page.rows; i++) {
+        Holdfast__V1__HistoryRow *row = changes->rows[i];
+        if (!reply_add_other_end(run->ledger, bytes_of_string(row->sku), row->warehouse, row,
+                                 run->error)) {
+            return false;
+        }
+        reply_pack_field(run->response, 2, &row->base);
+    }
+    return true;
+}
+
+static bool find_changes(struct changes *changes, const struct ledger_history_filter *filter,
+                         struct bytes cursor, struct buffer *stopped)
+{
+    struct query_run *run = changes->page.run;
+    changes->rows = memory_alloc(changes->page.size * sizeof(Holdfast__V1__HistoryRow *));
+    bool found = ledger_find_changes(run->ledger, filter, cursor, visit_change, changes, stopped,
+                                     run->error) &&
+                 pack_changes(changes);
+    free((void *)changes->rows);
+    return found;
+}
+
+/* Is there what the request names? `since_ms` is when the answer can begin. */
+static bool find_named(struct query_run *run, const struct ledger_history_filter *filter,
+                       Holdfast__V1__Verdict *verdict, int64_t *since_ms)
+{
+    struct stock_record stock;
+    struct order_record order;
+    bool found = true;
+    *verdict = HOLDFAST__V1__VERDICT__OK;
+    *since_ms = filter->since_ms;
+    if (filter->sku.len > 0) {
+        if (!ledger_get_stock(run->ledger, filter->sku, filter->warehouse, &stock, &found,
+                              run->error)) {
+            return false;
+        }
+        *verdict = found ? *verdict : HOLDFAST__V1__VERDICT__SKU_NOT_FOUND;
+    }
+    if (found && filter->order_id.len > 0) {
+        if (!ledger_get_order(run->ledger, filter->order_id, &order, &found, run->error)) {
+            return false;
+        }
+        *verdict = found ? *verdict : HOLDFAST__V1__VERDICT__ORDER_NOT_FOUND;
+        *since_ms = order.created_ms > *since_ms ? order.created_ms : *since_ms;
+    }
+    return true;
+}
+
+bool query_run_list_history(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__ListHistoryRequest *request = decoded;
+    Holdfast__V1__ListHistoryResponse response = HOLDFAST__V1__LIST_HISTORY_RESPONSE__INIT;
+    struct changes changes = {.page = page_of(run, request->page_size)};
+    struct bytes cursor = page_token_decode(run->arena, request->page_token);
+    struct buffer stopped = {0};
+    Google__Protobuf__Timestamp incomplete;
+    int64_t since_ms;
+    const struct ledger_history_filter filter = {
+        .sku = bytes_of_string(request->sku),
+        .warehouse = request->warehouse,
+        .order_id = bytes_of_string(request->order_id),
+        .actor = bytes_of_string(request->actor),
+        .since_ms = time_of(run, request->since),
+        .until_ms = time_of(run, request->until),
+        .newest_first = request->newest_first,
+    };
+    if (!find_named(run, &filter, &response.verdict, &since_ms) ||
+        (response.verdict == HOLDFAST__V1__VERDICT__OK &&
+         !find_changes(&changes, &filter, cursor, &stopped))) {
+        buffer_free(&stopped);
+        return false;
+    }
+    response.incomplete_until = proto_time_to(
+        &incomplete, ledger_incomplete_until_ms(run->ledger, filter.sku.len > 0, since_ms));
+    PAGE_ANSWER(&changes.page, &stopped, &response);
+    return true;
+}
+
+/* ---- sums ---- */
+
+static bool visit_sums(void *context, struct bytes sku, uint32_t warehouse,
+                       const struct ledger_kind_sum kinds[HISTORY_KINDS], struct bytes cursor)
+{
+    struct page *page = context;
+    if (!page_takes(page, cursor)) {
+        return false;
+    }
+    reply_pack_field(page->run->response, 2,
+                     &reply_sums(page->run->arena, sku, warehouse, kinds)->base);
+    return true;
+}
+
+bool query_run_sum_history(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__SumHistoryRequest *request = decoded;
+    Holdfast__V1__SumHistoryResponse response = HOLDFAST__V1__SUM_HISTORY_RESPONSE__INIT;
+    struct page page = page_of(run, request->page_size);
+    struct bytes cursor = page_token_decode(run->arena, request->page_token);
+    struct buffer stopped = {0};
+    Google__Protobuf__Timestamp incomplete;
+    int64_t since_ms;
+    const struct ledger_history_filter filter = {
+        .sku = bytes_of_string(request->sku),
+        .warehouse = request->warehouse,
+        .actor = bytes_of_string(request->actor),
+        .since_ms = time_of(run, request->since),
+        .until_ms = time_of(run, request->until),
+    };
+    if (!find_named(run, &filter, &response.verdict, &since_ms) ||
+        !ledger_sum_changes(run->ledger, &filter, cursor, run->breaks, visit_sums, &page, &stopped,
+                            run->error)) {
+        buffer_free(&stopped);
+        return false;
+    }
+    response.incomplete_until =
+        proto_time_to(&incomplete, ledger_incomplete_until_ms(run->ledger, true, since_ms));
+    PAGE_ANSWER(&page, &stopped, &response);
+    return true;
+}
+
+/* ---- stocks of a past time ---- */
+
+static void pack_past(struct query_run *run, struct bytes sku, uint32_t warehouse,
+                      const struct ledger_past_stock *stock)
+{
+    reply_pack_field(run->response, 1, &reply_past_stock(run->arena, sku, warehouse, stock)->base);
+}
+
+static bool visit_key(void *context, struct bytes sku, uint32_t warehouse,
+                      const struct ledger_past_stock *stock, struct bytes cursor)
+{
+    (void)cursor;
+    pack_past(context, sku, warehouse, stock);
+    return true;
+}
+
+static bool visit_past(void *context, struct bytes sku, uint32_t warehouse,
+                       const struct ledger_past_stock *stock, struct bytes cursor)
+{
+    struct page *page = context;
+    if (!page_takes(page, cursor)) {
+        return false;
+    }
+    pack_past(page->run, sku, warehouse, stock);
+    return true;
+}
+
+static bool list_keys(struct query_run *run, const Holdfast__V1__ListPastStockRequest *request,
+                      int64_t at_ms)
+{
+    struct ledger_line *keys = memory_alloc(request->n_keys * sizeof *keys);
+    for (size_t i = 0; i < request->n_keys; i++) {
+        keys[i] = (struct ledger_line){.sku = bytes_of_string(request->keys[i]->sku),
+                                       .warehouse = request->keys[i]->warehouse};
+    }
+    bool listed = ledger_get_past_stocks(run->ledger, at_ms, keys, (uint32_t)request->n_keys,
+                                         visit_key, run, run->error);
+    free(keys);
+    return listed;
+}
+
+static bool refuse_forgotten(const struct query_run *run, int64_t until_ms)
+{
+    char text[32] = "";
+    time_t seconds = (time_t)(until_ms / 1000 + 1);
+    struct tm utc;
+    strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&seconds, &utc));
+    return error_refuse(run->error, ERROR_ARGUMENT,
+                        "the history of that time is no longer kept: stocks are known from %s on",
+                        text);
+}
+
+bool query_run_list_past_stock(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__ListPastStockRequest *request = decoded;
+    Holdfast__V1__ListPastStockResponse response = HOLDFAST__V1__LIST_PAST_STOCK_RESPONSE__INIT;
+    struct page page = page_of(run, request->page_size);
+    struct bytes cursor = page_token_decode(run->arena, request->page_token);
+    struct buffer stopped = {0};
+    int64_t at_ms = time_of(run, request->at);
+    int64_t incomplete_ms = ledger_incomplete_until_ms(run->ledger, true, at_ms);
+    if (incomplete_ms != 0) {
+        return refuse_forgotten(run, incomplete_ms);
+    }
+    bool listed = request->n_keys > 0
+                      ? list_keys(run, request, at_ms)
+                      : ledger_list_past_stock(run->ledger, at_ms, cursor, visit_past, &page,
+                                               &stopped, run->error);
+    if (listed) {
+        PAGE_ANSWER(&page, &stopped, &response);
+    }
+    buffer_free(&stopped);
+    return listed;
+}

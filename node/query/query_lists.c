@@ -1,0 +1,222 @@
+/*
+ * query_lists.c - lists, page by page.
+ */
+#include "query_page.h"
+#include "requests/proto_time.h"
+#include "requests/reply.h"
+
+/* A record that is not shown. The page ends where it has come by too many. */
+static bool page_passes(struct page *page, struct bytes cursor)
+{
+    page->more = page->records >= LIMIT_PAGE_RECORDS;
+    if (page->more) {
+        page->next_token = page_token_encode(page->run->arena, cursor);
+    }
+    return !page->more;
+}
+
+static bool visit_stock(void *context, struct bytes sku, uint32_t warehouse,
+                        const struct stock_record *stock, struct bytes cursor)
+{
+    struct page *page = context;
+    page->records++;
+    bool is_hidden = (page->warehouse != 0 && page->warehouse != warehouse) ||
+                     (page->overcommitted_only ? stock_overcommitted(stock) == 0
+                                               : stock->retired && !page->retired_too);
+    if (is_hidden || (page->low_only && stock_available(stock) > stock->low_stock_threshold)) {
+        return page_passes(page, cursor);
+    }
+    if (!page_takes(page, cursor)) {
+        return false;
+    }
+    reply_pack_field(page->run->response, 1,
+                     &reply_stock(page->run->arena, sku, warehouse, stock)->base);
+    return true;
+}
+
+static bool visit_adjustment(void *context, uint64_t number,
+                             const struct adjustment_record *adjustment, struct bytes cursor)
+{
+    struct page *page = context;
+    if (!page_takes(page, cursor)) {
+        return false;
+    }
+    reply_pack_field(page->run->response, 1,
+                     &reply_adjustment(page->run->arena, number, adjustment)->base);
+    return true;
+}
+
+static bool visit_warehouse(void *context, uint32_t number,
+                            const struct warehouse_record *warehouse, struct bytes cursor)
+{
+    struct page *page = context;
+    if (!page_takes(page, cursor)) {
+        return false;
+    }
+    reply_pack_field(page->run->response, 1,
+                     &reply_warehouse(page->run->arena, number, warehouse)->base);
+    return true;
+}
+
+static bool visit_transfer(void *context, struct bytes id, const struct transfer_record *transfer,
+                           struct bytes cursor)
+{
+    struct page *page = context;
+    if (!page_takes(page, cursor)) {
+        return false;
+    }
+    reply_pack_field(page->run->response, 1,
+                     &reply_transfer(page->run->arena, id, transfer, false)->base);
+    page->records += transfer->line_count; /* each had to be read */
+    return page->records < LIMIT_PAGE_RECORDS || page_passes(page, cursor);
+}
+
+bool query_run_list_stock(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__ListStockRequest *request = decoded;
+    struct page page = page_of(run, request->page_size);
+    struct bytes cursor = page_token_decode(run->arena, request->page_token);
+    page.low_only = request->low_stock_only;
+    page.overcommitted_only = request->overcommitted_only;
+    page.retired_too = request->retired_too;
+    page.warehouse = request->warehouse;
+    if (!ledger_list_stock(run->ledger, bytes_of_string(request->sku_prefix), cursor, visit_stock,
+                           &page, run->error)) {
+        return false;
+    }
+    Holdfast__V1__ListStockResponse response = HOLDFAST__V1__LIST_STOCK_RESPONSE__INIT;
+    PAGE_ANSWER(&page, NULL, &response);
+    return true;
+}
+
+static bool visit_order(void *context, struct bytes order_id, const struct order_record *order,
+                        struct bytes cursor)
+{
+    struct page *page = context;
+    if (!page_takes(page, cursor)) {
+        return false;
+    }
+    reply_pack_field(page->run->response, 1, &reply_order(page->run->arena, order_id, order)->base);
+    return true;
+}
+
+bool query_run_list_orders(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__ListOrdersRequest *request = decoded;
+    const Google__Protobuf__Timestamp *before = request->expires_before;
+    struct ledger_order_filter filter = {
+        .state = (enum order_state)request->state,
+        .sku = bytes_of_string(request->sku),
+        .warehouse = request->warehouse,
+    };
+    if (before != NULL && !proto_time_from(before->seconds, before->nanos, "expires_before",
+                                           &filter.expires_before_ms, run->error)) {
+        return false; /* query_check has seen to it */
+    }
+    struct page page = page_of(run, request->page_size);
+    struct bytes cursor = page_token_decode(run->arena, request->page_token);
+    struct buffer stopped = {0};
+    bool done =
+        ledger_list_orders(run->ledger, &filter, cursor, visit_order, &page, &stopped, run->error);
+    if (done) {
+        Holdfast__V1__ListOrdersResponse response = HOLDFAST__V1__LIST_ORDERS_RESPONSE__INIT;
+        PAGE_ANSWER(&page, &stopped, &response);
+    }
+    buffer_free(&stopped);
+    return done;
+}
+
+bool query_run_list_waiting_adjustments(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__ListWaitingAdjustmentsRequest *request = decoded;
+    struct page page = page_of(run, request->page_size);
+    struct bytes cursor = page_token_decode(run->arena, request->page_token);
+    if (!ledger_list_adjustments(run->ledger, cursor, visit_adjustment, &page, run->error)) {
+        return false;
+    }
+    Holdfast__V1__ListWaitingAdjustmentsResponse response =
+        HOLDFAST__V1__LIST_WAITING_ADJUSTMENTS_RESPONSE__INIT;
+    PAGE_ANSWER(&page, NULL, &response);
+    return true;
+}
+
+bool query_run_list_warehouses(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__ListWarehousesRequest *request = decoded;
+    struct page page = page_of(run, request->page_size);
+    struct bytes cursor = page_token_decode(run->arena, request->page_token);
+    if (!ledger_list_warehouses(run->ledger, cursor, visit_warehouse, &page, run->error)) {
+        return false;
+    }
+    Holdfast__V1__ListWarehousesResponse response = HOLDFAST__V1__LIST_WAREHOUSES_RESPONSE__INIT;
+    PAGE_ANSWER(&page, NULL, &response);
+    return true;
+}
+
+bool query_run_list_transfers(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__ListTransfersRequest *request = decoded;
+    struct page page = page_of(run, request->page_size);
+    struct bytes cursor = page_token_decode(run->arena, request->page_token);
+    if (!ledger_list_transfers(run->ledger, cursor, visit_transfer, &page, run->error)) {
+        return false;
+    }
+    Holdfast__V1__ListTransfersResponse response = HOLDFAST__V1__LIST_TRANSFERS_RESPONSE__INIT;
+    PAGE_ANSWER(&page, NULL, &response);
+    return true;
+}
+
+static bool visit_count(void *context, struct bytes id, const struct count_record *count,
+                        struct bytes cursor)
+{
+    struct page *page = context;
+    if (!page_takes(page, cursor)) {
+        return false;
+    }
+    reply_pack_field(page->run->response, 1, &reply_count(page->run->arena, id, count)->base);
+    return true;
+}
+
+bool query_run_list_counts(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__ListCountsRequest *request = decoded;
+    struct page page = page_of(run, request->page_size);
+    struct bytes cursor = page_token_decode(run->arena, request->page_token);
+    if (!ledger_list_counts(run->ledger, cursor, visit_count, &page, run->error)) {
+        return false;
+    }
+    Holdfast__V1__ListCountsResponse response = HOLDFAST__V1__LIST_COUNTS_RESPONSE__INIT;
+    PAGE_ANSWER(&page, NULL, &response);
+    return true;
+}
+
+static bool visit_counted(void *context, const struct ledger_counted *line, struct bytes cursor)
+{
+    struct page *page = context;
+    if (!page_takes(page, cursor)) {
+        return false;
+    }
+    reply_pack_field(page->run->response, 2, &reply_counted(page->run->arena, line)->base);
+    return true;
+}
+
+bool query_run_list_count_lines(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__ListCountLinesRequest *request = decoded;
+    Holdfast__V1__ListCountLinesResponse response = HOLDFAST__V1__LIST_COUNT_LINES_RESPONSE__INIT;
+    struct page page = page_of(run, request->page_size);
+    struct bytes cursor = page_token_decode(run->arena, request->page_token);
+    struct bytes id = bytes_of_string(request->count_id);
+    struct buffer stopped = {0};
+    struct count_record count;
+    bool found;
+    bool done = ledger_get_count(run->ledger, id, &count, &found, run->error) &&
+                ledger_list_count_lines(run->ledger, id, (enum ledger_count_lines)request->which,
+                                        cursor, visit_counted, &page, &stopped, run->error);
+    if (done) {
+        response.verdict = found ? HOLDFAST__V1__VERDICT__OK : HOLDFAST__V1__VERDICT__COUNT_CLOSED;
+        PAGE_ANSWER(&page, &stopped, &response);
+    }
+    buffer_free(&stopped);
+    return done;
+}

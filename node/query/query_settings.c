@@ -1,0 +1,58 @@
+/*
+ * query_settings.c - GetSettings: the numbers that the ledger goes by, each with all that there is
+ * to say of it, from the one table that has them.
+ */
+#include "ledger/settings.h"
+#include "query_parts.h"
+#include "requests/proto_time.h"
+#include "requests/reply.h"
+
+_Static_assert((int)SETTING_DURATION == (int)HOLDFAST__V1__SETTING__KIND__DURATION &&
+                   (int)SETTING_NUMBER == (int)HOLDFAST__V1__SETTING__KIND__NUMBER &&
+                   (int)SETTING_SWITCH == (int)HOLDFAST__V1__SETTING__KIND__SWITCH,
+               "they travel as they are");
+
+bool query_check_get_settings(const void *decoded, struct error *error)
+{
+    (void)decoded;
+    (void)error;
+    return true;
+}
+
+bool query_run_get_settings(struct query_run *run, const void *decoded)
+{
+    Holdfast__V1__GetSettingsResponse response = HOLDFAST__V1__GET_SETTINGS_RESPONSE__INIT;
+    Holdfast__V1__Setting settings[LEDGER_SETTING_COUNT];
+    Holdfast__V1__Setting *each[LEDGER_SETTING_COUNT];
+    Google__Protobuf__Timestamp changed_at;
+    struct settings_record record;
+    char actor[LIMIT_TEXT_BYTES + 1] = "";
+    (void)decoded;
+    if (!ledger_get_settings(run->ledger, &record, run->error)) {
+        return false;
+    }
+    for (unsigned i = 0; i < LEDGER_SETTING_COUNT; i++) {
+        const struct ledger_setting *setting = &ledger_setting_table[i];
+        holdfast__v1__setting__init(&settings[i]);
+        settings[i].name = (char *)setting->name;
+        settings[i].kind = (Holdfast__V1__Setting__Kind)setting->kind;
+        settings[i].value = *ledger_setting_value(&record.settings, i);
+        settings[i].default_value = setting->normal;
+        settings[i].least = setting->least;
+        settings[i].most = setting->most;
+        settings[i].zero = (char *)(setting->zero != NULL ? setting->zero : "");
+        settings[i].about = (char *)setting->about;
+        each[i] = &settings[i];
+    }
+    if (record.actor.len != 0) {
+        memcpy(actor, record.actor.data, record.actor.len);
+    }
+    response.n_settings = LEDGER_SETTING_COUNT;
+    response.settings = each;
+    response.changed_at = proto_time_to(&changed_at, record.changed_ms);
+    response.actor = actor;
+    response.log_index = run->applied_index;
+    response.age = run->age;
+    reply_pack(run->response, &response.base);
+    return true;
+}

@@ -1,0 +1,42 @@
+/*
+ * query_sums.c - SumStock: SKUs in all warehouses together.
+ */
+#include "base/limits.h"
+#include "query_parts.h"
+#include "requests/proto_time.h"
+#include "requests/reply.h"
+
+/* The next SKU's sum, packed by itself: no array of all. */
+static bool add_sum(struct query_run *run, const char *sku, const struct ledger_promise_time *by,
+                    uint32_t *most_records)
+{
+    struct ledger_stock_sum sum;
+    if (!ledger_sum_stock(run->ledger, bytes_of_string(sku), by, most_records, &sum, run->error)) {
+        return false;
+    }
+    reply_pack_field(run->response, 1,
+                     &reply_stock_sum(run->arena, bytes_of_string(sku), &sum)->base);
+    return true;
+}
+
+bool query_run_sum_stock(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__SumStockRequest *request = decoded;
+    const Google__Protobuf__Timestamp *promise_by = request->promise_by;
+    struct ledger_promise_time by = {.now_ms = run->now_ms};
+    uint32_t most_records = LIMIT_PAGE_RECORDS;
+    if (promise_by != NULL && !proto_time_from(promise_by->seconds, promise_by->nanos, "promise_by",
+                                               &by.by_ms, run->error)) {
+        return false; /* query_check has seen to it */
+    }
+    for (size_t i = 0; i < request->n_skus; i++) {
+        if (!add_sum(run, request->skus[i], promise_by != NULL ? &by : NULL, &most_records)) {
+            return false;
+        }
+    }
+    Holdfast__V1__SumStockResponse response = HOLDFAST__V1__SUM_STOCK_RESPONSE__INIT;
+    response.log_index = run->applied_index;
+    response.age = run->age;
+    reply_pack(run->response, &response.base);
+    return true;
+}

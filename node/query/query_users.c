@@ -1,0 +1,34 @@
+/*
+ * query_users.c - ListUsers: who may do what. Hashes of tokens never leave whole.
+ */
+#include "query_page.h"
+#include "requests/reply.h"
+
+static bool visit_user(void *context, const struct user_record *user, struct bytes cursor)
+{
+    struct page *page = context;
+    struct query_run *run = page->run;
+    if (!page_takes(page, cursor)) {
+        return false;
+    }
+    reply_pack_field(run->response, 1, &reply_user(run->arena, user)->base);
+    if (run->response->len < LIMIT_USERS_PAGE_BYTES) {
+        return true;
+    }
+    page->more = true;
+    page->next_token = page_token_encode(run->arena, cursor);
+    return false;
+}
+
+bool query_run_list_users(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__ListUsersRequest *request = decoded;
+    struct page page = page_of(run, request->page_size);
+    struct bytes cursor = page_token_decode(run->arena, request->page_token);
+    if (!ledger_list_users(run->ledger, cursor, visit_user, &page, run->error)) {
+        return false;
+    }
+    Holdfast__V1__ListUsersResponse response = HOLDFAST__V1__LIST_USERS_RESPONSE__INIT;
+    PAGE_ANSWER(&page, NULL, &response);
+    return true;
+}

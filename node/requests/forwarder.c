@@ -1,0 +1,236 @@
+/*
+ * forwarder.c - one HTTP/2 connection to the present leader. When the leader changes, the old
+ * connection is closed once its calls are done, or at once if it has none; what is in flight there
+ * is answered by it or by its end.
+ */
+#include "forwarder.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "access/access.h"
+#include "rpc/client.h"
+#include "telemetry/call_trace.h"
+
+struct target {
+    struct forwarder *forwarder;
+    struct target *next; /* former leaders that still have calls */
+    struct rpc_client *client;
+    char *address;
+    bool closing;
+};
+
+struct forwarder {
+    uv_loop_t *loop;
+    struct tls_context *tls;
+    struct target *leader; /* NULL: none known */
+    struct target *former;
+    size_t open_targets;
+    bool closing;
+    void (*closed)(void *context);
+    void *closed_context;
+};
+
+struct forwarded {
+    struct target *target;
+    struct rpc_call *call;
+    struct rpc_request *request;
+    bool is_read;
+};
+
+struct forwarder *forwarder_new(uv_loop_t *loop, struct tls_context *tls)
+{
+    struct forwarder *forwarder = memory_zalloc(sizeof *forwarder);
+    forwarder->loop = loop;
+    forwarder->tls = tls;
+    return forwarder;
+}
+
+const char *forwarder_leader(const struct forwarder *forwarder)
+{
+    return forwarder->leader != NULL ? forwarder->leader->address : NULL;
+}
+
+static void forwarder_finish(struct forwarder *forwarder)
+{
+    if (forwarder->closing && forwarder->open_targets == 0) {
+        void (*closed)(void *) = forwarder->closed;
+        void *context = forwarder->closed_context;
+        free(forwarder);
+        closed(context);
+    }
+}
+
+static void on_target_closed(void *context)
+{
+    struct target *target = context;
+    struct forwarder *forwarder = target->forwarder;
+    forwarder->open_targets--;
+    free(target->address);
+    free(target);
+    forwarder_finish(forwarder);
+}
+
+static void target_close(struct target *target)
+{
+    if (!target->closing) {
+        target->closing = true;
+        rpc_client_close(target->client, on_target_closed, target);
+    }
+}
+
+/* A former leader whose last call is done is not needed any more. */
+static void former_sweep(struct forwarder *forwarder)
+{
+    struct target **link = &forwarder->former;
+    while (*link != NULL) {
+        struct target *target = *link;
+        if (rpc_client_call_count(target->client) == 0) {
+            *link = target->next;
+            target_close(target);
+        } else {
+            link = &target->next;
+        }
+    }
+}
+
+void forwarder_set_leader(struct forwarder *forwarder, const char *client_address)
+{
+    const char *present = forwarder_leader(forwarder);
+    if (forwarder->closing || (present == NULL && client_address == NULL) ||
+        (present != NULL && client_address != NULL && strcmp(present, client_address) == 0)) {
+        return;
+    }
+    if (forwarder->leader != NULL) {
+        forwarder->leader->next = forwarder->former;
+        forwarder->former = forwarder->leader;
+        forwarder->leader = NULL;
+    }
+    former_sweep(forwarder);
+    if (client_address == NULL) {
+        return;
+    }
+    struct target *target = memory_zalloc(sizeof *target);
+    struct rpc_client_config config = {.address = client_address, .tls = forwarder->tls};
+    struct error error;
+    target->client = rpc_client_open(forwarder->loop, &config, &error);
+    if (target->client == NULL) {
+        free(target); /* an address that its own node advertised wrongly: as good as no leader */
+        return;
+    }
+    target->forwarder = forwarder;
+    target->address = memory_strdup(client_address);
+    forwarder->open_targets++;
+    forwarder->leader = target;
+}
+
+static void on_outcome(void *context, const struct rpc_outcome *outcome)
+{
+    struct forwarded *forwarded = context;
+    struct rpc_call *call = forwarded->call;
+    if (outcome->status != RPC_UNAUTHENTICATED) { /* a stranger has no use for it */
+        rpc_call_set_metadata(call, METADATA_LEADER, forwarded->target->address);
+    }
+    if (outcome->status == RPC_OK) {
+        rpc_call_reply(call, outcome->body);
+    } else if (outcome->never_sent && outcome->status == RPC_RESOURCE_EXHAUSTED) {
+        rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED,
+                      "too many calls are on their way to the leader; nothing was executed, try "
+                      "again later");
+    } else if (outcome->never_sent) {
+        rpc_call_fail(call, RPC_UNAVAILABLE,
+                      "the leader can't be reached; nothing was executed: %s", outcome->message);
+    } else if (!outcome->answered) {
+        rpc_call_fail(call, forwarded->is_read ? RPC_UNAVAILABLE : RPC_UNKNOWN,
+                      "the leader gave no answer: %s", outcome->message);
+    } else {
+        uint32_t pause_ms = rpc_outcome_pause_ms(outcome);
+        if (pause_ms > 0) {
+            rpc_call_set_pause(call, pause_ms);
+        }
+        rpc_call_fail(call, outcome->status, "%s", outcome->message);
+    }
+    free(forwarded);
+}
+
+static void on_cancelled(void *context, struct rpc_call *call)
+{
+    (void)call;
+    struct forwarded *forwarded = context;
+    rpc_client_cancel(forwarded->request);
+}
+
+/* The leader goes on with the trace, ours or the one that the caller has. NULL: there is none. */
+static const char *say_parent(const struct rpc_call *call, char text[TRACE_PARENT_BYTES + 1])
+{
+    struct call_trace *trace = rpc_call_trace(call);
+    if (trace == NULL) {
+        return rpc_call_metadata(call, TRACE_PARENT);
+    }
+    call_trace_step(trace, "forward");
+    call_trace_parent(trace, text);
+    return text;
+}
+
+/* What goes with the caller's traceparent, if that is one: a trace that begins here has none. */
+static const char *find_state(const struct rpc_call *call)
+{
+    const char *parent = rpc_call_metadata(call, TRACE_PARENT);
+    struct trace_context context;
+    return parent != NULL && trace_context_parse(bytes_of_string(parent), &context)
+               ? rpc_call_metadata(call, TRACE_STATE)
+               : NULL;
+}
+
+void forwarder_forward(struct forwarder *forwarder, struct rpc_call *call, struct bytes message,
+                       bool is_read)
+{
+    assert(forwarder->leader != NULL);
+    struct forwarded *forwarded = memory_zalloc(sizeof *forwarded);
+    forwarded->target = forwarder->leader;
+    forwarded->call = call;
+    forwarded->is_read = is_read;
+    char parent[TRACE_PARENT_BYTES + 1];
+    struct rpc_metadata metadata[4 + ACCESS_METADATA];
+    struct buffer scratch = {0};
+    const char *origin = rpc_call_origin(call);
+    size_t metadata_count = access_hand_on(call, metadata, &scratch);
+    metadata[metadata_count++] =
+        (struct rpc_metadata){METADATA_FORWARDED, origin[0] != '\0' ? origin : "1"};
+    if (rpc_call_was_sent_before(call)) {
+        metadata[metadata_count++] = (struct rpc_metadata){RPC_PREVIOUS_ATTEMPTS, "1"};
+    }
+    const char *traced = say_parent(call, parent);
+    if (traced != NULL) {
+        metadata[metadata_count++] = (struct rpc_metadata){TRACE_PARENT, traced};
+    }
+    const char *state = find_state(call);
+    if (state != NULL) {
+        metadata[metadata_count++] = (struct rpc_metadata){TRACE_STATE, state};
+    }
+    forwarded->request = rpc_client_call(forwarder->leader->client, rpc_call_path(call), message,
+                                         rpc_call_deadline_ms(call), metadata, metadata_count,
+                                         on_outcome, forwarded);
+    rpc_call_set_cancelled(call, on_cancelled, forwarded);
+    buffer_free(&scratch);
+}
+
+void forwarder_close(struct forwarder *forwarder, void (*closed)(void *context), void *context)
+{
+    forwarder->closing = true;
+    forwarder->closed = closed;
+    forwarder->closed_context = context;
+    forwarder->open_targets++; /* ours, until all have been told */
+    if (forwarder->leader != NULL) {
+        struct target *leader = forwarder->leader;
+        forwarder->leader = NULL;
+        target_close(leader);
+    }
+    while (forwarder->former != NULL) {
+        struct target *target = forwarder->former;
+        forwarder->former = target->next;
+        target_close(target);
+    }
+    forwarder->open_targets--;
+    forwarder_finish(forwarder);
+}

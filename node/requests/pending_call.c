@@ -1,0 +1,434 @@
+/*
+ * pending_call.c - from the core's words to the client's: each result is packed as it comes, for
+ * what it views is the ledger's.
+ *
+ * Possible failures, each answered: RESOURCE_EXHAUSTED (queue full, disk low), UNAVAILABLE (surely
+ * not executed), UNKNOWN (outcome unknown), DEADLINE_EXCEEDED (an index that a read waits for has
+ * not come), CANCELLED, INVALID_ARGUMENT (a page token that only the ledger can judge). A state
+ * that can't be read ends the process.
+ */
+#include "pending_call.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "node.h"
+#include "query/view_query.h"
+#include "result_reply.h"
+
+static void refuse_full(struct rpc_call *call)
+{
+    rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED,
+                  "too many requests wait for an answer; nothing was executed, try again later");
+}
+
+static void fail_not_executed(const struct node *node, struct rpc_call *call)
+{
+    char words[256];
+    node_describe_leader(node, words, sizeof words);
+    rpc_call_fail(call, RPC_UNAVAILABLE, "%s", words);
+}
+
+static void fail_cancelled(struct rpc_call *call)
+{
+    rpc_call_fail(call, RPC_CANCELLED, "cancelled before it was executed");
+}
+
+/* ---- commands ---- */
+
+struct pending_command {
+    struct proposal proposal; /* first: what the proposer gives back is this */
+    struct node *node;
+    struct rpc_call *call;
+    enum pending_shape shape;
+    struct buffer reply;
+};
+
+static void pending_command_free(struct pending_command *pending)
+{
+    buffer_free(&pending->reply);
+    free(pending);
+}
+
+/* Of the lines that it may name one, or a place if it is the only one: a part would mislead. */
+static struct ledger_result shorten(const struct ledger_result *result)
+{
+    struct ledger_result shortened = *result;
+    shortened.failed_line_count = result->failed_line_count > 0;
+    shortened.placed_line_count = result->placed_line_count == 1;
+    shortened.backordered_line_count = result->backordered_line_count == 1;
+    return shortened;
+}
+
+static void command_result(struct proposal *proposal, const struct ledger_result *result)
+{
+    struct pending_command *pending = (struct pending_command *)proposal;
+    struct arena *arena = &pending->node->replies;
+    struct buffer *reply = &pending->reply;
+    arena_reset(arena);
+    if (pending->shape == PENDING_SINGLE) {
+        result_reply_pack(reply, arena, result);
+        return;
+    }
+    size_t before = reply->len;
+    result_reply_pack_item(reply, arena, result);
+    if (reply->len > LIMIT_BATCH_REPLY_LINES_BYTES) {
+        const struct ledger_result shortened = shorten(result);
+        reply->len = before;
+        result_reply_pack_item(reply, arena, &shortened);
+    }
+}
+
+static void command_applied(struct proposal *proposal)
+{
+    struct pending_command *pending = (struct pending_command *)proposal;
+    rpc_call_reply_take(pending->call, &pending->reply);
+    pending_command_free(pending);
+}
+
+static void command_failed(struct proposal *proposal, enum proposal_failure failure)
+{
+    struct pending_command *pending = (struct pending_command *)proposal;
+    switch (failure) {
+    case PROPOSAL_NOT_EXECUTED:
+        fail_not_executed(pending->node, pending->call);
+        break;
+    case PROPOSAL_OUTCOME_UNKNOWN:
+        rpc_call_fail(pending->call, RPC_UNKNOWN,
+                      "%s after the command was proposed: its outcome is unknown; "
+                      "send it again only under the same order id or request id",
+                      pending->node->closing > 0 ? "this node stopped" : "leadership was lost");
+        break;
+    case PROPOSAL_CANCELLED:
+        fail_cancelled(pending->call);
+        break;
+    }
+    pending_command_free(pending);
+}
+
+/* ---- commands that are traced ---- */
+
+static struct call_trace *trace_of(struct proposal *proposal)
+{
+    return rpc_call_trace(((struct pending_command *)proposal)->call);
+}
+
+static void traced_reached(struct proposal *proposal, enum proposal_stage stage)
+{
+    call_trace_step(trace_of(proposal), stage == PROPOSAL_SUBMITTED ? "commit" : "apply");
+}
+
+static void traced_result(struct proposal *proposal, const struct ledger_result *result)
+{
+    call_trace_result(trace_of(proposal), result);
+    command_result(proposal, result);
+}
+
+static void command_cancelled(void *context, struct rpc_call *call)
+{
+    struct pending_command *pending = context;
+    (void)call;
+    pending->proposal.cancelled = true;
+}
+
+void pending_call_propose(struct node *node, struct rpc_call *call, struct admitted *admitted,
+                          enum pending_shape shape)
+{
+    static const struct proposal_ops ops = {
+        .result = command_result,
+        .applied = command_applied,
+        .failed = command_failed,
+    };
+    static const struct proposal_ops traced_ops = {
+        .result = traced_result,
+        .applied = command_applied,
+        .failed = command_failed,
+        .reached = traced_reached,
+    };
+    struct call_trace *trace = rpc_call_trace(call);
+    if (trace != NULL) {
+        call_trace_step(trace, "wait");
+    }
+    struct pending_command *pending = memory_zalloc(sizeof *pending);
+    *pending = (struct pending_command){
+        .proposal = {.ops = trace != NULL ? &traced_ops : &ops,
+                     .data = admitted->encoded,
+                     .command_count = admitted->command_count,
+                     .line_count = admitted->line_count,
+                     .caller = admitted->turn},
+        .node = node,
+        .call = call,
+        .shape = shape,
+    };
+    admitted->encoded = (struct buffer){0};
+    /* The caller has seen that this node leads; nothing has happened since. */
+    if (core_propose(&node->core, &pending->proposal)) {
+        rpc_call_set_cancelled(call, command_cancelled, pending);
+        return;
+    }
+    refuse_full(call);
+    buffer_free(&pending->proposal.data);
+    pending_command_free(pending);
+}
+
+/* ---- commands that come too early ---- */
+
+struct early_command {
+    struct state_read read; /* first: what the reads give back is this */
+    struct node *node;
+    struct rpc_call *call;
+    rpc_handler go_on;
+    struct buffer message;
+};
+
+static void early_command_free(struct early_command *early)
+{
+    buffer_free(&early->message);
+    free(early);
+}
+
+static bool early_answer(struct state_read *read, struct error *error)
+{
+    struct early_command *early = (struct early_command *)read;
+    const struct core *core = &early->node->core;
+    (void)error;
+    rpc_call_set_cancelled(early->call, NULL, NULL);
+    if (core_leads(core) && !core_leads_by_latest(core)) { /* it has lost and won meanwhile */
+        fail_not_executed(early->node, early->call);
+    } else {
+        early->go_on(early->node, early->call, buffer_bytes(&early->message));
+    }
+    early_command_free(early);
+    return true;
+}
+
+static void early_failed(struct state_read *read, enum read_failure failure)
+{
+    struct early_command *early = (struct early_command *)read;
+    if (failure == READ_CANCELLED) {
+        fail_cancelled(early->call);
+    } else {
+        fail_not_executed(early->node, early->call);
+    }
+    early_command_free(early);
+}
+
+static void early_cancelled(void *context, struct rpc_call *call)
+{
+    struct early_command *early = context;
+    (void)call;
+    early->read.cancelled = true;
+}
+
+void pending_call_wait_for_latest(struct node *node, struct rpc_call *call, struct bytes message,
+                                  rpc_handler go_on)
+{
+    static const struct state_read_ops ops = {.answer = early_answer, .failed = early_failed};
+    struct early_command *early = memory_zalloc(sizeof *early);
+    *early = (struct early_command){
+        .read = {.ops = &ops, .bytes = message.len}, .node = node, .call = call, .go_on = go_on};
+    buffer_append_bytes(&early->message, message);
+    if (core_read(&node->core, &early->read)) {
+        rpc_call_set_cancelled(call, early_cancelled, early);
+        return;
+    }
+    refuse_full(call);
+    early_command_free(early);
+}
+
+/* ---- reads ---- */
+
+/* How long one waits for an index where its client waits for ever. */
+#define INDEX_WAIT_MS 10000
+
+struct pending_read {
+    struct state_read read; /* first: what the reads give back is this */
+    struct node *node;
+    struct rpc_call *call;
+    const struct query *query;
+    struct buffer request;
+    struct buffer reply;
+};
+
+static void pending_read_free(struct pending_read *pending)
+{
+    buffer_free(&pending->request);
+    buffer_free(&pending->reply);
+    free(pending);
+}
+
+/* May who has made the call see this, by the state that answers it? Roles may have changed while it
+ * waited. False: the call is answered. */
+static bool may_see(struct pending_read *pending)
+{
+    struct node *node = pending->node;
+    const struct caller *caller;
+    const ProtobufCMessageDescriptor *type;
+    struct error why;
+    if (!access_caller(node, pending->call, &caller)) {
+        return false;
+    }
+    if (caller == NULL || caller_may_all(caller, NEED_READ)) {
+        return true;
+    }
+    const void *request =
+        query_read_request(pending->query, &node->arena, buffer_bytes(&pending->request), &type);
+    enum rpc_status status = access_judge_read(node, caller, type, request, &why);
+    if (status != RPC_OK) {
+        access_refuse(node, pending->call, status, &why);
+    }
+    return status == RPC_OK;
+}
+
+static void step_of_read(const struct pending_read *pending, const char *name)
+{
+    struct call_trace *trace = rpc_call_trace(pending->call);
+    if (trace != NULL) {
+        call_trace_step(trace, name);
+    }
+}
+
+static bool read_answer(struct state_read *read, struct error *error)
+{
+    struct pending_read *pending = (struct pending_read *)read;
+    struct node *node = pending->node;
+    bool stale = read->consistency == READ_STALE;
+    step_of_read(pending, "read");
+    uint64_t age_ms = 0;
+    if (stale && !core_state_age(&node->core, &age_ms)) {
+        rpc_call_fail(pending->call, RPC_UNAVAILABLE,
+                      "this node has heard of no leader since it started, and can't tell how old "
+                      "its state is: ask another one, or again later");
+        pending_read_free(pending);
+        return true;
+    }
+    if (!may_see(pending)) {
+        pending_read_free(pending);
+        return true;
+    }
+    if (query_needs_view(pending->query)) {
+        view_query_start(node, pending->call, pending->query, &pending->request,
+                         stale ? &age_ms : NULL);
+        pending_read_free(pending);
+        return true;
+    }
+    const struct query_state state = {
+        .ledger = node->core.applier.ledger,
+        .applied_index = core_applied_index(&node->core),
+        .now_ms = core_ledger_now_ms(&node->core),
+        .age_ms = stale ? &age_ms : NULL,
+    };
+    enum query_outcome outcome = query_run(pending->query, &node->arena, &node->replies, &state,
+                                           buffer_bytes(&pending->request), &pending->reply, error);
+    switch (outcome) {
+    case QUERY_DONE:
+        rpc_call_reply_take(pending->call, &pending->reply);
+        break;
+    case QUERY_REFUSED:
+        rpc_call_fail(pending->call, RPC_INVALID_ARGUMENT, "%s", error->text);
+        break;
+    case QUERY_FAILED:
+        break; /* the process ends */
+    }
+    pending_read_free(pending);
+    return outcome != QUERY_FAILED;
+}
+
+static void read_failed(struct state_read *read, enum read_failure failure)
+{
+    struct pending_read *pending = (struct pending_read *)read;
+    switch (failure) {
+    case READ_UNANSWERED:
+        fail_not_executed(pending->node, pending->call);
+        break;
+    case READ_CANCELLED:
+        fail_cancelled(pending->call);
+        break;
+    case READ_TOO_EARLY:
+        rpc_call_fail(pending->call,
+                      rpc_call_deadline_ms(pending->call) != UINT64_MAX ? RPC_DEADLINE_EXCEEDED
+                                                                        : RPC_UNAVAILABLE,
+                      "log index %" PRIu64
+                      " was not reached in time, this node has applied %" PRIu64,
+                      read->index, core_applied_index(&pending->node->core));
+        break;
+    }
+    pending_read_free(pending);
+}
+
+static void read_cancelled(void *context, struct rpc_call *call)
+{
+    struct pending_read *pending = context;
+    (void)call;
+    pending->read.cancelled = true;
+}
+
+/* An index that the client has named may never come: it hears so just before it gives up. Another
+ * one is on its way here. */
+static uint64_t index_wait_end_ms(const struct node *node, const struct rpc_call *call,
+                                  uint64_t min_index)
+{
+    uint64_t now_ms = core_now_ms(&node->core);
+    uint64_t deadline_ms = rpc_call_deadline_ms(call);
+    if (deadline_ms == UINT64_MAX) {
+        return now_ms + INDEX_WAIT_MS;
+    }
+    if (min_index == 0) {
+        return 0;
+    }
+    uint64_t left_ms = deadline_ms > now_ms ? deadline_ms - now_ms : 0;
+    uint64_t early_ms = left_ms / 8 + CORE_UPKEEP_MS; /* which looks so often */
+    return now_ms + (left_ms > 2 * early_ms ? left_ms - early_ms : left_ms);
+}
+
+void pending_call_read(struct node *node, struct rpc_call *call, const struct query *query,
+                       const struct query_freshness *freshness, struct bytes request)
+{
+    static const struct state_read_ops ops = {.answer = read_answer, .failed = read_failed};
+    struct pending_read *pending = memory_zalloc(sizeof *pending);
+    *pending = (struct pending_read){
+        .read = {.ops = &ops,
+                 .consistency = freshness->consistency,
+                 .min_index = freshness->min_index,
+                 .until_ms = index_wait_end_ms(node, call, freshness->min_index),
+                 .bytes = request.len},
+        .node = node,
+        .call = call,
+        .query = query,
+    };
+    buffer_append_bytes(&pending->request, request);
+    step_of_read(pending, "confirm");
+    if (core_read(&node->core, &pending->read)) {
+        rpc_call_set_cancelled(call, read_cancelled, pending);
+        return;
+    }
+    refuse_full(call);
+    pending_read_free(pending);
+}
+
+/* ---- before anything is decoded ---- */
+
+static bool refused_if(struct rpc_call *call, bool is_full)
+{
+    if (is_full) {
+        refuse_full(call);
+    }
+    return is_full;
+}
+
+bool pending_call_refused_unread(struct node *node, struct rpc_call *call, size_t message_bytes,
+                                 uint32_t turn)
+{
+    struct error why;
+    if (disk_watch_refuses(node->core.disk_watch, &why)) {
+        rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s; nothing was executed", why.text);
+        return true;
+    }
+    return refused_if(call, proposer_is_full(node->core.proposer, turn, message_bytes));
+}
+
+bool pending_call_read_refused_unread(struct node *node, struct rpc_call *call,
+                                      size_t message_bytes)
+{
+    return refused_if(call, reads_is_full(node->core.reads, message_bytes));
+}

@@ -1,0 +1,305 @@
+/*
+ * backup_service.c - BeginBackup, ReadBackup and FinishBackup: a client copies this node's state.
+ *
+ * A backup begins as a linearizable read: once that may be answered, the state holds all that was
+ * acknowledged before the call, whichever node this is, and the checkpoint is taken. Parts leave at
+ * the rate of snapshots for other nodes, and out of the same bucket (bulk_sender.h): a backup takes
+ * no more of the network and the disk than an operator has allowed for both.
+ *
+ * Possible failures, each answered: no leader is known, or the node stops (UNAVAILABLE); another
+ * backup is under way, the disk is low, the backup is gone (FAILED_PRECONDITION); a second question
+ * before the first is answered (RESOURCE_EXHAUSTED).
+ */
+#include "backup_service.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "holdfast/v1/cluster.pb-c.h"
+#include "member_view.h"
+#include "node.h"
+#include "requests/message_check.h"
+#include "requests/proto_time.h"
+#include "requests/reply.h"
+#include "service.h"
+
+#define NAME_TEXT_BYTES 33
+
+/* The request, in the node's arena until the next one; NULL: answered. */
+static void *decode(struct node *node, struct rpc_call *call,
+                    const ProtobufCMessageDescriptor *descriptor, struct bytes message)
+{
+    struct error error;
+    if (!message_check(descriptor, message, &error)) {
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
+        return NULL;
+    }
+    arena_reset(&node->arena);
+    void *request =
+        protobuf_c_message_unpack(descriptor, &node->arena.allocator, message.len, message.data);
+    if (request == NULL) {
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s is malformed", descriptor->short_name);
+    }
+    return request;
+}
+
+static void reply(struct rpc_call *call, const ProtobufCMessage *message)
+{
+    struct buffer out = {0};
+    reply_pack(&out, message);
+    rpc_call_reply_take(call, &out);
+}
+
+/* Any text: what is no name names nothing. */
+static struct hash128 name_of(const char *text)
+{
+    char high[17];
+    size_t len = strlen(text);
+    if (len != NAME_TEXT_BYTES - 1 || strspn(text, "0123456789abcdef") != len) {
+        return (struct hash128){0};
+    }
+    snprintf(high, sizeof high, "%.16s", text);
+    return (struct hash128){.high = strtoull(high, NULL, 16), .low = strtoull(text + 16, NULL, 16)};
+}
+
+static void refuse(struct rpc_call *call, const struct error *why)
+{
+    rpc_call_fail(call,
+                  why->kind == ERROR_ARGUMENT ? RPC_INVALID_ARGUMENT : RPC_FAILED_PRECONDITION,
+                  "no backup: %s", why->text);
+}
+
+/* ---- BeginBackup ---- */
+
+struct backup_call {
+    struct state_read read;  /* first: what the reads give back is this */
+    struct backup_wait wait; /* after it */
+    struct node *node;
+    struct rpc_call *call;
+};
+
+static void reply_begun(const struct backup_call *begin)
+{
+    const struct backups *backups = begin->node->core.backups;
+    struct hash128 name = backups_name(backups);
+    const struct backup_description *description = backups_find(backups, name);
+    const struct checkpoint_list *list = &description->list;
+    char name_text[NAME_TEXT_BYTES];
+    char cluster_id[CLUSTER_ID_TEXT_BYTES];
+    Google__Protobuf__Timestamp taken_at;
+    Holdfast__V1__BackupFile *files = memory_alloc(list->count * sizeof *files);
+    Holdfast__V1__BackupFile **pointers = memory_alloc(list->count * sizeof *pointers);
+    for (size_t i = 0; i < list->count; i++) {
+        holdfast__v1__backup_file__init(&files[i]);
+        files[i].name = list->files[i].name;
+        files[i].size = list->files[i].size;
+        pointers[i] = &files[i];
+    }
+    snprintf(name_text, sizeof name_text, "%016" PRIx64 "%016" PRIx64, name.high, name.low);
+    Holdfast__V1__BeginBackupResponse response = HOLDFAST__V1__BEGIN_BACKUP_RESPONSE__INIT;
+    response.backup_id = name_text;
+    response.node_id = description->node_id;
+    response.cluster_id = cluster_id_text(cluster_id, description->cluster_id);
+    response.log_index = description->index;
+    response.taken_at = proto_time_to(&taken_at, description->taken_ms);
+    response.n_files = list->count;
+    response.files = pointers;
+    reply(begin->call, &response.base);
+    free((void *)pointers);
+    free(files);
+    log_info("backup", LOG_NUMBER("index", description->index),
+             LOG_NUMBER("bytes", description->list.bytes));
+}
+
+static void begin_ended(struct backup_wait *wait)
+{
+    struct backup_call *begin =
+        (struct backup_call *)(void *)((char *)wait - offsetof(struct backup_call, wait));
+    if (wait->ok) {
+        reply_begun(begin);
+    } else {
+        rpc_call_fail(begin->call, RPC_UNAVAILABLE, "no backup: %s", wait->error.text);
+    }
+    free(begin);
+}
+
+static bool begin_answer(struct state_read *read, struct error *error)
+{
+    struct backup_call *begin = (struct backup_call *)read;
+    struct error why = {0};
+    (void)error;
+    begin->wait.ended = begin_ended;
+    if (!backups_begin(begin->node->core.backups, &begin->wait, &why)) {
+        refuse(begin->call, &why);
+        free(begin);
+    }
+    return true;
+}
+
+static void begin_failed(struct state_read *read, enum read_failure failure)
+{
+    struct backup_call *begin = (struct backup_call *)read;
+    if (failure == READ_CANCELLED) {
+        rpc_call_fail(begin->call, RPC_CANCELLED, "cancelled before the backup began");
+    } else {
+        char words[256];
+        node_describe_leader(begin->node, words, sizeof words);
+        rpc_call_fail(begin->call, RPC_UNAVAILABLE, "no backup: %s", words);
+    }
+    free(begin);
+}
+
+static void begin_cancelled(void *context, struct rpc_call *call)
+{
+    struct backup_call *begin = context;
+    (void)call;
+    begin->read.cancelled = true;
+}
+
+void backup_service_begin(void *context, struct rpc_call *call, struct bytes message)
+{
+    static const struct state_read_ops ops = {.answer = begin_answer, .failed = begin_failed};
+    struct node *node = context;
+    if (decode(node, call, &holdfast__v1__begin_backup_request__descriptor, message) == NULL) {
+        return;
+    }
+    struct backup_call *begin = memory_zalloc(sizeof *begin);
+    begin->read.ops = &ops;
+    begin->node = node;
+    begin->call = call;
+    if (core_read(&node->core, &begin->read)) {
+        rpc_call_set_cancelled(call, begin_cancelled, begin);
+    } else {
+        begin_failed(&begin->read, READ_UNANSWERED);
+    }
+}
+
+/* ---- ReadBackup ---- */
+
+struct backup_part {
+    struct backup_wait wait; /* first: what ends is this */
+    struct node *node;
+    struct rpc_call *call;
+};
+
+static void part_free(struct backup_part *part)
+{
+    buffer_free(&part->wait.data);
+    free(part);
+}
+
+static void send_part(struct backup_part *part)
+{
+    Holdfast__V1__ReadBackupResponse response = HOLDFAST__V1__READ_BACKUP_RESPONSE__INIT;
+    response.data = (ProtobufCBinaryData){part->wait.data.len, part->wait.data.data};
+    token_bucket_take(&part->node->bulk_sender.bucket, uv_hrtime(), part->wait.data.len);
+    reply(part->call, &response.base);
+    part_free(part);
+}
+
+static void on_timer(uv_timer_t *timer);
+
+/* Now, or when the bucket allows. */
+static void let_leave(struct backup_part *part)
+{
+    struct backup_service *service = &part->node->backup;
+    uint64_t wait_ns = token_bucket_wait_ns(&part->node->bulk_sender.bucket, uv_hrtime());
+    service->waiting = NULL;
+    if (wait_ns == 0) {
+        send_part(part);
+    } else {
+        service->waiting = part;
+        uv_update_time(service->timer.loop);
+        uv_timer_start(&service->timer, on_timer, wait_ns / 1000000 + 1, 0);
+    }
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+    struct node *node = timer->data;
+    let_leave(node->backup.waiting);
+}
+
+static void part_ended(struct backup_wait *wait)
+{
+    struct backup_part *part = (struct backup_part *)wait;
+    if (wait->ok && !uv_is_closing((uv_handle_t *)&part->node->backup.timer)) {
+        let_leave(part);
+        return;
+    }
+    rpc_call_fail(part->call, wait->ok ? RPC_UNAVAILABLE : RPC_INTERNAL, "no backup: %s",
+                  wait->ok ? "this node is stopping" : wait->error.text);
+    part_free(part);
+}
+
+void backup_service_read(void *context, struct rpc_call *call, struct bytes message)
+{
+    struct node *node = context;
+    struct backups *backups = node->core.backups;
+    struct error why = {0};
+    const Holdfast__V1__ReadBackupRequest *request =
+        decode(node, call, &holdfast__v1__read_backup_request__descriptor, message);
+    if (request == NULL) {
+        return;
+    }
+    if (node->backup.waiting != NULL) {
+        rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "a part of the backup is on its way already");
+        return;
+    }
+    struct backup_part *part = memory_zalloc(sizeof *part);
+    part->wait.ended = part_ended;
+    part->node = node;
+    part->call = call;
+    if (!backups_read(backups, name_of(request->backup_id), request->file, request->offset,
+                      LIMIT_CHECKPOINT_PART_BYTES, &part->wait, &why)) {
+        refuse(call, &why);
+        part_free(part);
+    }
+}
+
+/* ---- FinishBackup ---- */
+
+void backup_service_finish(void *context, struct rpc_call *call, struct bytes message)
+{
+    struct node *node = context;
+    struct bytes description;
+    struct error why = {0};
+    const Holdfast__V1__FinishBackupRequest *request =
+        decode(node, call, &holdfast__v1__finish_backup_request__descriptor, message);
+    if (request == NULL) {
+        return;
+    }
+    Holdfast__V1__FinishBackupResponse response = HOLDFAST__V1__FINISH_BACKUP_RESPONSE__INIT;
+    if (request->abandon) {
+        backups_abandon(node->core.backups, name_of(request->backup_id));
+        reply(call, &response.base);
+        return;
+    }
+    if (!backups_finish(node->core.backups, name_of(request->backup_id), &description, &why)) {
+        refuse(call, &why);
+        return;
+    }
+    response.description =
+        (ProtobufCBinaryData){description.len, (uint8_t *)(uintptr_t)description.data};
+    reply(call, &response.base);
+}
+
+/* ---- life ---- */
+
+void backup_service_open(struct node *node)
+{
+    uv_timer_init(node->loop, &node->backup.timer);
+    node->backup.timer.data = node;
+}
+
+void backup_service_close(struct node *node, uv_close_cb closed)
+{
+    struct backup_part *waiting = node->backup.waiting;
+    if (waiting != NULL) {
+        rpc_call_fail(waiting->call, RPC_UNAVAILABLE, "no backup: this node is stopping");
+        part_free(waiting);
+        node->backup.waiting = NULL;
+    }
+    uv_close((uv_handle_t *)&node->backup.timer, closed);
+}

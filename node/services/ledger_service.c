@@ -1,0 +1,218 @@
+/*
+ * ledger_service.c - the way in. A command: leader -> admission -> proposer; follower -> the
+ * leader. A read: query -> the reads, on any node; but a follower that is far behind takes a
+ * linearizable one to the leader. The way is the same for every command, and for every read.
+ *
+ * Possible failures, each answered at once: INVALID_ARGUMENT (form), FAILED_PRECONDITION (a command
+ * of a later ledger version, or a ledger that is read-only), RESOURCE_EXHAUSTED (queue full),
+ * UNAVAILABLE (no leader known, one that has just begun, or a forwarded call reached a node that
+ * can't answer it).
+ */
+#include <stdio.h>
+
+#include "holdfast/v1/ledger.pb-c.h"
+#include "node.h"
+#include "peers.h"
+#include "requests/call_limits.h"
+#include "requests/message_check.h"
+#include "requests/pending_call.h"
+#include "requests/read_only.h"
+#include "requests/reply.h"
+#include "service.h"
+
+static void refuse_leaderless(const struct node *node, struct rpc_call *call)
+{
+    char words[256];
+    if (!peers_describe_outsider(node, words, sizeof words)) {
+        snprintf(words, sizeof words,
+                 "no leader is known: the cluster has no quorum, or is electing; nothing was "
+                 "executed, try again");
+    }
+    rpc_call_fail(call, RPC_UNAVAILABLE, "%s", words);
+}
+
+/* To the leader, which is another node; once at most. */
+static void pass_on(struct node *node, struct rpc_call *call, struct bytes message, bool is_read)
+{
+    const char *leader = forwarder_leader(node->forwarder);
+    if (leader == NULL) {
+        refuse_leaderless(node, call);
+    } else if (rpc_call_metadata(call, METADATA_FORWARDED) != NULL &&
+               access_is_undecided(node, call)) {
+        rpc_call_fail(call, RPC_UNAVAILABLE, "this node does not lead; nothing was executed");
+    } else if (rpc_call_metadata(call, METADATA_FORWARDED) != NULL) {
+        rpc_call_set_metadata(call, METADATA_LEADER, leader);
+        rpc_call_fail(call, RPC_UNAVAILABLE, "leadership has moved to %s; nothing was executed",
+                      leader);
+    } else if (!access_can_hand_on(node, call)) {
+        rpc_call_set_metadata(call, METADATA_LEADER, leader);
+        rpc_call_fail(call, RPC_UNAVAILABLE,
+                      "%s leads, and can't be told whose certificate this is, for nodes speak to "
+                      "each other without TLS: call it directly, or start them with --tls dial; "
+                      "nothing was executed",
+                      leader);
+    } else {
+        forwarder_forward(node->forwarder, call, message, is_read);
+    }
+}
+
+/* True: another node leads, and the command is taken care of. */
+static bool passed_on(struct node *node, struct rpc_call *call, struct bytes message)
+{
+    if (core_leads(&node->core)) {
+        return false;
+    }
+    pass_on(node, call, message, false);
+    return true;
+}
+
+/* A command of a later ledger version may be one of this version in a moment: a leader that has
+ * just begun has not applied its log yet, nor raised the ledger of a new cluster. */
+static void refuse_form(const struct node *node, struct rpc_call *call, const struct error *why)
+{
+    if (why->kind != ERROR_PRECONDITION) {
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", why->text);
+    } else if (core_can_serve(&node->core)) {
+        rpc_call_fail(call, RPC_FAILED_PRECONDITION, "%s", why->text);
+    } else {
+        rpc_call_fail(call, RPC_UNAVAILABLE,
+                      "the leader has just begun, and does not know the ledger's version yet; "
+                      "nothing was executed, try again");
+    }
+}
+
+typedef bool (*admit_function)(struct admission *admission, enum ledger_command_kind kind,
+                               struct bytes message, struct admitted *admitted,
+                               struct error *error);
+
+static void take_commands(struct node *node, struct rpc_call *call, struct bytes message,
+                          admit_function admit, enum pending_shape shape)
+{
+    struct access_judgement judgement = {.node = node};
+    if (passed_on(node, call, message)) {
+        return;
+    }
+    if (!core_leads_by_latest(&node->core)) {
+        pending_call_wait_for_latest(node, call, message,
+                                     shape == PENDING_BATCH ? ledger_service_execute
+                                                            : ledger_service_command);
+        return;
+    }
+    if (!access_caller(node, call, &judgement.caller)) {
+        return;
+    }
+    uint32_t turn = call_turn_of(node, call);
+    if (pending_call_refused_unread(node, call, message.len, turn)) {
+        return;
+    }
+    struct call_batch counting = call_batch_of(node, call);
+    const struct command_following following =
+        call_trace_follow(node, call, shape == PENDING_SINGLE);
+    struct admitted admitted = {.resent = rpc_call_was_sent_before(call),
+                                .turn = turn,
+                                .ledger_version = node->core.applier.facts.version,
+                                .follower =
+                                    tracer_is_on(node->tracer) ? &following.follower : NULL};
+    struct error error;
+    struct error read_only;
+    if (read_only_is_on(node, &read_only)) {
+        admitted.read_only = read_only.text;
+    }
+    if (counting.account != NULL && shape == PENDING_BATCH) {
+        admitted.count = call_batch_count;
+        admitted.counting = &counting;
+    }
+    if (judgement.caller != NULL) {
+        admitted.actor = bytes_of_string(judgement.caller->name);
+        admitted.judge = access_judge;
+        admitted.judgement = &judgement;
+    }
+    if (admit(node->admission, service_method_of(&node->service, call)->command, message, &admitted,
+              &error)) {
+        if (judgement.is_admins && shape == PENDING_BATCH) {
+            access_note_batch(node, call);
+        }
+        call_batch_take(&counting);
+        pending_call_propose(node, call, &admitted, shape);
+    } else if (counting.wait_ms > 0) {
+        rpc_call_set_pause(call, counting.wait_ms);
+        rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s", error.text);
+    } else if (judgement.status != RPC_OK) {
+        access_refuse(node, call, judgement.status, &error);
+    } else {
+        refuse_form(node, call, &error);
+    }
+    buffer_free(&admitted.encoded);
+}
+
+static bool admit_batch(struct admission *admission, enum ledger_command_kind kind,
+                        struct bytes message, struct admitted *admitted, struct error *error)
+{
+    (void)kind;
+    return admission_execute(admission, message, admitted, error);
+}
+
+void ledger_service_command(void *context, struct rpc_call *call, struct bytes message)
+{
+    take_commands(context, call, message, admission_command, PENDING_SINGLE);
+}
+
+void ledger_service_execute(void *context, struct rpc_call *call, struct bytes message)
+{
+    take_commands(context, call, message, admit_batch, PENDING_BATCH);
+}
+
+void ledger_service_read(void *context, struct rpc_call *call, struct bytes message)
+{
+    struct node *node = context;
+    const struct query *query = service_method_of(&node->service, call)->query;
+    struct query_freshness freshness;
+    struct error error;
+    if (access_is_undecided(node, call) && !core_leads(&node->core)) {
+        pass_on(node, call, message, true);
+        return;
+    }
+    const struct caller *caller;
+    if (!access_caller(node, call, &caller) ||
+        pending_call_read_refused_unread(node, call, message.len)) {
+        return;
+    }
+    if (!query_check(query, &node->arena, message, &freshness, &error)) {
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
+    } else if (freshness.consistency == READ_STALE) {
+        pending_call_read(node, call, query, &freshness, message);
+    } else if (!core_knows_leader(&node->core)) {
+        refuse_leaderless(node, call);
+    } else if (!core_leads(&node->core) && core_is_behind(&node->core) &&
+               forwarder_leader(node->forwarder) != NULL) {
+        pass_on(node, call, message, true);
+    } else {
+        pending_call_read(node, call, query, &freshness, message);
+    }
+}
+
+/* Nothing is read for it: who calls was found out at the door. */
+void ledger_service_identify(void *context, struct rpc_call *call, struct bytes message)
+{
+    struct node *node = context;
+    const struct caller *caller;
+    struct error error;
+    if (access_is_undecided(node, call) && !core_leads(&node->core)) {
+        pass_on(node, call, message, true);
+        return;
+    }
+    if (!access_caller(node, call, &caller)) {
+        return;
+    }
+    if (!message_check(&holdfast__v1__identify_request__descriptor, message, &error)) {
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
+        return;
+    }
+    struct buffer out = {0};
+    Holdfast__V1__IdentifyResponse response = HOLDFAST__V1__IDENTIFY_RESPONSE__INIT;
+    if (caller != NULL) {
+        response.user = (char *)(uintptr_t)caller->name;
+    }
+    reply_pack(&out, &response.base);
+    rpc_call_reply_take(call, &out);
+}

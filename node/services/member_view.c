@@ -1,0 +1,74 @@
+/*
+ * member_view.c - the members as this node sees them: who is connected is its own view; what a
+ * member has of the log, and when it was last heard from, only a leader knows.
+ */
+#include "member_view.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "core/membership/contacts.h"
+#include "core/time/timekeeping.h"
+
+const char *cluster_client_address(const struct node *node, uint64_t id)
+{
+    if (id == node->core.config.id) {
+        return node->options->advertise_client;
+    }
+    const char *address = id != 0 ? transport_client_address(node->transport, id) : NULL;
+    return address != NULL ? address : "";
+}
+
+char *cluster_id_text(char text[CLUSTER_ID_TEXT_BYTES], uint64_t id)
+{
+    snprintf(text, CLUSTER_ID_TEXT_BYTES, "%016" PRIx64, id);
+    return text;
+}
+
+static void fill_as_leader(const struct node *node, Holdfast__V1__Member *member)
+{
+    const struct core *core = &node->core;
+    if (member->node_id == core->config.id) {
+        struct replica_status status;
+        replica_status_get(core->replica, &status);
+        member->match_index = status.durable_index;
+        member->heard = true;
+        return;
+    }
+    member->match_index = replica_match_index(core->replica, member->node_id);
+    member->heard = contacts_age_ms(&core->contacts, member->node_id, core_now_ms(core),
+                                    &member->last_contact_ms);
+}
+
+void cluster_members_fill(const struct node *node, struct cluster_members *out)
+{
+    out->count = replica_members(node->core.replica, out->members, LIMIT_NODES);
+    for (size_t i = 0; i < out->count; i++) {
+        const struct replica_member *from = &out->members[i];
+        Holdfast__V1__Member *member = &out->messages[i];
+        holdfast__v1__member__init(member);
+        member->node_id = from->id;
+        member->role = from->role == REPLICA_VOTER ? HOLDFAST__V1__MEMBER__ROLE__VOTER
+                                                   : HOLDFAST__V1__MEMBER__ROLE__STANDBY;
+        /* protobuf-c's strings are not const; packing does not change them */
+        member->peer_address = (char *)(uintptr_t)from->address;
+        member->client_address = (char *)(uintptr_t)cluster_client_address(node, from->id);
+        member->connected =
+            from->id == node->core.config.id || transport_is_connected(node->transport, from->id);
+        if (core_leads(&node->core)) {
+            fill_as_leader(node, member);
+        }
+        if (core_clock_offset(&node->core, from->id, &member->clock_offset_ms)) {
+            member->clock_case = HOLDFAST__V1__MEMBER__CLOCK_CLOCK_OFFSET_MS;
+        }
+        out->pointers[i] = member;
+    }
+}
+
+bool cluster_allows_change(const struct node *node, const struct replica_change *change,
+                           struct error *why)
+{
+    struct replica_member members[LIMIT_NODES];
+    const struct contacts_view view = core_contacts_view(&node->core, members);
+    return contacts_allow_change(&node->core.contacts, &view, change, why);
+}

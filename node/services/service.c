@@ -1,0 +1,182 @@
+/*
+ * service.c - each method of the .proto files gets its path and its handler. With a method that has
+ * no handler no node starts: that is asserted; nor with one of which nobody has said who may call
+ * it.
+ */
+#include "service.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "grpc/reflection/v1/reflection.pb-c.h"
+#include "holdfast/v1/cluster.pb-c.h"
+#include "holdfast/v1/ledger.pb-c.h"
+#include "watch/watch.h"
+#include "wire_fields.h"
+
+static const struct cluster_method {
+    const char *name;
+    rpc_handler handler;
+    bool reads;
+} cluster_methods[] = {
+    {"Status", cluster_service_status, true},
+    {"Verify", cluster_service_verify, false}, /* it may write entries, and costs a whole read */
+    {"AddServer", cluster_service_add_server, false},
+    {"PromoteServer", cluster_service_promote_server, false},
+    {"RemoveServer", cluster_service_remove_server, false},
+    {"TransferLeadership", cluster_service_transfer_leadership, false},
+    {"TakeSnapshot", snapshot_service_take, false},
+    {"BeginBackup", backup_service_begin, false},
+    {"ReadBackup", backup_service_read, false},
+    {"FinishBackup", backup_service_finish, false},
+    {"RaiseLedgerVersion", upgrade_service_raise, false},
+};
+
+static void describe_cluster(const char *name, struct rpc_method *out)
+{
+    for (size_t i = 0; i < sizeof cluster_methods / sizeof cluster_methods[0]; i++) {
+        if (strcmp(cluster_methods[i].name, name) == 0) {
+            out->handler = cluster_methods[i].handler;
+            out->reads = cluster_methods[i].reads;
+        }
+    }
+}
+
+/* The number of Command's member with this request; 0: there is none. */
+static enum ledger_command_kind command_of(const ProtobufCMessageDescriptor *request)
+{
+    const ProtobufCMessageDescriptor *command = &holdfast__v1__command__descriptor;
+    for (unsigned i = 0; i < command->n_fields; i++) {
+        if (command->fields[i].descriptor == request) {
+            return (enum ledger_command_kind)command->fields[i].id;
+        }
+    }
+    return (enum ledger_command_kind)0;
+}
+
+static void describe_ledger(const ProtobufCMessageDescriptor *request, struct service_method *about,
+                            struct rpc_method *out)
+{
+    about->is_judged_late = true;
+    about->command = command_of(request);
+    about->query = query_of(request);
+    out->reads = about->query != NULL;
+    if (about->command != 0) {
+        out->handler = ledger_service_command;
+    } else if (about->query != NULL) {
+        out->handler = ledger_service_read;
+    } else if (request == &holdfast__v1__execute_request__descriptor) {
+        out->handler = ledger_service_execute;
+    } else if (request == &holdfast__v1__identify_request__descriptor) {
+        out->handler = ledger_service_identify;
+        out->reads = true;
+    } else if (request == &holdfast__v1__watch_request__descriptor) {
+        out->handler = watch_service_begin;
+        out->reads = true;
+        out->streams = true;
+    }
+}
+
+/* ---- verdicts ---- */
+
+#define VERDICT_FIELD 1
+
+/* Does its reply begin with a verdict? */
+static bool has_verdict(const ProtobufCMessageDescriptor *reply)
+{
+    const ProtobufCFieldDescriptor *field =
+        protobuf_c_message_descriptor_get_field(reply, VERDICT_FIELD);
+    return field != NULL && field->descriptor == &holdfast__v1__verdict__descriptor &&
+           field->label != PROTOBUF_C_LABEL_REPEATED;
+}
+
+/* Lists put their rows first, for these are written one by one. */
+static enum ledger_verdict find_verdict(struct bytes reply)
+{
+    struct wire_record record;
+    while (wire_take_record(&reply, &record)) {
+        if (record.id == VERDICT_FIELD) {
+            return (enum ledger_verdict)record.value;
+        }
+    }
+    return LEDGER_VERDICT_UNSPECIFIED;
+}
+
+static int verdict_http_status(struct bytes reply)
+{
+    return ledger_verdict_http_status(find_verdict(reply));
+}
+
+enum ledger_verdict service_verdict(const struct rpc_method *method, struct bytes reply)
+{
+    return method->http_status == verdict_http_status ? find_verdict(reply)
+                                                      : LEDGER_VERDICT_UNSPECIFIED;
+}
+
+/* ---- all of them ---- */
+
+static void add_methods(struct service *service, const ProtobufCServiceDescriptor *descriptor)
+{
+    for (unsigned i = 0; i < descriptor->n_methods; i++) {
+        const ProtobufCMethodDescriptor *method = &descriptor->methods[i];
+        struct service_method *about = &service->about[service->method_count];
+        int len =
+            snprintf(about->path, sizeof about->path, "/%s/%s", descriptor->name, method->name);
+        assert(len > 0 && (size_t)len < sizeof about->path);
+        struct rpc_method *out = &service->methods[service->method_count++];
+        *out = (struct rpc_method){
+            .path = about->path, .input = method->input, .output = method->output};
+        if (descriptor == &holdfast__v1__ledger__descriptor) {
+            describe_ledger(method->input, about, out);
+        } else {
+            describe_cluster(method->name, out);
+        }
+        out->http_status = has_verdict(method->output) ? verdict_http_status : NULL;
+        about->need = access_need_of(about->path);
+        assert(out->handler != NULL && "a method of the .proto files has no handler");
+        assert(about->need != NEED_UNSAID && "access/needs.c does not say who may call a method");
+    }
+}
+
+/* Tools ask for it under two names, and say the same. */
+static void add_reflection(struct service *service, const char *version)
+{
+    struct service_method *about = &service->about[service->method_count];
+    snprintf(about->path, sizeof about->path,
+             "/grpc.reflection.%s.ServerReflection/ServerReflectionInfo", version);
+    about->need = access_need_of(about->path);
+    assert(about->need != NEED_UNSAID);
+    service->methods[service->method_count++] = (struct rpc_method){
+        .path = about->path,
+        .handler = reflection_service_begin,
+        .input = &grpc__reflection__v1__server_reflection_request__descriptor,
+        .output = &grpc__reflection__v1__server_reflection_response__descriptor,
+        .takes_many = true,
+        .streams = true,
+        .reads = true,
+    };
+}
+
+struct service service_new(void)
+{
+    enum { REFLECTION_METHODS = 2 };
+    size_t count = holdfast__v1__ledger__descriptor.n_methods +
+                   holdfast__v1__cluster__descriptor.n_methods + REFLECTION_METHODS;
+    struct service service = {
+        .methods = memory_zalloc(count * sizeof *service.methods),
+        .about = memory_zalloc(count * sizeof *service.about),
+    };
+    add_methods(&service, &holdfast__v1__ledger__descriptor);
+    add_methods(&service, &holdfast__v1__cluster__descriptor);
+    add_reflection(&service, "v1");
+    add_reflection(&service, "v1alpha");
+    return service;
+}
+
+void service_free(struct service *service)
+{
+    free(service->methods);
+    free(service->about);
+    *service = (struct service){0};
+}

@@ -1,0 +1,341 @@
+/*
+ * metrics.c - the page, part by part. A metric has its line here and nowhere else; each is in the
+ * manual's table (docs/operations.md), which a test holds against the page.
+ */
+#include "metrics.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "build.h"
+#include "core/time/timekeeping.h"
+#include "daemon/process_figures.h"
+#include "holdfast/v1/ledger.pb-c.h"
+#include "node.h"
+#include "peers.h"
+#include "services/member_view.h"
+
+void metrics_open(struct node *node)
+{
+    node->metrics = (struct metrics){
+        .call_times =
+            call_times_new(node->service.methods, node->service.method_count, LEDGER_VERDICTS),
+        .started_ms = build_wall_ms(),
+    };
+}
+
+void metrics_close(struct node *node)
+{
+    call_times_free(node->metrics.call_times);
+}
+
+void metrics_count_call(void *context, const struct rpc_call_outcome *outcome)
+{
+    struct node *node = context;
+    const struct rpc_method *method = &node->service.methods[outcome->method];
+    call_times_add(node->metrics.call_times, outcome, service_verdict(method, outcome->reply),
+                   uv_now(node->loop));
+    access_note_outcome(node, outcome);
+}
+
+/* ---- the process ---- */
+
+static void tell_process(const struct node *node, struct metrics_text *text)
+{
+    char id[24];
+    char cluster_id[CLUSTER_ID_TEXT_BYTES];
+    snprintf(id, sizeof id, "%" PRIu64, node->options->id);
+    metric_begin(text, METRIC_GAUGE, "holdfast_build_info", "Who this is; always 1.");
+    metric_label(text, "version", HOLDFAST_VERSION);
+    metric_label(text, "cluster", cluster_id_text(cluster_id, node->core.cluster_id));
+    metric_label(text, "node", id);
+    metric_number(text, 1);
+    process_tell(text, node->metrics.started_ms);
+    metric_begin(text, METRIC_COUNTER, "holdfast_loop_cpu_seconds_total",
+                 "Time that the loop's thread has computed: at one second a second it is full.");
+    metric_ms(text, (int64_t)(node->turn_cpu_ns / 1000000));
+    metric_begin(text, METRIC_HISTOGRAM, "holdfast_loop_turn_duration_seconds",
+                 "Turns of the loop: while one lasts, no call and no peer is heard.");
+    metric_durations(text, &node->metrics.turns);
+    tracer_tell(node->tracer, text);
+}
+
+/* ---- Raft ---- */
+
+static void tell_raft(const struct node *node, const struct replica_status *status,
+                      struct metrics_text *text)
+{
+    metric_gauge(text, "holdfast_serving", "1: this node serves, or passes on to one that does.",
+                 node->serving);
+    metric_gauge(text, "holdfast_raft_leader", "1: this node leads.",
+                 status->state == REPLICA_LEADER);
+    metric_gauge(text, "holdfast_raft_leader_id", "The node that leads; 0: none is known.",
+                 status->leader_id);
+    metric_gauge(text, "holdfast_raft_term", "The latest term: each election begins one.",
+                 status->term);
+    metric_gauge(text, "holdfast_raft_last_index", "The last entry of this node's log.",
+                 status->last_index);
+    metric_gauge(text, "holdfast_raft_commit_index", "The last entry that a majority has.",
+                 status->commit_index);
+    metric_gauge(text, "holdfast_raft_applied_index", "The last entry that is in the state.",
+                 status->applied_index);
+}
+
+/* Each false: that is not known of the member. */
+
+static bool get_voter(const struct replica_status *status, const Holdfast__V1__Member *member,
+                      int64_t *value)
+{
+    (void)status;
+    *value = member->role == HOLDFAST__V1__MEMBER__ROLE__VOTER;
+    return true;
+}
+
+static bool get_connected(const struct replica_status *status, const Holdfast__V1__Member *member,
+                          int64_t *value)
+{
+    (void)status;
+    *value = member->connected;
+    return true;
+}
+
+static bool get_clock_offset(const struct replica_status *status,
+                             const Holdfast__V1__Member *member, int64_t *value)
+{
+    (void)status;
+    *value = member->clock_offset_ms;
+    return member->clock_case == HOLDFAST__V1__MEMBER__CLOCK_CLOCK_OFFSET_MS;
+}
+
+static bool get_lag(const struct replica_status *status, const Holdfast__V1__Member *member,
+                    int64_t *value)
+{
+    *value = (int64_t)(status->last_index - member->match_index);
+    return status->state == REPLICA_LEADER;
+}
+
+static bool get_silence(const struct replica_status *status, const Holdfast__V1__Member *member,
+                        int64_t *value)
+{
+    *value = (int64_t)member->last_contact_ms;
+    return status->state == REPLICA_LEADER && member->heard;
+}
+
+static void tell_members(const struct node *node, const struct replica_status *status,
+                         struct metrics_text *text)
+{
+    static const struct {
+        const char *name;
+        const char *help;
+        bool (*get)(const struct replica_status *status, const Holdfast__V1__Member *member,
+                    int64_t *value);
+        bool is_time;
+    } metrics[] = {
+        {"holdfast_member_voter", "1: the member has a vote; 0: it is a standby.", get_voter,
+         false},
+        {"holdfast_member_connected", "1: this node has a connection to the member.", get_connected,
+         false},
+        {"holdfast_member_clock_offset_seconds",
+         "How far the member's wall clock is ahead of this node's.", get_clock_offset, true},
+        {"holdfast_member_lag_entries",
+         "Entries of the log that the member is not known to have; told by the leader.", get_lag,
+         false},
+        {"holdfast_member_silence_seconds",
+         "Since the member was last heard from; told by the leader.", get_silence, true},
+    };
+    struct cluster_members members;
+    cluster_members_fill(node, &members);
+    for (size_t i = 0; i < sizeof metrics / sizeof metrics[0]; i++) {
+        metric_begin(text, METRIC_GAUGE, metrics[i].name, metrics[i].help);
+        for (size_t j = 0; j < members.count; j++) {
+            char id[24];
+            int64_t value;
+            if (!metrics[i].get(status, &members.messages[j], &value)) {
+                continue;
+            }
+            snprintf(id, sizeof id, "%" PRIu64, members.messages[j].node_id);
+            metric_label(text, "member", id);
+            if (metrics[i].is_time) {
+                metric_ms(text, value);
+            } else {
+                metric_number(text, (uint64_t)value);
+            }
+        }
+    }
+}
+
+/* ---- log, disk, state ---- */
+
+static void tell_disk(const struct node *node, struct metrics_text *text)
+{
+    const struct core *core = &node->core;
+    struct error why;
+    uint64_t free_bytes;
+    int64_t snapshot_ms = snapshots_taken_ms(core->snapshots);
+    metric_gauge(text, "holdfast_log_bytes", "What the log takes on the disk.",
+                 log_store_disk_bytes(core->log));
+    metric_gauge(text, "holdfast_log_entries", "Entries that the log holds.",
+                 log_store_last_index(core->log) + 1 - log_store_first_index(core->log));
+    const struct durations writes = log_writer_times(node->log_writer);
+    metric_begin(text, METRIC_HISTOGRAM, "holdfast_log_write_duration_seconds",
+                 "Writes to the log, each until the disk has it.");
+    metric_durations(text, &writes);
+    metric_gauge(text, "holdfast_snapshot_index", "Up to where the last snapshot goes; 0: none.",
+                 snapshots_stored_index(core->snapshots));
+    metric_gauge_ms(text, "holdfast_snapshot_timestamp_seconds",
+                    "When this process took or fetched its last snapshot; Unix time, 0: never.",
+                    snapshot_ms);
+    if (disk_watch_free_bytes(core->disk_watch, &free_bytes)) {
+        metric_gauge(text, "holdfast_disk_free_bytes", "Free where the data directory is.",
+                     free_bytes);
+    }
+    metric_gauge(text, "holdfast_disk_reserve_bytes",
+                 "With less than this free, commands are refused.",
+                 node->options->disk_reserve_bytes);
+    metric_gauge(text, "holdfast_refuses_commands",
+                 "1: this node refuses commands, or would if it led; Status says why.",
+                 peers_miss_us(node, &why) || disk_watch_refuses(core->disk_watch, &why));
+}
+
+static void tell_state(const struct node *node, struct metrics_text *text)
+{
+    const struct core *core = &node->core;
+    const struct ledger_facts *facts = &core->applier.facts;
+    const struct metrics *metrics = &node->metrics;
+    char clock_warning[CLOCK_WARNING_BYTES];
+    struct digests_status digests;
+    core_clock_warning(core, clock_warning);
+    digests_status_get(core->digests, &digests);
+    metric_gauge(text, "holdfast_clock_wrong",
+                 "1: something is wrong with this node's clock; Status says what.",
+                 clock_warning[0] != '\0');
+    /* env_open_state has opened it as one. */
+    metric_gauge(text, "holdfast_state_bytes", "What the state takes on the disk.",
+                 state_db_file_bytes(core->applier.state.state));
+    metric_begin(text, METRIC_COUNTER, "holdfast_state_slowed_seconds_total",
+                 "Time by which commits were slowed, so that the merging of files keeps up.");
+    metric_ms(text, (int64_t)(state_db_slowed_us(core->applier.state.state) / 1000));
+    metric_gauge_ms(text, "holdfast_ledger_time_seconds", "The ledger's time; Unix time.",
+                    facts->time_ms);
+    metric_gauge(text, "holdfast_ledger_version", "The version of the ledger's rules.",
+                 facts->version);
+    metric_gauge(text, "holdfast_history_waits",
+                 "1: history is kept beyond its time, for it has not been exported.",
+                 facts->history_waits);
+    metric_gauge(
+        text, "holdfast_read_only",
+        "1: commands are refused, for the setting read_only is on; Status says who wants it.",
+        facts->is_read_only);
+    metric_gauge(text, "holdfast_states_differ",
+                 "1: the members' states differ, and no majority agrees; told by the leader.",
+                 digests.alarm[0] != '\0');
+    metric_gauge(text, "holdfast_states_compared_index",
+                 "Where the members' states were compared last; told by the leader, else 0.",
+                 digests.compared_index);
+    metric_gauge(text, "holdfast_audit_violations",
+                 "Broken rules that the last audit of this node's state has found.",
+                 metrics->audit_violations);
+    metric_gauge_ms(text, "holdfast_audit_timestamp_seconds",
+                    "When this process's state was audited last; Unix time, 0: never.",
+                    metrics->audited_ms);
+}
+
+/* ---- the shop's own ---- */
+
+/* Of the kinds of changes: the last one is a Watch's own. */
+static bool is_change(int op)
+{
+    return op != HOLDFAST__V1__HISTORY_ROW__OP__OP_UNSPECIFIED &&
+           op != HOLDFAST__V1__HISTORY_ROW__OP__EXPIRING;
+}
+
+static bool has_units(int op)
+{
+    return is_change(op) && !history_op_is_alarm((enum history_op)op);
+}
+
+/* A sample for each kind that has some. */
+static void tell_kinds(const uint64_t counts[HISTORY_KINDS], bool (*has)(int op),
+                       struct metrics_text *text)
+{
+    const ProtobufCEnumDescriptor *kinds = &holdfast__v1__history_row__op__descriptor;
+    for (unsigned i = 0; i < kinds->n_values; i++) {
+        if (has(kinds->values[i].value)) {
+            metric_label(text, "kind", kinds->values[i].name);
+            metric_number(text, counts[kinds->values[i].value]);
+        }
+    }
+}
+
+static void tell_shop(const struct node *node, struct metrics_text *text)
+{
+    const struct applied_tally *tally = &node->core.applier.tally;
+    const struct hot_sku *hot;
+    size_t hot_count = hot_skus_get(admission_hot_skus(node->admission), &hot);
+    metric_begin(text, METRIC_COUNTER, "holdfast_stock_changes_total",
+                 "Changes of stocks that this node has applied, by their kind in the history.");
+    tell_kinds(tally->moves.changes, is_change, text);
+    metric_begin(text, METRIC_COUNTER, "holdfast_stock_units_total",
+                 "The units that these changes are about.");
+    tell_kinds(tally->moves.units, has_units, text);
+    metric_begin(text, METRIC_COUNTER, "holdfast_commands_total",
+                 "Commands that this node has applied, without repetitions.");
+    for (int verdict = LEDGER_OK; verdict < LEDGER_VERDICTS; verdict++) {
+        metric_label(text, "verdict", ledger_verdict_name((enum ledger_verdict)verdict));
+        metric_number(text, tally->verdicts[verdict]);
+    }
+    metric_begin(text, METRIC_GAUGE, "holdfast_hot_sku_orders",
+                 "Orders of the last minute that asked for the SKU; told by the leader.");
+    for (size_t i = 0; i < hot_count; i++) {
+        metric_label(text, "sku", hot[i].sku);
+        metric_number(text, hot[i].orders);
+    }
+}
+
+/* ---- queues ---- */
+
+static void tell_queues(const struct node *node, struct metrics_text *text)
+{
+    const struct core *core = &node->core;
+    struct transport_statistics peers;
+    transport_statistics_get(node->transport, &peers);
+    metric_gauge(text, "holdfast_waiting_commands", "Commands that wait for their log entry.",
+                 proposer_waiting(core->proposer));
+    metric_gauge(text, "holdfast_waiting_commands_limit", "More are refused.",
+                 LIMIT_WAITING_COMMANDS);
+    metric_gauge(text, "holdfast_waiting_reads", "Reads that wait for their answer.",
+                 reads_waiting(core->reads));
+    metric_gauge(text, "holdfast_waiting_reads_limit", "More are refused.", LIMIT_WAITING_READS);
+    metric_gauge(text, "holdfast_peer_queued_bytes", "What waits to be sent to other nodes.",
+                 peers.queued_bytes);
+    metric_counter(text, "holdfast_peer_sent_bytes_total", "Sent to other nodes.",
+                   peers.bytes_sent);
+    metric_counter(text, "holdfast_peer_received_bytes_total", "Received from other nodes.",
+                   peers.bytes_received);
+    metric_counter(text, "holdfast_peer_dropped_messages_total",
+                   "Messages to other nodes that found no connection, or a full queue.",
+                   peers.frames_dropped);
+}
+
+static const char *verdict_name(size_t verdict)
+{
+    return ledger_verdict_name((enum ledger_verdict)verdict);
+}
+
+void metrics_page(void *context, struct buffer *out)
+{
+    struct node *node = context;
+    struct replica_status status;
+    struct metrics_text text = metrics_text_begin(out);
+    replica_status_get(node->core.replica, &status);
+    tell_process(node, &text);
+    tell_raft(node, &status, &text);
+    tell_members(node, &status, &text);
+    tell_disk(node, &text);
+    tell_state(node, &text);
+    tell_shop(node, &text);
+    call_times_tell(node->metrics.call_times, verdict_name, &text);
+    rpc_server_tell(node->server, &text);
+    tell_queues(node, &text);
+    metrics_text_end(&text);
+}

@@ -1,0 +1,87 @@
+/*
+ * watch_batch.c - see watch_batch.h. What can fail: the state.
+ */
+#include "watch_batch.h"
+
+#include <assert.h>
+
+#include "requests/reply.h"
+
+void watch_batch_free(struct watch_batch *batch)
+{
+    buffer_free(&batch->texts);
+    buffer_free(&batch->events);
+}
+
+static size_t keep_text(struct watch_batch *batch, struct bytes text)
+{
+    size_t at = batch->texts.len;
+    buffer_append_bytes(&batch->texts, text);
+    return at;
+}
+
+static bool add_change(void *context, struct ledger_position at, struct bytes sku,
+                       uint32_t warehouse)
+{
+    struct watch_batch *batch = context;
+    assert(batch->count < LIMIT_CHANGES_PER_RECORD);
+    batch->changes[batch->count++] = (struct watch_change){
+        .at = at, .sku_at = keep_text(batch, sku), .sku_len = sku.len, .warehouse = warehouse};
+    return true;
+}
+
+bool watch_batch_reach(struct watch_batch *batch, struct ledger *ledger, uint64_t applied_index,
+                       struct ledger_position at, bool *is_kept, struct error *error)
+{
+    *is_kept = true;
+    if (!ledger_position_is_before(at, batch->from) && ledger_position_is_before(at, batch->to)) {
+        return true;
+    }
+    batch->from = at;
+    batch->to = at;
+    batch->count = 0;
+    buffer_clear(&batch->texts);
+    buffer_clear(&batch->events);
+    *is_kept = !ledger_position_is_before(at, ledger_oldest_change(ledger));
+    if (!*is_kept) {
+        return true;
+    }
+    if (!ledger_name_changes(ledger, &batch->to, add_change, batch, error)) {
+        return false;
+    }
+    if (batch->count == 0) {
+        batch->to = (struct ledger_position){applied_index + 1, 0};
+    }
+    return true;
+}
+
+bool watch_batch_load(struct watch_batch *batch, struct ledger *ledger, struct watch_change *change,
+                      struct arena *arena, bool *is_kept, struct error *error)
+{
+    struct history_record row;
+    struct bytes sku = watch_batch_text(batch, change->sku_at, change->sku_len);
+    *is_kept = true;
+    if (change->is_loaded) {
+        return true;
+    }
+    if (!ledger_get_change(ledger, change->at, sku, change->warehouse, &row, is_kept, error)) {
+        return false;
+    }
+    if (!*is_kept) {
+        return true;
+    }
+    arena_reset(arena);
+    Holdfast__V1__WatchEvent *event = reply_event(arena, sku, change->warehouse, &row);
+    change->op = row.op;
+    change->order_at = keep_text(batch, row.order_id);
+    change->order_len = row.order_id.len;
+    if (!reply_add_other_end(ledger, bytes_of_string(event->sku), change->warehouse, event->change,
+                             error)) {
+        return false;
+    }
+    change->event_at = batch->events.len;
+    reply_pack(&batch->events, &event->base);
+    change->event_len = batch->events.len - change->event_at;
+    change->is_loaded = true;
+    return true;
+}

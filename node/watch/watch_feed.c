@@ -1,0 +1,202 @@
+/*
+ * watch_feed.c - what a reader is given: the changes after its position, those that fit its
+ * request; holds that end soon; and where it stands, if there was nothing else for a while.
+ *
+ * What is sent moves the position, what was not taken does not: so nothing is sent twice, and
+ * nothing left out. What can fail: the state.
+ */
+#include <stdlib.h>
+
+#include "core/time/timekeeping.h"
+#include "node.h"
+#include "query/page_token.h"
+#include "requests/proto_time.h"
+#include "requests/reply.h"
+#include "watch_filter.h"
+#include "watch_position.h"
+
+/* Holds that one reader is told of at a time. */
+#define HOLDS_AT_ONCE 32
+
+/* False: the client does not take it. */
+static bool send_event(struct watch *watch, struct ledger_position next, const char *expiring,
+                       struct bytes event)
+{
+    struct watches *watches = &watch->node->watches;
+    const struct watch_position position = {watch->node->core.cluster_id, next, expiring};
+    Holdfast__V1__WatchEvent head = HOLDFAST__V1__WATCH_EVENT__INIT;
+    buffer_clear(&watches->position);
+    buffer_clear(&watches->event);
+    watch_position_write(&watches->position, &position);
+    head.position = (char *)watches->position.data;
+    reply_pack(&watches->event, &head.base);
+    buffer_append_bytes(&watches->event, event); /* its other fields: one message together */
+    if (!rpc_call_send(watch->call, buffer_bytes(&watches->event))) {
+        return false;
+    }
+    watch->told_ms = core_now_ms(&watch->node->core);
+    return true;
+}
+
+/* ---- changes ---- */
+
+static bool wants(const struct watch *watch, const struct watch_change *change)
+{
+    const struct watch_batch *batch = &watch->node->watches.batch;
+    return watch_wants_change(watch->request, change->op,
+                              watch_batch_text(batch, change->order_at, change->order_len));
+}
+
+static enum watch_fed feed_changes(struct watch *watch, struct error *error)
+{
+    struct node *node = watch->node;
+    struct ledger *ledger = node->core.applier.ledger;
+    struct watch_batch *batch = &node->watches.batch;
+    uint64_t applied_index = core_applied_index(&node->core);
+    if (watch->next.index > applied_index) {
+        return WATCH_FED_ALL;
+    }
+    bool is_kept;
+    if (!watch_batch_reach(batch, ledger, applied_index, watch->next, &is_kept, error)) {
+        return WATCH_FAILED;
+    }
+    if (!is_kept) {
+        return WATCH_GONE;
+    }
+    for (size_t i = 0; i < batch->count; i++) {
+        struct watch_change *change = &batch->changes[i];
+        struct bytes sku = watch_batch_text(batch, change->sku_at, change->sku_len);
+        const struct ledger_position behind = {change->at.index, change->at.sub + 1};
+        if (ledger_position_is_before(change->at, watch->next) ||
+            !watch_wants_stock(watch->request, sku, change->warehouse)) {
+            continue;
+        }
+        if (!watch_batch_load(batch, ledger, change, &node->replies, &is_kept, error)) {
+            return WATCH_FAILED;
+        }
+        if (!is_kept) {
+            return WATCH_GONE;
+        }
+        if (wants(watch, change) &&
+            !send_event(watch, behind, watch->expiring,
+                        bytes_of(batch->events.data + change->event_at, change->event_len))) {
+            watch->next = change->at;
+            return WATCH_FULL;
+        }
+    }
+    watch->next = batch->to;
+    return watch->next.index > applied_index ? WATCH_FED_ALL : WATCH_FED_SOME;
+}
+
+/* ---- holds that end soon ---- */
+
+struct look {
+    struct watch *watch;
+    unsigned holds;
+    bool is_full;
+};
+
+static void go_behind(struct watch *watch, const char *cursor)
+{
+    free(watch->expiring);
+    watch->expiring = memory_strdup(cursor);
+}
+
+static bool visit_hold(void *context, struct bytes order_id, const struct order_record *order,
+                       struct bytes cursor)
+{
+    struct look *look = context;
+    struct watch *watch = look->watch;
+    struct arena *arena = &watch->node->replies;
+    arena_reset(arena);
+    const char *text = page_token_encode(arena, cursor);
+    if (watch_wants_hold(watch->request, order_id, order)) {
+        struct buffer event = {0};
+        reply_pack(&event, &reply_expiring(arena, order_id, order)->base);
+        look->is_full = !send_event(watch, watch->next, text, buffer_bytes(&event));
+        buffer_free(&event);
+        if (look->is_full) {
+            return false;
+        }
+    }
+    go_behind(watch, text);
+    return ++look->holds < HOLDS_AT_ONCE;
+}
+
+static enum watch_fed feed_holds(struct watch *watch, struct error *error)
+{
+    struct node *node = watch->node;
+    struct look look = {.watch = watch};
+    struct buffer stopped = {0};
+    const struct ledger_order_filter filter = {
+        .state = ORDER_ACTIVE,
+        .expires_before_ms = core_ledger_time_ms(&node->core) + watch->ahead_ms,
+    };
+    arena_reset(&node->arena);
+    bool listed = ledger_list_orders(node->core.applier.ledger, &filter,
+                                     page_token_decode(&node->arena, watch->expiring), visit_hold,
+                                     &look, &stopped, error);
+    bool is_cut = stopped.len > 0 || look.holds == HOLDS_AT_ONCE;
+    buffer_free(&stopped);
+    if (!listed) {
+        return error->kind == ERROR_ARGUMENT ? WATCH_REFUSED : WATCH_FAILED;
+    }
+    if (look.is_full) {
+        return WATCH_FULL;
+    }
+    if (is_cut) {
+        return WATCH_FED_SOME;
+    }
+    watch->looked_ms = core_now_ms(&node->core);
+    return WATCH_FED_ALL;
+}
+
+/* ---- all of it ---- */
+
+static bool looks_for_holds(const struct watch *watch, uint64_t now_ms)
+{
+    return watch->ahead_ms != 0 && now_ms >= watch->looked_ms + WATCH_LOOK_MS;
+}
+
+static bool is_quiet(const struct watch *watch, uint64_t now_ms)
+{
+    return now_ms >= watch->told_ms + WATCH_QUIET_MS;
+}
+
+bool watch_is_due(const struct watch *watch, uint64_t now_ms)
+{
+    return is_quiet(watch, now_ms) || looks_for_holds(watch, now_ms);
+}
+
+/* With the age of the state: whoever gets nothing else knows by it that nothing is missing. While
+ * there is more to look at that can't be said. */
+static bool tell_place(struct watch *watch, bool has_all)
+{
+    uint64_t age_ms;
+    Google__Protobuf__Duration age;
+    Holdfast__V1__WatchEvent event = HOLDFAST__V1__WATCH_EVENT__INIT;
+    struct buffer packed = {0};
+    if (has_all && core_state_age(&watch->node->core, &age_ms)) {
+        event.age = proto_duration_to(&age, age_ms);
+    }
+    reply_pack(&packed, &event.base);
+    bool sent = send_event(watch, watch->next, watch->expiring, buffer_bytes(&packed));
+    buffer_free(&packed);
+    return sent;
+}
+
+enum watch_fed watch_feed(struct watch *watch, struct error *error)
+{
+    uint64_t now_ms = core_now_ms(&watch->node->core);
+    enum watch_fed fed = feed_changes(watch, error);
+    enum watch_fed holds = WATCH_FED_ALL;
+    if ((fed == WATCH_FED_SOME || fed == WATCH_FED_ALL) && looks_for_holds(watch, now_ms)) {
+        holds = feed_holds(watch, error);
+        fed = holds == WATCH_FED_ALL ? fed : holds;
+    }
+    if ((fed == WATCH_FED_SOME || fed == WATCH_FED_ALL) && is_quiet(watch, now_ms) &&
+        !tell_place(watch, fed == WATCH_FED_ALL)) {
+        return WATCH_FULL;
+    }
+    return fed;
+}

@@ -1,0 +1,120 @@
+/*
+ * watch_filter.c - lists of a request are short (LIMIT_WATCHED) and are gone through.
+ */
+#include "watch_filter.h"
+
+#include "base/limits.h"
+#include "requests/proto_time.h"
+
+static bool is_text(struct bytes bytes, const char *text)
+{
+    return bytes_equal(bytes, bytes_of_string(text));
+}
+
+static bool wants_op(const Holdfast__V1__WatchRequest *request, Holdfast__V1__HistoryRow__Op op)
+{
+    for (size_t i = 0; i < request->n_ops; i++) {
+        if (request->ops[i] == op) {
+            return true;
+        }
+    }
+    return request->n_ops == 0;
+}
+
+static bool check_count(const char *field, size_t count, struct error *error)
+{
+    return count <= LIMIT_WATCHED ||
+           error_set(error, "%s has %zu entries: at most %d", field, count, LIMIT_WATCHED);
+}
+
+static bool check_id(const char *field, const char *id, size_t least, struct error *error)
+{
+    size_t len = strlen(id);
+    return (len >= least && len <= LIMIT_ID_BYTES) ||
+           error_set(error, "%s has %zu bytes: %zu to %d are allowed", field, len, least,
+                     LIMIT_ID_BYTES);
+}
+
+static bool check_ahead(const Holdfast__V1__WatchRequest *request, int64_t *ahead_ms,
+                        struct error *error)
+{
+    const Google__Protobuf__Duration *ahead = request->expiring_ahead;
+    const int64_t most_ms = INT64_C(86400000) * LIMIT_TTL_DAYS;
+    *ahead_ms = 0;
+    if (ahead != NULL &&
+        !proto_duration_from(ahead->seconds, ahead->nanos, "expiring_ahead", ahead_ms, error)) {
+        return false;
+    }
+    if (ahead != NULL && (*ahead_ms < 1 || *ahead_ms > most_ms)) {
+        return error_set(error, "expiring_ahead is to be from 1 ms to %d days", LIMIT_TTL_DAYS);
+    }
+    if (!wants_op(request, HOLDFAST__V1__HISTORY_ROW__OP__EXPIRING)) {
+        return ahead == NULL || error_set(error, "expiring_ahead is given, and ops lacks EXPIRING");
+    }
+    return ahead != NULL || request->n_ops == 0 ||
+           error_set(error, "EXPIRING needs expiring_ahead: how long before the end");
+}
+
+bool watch_filter_check(const Holdfast__V1__WatchRequest *request, int64_t *ahead_ms,
+                        struct error *error)
+{
+    if (!check_count("skus", request->n_skus, error) ||
+        !check_count("warehouses", request->n_warehouses, error) ||
+        !check_count("ops", request->n_ops, error) ||
+        !check_id("sku_prefix", request->sku_prefix, 0, error) ||
+        !check_id("order_id", request->order_id, 0, error) ||
+        !check_ahead(request, ahead_ms, error)) {
+        return false;
+    }
+    for (size_t i = 0; i < request->n_skus; i++) {
+        if (!check_id("sku", request->skus[i], 1, error)) {
+            return error_wrap(error, "skus[%zu]", i);
+        }
+    }
+    return !request->from_oldest || request->position[0] == '\0' ||
+           error_set(error, "position and from_oldest are both given: one of them says where to "
+                            "begin");
+}
+
+static bool wants_sku(const Holdfast__V1__WatchRequest *request, struct bytes sku)
+{
+    struct bytes prefix = bytes_of_string(request->sku_prefix);
+    if (prefix.len > 0 && bytes_begin_with(sku, prefix)) {
+        return true;
+    }
+    for (size_t i = 0; i < request->n_skus; i++) {
+        if (is_text(sku, request->skus[i])) {
+            return true;
+        }
+    }
+    return prefix.len == 0 && request->n_skus == 0;
+}
+
+bool watch_wants_stock(const Holdfast__V1__WatchRequest *request, struct bytes sku,
+                       uint32_t warehouse)
+{
+    bool wanted = request->n_warehouses == 0;
+    for (size_t i = 0; i < request->n_warehouses && !wanted; i++) {
+        wanted = warehouse == ledger_warehouse(request->warehouses[i]);
+    }
+    return wanted && wants_sku(request, sku);
+}
+
+bool watch_wants_change(const Holdfast__V1__WatchRequest *request, enum history_op op,
+                        struct bytes order_id)
+{
+    return wants_op(request, (Holdfast__V1__HistoryRow__Op)op) &&
+           (request->order_id[0] == '\0' ||
+            (history_op_is_of_order(op) && is_text(order_id, request->order_id)));
+}
+
+bool watch_wants_hold(const Holdfast__V1__WatchRequest *request, struct bytes order_id,
+                      const struct order_record *order)
+{
+    bool wanted = false;
+    for (uint32_t i = 0; i < order->line_count && !wanted; i++) {
+        wanted = order_line_open(&order->lines[i]) > 0 &&
+                 watch_wants_stock(request, order->lines[i].sku, order->lines[i].warehouse);
+    }
+    return wanted && (request->order_id[0] == '\0' || is_text(order_id, request->order_id));
+}

@@ -1,0 +1,80 @@
+/*
+ * watch_position.c - the text is read as strictly as it is written: one position has one text.
+ */
+#include "watch_position.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "query/page_token.h"
+
+#define CLUSTER_DIGITS 16
+
+/* A decimal number that ends at a point or at the end; *text is after it then. */
+static bool read_number(const char **text, uint64_t most, uint64_t *number)
+{
+    const char *at = *text;
+    uint64_t value = 0;
+    if (*at < '0' || *at > '9' || (at[0] == '0' && at[1] >= '0' && at[1] <= '9')) {
+        return false;
+    }
+    for (; *at >= '0' && *at <= '9'; at++) {
+        uint64_t digit = (uint64_t)(*at - '0');
+        if (value > (most - digit) / 10) {
+            return false;
+        }
+        value = value * 10 + digit;
+    }
+    *number = value;
+    *text = at;
+    return *at == '.' || *at == '\0';
+}
+
+static bool read_parts(const char *text, struct watch_position *position)
+{
+    char cluster[CLUSTER_DIGITS + 1] = "";
+    uint64_t sub;
+    if (strspn(text, "0123456789abcdef") != CLUSTER_DIGITS || text[CLUSTER_DIGITS] != '.') {
+        return false;
+    }
+    memcpy(cluster, text, CLUSTER_DIGITS);
+    position->cluster_id = strtoull(cluster, NULL, 16);
+    text += CLUSTER_DIGITS + 1;
+    if (!read_number(&text, LIMIT_RAFT_NUMBER, &position->next.index) || *text++ != '.' ||
+        !read_number(&text, UINT32_MAX, &sub)) {
+        return false;
+    }
+    position->next.sub = (uint32_t)sub;
+    position->expiring = *text == '.' ? text + 1 : text;
+    struct error ignored;
+    return *text == '\0' ||
+           (position->expiring[0] != '\0' && page_token_check(position->expiring, &ignored));
+}
+
+bool watch_position_read(const char *text, struct watch_position *position, struct error *error)
+{
+    return read_parts(text, position) ||
+           error_set(error, "\"%.60s\" is no position: give one as an event has it", text);
+}
+
+void watch_position_write(struct buffer *out, const struct watch_position *position)
+{
+    buffer_printf(out, "%016" PRIx64 ".%" PRIu64 ".%" PRIu32 "%s%s", position->cluster_id,
+                  position->next.index, position->next.sub,
+                  position->expiring[0] != '\0' ? "." : "", position->expiring);
+    buffer_append(out, "", 1);
+    out->len--;
+}
+
+void watch_position_write_ways(struct buffer *out, uint64_t cluster_id, const struct ledger *ledger)
+{
+    const struct watch_position oldest = {cluster_id, ledger_oldest_change(ledger), ""};
+    /* Older ones are kept then, and from_oldest is refused until they can be had. */
+    bool is_half = ledger_has_unplaced_changes(ledger);
+    buffer_printf(out, "Begin from %sposition ", is_half ? "" : "the oldest change that is kept, ");
+    watch_position_write(out, &oldest);
+    buffer_printf(out, ", or from now on, and compare the stocks with yours%s",
+                  is_half ? ". Older changes are being put in order: in some minutes you can begin "
+                            "from the oldest"
+                          : "");
+}

@@ -1,0 +1,357 @@
+/*
+ * watch_service.c - Watch: who reads the ledger's events here, and whose turn it is.
+ *
+ * A watch begins as a linearizable read: once that may be answered the state holds all that anybody
+ * was told of, on whichever node, so a position that lies beyond it is none of this ledger. Who
+ * reads is judged by that state, too.
+ *
+ * Possible failures, each answered: a position that can't be gone on from (OUT_OF_RANGE); a request
+ * that is none (INVALID_ARGUMENT); a ledger of version 1, which has no order of changes
+ * (FAILED_PRECONDITION); too many streams (RESOURCE_EXHAUSTED); no leader, a node that stops, was
+ * removed or is cut off (UNAVAILABLE). A state that can't be read ends the process.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "node.h"
+#include "requests/message_check.h"
+#include "services/member_view.h"
+#include "watch_filter.h"
+#include "watch_position.h"
+
+/* How long one waits for this node to have what was committed when it came. */
+#define BEGIN_WAIT_MS 10000
+
+/* ---- what the stream says ---- */
+
+static void on_ready(void *context, struct rpc_call *call)
+{
+    struct watch *watch = context;
+    (void)call;
+    watch_put(watch, &watch->node->watches.reading);
+}
+
+static void on_gone(void *context, struct rpc_call *call)
+{
+    watch_free(context);
+    rpc_call_end(call);
+}
+
+/* ---- where it begins ---- */
+
+static bool refuse_position(const struct watch *watch, const char *why)
+{
+    const struct core *core = &watch->node->core;
+    struct buffer ways = {0};
+    watch_position_write_ways(&ways, core->cluster_id, core->applier.ledger);
+    rpc_call_fail(watch->call, RPC_OUT_OF_RANGE, "%s. %s", why, (const char *)ways.data);
+    buffer_free(&ways);
+    return false;
+}
+
+static bool refuse_gone(const struct watch *watch)
+{
+    return refuse_position(watch, ledger_has_unplaced_changes(watch->node->core.applier.ledger)
+                                      ? "What follows the position can't be had yet"
+                                      : "What follows the position is not kept any more");
+}
+
+/* False: the call is answered. */
+static bool find_beginning(struct watch *watch, const struct ledger_position *oldest)
+{
+    const Holdfast__V1__WatchRequest *request = watch->request;
+    const struct core *core = &watch->node->core;
+    const struct ledger_position end = {core_applied_index(core) + 1, 0};
+    struct watch_position from;
+    struct error error;
+    char words[200];
+    if (request->position[0] == '\0') {
+        watch->next = request->from_oldest ? *oldest : end;
+        watch->expiring = memory_strdup("");
+        return true;
+    }
+    if (!watch_position_read(request->position, &from, &error)) {
+        rpc_call_fail(watch->call, RPC_INVALID_ARGUMENT, "position: %s", error.text);
+        return false;
+    }
+    if (from.cluster_id != core->cluster_id) {
+        snprintf(words, sizeof words,
+                 "The position is of cluster %016" PRIx64 ", and this is %016" PRIx64
+                 ", whose log is another one, as after a restore",
+                 from.cluster_id, core->cluster_id);
+        return refuse_position(watch, words);
+    }
+    if (ledger_position_is_before(end, from.next)) {
+        snprintf(words, sizeof words,
+                 "The position lies at log index %" PRIu64 ", and nothing after %" PRIu64
+                 " was ever committed",
+                 from.next.index, end.index - 1);
+        return refuse_position(watch, words);
+    }
+    if (ledger_position_is_before(from.next, *oldest)) {
+        return refuse_gone(watch);
+    }
+    watch->next = from.next;
+    watch->expiring = memory_strdup(from.expiring);
+    return true;
+}
+
+/* Who wants everything must not begin in the middle. */
+static bool refuse_half(const struct watch *watch)
+{
+    if (!watch->request->from_oldest ||
+        !ledger_has_unplaced_changes(watch->node->core.applier.ledger)) {
+        return false;
+    }
+    rpc_call_fail(watch->call, RPC_FAILED_PRECONDITION,
+                  "the changes from before the ledger was raised to version 2 are being put in "
+                  "order: ask again in some minutes, or begin from now on");
+    return true;
+}
+
+/* True: the ledger has no order of changes yet. */
+static bool refuse_first_version(const struct node *node, struct rpc_call *call)
+{
+    if (node->core.applier.facts.version >= 2) {
+        return false;
+    }
+    if (core_can_serve(&node->core)) {
+        rpc_call_fail(call, RPC_FAILED_PRECONDITION,
+                      "Watch needs ledger version 2, and the ledger is of version 1: holdfast "
+                      "cluster upgrade raises it");
+    } else {
+        rpc_call_fail(call, RPC_UNAVAILABLE, "this node has just begun: ask another one, or later");
+    }
+    return true;
+}
+
+/* May who has made the call see all of this, as things stand now? False: the call is answered. */
+static bool may_see(struct node *node, struct rpc_call *call,
+                    const Holdfast__V1__WatchRequest *request)
+{
+    const struct caller *caller;
+    struct error why;
+    if (!access_caller(node, call, &caller)) {
+        return false;
+    }
+    enum rpc_status status =
+        access_judge_read(node, caller, &holdfast__v1__watch_request__descriptor, request, &why);
+    if (status != RPC_OK) {
+        access_refuse(node, call, status, &why);
+    }
+    return status == RPC_OK;
+}
+
+static bool begin_answer(struct state_read *read, struct error *error)
+{
+    struct watch *watch = (struct watch *)read;
+    struct watches *watches = &watch->node->watches;
+    struct ledger_position oldest = ledger_oldest_change(watch->node->core.applier.ledger);
+    (void)error;
+    if (!may_see(watch->node, watch->call, watch->request) ||
+        refuse_first_version(watch->node, watch->call) || refuse_half(watch) ||
+        !find_beginning(watch, &oldest) || !rpc_call_stream(watch->call, on_ready, watch)) {
+        watch_free(watch);
+        return true;
+    }
+    rpc_call_set_cancelled(watch->call, on_gone, watch);
+    watches->count++;
+    watch_put(watch, &watches->reading);
+    return true;
+}
+
+static void begin_failed(struct state_read *read, enum read_failure failure)
+{
+    struct watch *watch = (struct watch *)read;
+    char words[256];
+    switch (failure) {
+    case READ_UNANSWERED:
+        node_describe_leader(watch->node, words, sizeof words);
+        rpc_call_fail(watch->call, RPC_UNAVAILABLE, "%s", words);
+        break;
+    case READ_CANCELLED:
+        rpc_call_fail(watch->call, RPC_CANCELLED, "cancelled before it began");
+        break;
+    case READ_TOO_EARLY:
+        rpc_call_fail(watch->call, RPC_UNAVAILABLE,
+                      "this node is behind, and has applied %" PRIu64 " only: ask another one",
+                      core_applied_index(&watch->node->core));
+        break;
+    }
+    watch_free(watch);
+}
+
+static void begin_cancelled(void *context, struct rpc_call *call)
+{
+    struct watch *watch = context;
+    (void)call;
+    watch->read.cancelled = true;
+}
+
+/* ---- the request ---- */
+
+/* NULL: the call is answered. Its memory is its own, for it lives as long as the stream. */
+static Holdfast__V1__WatchRequest *decode(struct node *node, struct rpc_call *call,
+                                          struct bytes message, int64_t *ahead_ms)
+{
+    const struct caller *caller;
+    struct error error;
+    Holdfast__V1__WatchRequest *request = NULL;
+    if (message_check(&holdfast__v1__watch_request__descriptor, message, &error)) {
+        request = holdfast__v1__watch_request__unpack(NULL, message.len, message.data);
+        if (request == NULL) {
+            error_set(&error, "WatchRequest can't be decoded");
+        } else if (!watch_filter_check(request, ahead_ms, &error)) {
+            holdfast__v1__watch_request__free_unpacked(request, NULL);
+            request = NULL;
+        }
+    }
+    if (request == NULL &&
+        access_caller(node, call, &caller)) { /* a stranger hears that it is one */
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
+    }
+    return request;
+}
+
+void watch_service_begin(void *context, struct rpc_call *call, struct bytes message)
+{
+    static const struct state_read_ops ops = {.answer = begin_answer, .failed = begin_failed};
+    struct node *node = context;
+    int64_t ahead_ms;
+    Holdfast__V1__WatchRequest *request = decode(node, call, message, &ahead_ms);
+    if (request == NULL) {
+        return;
+    }
+    struct watch *watch = memory_zalloc(sizeof *watch);
+    *watch = (struct watch){
+        .read = {.ops = &ops,
+                 .until_ms = core_now_ms(&node->core) + BEGIN_WAIT_MS,
+                 .bytes = message.len},
+        .node = node,
+        .call = call,
+        .request = request,
+        .ahead_ms = ahead_ms,
+    };
+    if (core_read(&node->core, &watch->read)) {
+        rpc_call_set_cancelled(call, begin_cancelled, watch);
+    } else {
+        begin_failed(&watch->read, READ_UNANSWERED);
+    }
+}
+
+/* ---- turns ---- */
+
+static void feed(struct watch *watch)
+{
+    struct watches *watches = &watch->node->watches;
+    struct error error = {0};
+    switch (watch_feed(watch, &error)) {
+    case WATCH_FED_SOME:
+        watch_put(watch, &watches->reading);
+        break;
+    case WATCH_FED_ALL:
+        watch_put(watch, &watches->waiting);
+        break;
+    case WATCH_FULL:
+        watch_put(watch, &watches->full);
+        break;
+    case WATCH_REFUSED:
+        rpc_call_fail(watch->call, RPC_INVALID_ARGUMENT, "position: its last part is none");
+        watch_free(watch);
+        break;
+    case WATCH_GONE:
+        refuse_gone(watch);
+        watch_free(watch);
+        break;
+    case WATCH_FAILED:
+        node_must("state", false, &error);
+    }
+}
+
+/* The state is the pool's while it applies an entry that touches much. */
+bool watch_service_has_work(const struct node *node)
+{
+    const struct watches *watches = &node->watches;
+    return watches->count > 0 && !applier_is_busy(&node->core.applier) &&
+           (!TAILQ_EMPTY(&watches->reading) ||
+            (!TAILQ_EMPTY(&watches->waiting) &&
+             watches->seen_index != core_applied_index(&node->core)));
+}
+
+void watch_service_turn(struct node *node)
+{
+    struct watches *watches = &node->watches;
+    if (!watch_service_has_work(node)) {
+        return;
+    }
+    if (watches->seen_index != core_applied_index(&node->core)) {
+        watches->seen_index = core_applied_index(&node->core);
+        while (!TAILQ_EMPTY(&watches->waiting)) {
+            watch_put(TAILQ_FIRST(&watches->waiting), &watches->reading);
+        }
+    }
+    uint64_t begun_ns = uv_hrtime();
+    do {
+        feed(TAILQ_FIRST(&watches->reading));
+    } while (!TAILQ_EMPTY(&watches->reading) &&
+             uv_hrtime() - begun_ns < UINT64_C(1000) * TURN_WATCH_US);
+}
+
+/* ---- how fresh it is ---- */
+
+static void end_all(struct watch_list *list, const char *words)
+{
+    struct watch *watch;
+    while ((watch = TAILQ_FIRST(list)) != NULL) {
+        rpc_call_fail(watch->call, RPC_UNAVAILABLE, "%s: go on at another node", words);
+        watch_free(watch);
+    }
+}
+
+/* Who loses a role, or whose token ends, reads no further. */
+static void end_unseeing(struct node *node, struct watch_list *list)
+{
+    struct watch *next;
+    for (struct watch *watch = TAILQ_FIRST(list); watch != NULL; watch = next) {
+        next = TAILQ_NEXT(watch, link);
+        if (!access_is_current(&node->access, watch->call) &&
+            !may_see(node, watch->call, watch->request)) {
+            watch_free(watch);
+        }
+    }
+}
+
+void watch_service_upkeep(struct node *node)
+{
+    struct watches *watches = &node->watches;
+    uint64_t age_ms;
+    const char *why = NULL;
+    if (watches->count == 0) {
+        return;
+    }
+    if (!applier_is_busy(&node->core.applier)) { /* else the next time */
+        end_unseeing(node, &watches->reading);
+        end_unseeing(node, &watches->waiting);
+        end_unseeing(node, &watches->full);
+    }
+    if (node->core.removed_index != 0) {
+        why = "this node is no member of the cluster any more";
+    } else if (!core_state_age(&node->core, &age_ms) ||
+               age_ms > WATCH_PATIENCE_TIMEOUTS * (uint64_t)node->options->election_timeout_ms) {
+        why = "this node can't tell whether it is up to date";
+    }
+    if (why != NULL) {
+        end_all(&watches->reading, why);
+        end_all(&watches->waiting, why);
+        end_all(&watches->full, why);
+        return;
+    }
+    uint64_t now_ms = core_now_ms(&node->core);
+    struct watch *next;
+    for (struct watch *watch = TAILQ_FIRST(&watches->waiting); watch != NULL; watch = next) {
+        next = TAILQ_NEXT(watch, link);
+        if (watch_is_due(watch, now_ms)) {
+            watch_put(watch, &watches->reading);
+        }
+    }
+}

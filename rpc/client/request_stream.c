@@ -1,0 +1,189 @@
+/*
+ * request_stream.c - takes a stream of bytes apart into messages, at the receiver's pace.
+ *
+ * Invariants: something waits only while no message is wanted, or until the turn's end after one
+ * was; the reader is in the midst of a message only while one is wanted; the stream's HTTP/2 window
+ * is given back for exactly those bytes that the reader has been fed.
+ *
+ * What can fail: the server's framing, and the bound on all bytes that the client holds. Both end
+ * the call.
+ */
+#include "request_stream.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "http/http2_client_session.h"
+
+/* What a stream keeps of a message's memory for the next one. */
+#define KEPT_BYTES (64u << 10)
+
+/* ---- giving ---- */
+
+static void end_broken(struct rpc_request *request, enum rpc_status status, const char *words)
+{
+    if (request->session != NULL) {
+        http2_client_session_drop(request);
+    } else {
+        request_list_remove(request);
+    }
+    request_end(request, status, REQUEST_LOST, words);
+}
+
+/* False: the request has ended. */
+static bool give_message(struct rpc_request *request)
+{
+    struct request_stream *stream = request->stream;
+    bool gone = false;
+    stream->wanted--;
+    stream->gone = &gone;
+    stream->on_message(request->context, request, buffer_bytes(&request->reply.body));
+    if (gone) {
+        return false;
+    }
+    stream->gone = NULL;
+    request_unhold(request, GRPC_PREFIX_BYTES + request->reply.body.len);
+    grpc_message_reader_reset(&request->reply);
+    if (request->reply.body.capacity > KEPT_BYTES) {
+        buffer_free(&request->reply.body);
+    }
+    return true;
+}
+
+/* Gives messages while they are wanted, and says how many bytes that took. False: the request has
+ * ended. */
+static bool give(struct rpc_request *request, struct bytes data, size_t *used)
+{
+    *used = 0;
+    while (request->stream->wanted > 0 && *used < data.len) {
+        size_t left = data.len - *used;
+        size_t missing = grpc_message_reader_missing(&request->reply);
+        size_t part = left < missing ? left : missing;
+        switch (grpc_message_reader_feed(&request->reply, bytes_of(data.data + *used, part),
+                                         LIMIT_REPLY_BYTES)) {
+        case GRPC_MESSAGE_INCOMPLETE:
+            break;
+        case GRPC_MESSAGE_COMPLETE:
+            if (!give_message(request)) {
+                return false;
+            }
+            break;
+        case GRPC_MESSAGE_TOO_LARGE:
+            end_broken(request, RPC_INTERNAL, "a message is larger than the client takes");
+            return false;
+        case GRPC_MESSAGE_COMPRESSED:
+            end_broken(request, RPC_INTERNAL, "a message is compressed, which was not asked for");
+            return false;
+        case GRPC_MESSAGE_BAD_FLAG:
+        case GRPC_MESSAGE_SECOND: /* never fed beyond one */
+            end_broken(request, RPC_INTERNAL, "a message's first byte is neither 0 nor 1");
+            return false;
+        }
+        *used += part;
+    }
+    return true;
+}
+
+static void consume(struct rpc_request *request, size_t bytes)
+{
+    if (request->session != NULL && bytes != 0) {
+        http2_client_session_consume(request, bytes);
+    }
+}
+
+/* ---- what waits ---- */
+
+bool request_stream_is_whole(const struct rpc_request *request)
+{
+    return request->stream->waiting.len == 0 && !grpc_message_reader_begun(&request->reply);
+}
+
+static void conclude_if_taken(struct rpc_request *request)
+{
+    struct request_stream *stream = request->stream;
+    if (stream->finished && !grpc_begins_with_message(buffer_bytes(&stream->waiting))) {
+        request_list_remove(request);
+        request_conclude(request);
+    }
+}
+
+static void give_waiting(struct turn_item *item)
+{
+    struct request_stream *stream =
+        (struct request_stream *)(void *)((char *)item - offsetof(struct request_stream, item));
+    struct rpc_request *request = stream->request;
+    size_t used;
+    /* Nothing is added meanwhile: what comes, comes on another turn. */
+    if (!give(request, buffer_bytes(&stream->waiting), &used)) {
+        return;
+    }
+    stream->waiting.len -= used;
+    memmove(stream->waiting.data, stream->waiting.data + used, stream->waiting.len);
+    if (stream->waiting.len == 0) {
+        buffer_free(&stream->waiting);
+    }
+    consume(request, used);
+    conclude_if_taken(request);
+}
+
+void request_stream_take(struct rpc_request *request, struct bytes data)
+{
+    struct request_stream *stream = request->stream;
+    size_t used = 0;
+    if (!request_hold(request, data.len)) {
+        end_broken(request, RPC_RESOURCE_EXHAUSTED,
+                   "the client holds as many bytes as it may: messages must be taken sooner");
+        return;
+    }
+    if (stream->waiting.len == 0 && !give(request, data, &used)) {
+        return;
+    }
+    buffer_append(&stream->waiting, data.data + used, data.len - used);
+    consume(request, used);
+}
+
+void request_stream_finish(struct rpc_request *request)
+{
+    request->stream->finished = true;
+    request_list_add(request->stream->answered, request);
+    conclude_if_taken(request);
+}
+
+void rpc_client_want(struct rpc_request *request, size_t messages)
+{
+    struct request_stream *stream = request->stream;
+    assert(stream != NULL && request->state != REQUEST_ENDED);
+    stream->wanted = messages > SIZE_MAX - stream->wanted ? SIZE_MAX : stream->wanted + messages;
+    if (stream->waiting.len != 0) {
+        loop_turn_add(stream->turn, &stream->item);
+    }
+}
+
+/* ---- beginning and end ---- */
+
+struct request_stream *request_stream_new(struct rpc_request *request,
+                                          rpc_message_callback on_message, struct loop_turn *turn,
+                                          struct request_list *answered)
+{
+    struct request_stream *stream = memory_zalloc(sizeof *stream);
+    stream->request = request;
+    stream->on_message = on_message;
+    stream->turn = turn;
+    stream->item.run = give_waiting;
+    stream->answered = answered;
+    return stream;
+}
+
+void request_stream_free(struct request_stream *stream)
+{
+    if (stream == NULL) {
+        return;
+    }
+    if (stream->gone != NULL) {
+        *stream->gone = true;
+    }
+    loop_turn_remove(stream->turn, &stream->item);
+    buffer_free(&stream->waiting);
+    free(stream);
+}

@@ -1,0 +1,231 @@
+/*
+ * http1_server_answers.c - writes heads and bodies, the latter as they are read from the call. How
+ * long a body is, its head says; what has no such field is a stream, and goes in chunks, or in
+ * HTTP/1.0 until the connection ends (RFC 9112, sections 6 and 7). A stream is the last answer of
+ * its connection: what is sent ahead of its end would be in the way of hearing that the client has
+ * gone.
+ *
+ * What can fail: the reader takes nothing, which its stream or the connection finds out; then the
+ * connection is cut, and nobody takes the part for the whole.
+ */
+#include <assert.h>
+
+#include "base/limits.h"
+#include "http1_server_state.h"
+#include "protocols/web_face.h"
+#include "server/server_stream.h"
+
+/* A chunk's length in four digits, and its line ends. */
+#define CHUNK_HEAD_BYTES  6
+#define CHUNK_FRAME_BYTES (CHUNK_HEAD_BYTES + 2)
+#define LARGEST_CHUNK     0xffff
+
+/* ---- heads ---- */
+
+/* For people who look on: programs go by the number, and one without words is as good. */
+static const char *reason_of(int http_status)
+{
+    switch (http_status) {
+    case 200:
+        return "OK";
+    case 201:
+        return "Created";
+    case 304:
+        return "Not Modified";
+    case 400:
+        return "Bad Request";
+    case 401:
+        return "Unauthorized";
+    case 403:
+        return "Forbidden";
+    case 404:
+        return "Not Found";
+    case 405:
+        return "Method Not Allowed";
+    case 409:
+        return "Conflict";
+    case 410:
+        return "Gone";
+    case 413:
+        return "Content Too Large";
+    case 415:
+        return "Unsupported Media Type";
+    case 422:
+        return "Unprocessable Content";
+    case 429:
+        return "Too Many Requests";
+    case 431:
+        return "Request Header Fields Too Large";
+    case 500:
+        return "Internal Server Error";
+    case 501:
+        return "Not Implemented";
+    case 503:
+        return "Service Unavailable";
+    case 504:
+        return "Gateway Timeout";
+    case 505:
+        return "HTTP Version Not Supported";
+    default:
+        return "";
+    }
+}
+
+/* Returns where it ends. */
+static uint8_t *put(uint8_t *at, struct bytes text)
+{
+    if (text.len != 0) {
+        memcpy(at, text.data, text.len);
+    }
+    return at + text.len;
+}
+
+static void append_field(struct buffer *out, struct bytes name, struct bytes value)
+{
+    uint8_t *at = buffer_reserve(out, name.len + value.len + 4);
+    at = put(put(at, name), BYTES_LITERAL(": "));
+    at = put(put(at, value), BYTES_LITERAL("\r\n"));
+    out->len = (size_t)(at - out->data);
+}
+
+static void append_head(struct buffer *out, const struct answer_fields *head)
+{
+    buffer_printf(out, "HTTP/1.1 %d %s\r\n", head->http_status, reason_of(head->http_status));
+    for (size_t i = 0; i < head->count; i++) {
+        append_field(out, head->own[i].name, head->own[i].value);
+    }
+    if (head->metadata != NULL) {
+        for (struct header_cursor at = {0}; header_list_next(head->metadata, &at);) {
+            append_field(out, at.name, at.value);
+        }
+    }
+}
+
+void http1_server_answer(struct server_session *base, int32_t stream_id,
+                         const struct answer_fields *head, bool has_body)
+{
+    struct http1_server_session *session = http1_server_of(base);
+    bool is_stream = has_body && session->call->stream != NULL;
+    bool takes_on = session->call != NULL && session->call->intake != NULL;
+    (void)stream_id;
+    assert(!base->disconnected && session->answer == HTTP1_NO_ANSWER);
+    session->answer = !has_body                       ? HTTP1_HEAD_ONLY
+                      : is_stream && !session->is_old ? HTTP1_CHUNKS
+                                                      : HTTP1_PLAIN;
+    session->is_deaf = !session->is_whole && !takes_on;
+    session->ends = session->ends || session->is_deaf || !session->keeps_alive || is_stream;
+    append_head(&session->said, head);
+    if (session->answer == HTTP1_CHUNKS) {
+        append_field(&session->said, BYTES_LITERAL("transfer-encoding"), BYTES_LITERAL("chunked"));
+    }
+    if (session->ends || session->is_old) {
+        append_field(&session->said, BYTES_LITERAL("connection"),
+                     session->ends ? BYTES_LITERAL("close") : BYTES_LITERAL("keep-alive"));
+    }
+    buffer_append(&session->said, "\r\n", 2);
+    if (session->ends && session->pending.len != 0) {
+        base->has_input = true; /* to be thrown away */
+    }
+    base->wake(base->owner);
+}
+
+void http1_server_refuse_call(struct http1_server_session *session)
+{
+    struct call_registry *registry = session->base.registry;
+    struct answer_fields head;
+    const char *body = web_fill_exhausted(&head, registry);
+    registry->stats.calls_refused++;
+    http1_server_answer(&session->base, 0, &head, false);
+    if (session->parser.method != HTTP_HEAD) {
+        buffer_append_bytes(&session->said, bytes_of_string(body));
+    }
+}
+
+void http1_server_say_continue(struct http1_server_session *session)
+{
+    buffer_append_bytes(&session->said, BYTES_LITERAL("HTTP/1.1 100 Continue\r\n\r\n"));
+    session->base.wake(session->base.owner);
+}
+
+void http1_server_resume(struct server_session *session, struct rpc_call *call)
+{
+    (void)call;
+    session->wake(session->owner);
+}
+
+void http1_server_break_off(struct server_session *session, int32_t stream_id)
+{
+    (void)stream_id;
+    server_session_fault(session, "takes nothing of the stream that it has asked for");
+}
+
+/* ---- bodies ---- */
+
+/* Appends what the call has ready, up to `room` bytes, as a chunk if there is something. */
+static size_t read_part(struct http1_server_session *session, struct buffer *out, size_t room)
+{
+    size_t ready = call_answer_ready(session->call);
+    bool is_chunk = session->answer == HTTP1_CHUNKS;
+    size_t most = is_chunk && room > LARGEST_CHUNK ? LARGEST_CHUNK : room;
+    size_t before = is_chunk ? CHUNK_HEAD_BYTES : 0;
+    most = ready < most ? ready : most;
+    uint8_t *at = buffer_reserve(out, most + CHUNK_FRAME_BYTES);
+    size_t len = call_answer_read(session->call, at + before, most);
+    if (is_chunk && len != 0) {
+        static const char digits[] = "0123456789abcdef";
+        const uint8_t head[CHUNK_HEAD_BYTES] = {(uint8_t)digits[len >> 12],
+                                                (uint8_t)digits[len >> 8 & 15],
+                                                (uint8_t)digits[len >> 4 & 15],
+                                                (uint8_t)digits[len & 15],
+                                                '\r',
+                                                '\n'};
+        (void)put(at, bytes_of(head, sizeof head));
+        (void)put(at + before + len, BYTES_LITERAL("\r\n"));
+        out->len += CHUNK_FRAME_BYTES;
+    }
+    out->len += len;
+    return len;
+}
+
+/* A stream lasts as long as somebody listens, of which a client that has shut its end gives no
+ * sign. It gets what there is: also what waits for room, and what answers the rest of a request
+ * that is whole. */
+static bool is_listened_to(const struct http1_server_session *session)
+{
+    const struct rpc_call *call = session->call;
+    return call->stream == NULL || !session->is_heard_out || call->stream->turn.is_queued ||
+           (call->intake != NULL && session->is_paused);
+}
+
+/* False: there is nothing more to say for now. */
+static bool go_on(struct http1_server_session *session, struct buffer *out, size_t enough_bytes)
+{
+    if (session->answer == HTTP1_NO_ANSWER) {
+        return false;
+    }
+    if (session->answer != HTTP1_HEAD_ONLY) {
+        size_t len = read_part(session, out, enough_bytes - out->len);
+        bool is_over = call_answer_is_over(session->call);
+        if (!is_over && (len != 0 || is_listened_to(session))) {
+            return len != 0;
+        }
+        if (is_over && session->answer == HTTP1_CHUNKS) {
+            buffer_append_bytes(out, BYTES_LITERAL("0\r\n\r\n"));
+        }
+        call_abandon(session->call);
+    }
+    http1_server_next(session);
+    return false;
+}
+
+bool http1_server_gather(struct server_session *base, struct buffer *out, size_t enough_bytes,
+                         struct error *error)
+{
+    struct http1_server_session *session = http1_server_of(base);
+    assert(!base->disconnected);
+    buffer_append_bytes(out, buffer_bytes(&session->said));
+    buffer_free(&session->said);
+    while (!base->failed && out->len < enough_bytes && go_on(session, out, enough_bytes)) {
+    }
+    return base->failed ? error_set(error, "%s", base->fault) : true;
+}

@@ -1,0 +1,444 @@
+/*
+ * http1_server_session.c - one HTTP/1.1 connection, server's side, on llhttp in its strict mode; no
+ * I/O.
+ *
+ * The happy path of a call: on_message_begin (call_begin) -> on_url_complete,
+ * on_header_value_complete, ... (call_take_header) -> on_headers_complete (call_end_headers) ->
+ * on_body (call_take_body) -> on_message_complete (call_end_request: the handler runs), which
+ * pauses the parser -> rpc_call_reply -> http1_server_answer -> http1_server_gather ->
+ * http1_server_next.
+ *
+ * What can fail: the request, in ways that each have a status (call_request.c); or it is no
+ * HTTP/1.1, which is said and ends the connection, as does every answer before the request's end:
+ * where the next one begins could be a matter of opinion then (request smuggling, RFC 9112,
+ * section 11.2). With Content-Length beside Transfer-Encoding, or two of the former, llhttp fails.
+ *
+ * A request that stops half-way is found by its call's entry in the queue of deadlines.
+ */
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#include "base/limits.h"
+#include "http1_server_state.h"
+#include "protocols/web_face.h"
+#include "server/call_intake.h"
+#include "server/call_request.h"
+
+/* What callbacks return to stop the parser for good. */
+#define STOP (-1)
+
+static struct http1_server_session *session_of(llhttp_t *parser)
+{
+    return parser->data;
+}
+
+/* Nothing more of this connection is read after it. Returns STOP. */
+static int refuse(struct http1_server_session *session, enum rpc_status status, int http_status,
+                  const char *words, const char *detail)
+{
+    session->ends = true;
+    bool is_open = session->call != NULL && session->call->intake != NULL;
+    if ((session->answer == HTTP1_NO_ANSWER && session->call != NULL) || is_open) {
+        struct call_refusal why;
+        call_refuse(&why, status, "%s%s", words, detail);
+        why.http_status = http_status;
+        call_refuse_request(session->call, &why);
+    } else if (session->answer == HTTP1_NO_ANSWER) {
+        http1_server_refuse_call(session);
+    }
+    session->is_deaf = true;
+    return STOP;
+}
+
+/* ---- llhttp's callbacks ---- */
+
+static int on_message_begin(llhttp_t *parser)
+{
+    struct http1_server_session *session = session_of(parser);
+    session->is_whole = false;
+    session->keeps_alive = true;
+    session->hosts = 0;
+    session->codings = 0;
+    session->head_bytes = 0;
+    struct rpc_call *call = call_begin(&session->base, 0);
+    if (call != NULL) {
+        call->face = &web_face;
+        call->form = &web_plain;
+        call_await_headers(call);
+    }
+    return 0; /* without a call it is refused when its headers are whole */
+}
+
+/* A piece of the head, or of what comes between pieces of the body. */
+static int on_head_bytes(llhttp_t *parser, const char *at, size_t len)
+{
+    struct http1_server_session *session = session_of(parser);
+    (void)at;
+    session->head_bytes += len;
+    return session->head_bytes <= session->base.registry->limits.header_bytes
+               ? 0
+               : refuse(session, RPC_RESOURCE_EXHAUSTED, 431, "the request's head is too long", "");
+}
+
+static int on_text(llhttp_t *parser, const char *at, size_t len)
+{
+    struct http1_server_session *session = session_of(parser);
+    if (on_head_bytes(parser, at, len) != 0) {
+        return STOP;
+    }
+    buffer_append(&session->text, at, len);
+    return 0;
+}
+
+static void take_header(struct http1_server_session *session, struct bytes name, struct bytes value)
+{
+    if (session->call != NULL && !session->call->headers.complete) {
+        call_take_header(session->call, name, value);
+    }
+}
+
+/* What is asked of a proxy has the whole URL, and any server must understand it (RFC 9112, section
+ * 3.2.2). What it names there counts, and not the Host field. */
+static void take_url(struct http1_server_session *session, struct bytes url)
+{
+    static const char scheme[] = "http://";
+    size_t len = sizeof scheme - 1;
+    if (url.len > len && strncasecmp((const char *)url.data, scheme, len) == 0) {
+        struct bytes rest = bytes_of(url.data + len, url.len - len);
+        size_t host_len = 0;
+        while (host_len < rest.len && rest.data[host_len] != '/' && rest.data[host_len] != '?') {
+            host_len++;
+        }
+        take_header(session, BYTES_LITERAL(":authority"), bytes_of(rest.data, host_len));
+        url = host_len < rest.len ? bytes_of(rest.data + host_len, rest.len - host_len)
+                                  : BYTES_LITERAL("/");
+    }
+    take_header(session, BYTES_LITERAL(":path"), url);
+}
+
+static int on_url_complete(llhttp_t *parser)
+{
+    struct http1_server_session *session = session_of(parser);
+    const char *method = llhttp_method_name((llhttp_method_t)parser->method);
+    take_header(session, BYTES_LITERAL(":method"), bytes_of_string(method));
+    take_url(session, buffer_bytes(&session->text));
+    buffer_clear(&session->text);
+    return 0;
+}
+
+static int on_header_field_complete(llhttp_t *parser)
+{
+    struct http1_server_session *session = session_of(parser);
+    session->name_len = session->text.len;
+    for (size_t i = 0; i < session->name_len; i++) {
+        uint8_t *letter = &session->text.data[i];
+        *letter = (uint8_t)(*letter >= 'A' && *letter <= 'Z' ? *letter - 'A' + 'a' : *letter);
+    }
+    return session->name_len != 0
+               ? 0
+               : refuse(session, RPC_INVALID_ARGUMENT, 400, "a header has no name", "");
+}
+
+static bool is_chunked(struct bytes coding)
+{
+    static const char chunked[] = "chunked";
+    return coding.len == sizeof chunked - 1 &&
+           strncasecmp((const char *)coding.data, chunked, coding.len) == 0;
+}
+
+static int on_header_value_complete(llhttp_t *parser)
+{
+    struct http1_server_session *session = session_of(parser);
+    struct bytes name = bytes_of(session->text.data, session->name_len);
+    struct bytes value =
+        bytes_of(session->text.data + name.len, session->text.len - session->name_len);
+    while (value.len > 0 && strchr(" \t", value.data[value.len - 1]) != NULL) {
+        value.len--;
+    }
+    if (bytes_equal(name, BYTES_LITERAL("host")) && session->hosts < 2) {
+        session->hosts++;
+    } else if (bytes_equal(name, BYTES_LITERAL("transfer-encoding")) && session->codings < 2) {
+        session->codings += is_chunked(value) ? 1u : 2u;
+    }
+    take_header(session, name, value);
+    buffer_clear(&session->text);
+    return session->call == NULL || !session->call->headers.too_large
+               ? 0
+               : refuse(session, RPC_RESOURCE_EXHAUSTED, 431, "the request has too many headers",
+                        "");
+}
+
+/* Does the client wait for a word before it sends the body? */
+static bool awaits_continue(const struct http1_server_session *session)
+{
+    const char *expect = header_list_find(&session->call->headers.list, "expect");
+    return expect != NULL && !session->is_old && !session->is_whole &&
+           strcasecmp(expect, "100-continue") == 0;
+}
+
+/* Its body may have any length, and its handler runs before it comes. */
+static bool takes_many(const struct http1_server_session *session)
+{
+    return session->call->target != NULL && session->call->target->method.takes_many;
+}
+
+static int on_headers_complete(llhttp_t *parser)
+{
+    struct http1_server_session *session = session_of(parser);
+    buffer_free(&session->text); /* a connection that is idle or waits costs little */
+    parser->upgrade = 0;         /* nothing else is spoken here, whatever is offered */
+    session->is_old = parser->http_minor == 0;
+    session->keeps_alive = llhttp_should_keep_alive(parser) != 0;
+    session->is_whole = (parser->flags & F_CHUNKED) == 0 && parser->content_length == 0;
+    if (parser->http_major != 1) {
+        return refuse(session, RPC_UNIMPLEMENTED, 505, "this port speaks HTTP/1.1 and HTTP/2", "");
+    }
+    if (session->hosts != 1 && !(session->is_old && session->hosts == 0)) {
+        return refuse(session, RPC_INVALID_ARGUMENT, 400, "the request needs one Host field", "");
+    }
+    if (session->codings > (session->is_old ? 0u : 1u)) {
+        return refuse(session, RPC_INVALID_ARGUMENT, 400,
+                      "the only Transfer-Encoding is chunked, once, and in HTTP/1.1", "");
+    }
+    if (session->call == NULL) {
+        return refuse(session, RPC_RESOURCE_EXHAUSTED, 0, CALLS_EXHAUSTED, "");
+    }
+    bool has_many = takes_many(session);
+    bool is_awaited = awaits_continue(session);
+    if (is_awaited && has_many) {
+        http1_server_say_continue(session); /* before an answer that may begin now */
+    }
+    call_end_headers(session->call);
+    if (session->is_deaf || session->base.disconnected) {
+        return STOP;
+    }
+    size_t limit = session->base.registry->limits.message_bytes;
+    if (!has_many && session->call != NULL && parser->content_length > limit + GRPC_PREFIX_BYTES) {
+        char sizes[80];
+        snprintf(sizes, sizeof sizes, "%" PRIu64 " bytes, and %zu are the limit",
+                 parser->content_length, limit);
+        return refuse(session, RPC_RESOURCE_EXHAUSTED, web_status_of_large(session->call),
+                      "the request has ", sizes);
+    }
+    if (is_awaited && !has_many) {
+        http1_server_say_continue(session);
+    }
+    return 0;
+}
+
+static int on_body(llhttp_t *parser, const char *at, size_t len)
+{
+    struct http1_server_session *session = session_of(parser);
+    struct rpc_call *call = session->call;
+    if (call != NULL && call->state == CALL_RECEIVING) {
+        return call_take_body(call, bytes_of(at, len)) ? 0 : STOP;
+    }
+    if (call != NULL && call->intake != NULL) {
+        call_intake_take(call, bytes_of(at, len));
+    }
+    return session->is_deaf || session->base.disconnected ? STOP : 0;
+}
+
+static int on_message_complete(llhttp_t *parser)
+{
+    struct http1_server_session *session = session_of(parser);
+    session->is_whole = true;
+    session->is_paused = true;
+    if (session->call != NULL && session->call->state == CALL_RECEIVING) {
+        call_end_request(session->call);
+    } else if (session->call != NULL && session->call->intake != NULL) {
+        call_intake_end(session->call);
+    }
+    return HPE_PAUSED;
+}
+
+static const llhttp_settings_t callbacks = {
+    .on_message_begin = on_message_begin,
+    .on_url = on_text,
+    .on_url_complete = on_url_complete,
+    .on_header_field = on_text,
+    .on_header_field_complete = on_header_field_complete,
+    .on_header_value = on_text,
+    .on_header_value_complete = on_header_value_complete,
+    .on_headers_complete = on_headers_complete,
+    .on_body = on_body,
+    .on_chunk_extension_name = on_head_bytes,
+    .on_chunk_extension_value = on_head_bytes,
+    .on_message_complete = on_message_complete,
+};
+
+/* ---- the session ---- */
+
+/* How much of it is taken: up to the end of the request that it ends, if it does. */
+static size_t parse(struct http1_server_session *session, struct bytes data)
+{
+    llhttp_t *parser = &session->parser;
+    llhttp_errno_t result = llhttp_execute(parser, (const char *)data.data, data.len);
+    if (result == HPE_PAUSED) {
+        return (size_t)(llhttp_get_error_pos(parser) - (const char *)data.data);
+    }
+    if (result != HPE_OK && !session->is_deaf && !session->base.disconnected) {
+        (void)refuse(session, RPC_INVALID_ARGUMENT, 400,
+                     "this is not HTTP/1.1 as it is written: ", llhttp_get_error_reason(parser));
+    }
+    return data.len;
+}
+
+static bool receive(struct server_session *base, struct bytes data, struct error *error)
+{
+    struct http1_server_session *session = http1_server_of(base);
+    assert(!base->disconnected);
+    struct buffer earlier = session->pending;
+    struct bytes input = data;
+    if (earlier.len != 0) {
+        buffer_append_bytes(&earlier, data);
+        input = buffer_bytes(&earlier);
+    }
+    session->pending = (struct buffer){0};
+    base->has_input = false;
+    size_t used = 0;
+    if (!session->is_deaf && !session->is_paused && input.len != 0) {
+        base->entered = true;
+        used = parse(session, input);
+        base->entered = false;
+    }
+    if (used < input.len && !session->is_deaf && !session->ends) {
+        buffer_append(&session->pending, input.data + used, input.len - used);
+    }
+    buffer_free(&earlier);
+    if (session->is_heard_out && !session->is_paused) {
+        session->is_deaf = true; /* half a request, and the rest will not come */
+    }
+    base->is_full = session->pending.len >= LIMIT_PIPELINED_BYTES ||
+                    (session->call != NULL && call_intake_is_full(session->call));
+    if (base->disconnected) {
+        return error_set(error, "is gone"); /* a handler has closed the server */
+    }
+    return base->failed ? error_set(error, "%s", base->fault) : true;
+}
+
+void http1_server_next(struct http1_server_session *session)
+{
+    session->answer = HTTP1_NO_ANSWER;
+    if (session->ends) {
+        session->is_deaf = true;
+        buffer_free(&session->pending);
+        return;
+    }
+    session->is_paused = false;
+    llhttp_resume(&session->parser);
+    if (session->pending.len != 0 || session->base.is_full) {
+        session->base.has_input = true; /* also if there is none: then it is read on */
+        session->base.wake(session->base.owner);
+    } else if (session->is_heard_out) {
+        session->is_deaf = true;
+    }
+}
+
+/* Whoever waits hears "100 Continue", which is said to everybody who can do without it (RFC 9110,
+ * section 15.2); and whoever has gone is found out by TCP, which can send it to nobody. */
+static void hear_out(struct server_session *base)
+{
+    struct http1_server_session *session = http1_server_of(base);
+    bool is_answered = session->answer != HTTP1_NO_ANSWER;
+    if (!session->is_heard_out) {
+        session->is_heard_out = true;
+        session->is_deaf =
+            session->is_deaf || !(session->is_paused || is_answered || session->pending.len != 0);
+    } else if (session->is_paused && !is_answered && !session->is_old) {
+        http1_server_say_continue(session);
+    }
+    base->wake(base->owner);
+}
+
+static bool is_finished(const struct server_session *base)
+{
+    const struct http1_server_session *session = (const void *)base;
+    return session->is_deaf && session->answer == HTTP1_NO_ANSWER;
+}
+
+static size_t queued_bytes(const struct server_session *base)
+{
+    const struct http1_server_session *session = (const void *)base;
+    return session->said.len;
+}
+
+/* The present request is answered, and then the connection ends. One that is idle ends now: there
+ * are no words that a client would hear. */
+static void say_goodbye(struct server_session *base)
+{
+    struct http1_server_session *session = http1_server_of(base);
+    session->ends = true;
+    if (base->calls == NULL && session->answer == HTTP1_NO_ANSWER && session->pending.len == 0) {
+        session->is_deaf = true;
+    }
+    base->wake(base->owner);
+}
+
+/* What has begun goes on, and there is nothing else to be said. */
+static void say_last(struct server_session *base)
+{
+    (void)base;
+}
+
+static void assign(struct server_session *base, int32_t stream_id, struct rpc_call *call)
+{
+    (void)stream_id;
+    http1_server_of(base)->call = call;
+}
+
+static void free_session(struct server_session *base)
+{
+    struct http1_server_session *session = http1_server_of(base);
+    buffer_free(&session->text);
+    buffer_free(&session->pending);
+    buffer_free(&session->said);
+    free(session);
+}
+
+/* There are no windows: the connection is read from again. */
+static void taken(struct server_session *base, int32_t stream_id, size_t bytes)
+{
+    (void)stream_id;
+    (void)bytes;
+    if (base->is_full) {
+        base->has_input = true;
+        base->wake(base->owner);
+    }
+}
+
+/* Nobody can be asked for a sign of life: TCP is (server_connection.c). And there are no trailers,
+ * which hardly any client would read. */
+static const struct server_session_type http1 = {
+    .receive = receive,
+    .hear_out = hear_out,
+    .gather = http1_server_gather,
+    .is_finished = is_finished,
+    .queued_bytes = queued_bytes,
+    .say_goodbye = say_goodbye,
+    .say_last = say_last,
+    .free = free_session,
+    .assign = assign,
+    .answer = http1_server_answer,
+    .resume = http1_server_resume,
+    .taken = taken,
+    .break_off = http1_server_break_off,
+};
+
+struct server_session *http1_server_session_new(struct call_registry *registry,
+                                                void (*wake)(void *owner), void *owner)
+{
+    struct http1_server_session *session = memory_zalloc(sizeof *session);
+    session->base = (struct server_session){.type = &http1,
+                                            .registry = registry,
+                                            .wake = wake,
+                                            .owner = owner,
+                                            .greeted = true,
+                                            .is_sparing = true};
+    llhttp_init(&session->parser, HTTP_REQUEST, &callbacks);
+    session->parser.data = session;
+    return &session->base;
+}

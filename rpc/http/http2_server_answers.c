@@ -1,0 +1,169 @@
+/*
+ * http2_server_answers.c - what a server's session says on a stream: a head, a body, trailers.
+ *
+ * nghttp2 asks for the bytes of an answer when the socket and the client's windows have room for
+ * them. A call that is gone by then is found missing through its stream.
+ */
+#include <assert.h>
+#include <stdio.h>
+
+#include "base/limits.h"
+#include "http2_server_state.h"
+#include "protocols/grpc_face.h"
+#include "protocols/web_face.h"
+#include "server/server_stream.h"
+
+/* ---- fields ---- */
+
+struct field_list {
+    nghttp2_nv fields[1 + ANSWER_OWN_FIELDS + 2 * LIMIT_REPLY_HEADERS]; /* headers and trailers */
+    size_t count;
+    char status[4];
+};
+
+static void add_status(struct field_list *out, int http_status)
+{
+    static const nghttp2_nv status_200 = HTTP2_STATIC_HEADER(":status", "200");
+    if (http_status == 200) {
+        out->fields[0] = status_200;
+    } else {
+        snprintf(out->status, sizeof out->status, "%u", (unsigned)http_status % 1000);
+        out->fields[0] = http2_header_named(":status", bytes_of(out->status, 3));
+    }
+    out->count = 1;
+}
+
+static void fill(struct field_list *out, const struct answer_fields *from)
+{
+    out->count = 0;
+    if (from->http_status != 0) {
+        add_status(out, from->http_status);
+    }
+    for (size_t i = 0; i < from->count; i++) {
+        const struct answer_field *field = &from->own[i];
+        out->fields[out->count++] = (nghttp2_nv){
+            .name = (uint8_t *)field->name.data,
+            .value = (uint8_t *)field->value.data,
+            .namelen = field->name.len,
+            .valuelen = field->value.len,
+            .flags = field->lasts ? NGHTTP2_NV_FLAG_NO_COPY_NAME | NGHTTP2_NV_FLAG_NO_COPY_VALUE
+                                  : NGHTTP2_NV_FLAG_NO_COPY_NAME,
+        };
+    }
+    if (from->metadata != NULL) {
+        for (struct header_cursor at = {0}; header_list_next(from->metadata, &at);) {
+            out->fields[out->count++] = http2_header(at.name, at.value);
+        }
+    }
+}
+
+/* ---- answers ---- */
+
+static ssize_t read_answer(nghttp2_session *h2, int32_t stream_id, uint8_t *out, size_t length,
+                           uint32_t *flags, nghttp2_data_source *source, void *user_data)
+{
+    (void)source;
+    (void)user_data;
+    /* Through the stream, not through the source: the call may be gone before nghttp2 knows. */
+    struct rpc_call *call = nghttp2_session_get_stream_user_data(h2, stream_id);
+    if (call == NULL) {
+        return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
+    }
+    size_t used = call_answer_read(call, out, length);
+    if (call_answer_is_over(call)) {
+        *flags |= NGHTTP2_DATA_FLAG_EOF;
+        if (call->face->trail != NULL) {
+            *flags |= NGHTTP2_DATA_FLAG_NO_END_STREAM;
+            call->face->trail(call);
+        }
+    } else if (used == 0) {
+        call->stream->deferred = true;
+        return NGHTTP2_ERR_DEFERRED;
+    }
+    return (ssize_t)used;
+}
+
+/* `body` may be NULL. */
+static void submit(struct http2_server_session *session, int32_t stream_id,
+                   const struct answer_fields *head, const nghttp2_data_provider *body)
+{
+    struct field_list fields;
+    fill(&fields, head);
+    int result = nghttp2_submit_response(session->h2, stream_id, fields.fields, fields.count, body);
+    assert(result == 0);
+    session->base.wake(session->base.owner);
+}
+
+void http2_server_answer(struct server_session *session, int32_t stream_id,
+                         const struct answer_fields *head, bool has_body)
+{
+    static const nghttp2_data_provider body = {.read_callback = read_answer};
+    assert(!session->disconnected);
+    submit(http2_server_of(session), stream_id, head, has_body ? &body : NULL);
+}
+
+void http2_server_resume(struct server_session *session, struct rpc_call *call)
+{
+    if (call->stream->deferred) {
+        call->stream->deferred = false;
+        int result = nghttp2_session_resume_data(http2_server_of(session)->h2, call->stream_id);
+        assert(result == 0);
+    }
+    session->wake(session->owner);
+}
+
+/* They go past the DATA that waits for a window, and close the stream. */
+void http2_server_trail(struct server_session *session, int32_t stream_id,
+                        const struct answer_fields *trailers)
+{
+    struct field_list fields;
+    fill(&fields, trailers);
+    int result = nghttp2_submit_trailer(http2_server_of(session)->h2, stream_id, fields.fields,
+                                        fields.count);
+    assert(result == 0);
+}
+
+void http2_server_break_off(struct server_session *session, int32_t stream_id)
+{
+    int result = nghttp2_submit_rst_stream(http2_server_of(session)->h2, NGHTTP2_FLAG_NONE,
+                                           stream_id, NGHTTP2_CANCEL);
+    assert(result == 0);
+    session->wake(session->owner);
+}
+
+/* ---- without a call ---- */
+
+/* A literal: source->ptr is what is left of it. */
+static ssize_t read_literal(nghttp2_session *h2, int32_t stream_id, uint8_t *out, size_t length,
+                            uint32_t *flags, nghttp2_data_source *source, void *user_data)
+{
+    (void)h2;
+    (void)stream_id;
+    (void)user_data;
+    size_t left = strlen(source->ptr);
+    size_t part = left < length ? left : length;
+    memcpy(out, source->ptr, part);
+    source->ptr = (char *)source->ptr + part;
+    if (part == left) {
+        *flags |= NGHTTP2_DATA_FLAG_EOF;
+    }
+    return (ssize_t)part;
+}
+
+void http2_server_refuse_call(struct http2_server_session *session, int32_t stream_id)
+{
+    struct call_registry *registry = session->base.registry;
+    struct answer_fields head;
+    registry->stats.calls_refused++;
+    if (session->refused_is_grpc) {
+        struct buffer space = {0};
+        grpc_fill_failure(&head, registry, RPC_RESOURCE_EXHAUSTED, CALLS_EXHAUSTED, NULL, &space);
+        submit(session, stream_id, &head, NULL);
+        buffer_free(&space);
+        return;
+    }
+    const char *words = web_fill_exhausted(&head, registry);
+    const nghttp2_data_provider body = {.source.ptr = (char *)(uintptr_t)words,
+                                        .read_callback = read_literal};
+    submit(session, stream_id, &head, session->refused_is_head ? NULL : &body);
+}

@@ -1,0 +1,373 @@
+/*
+ * http2_server_session.c - one HTTP/2 connection, server's side, on nghttp2; no I/O.
+ *
+ * The happy path of a call: on_begin_headers (call_begin) -> on_header, ... (call_take_header) ->
+ * on_frame_recv HEADERS (call_end_headers) -> on_data_chunk_recv (call_take_body) -> on_frame_recv
+ * with END_STREAM (call_end_request: the handler runs) -> rpc_call_reply -> http2_server_answer ->
+ * read_answer (DATA), trailers -> on_stream_close.
+ *
+ * What can fail: the request, in ways that each have a status (call_request.c); the stream (the
+ * client resets it: on_stream_close, call_abandon); the connection (nghttp2 sends GOAWAY and the
+ * session is finished; or it says an error, and the owner cuts). A stream without a call is one
+ * that has been answered: what still comes for it is thrown away, and its window is given back to
+ * the connection only.
+ *
+ * Flow control: a stream's window is opened again as its message is taken in, up to the limit of
+ * one message; a message that would go beyond the total of bytes held is refused. With many
+ * messages it is opened as the handler takes them.
+ */
+#include "http2_server_session.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "http2_server_state.h"
+#include "server/call_intake.h"
+#include "server/call_request.h"
+
+/* About what nghttp2 keeps for a frame that waits. */
+#define QUEUED_FRAME_BYTES 256
+static const uint8_t goodbye_ping[8] = {'g', 'o', 'o', 'd', 'b', 'y', 'e', 0};
+
+/* Mostly something has just come for the same one. */
+static struct rpc_call *call_of_stream(const struct http2_server_session *session,
+                                       int32_t stream_id)
+{
+    return session->latest != NULL && session->latest->stream_id == stream_id
+               ? session->latest
+               : nghttp2_session_get_stream_user_data(session->h2, stream_id);
+}
+
+static int on_begin_headers(nghttp2_session *h2, const nghttp2_frame *frame, void *user_data)
+{
+    (void)h2;
+    struct http2_server_session *session = user_data;
+    if (session->base.disconnected) {
+        return NGHTTP2_ERR_CALLBACK_FAILURE;
+    }
+    bool is_request =
+        frame->hd.type == NGHTTP2_HEADERS && frame->headers.cat == NGHTTP2_HCAT_REQUEST;
+    session->latest = is_request ? call_begin(&session->base, frame->hd.stream_id) : NULL;
+    session->refused_is_grpc = false;
+    session->refused_is_head = false;
+    return 0;
+}
+
+static int on_header(nghttp2_session *h2, const nghttp2_frame *frame, const uint8_t *name,
+                     size_t name_len, const uint8_t *value, size_t value_len, uint8_t flags,
+                     void *user_data)
+{
+    (void)h2;
+    (void)frame;
+    (void)flags;
+    struct http2_server_session *session = user_data;
+    if (session->latest != NULL) {
+        call_take_header(session->latest, bytes_of(name, name_len), bytes_of(value, value_len));
+    } else if (bytes_equal(bytes_of(name, name_len), BYTES_LITERAL("content-type"))) {
+        session->refused_is_grpc = grpc_content_type_matches(bytes_of(value, value_len));
+    } else if (bytes_equal(bytes_of(name, name_len), BYTES_LITERAL(":method"))) {
+        session->refused_is_head = bytes_equal(bytes_of(value, value_len), BYTES_LITERAL("HEAD"));
+    }
+    return 0;
+}
+
+static int on_data_chunk_recv(nghttp2_session *h2, uint8_t flags, int32_t stream_id,
+                              const uint8_t *data, size_t len, void *user_data)
+{
+    (void)flags;
+    struct http2_server_session *session = user_data;
+    if (session->base.disconnected) {
+        return NGHTTP2_ERR_CALLBACK_FAILURE;
+    }
+    struct rpc_call *call = session->latest = call_of_stream(session, stream_id);
+    if (call != NULL && call->state == CALL_RECEIVING &&
+        !call_take_body(call, bytes_of(data, len))) {
+        call = NULL;
+    } else if (call != NULL && call->intake != NULL) {
+        call_intake_take(call, bytes_of(data, len)); /* it opens the stream's window itself */
+        call = NULL;
+    }
+    int result = call != NULL ? nghttp2_session_consume(h2, stream_id, len)
+                              : nghttp2_session_consume_connection(h2, len);
+    return result == 0 ? 0 : NGHTTP2_ERR_CALLBACK_FAILURE;
+}
+
+static void on_request_headers(struct http2_server_session *session, int32_t stream_id)
+{
+    if (session->latest != NULL) {
+        call_end_headers(session->latest);
+    } else {
+        http2_server_refuse_call(session, stream_id);
+    }
+}
+
+static int on_frame_recv(nghttp2_session *h2, const nghttp2_frame *frame, void *user_data)
+{
+    (void)h2;
+    struct http2_server_session *session = user_data;
+    if (session->base.disconnected) {
+        return NGHTTP2_ERR_CALLBACK_FAILURE;
+    }
+    switch (frame->hd.type) {
+    case NGHTTP2_HEADERS:
+        if (frame->headers.cat == NGHTTP2_HCAT_REQUEST) {
+            on_request_headers(session, frame->hd.stream_id);
+        }
+        break;
+    case NGHTTP2_SETTINGS:
+        session->base.greeted = true;
+        return 0;
+    case NGHTTP2_PING:
+        if ((frame->hd.flags & NGHTTP2_FLAG_ACK) != 0 && session->saying_goodbye &&
+            memcmp(frame->ping.opaque_data, goodbye_ping, sizeof goodbye_ping) == 0) {
+            session->base.type->say_last(&session->base);
+        }
+        return 0;
+    case NGHTTP2_DATA:
+        break;
+    default:
+        return 0;
+    }
+    if ((frame->hd.flags & NGHTTP2_FLAG_END_STREAM) != 0) {
+        struct rpc_call *call = call_of_stream(session, frame->hd.stream_id);
+        if (call != NULL && call->state == CALL_RECEIVING) {
+            call_end_request(call);
+        } else if (call != NULL && call->intake != NULL) {
+            call_intake_end(call);
+        }
+    }
+    return session->base.disconnected ? NGHTTP2_ERR_CALLBACK_FAILURE : 0;
+}
+
+static int on_frame_send(nghttp2_session *h2, const nghttp2_frame *frame, void *user_data)
+{
+    struct http2_server_session *session = user_data;
+    /* nghttp2 sends a PING before anything else; this one must come after the notice, so that its
+     * answer proves that the notice was read. */
+    if (frame->hd.type == NGHTTP2_GOAWAY && session->saying_goodbye && !session->asked) {
+        session->asked = true;
+        int result = nghttp2_submit_ping(h2, NGHTTP2_FLAG_NONE, goodbye_ping);
+        assert(result == 0);
+    }
+    /* Answered before the request's end: the client need not send the rest. */
+    bool may_end = frame->hd.type == NGHTTP2_HEADERS || frame->hd.type == NGHTTP2_DATA;
+    if (may_end && (frame->hd.flags & NGHTTP2_FLAG_END_STREAM) != 0 &&
+        nghttp2_session_get_stream_remote_close(h2, frame->hd.stream_id) == 0) {
+        int result =
+            nghttp2_submit_rst_stream(h2, NGHTTP2_FLAG_NONE, frame->hd.stream_id, NGHTTP2_NO_ERROR);
+        assert(result == 0);
+    }
+    return 0;
+}
+
+static int on_stream_close(nghttp2_session *h2, int32_t stream_id, uint32_t error_code,
+                           void *user_data)
+{
+    (void)h2;
+    (void)error_code;
+    struct rpc_call *call = call_of_stream(user_data, stream_id);
+    if (call != NULL) {
+        call_abandon(call);
+    }
+    return 0;
+}
+
+static int on_error(nghttp2_session *h2, int code, const char *text, size_t len, void *user_data)
+{
+    (void)h2;
+    (void)code;
+    struct http2_server_session *session = user_data;
+    snprintf(session->base.complaint, sizeof session->base.complaint, "%.*s", (int)len, text);
+    return 0;
+}
+
+static int on_frame_to_send(nghttp2_session *h2, const nghttp2_frame *frame, void *user_data)
+{
+    (void)h2;
+    struct http2_server_session *session = user_data;
+    if (frame->hd.type == NGHTTP2_GOAWAY && frame->goaway.error_code != NGHTTP2_NO_ERROR) {
+        session->base.complained = true;
+        if (session->base.complaint[0] == '\0') {
+            snprintf(session->base.complaint, sizeof session->base.complaint, "HTTP/2 error %s",
+                     nghttp2_http2_strerror(frame->goaway.error_code));
+        }
+    }
+    return 0;
+}
+
+/* ---- the session ---- */
+
+static nghttp2_session *open_h2(struct http2_server_session *session)
+{
+    nghttp2_session_callbacks *callbacks = NULL;
+    int result = nghttp2_session_callbacks_new(&callbacks);
+    assert(result == 0);
+    nghttp2_session_callbacks_set_on_begin_headers_callback(callbacks, on_begin_headers);
+    nghttp2_session_callbacks_set_on_header_callback(callbacks, on_header);
+    nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks, on_data_chunk_recv);
+    nghttp2_session_callbacks_set_on_frame_recv_callback(callbacks, on_frame_recv);
+    nghttp2_session_callbacks_set_before_frame_send_callback(callbacks, on_frame_to_send);
+    nghttp2_session_callbacks_set_on_frame_send_callback(callbacks, on_frame_send);
+    nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, on_stream_close);
+    nghttp2_session_callbacks_set_error_callback2(callbacks, on_error);
+    nghttp2_option *options = http2_options_new();
+#ifdef RPC_HAVE_STREAM_RESET_RATE_LIMIT
+    nghttp2_option_set_stream_reset_rate_limit(options, LIMIT_STREAM_RESETS_BURST,
+                                               LIMIT_STREAM_RESETS_PER_SECOND);
+#endif
+    nghttp2_session *h2 = NULL;
+    result = nghttp2_session_server_new3(&h2, callbacks, session, options, http2_memory());
+    assert(result == 0);
+    nghttp2_option_del(options);
+    nghttp2_session_callbacks_del(callbacks);
+    return h2;
+}
+
+static bool receive(struct server_session *base, struct bytes data, struct error *error)
+{
+    assert(!base->disconnected);
+    base->entered = true;
+    ssize_t used = nghttp2_session_mem_recv(http2_server_of(base)->h2, data.data, data.len);
+    base->entered = false;
+    if (base->failed) {
+        return error_set(error, "%s", base->fault);
+    }
+    if (used < 0) {
+        return error_set(error, "does not speak HTTP/2 as gRPC needs it: %s",
+                         nghttp2_strerror((int)used));
+    }
+    assert((size_t)used == data.len);
+    return true;
+}
+
+static bool gather(struct server_session *base, struct buffer *out, size_t enough_bytes,
+                   struct error *error)
+{
+    assert(!base->disconnected);
+    while (!base->failed && out->len < enough_bytes) {
+        const uint8_t *data;
+        base->entered = true;
+        ssize_t len = nghttp2_session_mem_send(http2_server_of(base)->h2, &data);
+        base->entered = false;
+        if (len < 0) {
+            return error_set(error, "%s", nghttp2_strerror((int)len));
+        }
+        if (len == 0) {
+            return true;
+        }
+        buffer_append(out, data, (size_t)len);
+    }
+    return base->failed ? error_set(error, "%s", base->fault) : true;
+}
+
+static bool is_finished(const struct server_session *base)
+{
+    nghttp2_session *h2 = ((const struct http2_server_session *)(const void *)base)->h2;
+    return nghttp2_session_want_read(h2) == 0 && nghttp2_session_want_write(h2) == 0;
+}
+
+static size_t queued_bytes(const struct server_session *base)
+{
+    nghttp2_session *h2 = ((const struct http2_server_session *)(const void *)base)->h2;
+    return QUEUED_FRAME_BYTES * nghttp2_session_get_outbound_queue_size(h2);
+}
+
+static void ask(struct server_session *base)
+{
+    assert(!base->disconnected);
+    int result = nghttp2_submit_ping(http2_server_of(base)->h2, NGHTTP2_FLAG_NONE, NULL);
+    assert(result == 0);
+    base->wake(base->owner);
+}
+
+/* A notice, and a PING whose answer brings the second part. */
+static void say_goodbye(struct server_session *base)
+{
+    struct http2_server_session *session = http2_server_of(base);
+    if (base->disconnected || session->saying_goodbye) {
+        return;
+    }
+    session->saying_goodbye = true;
+    int result = nghttp2_submit_shutdown_notice(session->h2);
+    assert(result == 0);
+    base->wake(base->owner);
+}
+
+/* The real GOAWAY. */
+static void say_last(struct server_session *base)
+{
+    struct http2_server_session *session = http2_server_of(base);
+    if (base->disconnected || session->said_last) {
+        return;
+    }
+    session->said_last = true;
+    int result = nghttp2_submit_goaway(session->h2, NGHTTP2_FLAG_NONE,
+                                       nghttp2_session_get_last_proc_stream_id(session->h2),
+                                       NGHTTP2_NO_ERROR, NULL, 0);
+    assert(result == 0);
+    base->wake(base->owner);
+}
+
+static void assign(struct server_session *base, int32_t stream_id, struct rpc_call *call)
+{
+    struct http2_server_session *session = http2_server_of(base);
+    if (session->latest != NULL && session->latest->stream_id == stream_id) {
+        session->latest = call;
+    }
+    nghttp2_session_set_stream_user_data(session->h2, stream_id, call);
+}
+
+static void taken(struct server_session *base, int32_t stream_id, size_t bytes)
+{
+    int result = nghttp2_session_consume_stream(http2_server_of(base)->h2, stream_id, bytes);
+    assert(result == 0);
+    base->wake(base->owner);
+}
+
+static void free_session(struct server_session *base)
+{
+    nghttp2_session_del(http2_server_of(base)->h2);
+    free(base);
+}
+
+static const struct server_session_type http2 = {
+    .receive = receive,
+    .gather = gather,
+    .is_finished = is_finished,
+    .queued_bytes = queued_bytes,
+    .ask = ask,
+    .say_goodbye = say_goodbye,
+    .say_last = say_last,
+    .free = free_session,
+    .assign = assign,
+    .answer = http2_server_answer,
+    .resume = http2_server_resume,
+    .taken = taken,
+    .trail = http2_server_trail,
+    .break_off = http2_server_break_off,
+};
+
+struct server_session *http2_server_session_new(struct call_registry *registry,
+                                                void (*wake)(void *owner), void *owner)
+{
+    struct http2_server_session *session = memory_zalloc(sizeof *session);
+    session->base =
+        (struct server_session){.type = &http2, .registry = registry, .wake = wake, .owner = owner};
+    session->h2 = open_h2(session);
+    const nghttp2_settings_entry settings[] = {
+        {NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS,
+         (uint32_t)registry->limits.streams_per_connection},
+        {NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, LIMIT_WINDOW_BYTES_PER_STREAM},
+        {NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE, (uint32_t)registry->limits.header_bytes},
+        {NGHTTP2_SETTINGS_NO_RFC7540_PRIORITIES, 1},
+    };
+    int result = nghttp2_submit_settings(session->h2, NGHTTP2_FLAG_NONE, settings,
+                                         sizeof settings / sizeof settings[0]);
+    assert(result == 0);
+    result = nghttp2_session_set_local_window_size(session->h2, NGHTTP2_FLAG_NONE, 0,
+                                                   LIMIT_WINDOW_BYTES_PER_CONNECTION);
+    assert(result == 0);
+    return &session->base;
+}

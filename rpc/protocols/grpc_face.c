@@ -1,0 +1,185 @@
+/*
+ * grpc_face.c - one message in, with gRPC's prefix; one or many out, and the status in trailers, or
+ * in the head when there is nothing else to say.
+ *
+ * What can fail is the request, and each way has its status: those of the gRPC project's
+ * PROTOCOL-HTTP2.md, statuscodes.md and compression.md.
+ */
+#include "grpc_face.h"
+
+#include <stdio.h>
+
+#include "server/call_ending.h"
+#include "server/server_stream.h"
+
+/* ---- the request ---- */
+
+bool grpc_take_message(struct rpc_call *call, struct bytes data, struct call_refusal *why)
+{
+    size_t limit = call->registry->limits.message_bytes;
+    size_t before = call->message.body.len;
+    if (!call_hold_request(call, data.len)) {
+        return call_refuse(why, RPC_RESOURCE_EXHAUSTED, CALL_BYTES_EXHAUSTED);
+    }
+    switch (grpc_message_reader_feed(&call->message, data, limit)) {
+    case GRPC_MESSAGE_INCOMPLETE:
+    case GRPC_MESSAGE_COMPLETE:
+        call_unhold(call, data.len - (call->message.body.len - before)); /* the prefix */
+        return true;
+    case GRPC_MESSAGE_COMPRESSED:
+        call_refuse(why, RPC_INTERNAL,
+                    "the message is marked compressed, but no encoding is named");
+        grpc_tell_encodings(why);
+        return false;
+    case GRPC_MESSAGE_BAD_FLAG:
+        return call_refuse(why, RPC_INTERNAL, "the message's first byte is neither 0 nor 1");
+    case GRPC_MESSAGE_TOO_LARGE:
+        return call_refuse(why, RPC_RESOURCE_EXHAUSTED,
+                           "the message has %u bytes, the limit is %zu",
+                           call->message.announced_bytes, limit);
+    case GRPC_MESSAGE_SECOND:
+        break;
+    }
+    return call_refuse(why, RPC_UNIMPLEMENTED, "a unary method takes one message: more came");
+}
+
+bool grpc_check_message(struct rpc_call *call, struct call_refusal *why)
+{
+    if (!grpc_message_reader_begun(&call->message)) {
+        return call_refuse(why, RPC_UNIMPLEMENTED, "a unary method takes one message: none came");
+    }
+    if (grpc_message_reader_feed(&call->message, (struct bytes){NULL, 0}, SIZE_MAX) !=
+        GRPC_MESSAGE_COMPLETE) {
+        return call_refuse(why, RPC_INTERNAL, "the message is cut short");
+    }
+    return true;
+}
+
+static enum call_step complete(struct rpc_call *call, struct call_refusal *why)
+{
+    return grpc_check_message(call, why) ? CALL_STEP_DONE : CALL_STEP_FAILED;
+}
+
+/* ---- the answer ---- */
+
+static void begin_head(struct answer_fields *head, const struct header_list *metadata)
+{
+    answer_begin(head, 200, metadata);
+    ANSWER_ADD_LITERAL(head, "content-type", "application/grpc");
+}
+
+static void begin(const struct rpc_call *call, struct answer_fields *head)
+{
+    begin_head(head, &call->reply_headers);
+}
+
+static enum call_step wrap(struct rpc_call *call, struct error *error)
+{
+    (void)error;
+    grpc_prefix_write(call->prefix, call->reply.len);
+    call->prefix_bytes = GRPC_PREFIX_BYTES;
+    return CALL_STEP_DONE;
+}
+
+static bool append(const struct rpc_call *call, struct buffer *out, struct bytes message,
+                   struct error *error)
+{
+    (void)call;
+    (void)error;
+    uint8_t *at = buffer_reserve(out, GRPC_PREFIX_BYTES + message.len);
+    grpc_prefix_write(at, message.len);
+    if (message.len != 0) {
+        memcpy(at + GRPC_PREFIX_BYTES, message.data, message.len);
+    }
+    out->len += GRPC_PREFIX_BYTES + message.len;
+    return true;
+}
+
+/* A status other than OK comes with its words and the server's mark. */
+static void add_status(struct answer_fields *fields, const struct call_registry *registry,
+                       enum rpc_status status, const char *words, struct buffer *space)
+{
+    uint8_t *text = buffer_reserve(space, 4 + 3 * strlen(words));
+    int len = snprintf((char *)text, 4, "%u", (unsigned)status % 100);
+    space->len = (size_t)len;
+    ANSWER_ADD(fields, "grpc-status", bytes_of(text, (size_t)len));
+    if (status != RPC_OK) {
+        grpc_percent_encode(space, bytes_of_string(words)); /* it fits: `text` stays where it is */
+        ANSWER_ADD(fields, "grpc-message", bytes_of(text + len, space->len - (size_t)len));
+        if (registry->name != NULL) {
+            ANSWER_ADD(fields, RPC_SERVER_MARK, bytes_of_string(registry->name));
+        }
+    }
+}
+
+void grpc_fill_failure(struct answer_fields *head, const struct call_registry *registry,
+                       enum rpc_status status, const char *words,
+                       const struct header_list *metadata, struct buffer *space)
+{
+    begin_head(head, metadata);
+    add_status(head, registry, status, words, space);
+}
+
+/* `space` is for the value. */
+static void add_details(struct answer_fields *fields, const struct rpc_call *call,
+                        enum rpc_status status, const char *words, struct buffer *space)
+{
+    call_ending_append_status(call, status, words, space);
+    if (space->len != 0) {
+        ANSWER_ADD(fields, "grpc-status-details-bin", buffer_bytes(space));
+    }
+}
+
+static void trail(const struct rpc_call *call)
+{
+    const struct server_stream *stream = call->stream;
+    struct server_session *session = call->session;
+    struct answer_fields trailers;
+    if (stream == NULL) {
+        answer_begin(&trailers, 0, call_trailers(call));
+        ANSWER_ADD_LITERAL(&trailers, "grpc-status", "0");
+        session->type->trail(session, call->stream_id, &trailers);
+        return;
+    }
+    struct buffer space = {0};
+    struct buffer details = {0};
+    answer_begin(&trailers, 0, &call->reply_headers);
+    add_status(&trailers, call->registry, stream->status, stream->words, &space);
+    if (stream->status != RPC_OK) {
+        add_details(&trailers, call, stream->status, stream->words, &details);
+    }
+    session->type->trail(session, call->stream_id, &trailers);
+    buffer_free(&space);
+    buffer_free(&details);
+}
+
+static void fail(struct rpc_call *call, enum rpc_status status, int http_status, const char *words,
+                 const struct header_list *metadata)
+{
+    (void)http_status;
+    struct server_session *session = call->session;
+    struct answer_fields head;
+    struct buffer space = {0};
+    struct buffer details = {0};
+    struct header_list all = {0};
+    if (call->ending != NULL) {
+        call_ending_join(call, metadata, "", &all);
+        metadata = &all;
+    }
+    grpc_fill_failure(&head, call->registry, status, words, metadata, &space);
+    add_details(&head, call, status, words, &details);
+    session->type->answer(session, call->stream_id, &head, false);
+    buffer_free(&space);
+    buffer_free(&details);
+    header_list_free(&all);
+}
+
+const struct call_face grpc_face = {
+    .take = grpc_take_message,
+    .complete = complete,
+    .begin = begin,
+    .wrap = wrap,
+    .append = append,
+    .trail = trail,
+    .fail = fail,
+};

@@ -1,0 +1,175 @@
+/*
+ * route.c - a path is compared part by part, route by route: a service has some dozens of them.
+ * What can fail is a field, in words that name it.
+ */
+#include "route.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "message_json.h"
+#include "server/call_registry.h"
+
+/* ---- parts ---- */
+
+/* What stands between two slashes; `path` goes on with the next slash. False: there is no more. */
+static bool take_part(struct bytes *path, struct bytes *part)
+{
+    if (path->len == 0 || path->data[0] != '/') {
+        return false;
+    }
+    const uint8_t *begin = path->data + 1;
+    size_t left = path->len - 1;
+    const uint8_t *end = left > 0 ? memchr(begin, '/', left) : NULL;
+    *part = bytes_of(begin, end != NULL ? (size_t)(end - begin) : left);
+    *path = bytes_of(begin + part->len, left - part->len);
+    return true;
+}
+
+static bool is_field(struct bytes part)
+{
+    return part.len > 2 && part.data[0] == '{' && part.data[part.len - 1] == '}';
+}
+
+/* Many servers take /stocks/ for /stocks. */
+static struct bytes without_last_slash(struct bytes path)
+{
+    return path.len > 1 && path.data[path.len - 1] == '/' ? bytes_of(path.data, path.len - 1)
+                                                          : path;
+}
+
+static bool fits(const struct route *route, struct bytes path)
+{
+    struct bytes pattern = bytes_of_string(route->path);
+    struct bytes wanted;
+    struct bytes part;
+    while (take_part(&pattern, &wanted)) {
+        if (!take_part(&path, &part) ||
+            !(is_field(wanted) ? part.len > 0 : bytes_equal(wanted, part))) {
+            return false;
+        }
+    }
+    return path.len == 0;
+}
+
+/* ---- looking for one ---- */
+
+const struct route *route_find(const struct route_table *table, const char *verb, struct bytes path)
+{
+    path = without_last_slash(path);
+    for (size_t i = 0; i < table->count; i++) {
+        const struct route *route = &table->routes[i];
+        if (strcmp(route->verb, verb) == 0 && fits(route, path)) {
+            return route;
+        }
+    }
+    return NULL;
+}
+
+static const char *const verbs[][2] = {{"GET", "GET, HEAD"},
+                                       {"POST", "POST"},
+                                       {"PUT", "PUT"},
+                                       {"PATCH", "PATCH"},
+                                       {"DELETE", "DELETE"}};
+#define VERBS (sizeof verbs / sizeof *verbs)
+
+const char *route_verbs(struct route_table *table, struct bytes path)
+{
+    size_t len = 0;
+    for (size_t i = 0; i < VERBS; i++) {
+        if (route_find(table, verbs[i][0], path) != NULL) {
+            len += (size_t)snprintf(table->allowed + len, sizeof table->allowed - len, "%s%s",
+                                    len > 0 ? ", " : "", verbs[i][1]);
+        }
+    }
+    return len > 0 ? table->allowed : NULL;
+}
+
+/* ---- fields ---- */
+
+static const ProtobufCFieldDescriptor *field_of(const struct route *route, struct bytes part)
+{
+    const ProtobufCMessageDescriptor *type = route->target->method.input;
+    struct bytes name = bytes_of(part.data + 1, part.len - 2);
+    for (unsigned i = 0; i < type->n_fields; i++) {
+        if (bytes_equal(bytes_of_string(type->fields[i].name), name)) {
+            return &type->fields[i];
+        }
+    }
+    return NULL;
+}
+
+bool route_add_fields(const struct route *route, struct bytes path, struct buffer *message,
+                      struct error *error)
+{
+    struct bytes pattern = bytes_of_string(route->path);
+    struct bytes wanted;
+    struct bytes part;
+    while (take_part(&pattern, &wanted) && take_part(&path, &part)) {
+        if (is_field(wanted) &&
+            !message_add_path_part(field_of(route, wanted), part, message, error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* ---- the table ---- */
+
+static bool is_verb(const char *verb)
+{
+    size_t i = 0;
+    while (i < VERBS && strcmp(verbs[i][0], verb) != 0) {
+        i++;
+    }
+    return i < VERBS;
+}
+
+static uint32_t fields_of(const struct route *route)
+{
+    const struct rpc_method *method = &route->target->method;
+    struct bytes pattern = bytes_of_string(route->path);
+    struct bytes part;
+    uint32_t fields = 0;
+    uint32_t bit = 1u << 31;
+    assert(method->input != NULL && method->output != NULL && !method->streams &&
+           !method->takes_many);
+    assert(is_verb(route->verb) && (strcmp(route->verb, "GET") != 0 || method->reads));
+    for (; take_part(&pattern, &part); bit >>= 1) {
+        assert(bit != 0 && "a path has more than 32 parts");
+        if (is_field(part)) {
+            const ProtobufCFieldDescriptor *field = field_of(route, part);
+            assert(field != NULL && field->label != PROTOBUF_C_LABEL_REPEATED &&
+                   field->type != PROTOBUF_C_TYPE_MESSAGE);
+            (void)field;
+            fields |= bit;
+        }
+    }
+    assert(pattern.len == 0 && "a path begins with a slash");
+    return fields;
+}
+
+void route_table_add(struct route_table *table, const struct rpc_route *route,
+                     const struct call_target *target)
+{
+    struct route added = {.verb = route->verb, .path = route->path, .target = target};
+    added.fields = fields_of(&added);
+    table->routes = memory_realloc(table->routes, (table->count + 1) * sizeof *table->routes);
+    size_t at = table->count++;
+    for (size_t i = 0; i < at; i++) {
+        assert(strcmp(table->routes[i].verb, added.verb) != 0 ||
+               strcmp(table->routes[i].path, added.path) != 0);
+    }
+    for (; at > 0 && table->routes[at - 1].fields > added.fields; at--) {
+        table->routes[at] = table->routes[at - 1];
+    }
+    table->routes[at] = added;
+}
+
+void route_table_free(struct route_table *table)
+{
+    free(table->routes);
+    *table = (struct route_table){0};
+}

@@ -1,0 +1,288 @@
+/*
+ * web_convert.c - the happy path of a small message: convert, then take_request or take_reply. Of a
+ * large one: begin_work -> run_work (pool) -> end_work, which takes the call up where it was left.
+ *
+ * While its message is in the pool, a call may end in all ways in which calls do (call_end gives
+ * the work up). What can fail is the request, in words that name the place in it; a reply that is
+ * not what its method has announced would be our own mistake, and is answered as one.
+ */
+#include "web_convert.h"
+
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "connect_query.h"
+#include "message_json.h"
+#include "server/call_intake.h"
+#include "server/call_request.h"
+#include "web_request.h"
+
+/* What the scratch buffer keeps between two messages. */
+#define SCRATCH_KEPT_BYTES LIMIT_LOOP_JSON_BYTES
+
+/* All that a conversion needs, so that it can be done on another thread. */
+struct conversion {
+    const ProtobufCMessageDescriptor *type;
+    const struct message_need *needs; /* of people's JSON; NULL: none */
+    bool to_json;
+    bool is_common;
+    bool ends_line;
+    struct bytes from;
+    struct buffer to;
+    bool good;
+    struct error error;
+};
+
+static void convert(struct conversion *it)
+{
+    if (it->to_json) {
+        it->good = (it->is_common ? message_to_common_json : message_to_json)(it->type, it->from,
+                                                                              &it->to, &it->error);
+        if (it->good && it->ends_line) {
+            buffer_append(&it->to, "\n", 1); /* for those who read it in a terminal */
+        }
+    } else if (it->is_common) {
+        it->good = message_from_common_json(it->type, it->needs, it->from, &it->to, &it->error);
+    } else if (it->needs != NULL) {
+        it->good = message_from_json_needing(it->type, it->needs, it->from, &it->to, &it->error);
+    } else {
+        it->good = message_from_json(it->type, it->from, &it->to, &it->error);
+    }
+}
+
+static struct conversion conversion_of(const struct rpc_call *call, bool is_reply)
+{
+    const struct rpc_method *method = &call->target->method;
+    bool is_plain = !call->form->is_connect;
+    return (struct conversion){
+        .type = is_reply ? method->output : method->input,
+        .needs = is_plain ? call->registry->needs : NULL,
+        .to_json = is_reply,
+        .is_common = call->form->is_common,
+        .ends_line = is_plain,
+        .from = buffer_bytes(is_reply ? &call->reply : &call->message.body),
+    };
+}
+
+/* ---- what has come of it ---- */
+
+/* The message takes its place in the call, and its part of the total. */
+static bool take_message(struct rpc_call *call, struct buffer *message, struct call_refusal *why)
+{
+    struct buffer *body = &call->message.body;
+    struct buffer old = *body;
+    size_t limit = call->registry->limits.message_bytes;
+    *body = *message;
+    *message = old;
+    call_unhold(call, old.len);
+    if (body->len > limit) {
+        call_refuse(why, RPC_RESOURCE_EXHAUSTED, "the message has %zu bytes, the limit is %zu",
+                    body->len, limit);
+        why->http_status = web_status_of_large(call);
+        return false;
+    }
+    return call_hold(call, body->len) ||
+           call_refuse(why, RPC_RESOURCE_EXHAUSTED, CALL_BYTES_EXHAUSTED);
+}
+
+static bool take_request(struct rpc_call *call, struct conversion *from, struct call_refusal *why)
+{
+    if (from->good && call->route != NULL) {
+        from->good = route_add_fields(call->route, web_path_of(call), &from->to, &from->error);
+    }
+    return from->good ? take_message(call, &from->to, why)
+                      : call_refuse(why, RPC_INVALID_ARGUMENT, "%s", from->error.text);
+}
+
+static void take_reply(struct rpc_call *call, struct conversion *from)
+{
+    struct buffer old = call->reply;
+    call->reply = from->to;
+    from->to = old;
+}
+
+/* ---- on the loop ---- */
+
+/* Memory that is kept from message to message. */
+static void borrow_scratch(struct call_registry *registry, struct conversion *it)
+{
+    it->to = registry->scratch;
+    registry->scratch = (struct buffer){0};
+}
+
+static void return_scratch(struct call_registry *registry, struct conversion *it)
+{
+    buffer_clear(&it->to);
+    if (it->to.capacity > SCRATCH_KEPT_BYTES) {
+        buffer_free(&it->to);
+    }
+    registry->scratch = it->to;
+}
+
+/* ---- in the pool ---- */
+
+struct call_work {
+    struct pool_work base;
+    struct call_registry *registry;
+    struct rpc_call *call; /* NULL: it is over */
+    struct conversion it;
+    struct buffer from; /* the call's, which is without it meanwhile */
+};
+
+/* What waits for the pool is held like all other messages, also when its call is over. A reply is
+ * counted nowhere else yet; a request's bytes are the call's before and after. */
+static void hold_for_work(struct call_work *work, struct rpc_call *call)
+{
+    work->registry = call->registry;
+    work->registry->references++;
+    if (!work->it.to_json) {
+        call_unhold(call, work->from.len);
+    }
+    work->registry->stats.call_bytes += work->from.len;
+}
+
+static void unhold_from_work(const struct call_work *work, struct rpc_call *call)
+{
+    if (call != NULL && !work->it.to_json) {
+        call->held_bytes += work->from.len;
+    } else {
+        work->registry->stats.call_bytes -= work->from.len;
+    }
+}
+
+void call_work_give_up(struct call_work *work)
+{
+    work->base.given_up = true;
+    work->call = NULL;
+}
+
+static void run_work(struct pool_work *base)
+{
+    convert(&((struct call_work *)(void *)base)->it);
+}
+
+static void go_on_with_request(struct rpc_call *call, struct conversion *from)
+{
+    struct call_refusal why;
+    if (!take_request(call, from, &why)) {
+        call_refuse_doubted(call, &why);
+    } else if (call->intake != NULL) {
+        call_intake_go_on(call);
+    } else {
+        call_handle(call);
+    }
+}
+
+static void go_on_with_reply(struct rpc_call *call, struct conversion *from)
+{
+    if (from->good) {
+        take_reply(call, from);
+        web_end_reply(call);
+        call_finish_reply(call);
+    } else {
+        rpc_call_fail(call, RPC_INTERNAL, "%s", from->error.text);
+    }
+}
+
+static void end_work(struct pool_work *base)
+{
+    struct call_work *work = (struct call_work *)(void *)base;
+    struct rpc_call *call = work->call;
+    unhold_from_work(work, call);
+    if (call != NULL) {
+        struct buffer *place = work->it.to_json ? &call->reply : &call->message.body;
+        call->work = NULL;
+        *place = work->from;
+        work->from = (struct buffer){0};
+        if (work->it.to_json) {
+            go_on_with_reply(call, &work->it);
+        } else {
+            go_on_with_request(call, &work->it);
+        }
+    }
+    buffer_free(&work->from);
+    buffer_free(&work->it.to);
+    call_registry_unref(work->registry);
+    free(work);
+}
+
+/* False: it is done at once. */
+static bool begin_work(struct rpc_call *call, const struct conversion *it)
+{
+    struct call_registry *registry = call->registry;
+    if (it->from.len <= LIMIT_LOOP_JSON_BYTES || registry->run_in_pool == NULL) {
+        return false;
+    }
+    struct call_work *work = memory_zalloc(sizeof *work);
+    struct buffer *place = it->to_json ? &call->reply : &call->message.body;
+    work->base.run = run_work;
+    work->base.done = end_work;
+    work->call = call;
+    work->it = *it;
+    work->from = *place;
+    *place = (struct buffer){0};
+    hold_for_work(work, call);
+    call->work = work;
+    registry->run_in_pool(registry->pool_context, &work->base);
+    return true;
+}
+
+/* ---- for the face ---- */
+
+/* A query is short: it stood among the headers. */
+static enum call_step read_query(struct rpc_call *call, struct call_refusal *why)
+{
+    struct connect_query query;
+    struct buffer text = {0};
+    struct conversion it = conversion_of(call, false);
+    borrow_scratch(call->registry, &it);
+    if (!call->form->is_connect) {
+        it.good = (it.is_common ? message_from_common_query : message_from_query)(
+            it.type, web_query_of(call), &it.to, &it.error);
+    } else {
+        connect_query_read(web_query_of(call), &query);
+        it.good = connect_query_message(&query, call->form->is_json ? &text : &it.to) ||
+                  error_set(&it.error, "message: no base64, as base64=1 says");
+        if (it.good && call->form->is_json) {
+            it.from = buffer_bytes(&text);
+            convert(&it);
+        }
+    }
+    bool good = take_request(call, &it, why);
+    return_scratch(call->registry, &it);
+    buffer_free(&text);
+    return good ? CALL_STEP_DONE : CALL_STEP_FAILED;
+}
+
+enum call_step web_convert_request(struct rpc_call *call, struct call_refusal *why)
+{
+    if (call->headers.is_get) {
+        return read_query(call, why);
+    }
+    struct conversion it = conversion_of(call, false);
+    if (begin_work(call, &it)) {
+        return CALL_STEP_LATER;
+    }
+    borrow_scratch(call->registry, &it);
+    convert(&it);
+    bool good = take_request(call, &it, why);
+    return_scratch(call->registry, &it);
+    return good ? CALL_STEP_DONE : CALL_STEP_FAILED;
+}
+
+enum call_step web_convert_reply(struct rpc_call *call, struct error *error)
+{
+    struct conversion it = conversion_of(call, true);
+    if (begin_work(call, &it)) {
+        return CALL_STEP_LATER;
+    }
+    borrow_scratch(call->registry, &it);
+    convert(&it);
+    if (it.good) {
+        take_reply(call, &it);
+    } else {
+        *error = it.error;
+    }
+    return_scratch(call->registry, &it);
+    return it.good ? CALL_STEP_DONE : CALL_STEP_FAILED;
+}

@@ -1,0 +1,323 @@
+/*
+ * web_face.c - bodies in JSON or protobuf, alone, in lines or in envelopes; and failures as
+ * Connect's error objects.
+ *
+ * What can fail is the request, or its message: web_convert.c.
+ */
+#include "web_face.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <time.h>
+
+#include "base/json_text.h"
+#include "grpc_face.h"
+#include "message_json.h"
+#include "server/call_ending.h"
+#include "server/server_stream.h"
+#include "web_convert.h"
+
+const struct web_form web_plain = {"application/json", true, false, WEB_ALONE, false};
+const struct web_form web_common = {"application/json", true, false, WEB_ALONE, true};
+const struct web_form web_plain_stream = {"application/x-ndjson", true, false, WEB_LINES, false};
+const struct web_form web_connect_json = {"application/json", true, true, WEB_ALONE, false};
+const struct web_form web_connect_proto = {"application/proto", false, true, WEB_ALONE, false};
+const struct web_form web_connect_json_stream = {"application/connect+json", true, true,
+                                                 WEB_ENVELOPES, false};
+const struct web_form web_connect_proto_stream = {"application/connect+proto", false, true,
+                                                  WEB_ENVELOPES, false};
+
+#define FLAG_END 2 /* of an envelope */
+
+/* ---- the request ---- */
+
+static bool take(struct rpc_call *call, struct bytes data, struct call_refusal *why)
+{
+    size_t limit = call->registry->limits.message_bytes;
+    if (call->headers.is_get) {
+        return true; /* its message stands in the query */
+    }
+    if (call->form->framing == WEB_ENVELOPES) {
+        bool taken = grpc_take_message(call, data, why);
+        why->field = NULL; /* gRPC's */
+        return taken;
+    }
+    if (data.len > limit || call->message.body.len > limit - data.len) {
+        call_refuse(why, RPC_RESOURCE_EXHAUSTED,
+                    "the request has more than %zu bytes, which is the limit", limit);
+        why->http_status = web_status_of_large(call);
+        return false;
+    }
+    if (!call_hold_request(call, data.len)) {
+        return call_refuse(why, RPC_RESOURCE_EXHAUSTED, CALL_BYTES_EXHAUSTED);
+    }
+    buffer_append_bytes(&call->message.body, data);
+    return true;
+}
+
+static enum call_step complete(struct rpc_call *call, struct call_refusal *why)
+{
+    if (call->form->framing == WEB_ENVELOPES && !grpc_check_message(call, why)) {
+        return CALL_STEP_FAILED;
+    }
+    return call->headers.is_get || call->form->is_json ? web_convert_request(call, why)
+                                                       : CALL_STEP_DONE;
+}
+
+/* ---- heads ---- */
+
+static const char *date_of(struct call_registry *registry)
+{
+    static const char days[][4] = {"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"};
+    static const char months[][4] = {"Jan", "Feb", "Mar", "Apr", "May", "Jun",
+                                     "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
+    if (registry->now_ms >= registry->date_until_ms) {
+        struct timespec now;
+        struct tm utc;
+        clock_gettime(CLOCK_REALTIME, &now);
+        gmtime_r(&now.tv_sec, &utc);
+        snprintf(registry->date, sizeof registry->date, "%s, %02u %s %04u %02u:%02u:%02u GMT",
+                 days[utc.tm_wday], (unsigned)utc.tm_mday % 100, months[utc.tm_mon],
+                 (unsigned)(utc.tm_year + 1900) % 10000, (unsigned)utc.tm_hour % 100,
+                 (unsigned)utc.tm_min % 100, (unsigned)utc.tm_sec % 100);
+        registry->date_until_ms = registry->now_ms + 1000 - (uint64_t)(now.tv_nsec / 1000000);
+    }
+    return registry->date;
+}
+
+void web_add_common(struct answer_fields *head, struct call_registry *registry)
+{
+    ANSWER_ADD(head, "date", bytes_of_string(date_of(registry)));
+    ANSWER_ADD_LITERAL(head, "x-content-type-options", "nosniff");
+    ANSWER_ADD_LITERAL(head, "cross-origin-resource-policy", "same-origin");
+}
+
+void web_add_challenge(struct answer_fields *head)
+{
+    if (head->http_status == 401) {
+        ANSWER_ADD_LITERAL(head, "www-authenticate", "Bearer");
+    }
+}
+
+void web_add_length(struct answer_fields *head, size_t bytes)
+{
+    int len = snprintf(head->length, sizeof head->length, "%zu", bytes);
+    ANSWER_ADD(head, "content-length", bytes_of(head->length, (size_t)len));
+}
+
+static void fill_head(struct answer_fields *head, struct call_registry *registry, int http_status,
+                      const char *type, const struct header_list *metadata)
+{
+    answer_begin(head, http_status, metadata);
+    ANSWER_ADD(head, "content-type", bytes_of_string(type));
+    ANSWER_ADD_LITERAL(head, "cache-control", "no-store");
+    web_add_common(head, registry);
+}
+
+/* ---- what goes well ---- */
+
+/* In front of the names of trailers that stand among the headers. */
+#define TRAILER "trailer-"
+
+static int http_status_of(const struct rpc_call *call)
+{
+    const struct rpc_method *method = &call->target->method;
+    if (call->form->is_connect) {
+        return 200;
+    }
+    if (call->http_status != 0) {
+        return call->http_status;
+    }
+    return method->http_status != NULL ? method->http_status(buffer_bytes(&call->reply)) : 200;
+}
+
+static enum call_step wrap(struct rpc_call *call, struct error *error)
+{
+    call->http_status = http_status_of(call);
+    enum call_step step = call->form->is_json ? web_convert_reply(call, error) : CALL_STEP_DONE;
+    if (step == CALL_STEP_DONE) {
+        web_end_reply(call);
+    }
+    return step;
+}
+
+static void begin(const struct rpc_call *call, struct answer_fields *head)
+{
+    bool is_stream = call->stream != NULL;
+    fill_head(head, call->registry, is_stream ? 200 : call->http_status, call->form->type,
+              &call->reply_headers);
+    if (!is_stream) {
+        web_add_length(head, call->prefix_bytes + call->reply.len);
+    }
+}
+
+static void write_prefix(struct buffer *out, size_t at, uint8_t flags)
+{
+    grpc_prefix_write(out->data + at, out->len - at - GRPC_PREFIX_BYTES);
+    out->data[at] = flags;
+}
+
+static bool append(const struct rpc_call *call, struct buffer *out, struct bytes message,
+                   struct error *error)
+{
+    bool is_enveloped = call->form->framing == WEB_ENVELOPES;
+    size_t at = out->len;
+    if (is_enveloped) {
+        buffer_reserve(out, GRPC_PREFIX_BYTES + message.len);
+        out->len += GRPC_PREFIX_BYTES;
+    }
+    if (!call->form->is_json) {
+        buffer_append_bytes(out, message);
+    } else if (!message_to_json(call->target->method.output, message, out, error)) {
+        out->len = at;
+        return false;
+    }
+    if (is_enveloped) {
+        write_prefix(out, at, 0);
+    } else {
+        buffer_append(out, "\n", 1);
+    }
+    return true;
+}
+
+/* ---- failures ---- */
+
+static void append_error(const struct rpc_call *call, struct buffer *out, enum rpc_status status,
+                         const char *words)
+{
+    const char *name = status == RPC_CANCELLED ? "CANCELED" : rpc_status_name(status);
+    buffer_printf(out, "{\"code\":\"");
+    for (const char *at = name; *at != '\0'; at++) {
+        buffer_append(out, &(char){(char)tolower((unsigned char)*at)}, 1);
+    }
+    buffer_printf(out, "\",\"message\":");
+    json_append_text(out, bytes_of_string(words));
+    call_ending_append_details(call, out);
+    buffer_append(out, "}", 1);
+}
+
+/* Where it is common JSON, 409 is what lack of stock, say, has always been. */
+static int http_status_of_failure(const struct rpc_call *call, enum rpc_status status)
+{
+    return call->form->is_common && status == RPC_FAILED_PRECONDITION ? 409
+                                                                      : rpc_status_http(status);
+}
+
+/* Each name once, with all of its values. */
+static void append_metadata(struct buffer *out, const struct header_list *metadata)
+{
+    const char *comma = "";
+    for (struct header_cursor at = {0}; header_list_next(metadata, &at);) {
+        if (header_list_find(metadata, (const char *)at.name.data) != (const char *)at.value.data) {
+            continue; /* it stands where the first one did */
+        }
+        buffer_printf(out, "%s", comma);
+        json_append_text(out, at.name);
+        comma = ":[";
+        for (struct header_cursor other = {0}; header_list_next(metadata, &other);) {
+            if (bytes_equal(other.name, at.name)) {
+                buffer_printf(out, "%s", comma);
+                json_append_text(out, other.value);
+                comma = ",";
+            }
+        }
+        buffer_printf(out, "]");
+    }
+}
+
+/* Connect's EndStreamResponse. */
+static void append_end(const struct rpc_call *call, struct buffer *out, enum rpc_status status,
+                       const char *words, const struct header_list *metadata)
+{
+    size_t at = out->len;
+    const char *comma = "";
+    buffer_printf(out, "%*s{", GRPC_PREFIX_BYTES, "");
+    if (status != RPC_OK) {
+        buffer_printf(out, "\"error\":");
+        append_error(call, out, status, words);
+        comma = ",";
+    }
+    if (metadata != NULL && metadata->count != 0) {
+        buffer_printf(out, "%s\"metadata\":{", comma);
+        append_metadata(out, metadata);
+        buffer_printf(out, "}");
+    }
+    buffer_printf(out, "}");
+    write_prefix(out, at, FLAG_END);
+}
+
+void web_end_reply(struct rpc_call *call)
+{
+    if (call->form->framing == WEB_ENVELOPES) {
+        grpc_prefix_write(call->prefix, call->reply.len);
+        call->prefix_bytes = GRPC_PREFIX_BYTES;
+        append_end(call, &call->reply, RPC_OK, "", call_trailers(call));
+    } else if (call->ending != NULL) {
+        call_ending_join(call, NULL, TRAILER, &call->reply_headers);
+    }
+}
+
+static void conclude(const struct rpc_call *call, struct buffer *out)
+{
+    const struct server_stream *stream = call->stream;
+    if (call->form->framing == WEB_ENVELOPES) {
+        append_end(call, out, stream->status, stream->words, &call->reply_headers);
+    } else if (stream->status != RPC_OK) {
+        append_error(call, out, stream->status, stream->words);
+        buffer_append(out, "\n", 1);
+    }
+}
+
+/* A call of its own carries it: this one's handler may still have to do with it. */
+static void fail(struct rpc_call *call, enum rpc_status status, int http_status, const char *words,
+                 const struct header_list *metadata)
+{
+    struct call_registry *registry = call->registry;
+    struct rpc_call *answer = call_take_over(call);
+    struct buffer *body = &answer->reply;
+    struct answer_fields head;
+    struct header_list all = {0};
+    if (answer->form->framing == WEB_ENVELOPES) {
+        append_end(call, body, status, words, call_trailers(call));
+        fill_head(&head, registry, 200, answer->form->type, metadata);
+    } else {
+        append_error(call, body, status, words);
+        buffer_append(body, "\n", 1);
+        if (call->ending != NULL) {
+            call_ending_join(call, metadata, TRAILER, &all);
+            metadata = &all;
+        }
+        fill_head(&head, registry,
+                  http_status != 0 ? http_status : http_status_of_failure(answer, status),
+                  "application/json", metadata);
+    }
+    if (registry->name != NULL) {
+        ANSWER_ADD(&head, RPC_SERVER_MARK, bytes_of_string(registry->name));
+    }
+    web_add_challenge(&head);
+    web_add_length(&head, body->len);
+    call_send(answer, &head, buffer_bytes(body));
+    header_list_free(&all);
+}
+
+const char *web_fill_exhausted(struct answer_fields *head, struct call_registry *registry)
+{
+    static const char body[] =
+        "{\"code\":\"resource_exhausted\",\"message\":\"" CALLS_EXHAUSTED "\"}\n";
+    fill_head(head, registry, rpc_status_http(RPC_RESOURCE_EXHAUSTED), "application/json", NULL);
+    if (registry->name != NULL) {
+        ANSWER_ADD(head, RPC_SERVER_MARK, bytes_of_string(registry->name));
+    }
+    web_add_length(head, sizeof body - 1);
+    return body;
+}
+
+const struct call_face web_face = {
+    .take = take,
+    .complete = complete,
+    .begin = begin,
+    .wrap = wrap,
+    .append = append,
+    .conclude = conclude,
+    .fail = fail,
+};

@@ -1,0 +1,253 @@
+/*
+ * web_request.c - chooses the form of a request by its method and content type, as connectrpc.com's
+ * "Connect Protocol Reference" has it; what does not name that protocol is plain JSON.
+ *
+ * What can fail is the request, and each way has its HTTP status and its words, which say how it is
+ * done right: many who read them sit before a curl.
+ */
+#include "web_request.h"
+
+#include <stdlib.h>
+#include <strings.h>
+
+#include "connect_query.h"
+#include "server/call_request.h"
+
+#define LARGEST_TIMEOUT_DIGITS 10
+
+static const char *header_of(const struct rpc_call *call, const char *name)
+{
+    return header_list_find(&call->headers.list, name);
+}
+
+/* What call_refuse has said gets an HTTP status of its own, and a field of literals or NULL. */
+static bool in_http(struct call_refusal *why, int http_status, const char *field, const char *value)
+{
+    why->http_status = http_status;
+    why->field = field;
+    why->value = value;
+    return false;
+}
+
+struct bytes web_path_of(const struct rpc_call *call)
+{
+    const char *path = header_of(call, ":path");
+    return path != NULL ? bytes_of(path, strcspn(path, "?")) : bytes_of("", 0);
+}
+
+struct bytes web_query_of(const struct rpc_call *call)
+{
+    const char *path = header_of(call, ":path");
+    const char *mark = path != NULL ? strchr(path, '?') : NULL;
+    return bytes_of_string(mark != NULL ? mark + 1 : "");
+}
+
+/* ---- what is asked for ---- */
+
+/* A path that is no target's own may lead to one. */
+static void find_route(struct rpc_call *call)
+{
+    const char *verb = call->headers.is_post  ? "POST"
+                       : call->headers.is_get ? "GET"
+                                              : header_of(call, ":method");
+    if (call->target == NULL && verb != NULL) {
+        call->route = route_find(&call->registry->routes, verb, web_path_of(call));
+        call->target = call->route != NULL ? call->route->target : NULL;
+    }
+}
+
+static bool refuse_path(const struct rpc_call *call, struct call_refusal *why)
+{
+    const char *allowed = route_verbs(&call->registry->routes, web_path_of(call));
+    (void)call_refuse_unknown(call, why);
+    if (allowed == NULL) {
+        return in_http(why, 404, NULL, NULL);
+    }
+    call_refuse(why, RPC_UNIMPLEMENTED, "this path takes %s", allowed);
+    return in_http(why, 405, "allow", allowed);
+}
+
+static bool check_target(const struct rpc_call *call, struct call_refusal *why)
+{
+    const struct call_target *target = call->target;
+    if (target == NULL) {
+        return refuse_path(call, why);
+    }
+    if (call->route != NULL) {
+        return true;
+    }
+    bool is_page = target->method.handler == NULL;
+    bool may_get = is_page || (target->method.reads && target->method.input != NULL &&
+                               !target->method.takes_many);
+    if (call->headers.is_post ? !is_page : call->headers.is_get && may_get) {
+        return true;
+    }
+    const char *allowed = is_page ? "GET, HEAD" : may_get ? "GET, HEAD, POST" : "POST";
+    call_refuse(why, RPC_UNIMPLEMENTED, "%s takes %s", target->path, allowed);
+    return in_http(why, 405, "allow", allowed);
+}
+
+/* ---- the form ---- */
+
+/* Is the media type this one, whatever its parameters are? */
+static bool is_type(const char *type, const char *wanted)
+{
+    size_t len = strlen(wanted);
+    return strncasecmp(type, wanted, len) == 0 && strchr("; \t", type[len]) != NULL;
+}
+
+/* A stream has types of its own in Connect, for its failures travel in a 200. NULL: no such form.
+ */
+static const struct web_form *form_of(const char *type, bool is_connect, bool streams)
+{
+    if (is_type(type, "application/json") && !is_connect) {
+        return streams ? &web_plain_stream : &web_plain;
+    }
+    if (streams) {
+        return is_type(type, "application/connect+json")    ? &web_connect_json_stream
+               : is_type(type, "application/connect+proto") ? &web_connect_proto_stream
+                                                            : NULL;
+    }
+    return is_type(type, "application/json")    ? &web_connect_json
+           : is_type(type, "application/proto") ? &web_connect_proto
+                                                : NULL;
+}
+
+static bool refuse_type(const struct rpc_call *call, const char *type, struct call_refusal *why)
+{
+    const char *path = call->route != NULL ? call->route->path : call->target->path;
+    if (call->headers.is_grpc) {
+        call_refuse(why, RPC_UNIMPLEMENTED, "gRPC needs HTTP/2: this is HTTP/1.1");
+        return in_http(why, 505, NULL, NULL);
+    }
+    if (call->target->method.takes_many) {
+        call_refuse(why, RPC_INVALID_ARGUMENT,
+                    "%s takes a stream of messages, and not the content type '%.100s': call it by "
+                    "gRPC, or by Connect",
+                    path, type);
+        return in_http(why, 415, "accept-post", "application/connect+proto");
+    }
+    call_refuse(why, RPC_INVALID_ARGUMENT,
+                "%s does not take the content type '%.100s': send JSON, and say so (curl -H "
+                "'Content-Type: application/json')",
+                path, type);
+    return in_http(why, 415, "accept-post",
+                   call->route != NULL ? "application/json"
+                                       : "application/json, application/proto");
+}
+
+/* A program that does not say what it sends is taken at its word. A page can leave the type out to
+ * be spared the browser's questions, and so has to name it. */
+static bool choose_routed(struct rpc_call *call, struct call_refusal *why)
+{
+    const char *type = header_of(call, "content-type");
+    bool is_page = header_of(call, "origin") != NULL || header_of(call, "sec-fetch-site") != NULL;
+    call->form = &web_common;
+    return call->headers.is_get || (type != NULL ? is_type(type, "application/json") : !is_page) ||
+           refuse_type(call, type != NULL ? type : "", why);
+}
+
+static bool choose_posted(struct rpc_call *call, struct call_refusal *why)
+{
+    const struct rpc_method *method = &call->target->method;
+    const char *type = header_of(call, "content-type");
+    const char *version = header_of(call, "connect-protocol-version");
+    if (version != NULL && strcmp(version, "1") != 0) {
+        return call_refuse(why, RPC_INVALID_ARGUMENT,
+                           "connect-protocol-version is '%.20s': only 1 is known here", version);
+    }
+    type = type != NULL ? type : "";
+    const struct web_form *form =
+        form_of(type, version != NULL, method->streams || method->takes_many);
+    bool is_short = method->takes_many && form != NULL && form->framing != WEB_ENVELOPES;
+    if (form == NULL || is_short || (form->is_json && method->input == NULL)) {
+        return refuse_type(call, type, why);
+    }
+    call->form = form;
+    return true;
+}
+
+static bool choose_queried(struct rpc_call *call, struct call_refusal *why)
+{
+    struct connect_query query;
+    connect_query_read(web_query_of(call), &query);
+    bool streams = call->target->method.streams;
+    if (streams && (query.is_connect || call->headers.is_head)) {
+        call_refuse(why, RPC_UNIMPLEMENTED, "%s is a stream: Connect begins it by POST",
+                    call->target->path);
+        return in_http(why, 405, "allow", "GET, POST");
+    }
+    if (!query.is_connect) {
+        call->form = streams ? &web_plain_stream : &web_plain;
+        return true;
+    }
+    if (query.compression.len != 0 && !bytes_equal(query.compression, BYTES_LITERAL("identity"))) {
+        return call_refuse(why, RPC_UNIMPLEMENTED,
+                           "this compression is not supported: only identity is");
+    }
+    bool is_json = bytes_equal(query.encoding, BYTES_LITERAL("json"));
+    if (!is_json && !bytes_equal(query.encoding, BYTES_LITERAL("proto"))) {
+        call_refuse(why, RPC_INVALID_ARGUMENT, "with connect=v1, encoding is json or proto");
+        return in_http(why, 415, NULL, NULL);
+    }
+    call->form = is_json ? &web_connect_json : &web_connect_proto;
+    return true;
+}
+
+/* ---- what goes with it ---- */
+
+static bool check_encoding(const struct rpc_call *call, struct call_refusal *why)
+{
+    bool is_enveloped = call->form->framing == WEB_ENVELOPES;
+    const char *name = is_enveloped ? "connect-content-encoding" : "content-encoding";
+    const char *encoding = header_of(call, name);
+    if (encoding == NULL || strcasecmp(encoding, "identity") == 0) {
+        return true;
+    }
+    call_refuse(why, RPC_UNIMPLEMENTED, "%s '%.20s' is not supported: only identity is", name,
+                encoding);
+    why->field = is_enveloped ? "connect-accept-encoding" : "accept-encoding";
+    why->value = "identity";
+    return false;
+}
+
+static bool take_timeout(struct rpc_call *call, struct call_refusal *why)
+{
+    const char *timeout = header_of(call, "connect-timeout-ms");
+    call->headers.timeout_ms = UINT64_MAX; /* gRPC's says nothing here */
+    if (timeout == NULL) {
+        return true;
+    }
+    size_t digits = strspn(timeout, "0123456789");
+    if (digits == 0 || digits > LARGEST_TIMEOUT_DIGITS || timeout[digits] != '\0') {
+        return call_refuse(why, RPC_INVALID_ARGUMENT,
+                           "connect-timeout-ms is not a number of at most %d digits",
+                           LARGEST_TIMEOUT_DIGITS);
+    }
+    call->headers.timeout_ms = strtoull(timeout, NULL, 10);
+    return true;
+}
+
+bool web_check_headers(struct rpc_call *call, struct call_refusal *why)
+{
+    const struct rpc_server_limits *limits = &call->registry->limits;
+    call->face = &web_face;
+    call->form = &web_plain; /* for what is refused before there is another */
+    if (call->headers.too_large) {
+        call_refuse(why, RPC_RESOURCE_EXHAUSTED,
+                    "the request's headers exceed %zu fields or %zu bytes", limits->headers,
+                    limits->header_bytes);
+        return in_http(why, 431, NULL, NULL);
+    }
+    find_route(call);
+    if (!web_guard(call, why) || !check_target(call, why)) {
+        return false;
+    }
+    if (call->target->method.handler == NULL) {
+        return true;
+    }
+    return (call->route != NULL     ? choose_routed(call, why)
+            : call->headers.is_post ? choose_posted(call, why)
+                                    : choose_queried(call, why)) &&
+           check_encoding(call, why) && take_timeout(call, why);
+}

@@ -1,0 +1,448 @@
+/*
+ * call.c - the life of a call on the server's side, as drawn in call.h.
+ *
+ * Invariants: stats.calls counts the calls in RECEIVING and HANDLED; stats.call_bytes is the sum of
+ * held_bytes over all calls; a call is linked into its session's list exactly while it has one; it
+ * is in the deadline queue only with a session and in RECEIVING or HANDLED.
+ * The happy path: call_begin -> call_start_clock -> call_handle -> rpc_call_reply (call_answer.c)
+ * -> (the session sends) -> call_abandon when the stream closes. What can fail: too many calls, too
+ * many bytes; both are answered by the session at once.
+ */
+#include "call.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "call_ending.h"
+#include "call_intake.h"
+#include "protocols/grpc_face.h"
+#include "server_stream.h"
+
+/* Calls kept for the next ones, and what each may keep of its memory. */
+#define FREE_CALLS_KEPT 1024
+#define FREE_BYTES_KEPT 4096
+/* A call's own weight in the total of bytes held: the structs of ours and of nghttp2, so that many
+ * empty calls count too. */
+#define CALL_OVERHEAD_BYTES 1024
+/* When half of all is held, a connection may have so many times what is left. */
+#define CONNECTION_SHARE 8
+
+void call_move_to(struct rpc_call *call, enum call_state next)
+{
+    static const bool allowed[4][4] = {
+        [CALL_FREE] = {[CALL_RECEIVING] = true, [CALL_SENDING] = true},
+        [CALL_RECEIVING] = {[CALL_HANDLED] = true, [CALL_FREE] = true},
+        [CALL_HANDLED] = {[CALL_SENDING] = true, [CALL_FREE] = true},
+        [CALL_SENDING] = {[CALL_FREE] = true},
+    };
+    assert(allowed[call->state][next]);
+    call->state = next;
+}
+
+static void link_to(struct rpc_call *call, struct server_session *session)
+{
+    call->session = session;
+    call->previous = NULL;
+    call->next = session->calls;
+    if (call->next != NULL) {
+        call->next->previous = call;
+    }
+    session->calls = call;
+    session->type->assign(session, call->stream_id, call);
+}
+
+static void unlink_from_session(struct rpc_call *call)
+{
+    struct server_session *session = call->session;
+    if (session == NULL) {
+        return;
+    }
+    if (call->previous != NULL) {
+        call->previous->next = call->next;
+    } else {
+        session->calls = call->next;
+    }
+    if (call->next != NULL) {
+        call->next->previous = call->previous;
+    }
+    if (call->state == CALL_SENDING && call->stream == NULL) {
+        session->reply_bytes -= call_body_left(call);
+    }
+    session->type->assign(session, call->stream_id, NULL);
+    call->session = NULL;
+    call->next = NULL;
+    call->previous = NULL;
+}
+
+/* A call that is nobody's yet. */
+static struct rpc_call *take_free(struct call_registry *registry)
+{
+    struct rpc_call *call = registry->free_calls;
+    if (call != NULL) {
+        registry->free_calls = call->next;
+        registry->free_count--;
+    } else {
+        call = memory_zalloc(sizeof *call);
+        call->registry = registry;
+    }
+    registry->references++;
+    call->held_bytes = CALL_OVERHEAD_BYTES;
+    registry->stats.call_bytes += CALL_OVERHEAD_BYTES;
+    return call;
+}
+
+struct rpc_call *call_begin(struct server_session *session, int32_t stream_id)
+{
+    struct call_registry *registry = session->registry;
+    if (registry->stats.calls >= registry->limits.calls ||
+        registry->stats.call_bytes + CALL_OVERHEAD_BYTES > registry->limits.call_bytes) {
+        return NULL;
+    }
+    struct rpc_call *call = take_free(registry);
+    registry->stats.calls++;
+    call_move_to(call, CALL_RECEIVING);
+    call->face = &grpc_face;
+    call->stream_id = stream_id;
+    call->headers.timeout_ms = UINT64_MAX;
+    link_to(call, session);
+    return call;
+}
+
+struct rpc_call *call_take_over(struct rpc_call *call)
+{
+    struct server_session *session = call->session;
+    struct rpc_call *other = take_free(call->registry);
+    call_move_to(other, CALL_SENDING);
+    other->face = call->face;
+    other->form = call->form;
+    other->stream_id = call->stream_id;
+    other->headers.is_head = call->headers.is_head;
+    unlink_from_session(call);
+    link_to(other, session);
+    return other;
+}
+
+void call_discard(struct rpc_call *call)
+{
+    header_list_free(&call->headers.list);
+    header_list_free(&call->reply_headers);
+    buffer_free(&call->message.body);
+    buffer_free(&call->reply);
+    free(call);
+}
+
+static void keep_small(struct buffer *buffer)
+{
+    buffer_clear(buffer);
+    if (buffer->capacity > FREE_BYTES_KEPT) {
+        buffer_free(buffer);
+    }
+}
+
+static void release(struct rpc_call *call)
+{
+    if (call->in_handler) {
+        /* The handler may still look at its message. */
+        call->released_in_handler = true;
+        return;
+    }
+    struct call_registry *registry = call->registry;
+    if (call->trace != NULL) {
+        registry->follower.end(registry->notice_context, call->trace);
+    }
+    if (call->is_stream) {
+        server_stream_free(call->stream);
+        registry->stats.streams--;
+    }
+    call_unhold(call, call->held_bytes);
+    if (call->caller != NULL) {
+        registry->let_go(call->caller);
+    }
+    if (call->account != NULL) {
+        registry->count_out(call->account, call->target->number);
+    }
+    free(call->doubt);
+    free(call->refusal);
+    if (call->ending != NULL) {
+        call_ending_free(call->ending);
+    }
+    keep_small(&call->headers.list.text);
+    keep_small(&call->reply_headers.text);
+    keep_small(&call->message.body);
+    keep_small(&call->reply);
+    *call = (struct rpc_call){
+        .registry = registry,
+        .headers.list.text = call->headers.list.text,
+        .reply_headers.text = call->reply_headers.text,
+        .message.body = call->message.body,
+        .reply = call->reply,
+        .next = registry->free_calls,
+    };
+    if (registry->free_count < FREE_CALLS_KEPT) {
+        registry->free_calls = call;
+        registry->free_count++;
+    } else {
+        call_discard(call);
+    }
+    call_registry_unref(registry);
+}
+
+void call_end(struct rpc_call *call)
+{
+    if (!call->is_stream && (call->state == CALL_RECEIVING || call->state == CALL_HANDLED)) {
+        call->registry->stats.calls--;
+    }
+    if (call->intake != NULL) {
+        call_intake_close(call);
+    }
+    if (call->work != NULL) {
+        call_work_give_up(call->work);
+        call->work = NULL;
+    }
+    deadline_queue_remove(&call->registry->deadlines, &call->deadline);
+    unlink_from_session(call);
+    call_move_to(call, CALL_FREE);
+    release(call);
+}
+
+/* Until when a call whose request is not whole is left alone: its deadline, or the time in which
+ * something more of it must come, or all of its headers. */
+static uint64_t patience_end_ms(const struct rpc_call *call)
+{
+    const struct rpc_server_limits *limits = &call->registry->limits;
+    uint64_t patience_ms =
+        call->headers.complete ? limits->stall_timeout_ms : limits->preface_timeout_ms;
+    uint64_t stalled_ms = call->received_ms + patience_ms;
+    return call->deadline_ms < stalled_ms ? call->deadline_ms : stalled_ms;
+}
+
+void call_await_headers(struct rpc_call *call)
+{
+    struct call_registry *registry = call->registry;
+    call->deadline_ms = UINT64_MAX;
+    call->received_ms = registry->now_ms;
+    deadline_queue_add(&registry->deadlines, &call->deadline, patience_end_ms(call));
+}
+
+void call_start_clock(struct rpc_call *call)
+{
+    struct call_registry *registry = call->registry;
+    uint64_t timeout_ms = call->headers.timeout_ms;
+    call->deadline_ms = timeout_ms != UINT64_MAX ? registry->now_ms + timeout_ms : UINT64_MAX;
+    call->received_ms = registry->now_ms;
+    deadline_queue_remove(&registry->deadlines, &call->deadline);
+    deadline_queue_add(&registry->deadlines, &call->deadline, patience_end_ms(call));
+}
+
+void call_keep_deadline_only(struct rpc_call *call)
+{
+    if (call->deadline.due_ms != call->deadline_ms) {
+        deadline_queue_remove(&call->registry->deadlines, &call->deadline);
+        if (call->deadline_ms != UINT64_MAX) {
+            deadline_queue_add(&call->registry->deadlines, &call->deadline, call->deadline_ms);
+        }
+    }
+}
+
+bool call_hold(struct rpc_call *call, size_t bytes)
+{
+    struct call_registry *registry = call->registry;
+    if (bytes > registry->limits.call_bytes ||
+        registry->stats.call_bytes > registry->limits.call_bytes - bytes) {
+        return false;
+    }
+    registry->stats.call_bytes += bytes;
+    call->held_bytes += bytes;
+    return true;
+}
+
+/* While there is plenty a connection may have what it wants. */
+static bool has_its_share(const struct rpc_call *call)
+{
+    const struct call_registry *registry = call->registry;
+    size_t left = registry->limits.call_bytes - registry->stats.call_bytes;
+    size_t held = 0;
+    if (call->session == NULL || left > registry->limits.call_bytes / 2) {
+        return true;
+    }
+    for (const struct rpc_call *at = call->session->calls; at != NULL; at = at->next) {
+        held += at->held_bytes;
+    }
+    return held / CONNECTION_SHARE <= left;
+}
+
+bool call_hold_request(struct rpc_call *call, size_t bytes)
+{
+    if (!call_hold(call, bytes)) {
+        return false;
+    }
+    if (!has_its_share(call)) {
+        call_unhold(call, bytes);
+        return false;
+    }
+    return true;
+}
+
+void call_unhold(struct rpc_call *call, size_t bytes)
+{
+    assert(bytes <= call->held_bytes && bytes <= call->registry->stats.call_bytes);
+    call->held_bytes -= bytes;
+    call->registry->stats.call_bytes -= bytes;
+}
+
+void call_handle(struct rpc_call *call)
+{
+    call_move_to(call, CALL_HANDLED);
+    call_keep_deadline_only(call);
+    call->registry->stats.calls_total++;
+    call->in_handler = true;
+    if (call->registry->follows && call->target->number != SIZE_MAX &&
+        !call->target->method.streams && !call->target->method.takes_many) {
+        call->trace = call->registry->follower.begin(call->registry->notice_context, call);
+    }
+    call->target->method.handler(call->target->context, call, buffer_bytes(&call->message.body));
+    if (call->trace != NULL) {
+        call->registry->follower.returned(call->registry->notice_context, call->trace);
+    }
+    (void)call_leave_handler(call);
+}
+
+bool call_leave_handler(struct rpc_call *call)
+{
+    call->in_handler = false;
+    if (call->released_in_handler) {
+        release(call);
+        return false;
+    }
+    call_unhold(call, call->message.body.len);
+    grpc_message_reader_reset(&call->message);
+    keep_small(&call->message.body);
+    return true;
+}
+
+bool call_become_stream(struct rpc_call *call, struct call_refusal *why)
+{
+    struct call_registry *registry = call->registry;
+    if (registry->stopping) {
+        return call_refuse(why, RPC_UNAVAILABLE, STREAM_STOPPING);
+    }
+    if (call->is_stream) {
+        return true;
+    }
+    if (registry->stats.streams >= registry->limits.streams) {
+        return call_refuse(why, RPC_RESOURCE_EXHAUSTED,
+                           "the server has %zu streams, as many as it may: try another node",
+                           registry->limits.streams);
+    }
+    registry->stats.streams++;
+    registry->stats.calls--;
+    call->is_stream = true;
+    return true;
+}
+
+void call_tell_outcome(struct rpc_call *call, enum rpc_status status, struct bytes reply)
+{
+    const struct call_registry *registry = call->registry;
+    bool is_counted = call->target != NULL && call->target->method.handler != NULL &&
+                      call->target->number != SIZE_MAX;
+    if ((registry->on_outcome == NULL && call->trace == NULL) || call->is_told || call->is_stream ||
+        !is_counted) {
+        return;
+    }
+    const struct rpc_call_outcome outcome = {
+        .call = call,
+        .method = call->target->number,
+        .status = status,
+        .reply = reply,
+        .received_ms = call->received_ms,
+    };
+    call->is_told = true;
+    if (registry->on_outcome != NULL) {
+        registry->on_outcome(registry->notice_context, &outcome);
+    }
+    if (call->trace != NULL) {
+        registry->follower.answered(registry->notice_context, call->trace, &outcome);
+    }
+}
+
+void call_tell_cancelled(struct rpc_call *call)
+{
+    void (*cancelled)(void *context, struct rpc_call *of) = call->cancelled;
+    call->cancelled = NULL;
+    call_intake_close(call);
+    if (cancelled != NULL) {
+        cancelled(call->cancelled_context, call);
+    }
+}
+
+void call_abandon(struct rpc_call *call)
+{
+    bool is_answered = call->work != NULL && call->intake == NULL; /* it is made into JSON */
+    if (call->state != CALL_HANDLED || is_answered) {
+        call_end(call);
+        return;
+    }
+    bool is_late = call->deadline_ms <= call->registry->now_ms;
+    call_tell_outcome(call, is_late ? RPC_DEADLINE_EXCEEDED : RPC_CANCELLED, bytes_of(NULL, 0));
+    deadline_queue_remove(&call->registry->deadlines, &call->deadline);
+    unlink_from_session(call);
+    call_tell_cancelled(call);
+}
+
+/* ---- time ---- */
+
+/* What goes on moves its end without a word to the queue: the entry is then due too early, and is
+ * put right when it is. */
+void call_set_clock(struct rpc_call *call)
+{
+    struct deadline_queue *deadlines = &call->registry->deadlines;
+    uint64_t taking_ms = server_stream_patience_end_ms(call);
+    uint64_t due_ms = call_intake_patience_end_ms(call);
+    due_ms = taking_ms < due_ms ? taking_ms : due_ms;
+    due_ms = call->deadline_ms < due_ms ? call->deadline_ms : due_ms;
+    if (call->deadline.place == 0 || due_ms < call->deadline.due_ms) {
+        deadline_queue_remove(deadlines, &call->deadline);
+        if (due_ms != UINT64_MAX) {
+            deadline_queue_add(deadlines, &call->deadline, due_ms);
+        }
+    }
+}
+
+static struct rpc_call *call_of_deadline(struct deadline_entry *entry)
+{
+    return (struct rpc_call *)(void *)((char *)entry - offsetof(struct rpc_call, deadline));
+}
+
+void call_registry_expire(struct call_registry *registry)
+{
+    struct deadline_entry *entry;
+    while ((entry = deadline_queue_first(&registry->deadlines)) != NULL &&
+           entry->due_ms <= registry->now_ms) {
+        struct rpc_call *call = call_of_deadline(entry);
+        bool is_late = call->deadline_ms <= registry->now_ms;
+        if (!is_late && call_intake_patience_end_ms(call) <= registry->now_ms) {
+            call_intake_give_up(call);
+            continue;
+        }
+        if (call->stream != NULL) {
+            server_stream_expire(call);
+            continue;
+        }
+        if (is_late) {
+            call_answer_failure(call, RPC_DEADLINE_EXCEEDED, 0,
+                                rpc_status_text(RPC_DEADLINE_EXCEEDED), &call->reply_headers);
+        } else if (call->is_stream) {
+            deadline_queue_remove(&registry->deadlines, entry);
+            call_set_clock(call);
+            continue;
+        } else if (patience_end_ms(call) <= registry->now_ms) {
+            call_answer_failure(call, RPC_UNAVAILABLE, 0,
+                                "the request stopped half-way: nothing was executed", NULL);
+        } else {
+            deadline_queue_remove(&registry->deadlines, entry);
+            deadline_queue_add(&registry->deadlines, entry, patience_end_ms(call));
+            continue;
+        }
+        call_abandon(call);
+    }
+}

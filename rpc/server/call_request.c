@@ -1,0 +1,346 @@
+/*
+ * call_request.c - takes in a request piece by piece, chooses the face, and holds gRPC's headers
+ * against the protocol's rules and our limits. What is no gRPC is web_request.c's.
+ *
+ * The happy path: call_take_header, ... -> call_end_headers -> call_take_body, ... ->
+ * call_end_request -> call_handle. What can fail is the request, and each way has its status: those
+ * of the gRPC project's PROTOCOL-HTTP2.md, statuscodes.md and compression.md.
+ */
+#include "call_request.h"
+
+#include <assert.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "call_intake.h"
+#include "protocols/grpc_face.h"
+#include "protocols/web_request.h"
+#include "server_stream.h"
+
+bool call_refuse(struct call_refusal *why, enum rpc_status status, const char *format, ...)
+{
+    *why = (struct call_refusal){.status = status};
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(why->text, sizeof why->text, format, arguments);
+    va_end(arguments);
+    return false;
+}
+
+/* Of a message that is no good. A door that has said nothing yet has no other words for it. */
+static const struct call_refusal *without_telling(const struct rpc_call *call,
+                                                  const struct call_refusal *why,
+                                                  struct call_refusal *instead)
+{
+    const struct call_registry *registry = call->registry;
+    if (call->doubt == NULL || call->doubt->status == RPC_OK ||
+        why->status != RPC_INVALID_ARGUMENT) {
+        return why;
+    }
+    if (registry->on_doubted != NULL) {
+        registry->on_doubted(registry->notice_context, call, call->doubt);
+    }
+    call_refuse(instead, call->doubt->status, "%s", call->doubt->why.text);
+    return instead;
+}
+
+void call_refuse_request(struct rpc_call *call, const struct call_refusal *why)
+{
+    struct call_refusal instead;
+    why = without_telling(call, why, &instead);
+    if (why->status == RPC_RESOURCE_EXHAUSTED) {
+        call->registry->stats.calls_refused++;
+    }
+    if (call->stream != NULL) { /* it is answered already, and takes messages meanwhile */
+        call_intake_close(call);
+        server_stream_overrule(call, why->status, why->text);
+        return;
+    }
+    if (why->field != NULL) {
+        header_list_add(&call->reply_headers, bytes_of_string(why->field),
+                        bytes_of_string(why->value));
+    }
+    call_answer_failure(call, why->status, why->http_status, why->text, &call->reply_headers);
+    call_abandon(call);
+}
+
+#define IS(bytes, wanted) bytes_equal(bytes, BYTES_LITERAL(wanted))
+
+/* True: the path is to be kept, for a query or for what is said of it. */
+static bool take_path(struct rpc_call *call, struct bytes path)
+{
+    const uint8_t *query = path.len > 0 ? memchr(path.data, '?', path.len) : NULL;
+    size_t len = query != NULL ? (size_t)(query - path.data) : path.len;
+    call->target = call_registry_find(call->registry, bytes_of(path.data, len));
+    return query != NULL || call->target == NULL;
+}
+
+static void take_method(struct rpc_call *call, struct bytes method)
+{
+    call->headers.is_post = IS(method, "POST");
+    call->headers.is_head = IS(method, "HEAD");
+    call->headers.is_get = call->headers.is_head || IS(method, "GET");
+}
+
+/* HTTP/2's own headers, and the request line. True: keep it. */
+static bool take_line(struct rpc_call *call, struct bytes name, struct bytes value)
+{
+    if (IS(name, ":path")) {
+        return take_path(call, value);
+    }
+    if (IS(name, ":method")) {
+        take_method(call, value);
+        return !call->headers.is_post && !call->headers.is_get; /* for a route */
+    }
+    return IS(name, ":authority");
+}
+
+static void take_field(struct rpc_call *call, struct bytes name, struct bytes value)
+{
+    call->headers.count++;
+    if (IS(name, "content-type")) {
+        call->headers.is_grpc = grpc_content_type_matches(value);
+        call->headers.format_unknown = call->headers.is_grpc && !grpc_content_type_is_proto(value);
+    } else if (IS(name, "grpc-timeout")) {
+        call->headers.timeout_malformed = !grpc_timeout_parse(value, &call->headers.timeout_ms);
+    } else if (IS(name, "grpc-encoding")) {
+        call->headers.encoding_unknown = !IS(value, "identity");
+    }
+}
+
+void call_take_header(struct rpc_call *call, struct bytes name, struct bytes value)
+{
+    const struct rpc_server_limits *limits = &call->registry->limits;
+    bool keep = true;
+    if (name.len > 0 && name.data[0] == ':') {
+        keep = take_line(call, name, value);
+    } else {
+        take_field(call, name, value);
+    }
+    call->headers.bytes += name.len + value.len;
+    if (call->headers.count > limits->headers || call->headers.bytes > limits->header_bytes) {
+        call->headers.too_large = true;
+    } else if (keep) {
+        header_list_add(&call->headers.list, name, value);
+    }
+}
+
+/* ---- gRPC's headers ---- */
+
+bool call_refuse_unknown(const struct rpc_call *call, struct call_refusal *why)
+{
+    /* The path is what the client said: shown as far as it is readable. */
+    const char *path = header_list_find(&call->headers.list, ":path");
+    size_t len = path != NULL ? strcspn(path, "?") : 0;
+    const char *introduction = call->registry->introduction;
+    call_refuse(why, RPC_UNIMPLEMENTED, "unknown method %.*s%s%s", len < 200 ? (int)len : 200, path,
+                introduction != NULL ? ": " : "", introduction != NULL ? introduction : "");
+    for (char *at = why->text; *at != '\0'; at++) {
+        if ((unsigned char)*at < 0x20 || (unsigned char)*at > 0x7e) {
+            *at = '?';
+        }
+    }
+    return false;
+}
+
+static bool check_grpc(struct rpc_call *call, struct call_refusal *why)
+{
+    const struct rpc_server_limits *limits = &call->registry->limits;
+    if (call->headers.too_large) {
+        return call_refuse(why, RPC_RESOURCE_EXHAUSTED,
+                           "the request's headers exceed %zu fields or %zu bytes", limits->headers,
+                           limits->header_bytes);
+    }
+    if (call->target == NULL || call->target->method.handler == NULL) {
+        return call_refuse_unknown(call, why);
+    }
+    if (call->headers.format_unknown) {
+        return call_refuse(why, RPC_UNIMPLEMENTED,
+                           "gRPC's messages are protobuf here: application/grpc+proto");
+    }
+    if (call->headers.encoding_unknown) {
+        call_refuse(why, RPC_UNIMPLEMENTED,
+                    "this grpc-encoding is not supported: send messages uncompressed");
+        grpc_tell_encodings(why);
+        return false;
+    }
+    if (call->headers.timeout_malformed) {
+        return call_refuse(why, RPC_INVALID_ARGUMENT,
+                           "grpc-timeout is not at most 8 digits and one of H, M, S, m, u, n");
+    }
+    return true;
+}
+
+/* ---- the request's way ---- */
+
+static bool check_headers(struct rpc_call *call, struct call_refusal *why)
+{
+    bool is_grpc = call->headers.is_grpc && call->headers.is_post && call->session->type->trail;
+    if (!(is_grpc ? check_grpc(call, why) : web_check_headers(call, why))) {
+        return false;
+    }
+    if (call->session->reply_bytes > call->registry->limits.send_bytes_per_connection) {
+        return call_refuse(why, RPC_RESOURCE_EXHAUSTED,
+                           "too many bytes of earlier replies wait to be taken on this connection");
+    }
+    return true;
+}
+
+/* ---- the door ---- */
+
+static struct rpc_errand errand_of(const struct rpc_call *call)
+{
+    const struct call_target *target = call->target;
+    bool is_method = target != NULL && target->method.handler != NULL;
+    return (struct rpc_errand){
+        .method = is_method ? target->number : SIZE_MAX,
+        .page = target != NULL ? target->page : NULL,
+        .is_health = is_method && target->number == SIZE_MAX,
+    };
+}
+
+static void turn_away(struct rpc_call *call, const struct rpc_denial *denial)
+{
+    struct call_refusal why;
+    if (denial->page != NULL && call->headers.is_get && call->face == &web_face) {
+        struct bytes path = bytes_of_string(denial->page->path);
+        web_send_page(call, call_registry_find(call->registry, path),
+                      rpc_status_http(denial->status));
+        return;
+    }
+    call_refuse(&why, denial->status, "%s", denial->why.text);
+    call_refuse_request(call, &why);
+}
+
+/* The door has it, as a handler would. */
+static void keep_at_door(struct rpc_call *call, const struct rpc_errand *errand)
+{
+    assert((errand->method == SIZE_MAX && !errand->is_health) || errand->is_refused);
+    if (call->deadline.place == 0) {
+        call_start_clock(call);
+    }
+    call->is_told = true; /* no handler has it */
+    call_move_to(call, CALL_HANDLED);
+    call_keep_deadline_only(call);
+}
+
+void rpc_call_let_in(struct rpc_call *call)
+{
+    struct call_refusal why;
+    assert(call->state == CALL_HANDLED && !call->in_handler);
+    call->cancelled = NULL; /* the door has done with it */
+    if (call->session != NULL && !call->session->disconnected) {
+        if (call->refusal != NULL) {
+            call_refuse_request(call, call->refusal);
+        } else if (check_headers(call, &why)) {
+            web_send_page(call, call->target, 200);
+        } else {
+            call_refuse_request(call, &why);
+        }
+    }
+    call_end(call);
+}
+
+/* False: it is answered, or the door has it. Whoever is not let in learns nothing else, not even
+ * what is not there. Headers that are too many are not all kept: one that says who it is may be
+ * missing. */
+static bool is_let_in(struct rpc_call *call)
+{
+    struct call_registry *registry = call->registry;
+    struct rpc_denial denial = {.status = RPC_OK};
+    struct rpc_errand errand = errand_of(call);
+    if (registry->admit == NULL || call->headers.too_large ||
+        registry->admit(registry->notice_context, call, &errand, &denial)) {
+        return true;
+    }
+    if (denial.status == RPC_OK) {
+        keep_at_door(call, &errand);
+    } else {
+        turn_away(call, &denial);
+    }
+    return false;
+}
+
+void call_refuse_doubted(struct rpc_call *call, const struct call_refusal *why)
+{
+    struct call_registry *registry = call->registry;
+    struct rpc_denial denial = {.status = RPC_OK};
+    struct rpc_errand errand = errand_of(call);
+    if (call->doubt == NULL || call->doubt->status != RPC_OK) {
+        call_refuse_request(call, why);
+        return;
+    }
+    free(call->doubt);
+    call->doubt = NULL;
+    errand.is_refused = true;
+    if (registry->admit(registry->notice_context, call, &errand, &denial)) {
+        call_refuse_request(call, why);
+    } else if (denial.status == RPC_OK) {
+        call->refusal = memory_copy(why, sizeof *why);
+        keep_at_door(call, &errand);
+    } else {
+        turn_away(call, &denial);
+    }
+}
+
+/* False: it is answered. */
+static bool is_counted_in(struct rpc_call *call)
+{
+    struct call_registry *registry = call->registry;
+    struct rpc_denial denial = {.status = RPC_OK};
+    size_t method = call->target->number;
+    if (registry->count_in == NULL || method == SIZE_MAX ||
+        registry->count_in(registry->notice_context, call, method, &denial)) {
+        return true;
+    }
+    turn_away(call, &denial);
+    return false;
+}
+
+void call_end_headers(struct rpc_call *call)
+{
+    struct call_refusal why;
+    call->headers.complete = true;
+    bool is_good = check_headers(call, &why);
+    if (!is_let_in(call)) {
+        return;
+    }
+    if (!is_good) {
+        call_refuse_doubted(call, &why);
+    } else if (call->target->method.handler == NULL) {
+        web_send_page(call, call->target, 200);
+    } else if (is_counted_in(call)) {
+        call_start_clock(call);
+        if (call->target->method.takes_many && !call_intake_open(call, &why)) {
+            call_refuse_request(call, &why);
+        }
+    }
+}
+
+bool call_take_body(struct rpc_call *call, struct bytes data)
+{
+    struct call_refusal why;
+    call->received_ms = call->registry->now_ms;
+    if (call->face->take(call, data, &why)) {
+        return true;
+    }
+    call_refuse_request(call, &why);
+    return false;
+}
+
+void call_end_request(struct rpc_call *call)
+{
+    struct call_refusal why;
+    switch (call->face->complete(call, &why)) {
+    case CALL_STEP_DONE:
+        call_handle(call);
+        return;
+    case CALL_STEP_FAILED:
+        call_refuse_doubted(call, &why);
+        return;
+    case CALL_STEP_LATER:
+        call_keep_deadline_only(call);
+        return;
+    }
+}
