@@ -63,15 +63,15 @@ endif
 # One static library per folder. Each exports <folder>_dep, whose include path shows the folder's headers as "folder/name.h" only
 # to those who name it as a dependency: docs/architecture.md has the directions, tests/link proves them.
 generated = []
-subdir('base')
-subdir('tls')
-subdir('daemon')
+subdir('support/base')
+subdir('support/tls')
+subdir('support/daemon')
 subdir('proto')
 subdir('ledger')
 subdir('storage')
 subdir('raft')
 subdir('rpc')
-subdir('trace')
+subdir('support/trace')
 subdir('api')
 subdir('console')
 subdir('node')

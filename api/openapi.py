@@ -81,7 +81,7 @@ class Document:
         self.api = api
         self.version = version
         self.examples = json.loads((root / "api/examples.json").read_text(encoding="utf-8"))
-        self.verdicts = facts.answers(root / "base/include/base/verdicts.h", "VERDICTS")
+        self.verdicts = facts.answers(root / "support/base/include/base/verdicts.h", "VERDICTS")
         api.words |= {f"holdfast.v1.Verdict.{verdict.name}": f"{verdict.words} ({verdict.http})" for verdict in self.verdicts}
         self.statuses = facts.answers(root / "rpc/include/rpc/status.h", "RPC_STATUSES")
         self.cases = facts.verdicts_by_command(root / "docs/verdicts.md")

@@ -37,9 +37,9 @@ left_to_sanitizers = sanitized ? [] : sanitizers_suffice
 subdir('lib')
 # Tests mirror sources: tests/unit/<folder>. sim: whole clusters in one process. integration: real processes. link: the directions of dependencies.
 test_support = include_directories('lib')
-subdir('unit/base')
-subdir('unit/tls')
-subdir('unit/trace')
+subdir('unit/support/base')
+subdir('unit/support/tls')
+subdir('unit/support/trace')
 subdir('unit/ledger')
 subdir('unit/storage')
 subdir('unit/raft')

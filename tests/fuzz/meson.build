@@ -2,8 +2,8 @@
 clang = find_program('clang', required: false)
 has_fuzzer = clang.found() and run_command(clang, '-fsanitize=fuzzer', files('probe.c'), '-o', '/dev/null', check: false).returncode() == 0
 if has_fuzzer and not sanitized
-  base_parsers = files('../../base/address.c', '../../base/amount.c', '../../base/bytes.c', '../../base/error.c', '../../base/hash.c',
-    '../../base/json_text.c', '../../base/text_reader.c')
+  base_parsers = files('../../support/base/address.c', '../../support/base/amount.c', '../../support/base/bytes.c', '../../support/base/error.c', '../../support/base/hash.c',
+    '../../support/base/json_text.c', '../../support/base/text_reader.c')
 
   # For each fuzzer: the suite of what it tests; its sources, beside NAME_fuzz.c, and those that are generated; the libraries that it needs; what
   # its seeds are made with.
@@ -34,7 +34,7 @@ if has_fuzzer and not sanitized
     },
     'grpc': {
       'suite': 'rpc',
-      'sources': files('../../rpc/protocols/grpc_framing.c', '../../base/bytes.c'),
+      'sources': files('../../rpc/protocols/grpc_framing.c', '../../support/base/bytes.c'),
       'generated': [],
       'libraries': [],
       'seeds': declare_dependency(dependencies: rpc_dep, include_directories: rpc_private),
@@ -50,29 +50,29 @@ if has_fuzzer and not sanitized
     'value': {
       'suite': 'cluster',
       'sources': files('../../cluster/files/cell.c', '../../cluster/files/cell_time.c', '../../cluster/output/json.c', '../../cluster/cli/moment.c', '../../cluster/cli/spelling.c',
-        '../../base/first_bytes.c') + base_parsers,
+        '../../support/base/first_bytes.c') + base_parsers,
       'generated': [],
       'libraries': ['-lisal', '-lm'],
       'seeds': base_dep,
     },
     'config': {
       'suite': 'node',
-      'sources': files('memory_file.c', '../../daemon/config_file.c', '../../daemon/host_names.c', '../../daemon/log.c', '../../daemon/log_file.c', '../../daemon/option_list.c',
-        '../../daemon/log_options.c', '../../daemon/option_sources.c', '../../daemon/option_value.c', '../../daemon/trace_options.c', '../../node/config/access_options.c', '../../node/config/data_path.c', '../../node/config/option_members.c', '../../node/config/option_table.c', '../../node/config/options.c') + base_parsers,
+      'sources': files('memory_file.c', '../../support/daemon/config_file.c', '../../support/daemon/host_names.c', '../../support/daemon/log.c', '../../support/daemon/log_file.c', '../../support/daemon/option_list.c',
+        '../../support/daemon/log_options.c', '../../support/daemon/option_sources.c', '../../support/daemon/option_value.c', '../../support/daemon/trace_options.c', '../../node/config/access_options.c', '../../node/config/data_path.c', '../../node/config/option_members.c', '../../node/config/option_table.c', '../../node/config/options.c') + base_parsers,
       'generated': [],
       'libraries': ['-lisal', '-lm'],
       'seeds': base_dep,
     },
     'jwt': {
       'suite': 'node',
-      'sources': files('../../rpc/json/base64.c', '../../tls/secret.c') + jwt_sources + base_parsers,
+      'sources': files('../../rpc/json/base64.c', '../../support/tls/secret.c') + jwt_sources + base_parsers,
       'generated': [],
       'libraries': ['-ljansson', '-lcrypto', '-lisal', '-lm'],
       'seeds': base_dep,
     },
     'event': {
       'suite': 'gateway',
-      'sources': files('memory_file.c', '../../daemon/config_file.c', '../../daemon/option_value.c',
+      'sources': files('memory_file.c', '../../support/daemon/config_file.c', '../../support/daemon/option_value.c',
         '../../gateway/queue/event_reader.c', '../../gateway/queue/event_rows.c') + base_parsers,
       'generated': [],
       'libraries': ['-ljansson', '-lisal', '-lm'],
@@ -117,8 +117,8 @@ if has_fuzzer and not sanitized
   fuzzed = [clang, '-std=c17', '-O1', '-g1', '-fno-omit-frame-pointer', '-fsanitize=fuzzer,address,undefined', '-fno-sanitize=pointer-overflow',
     '-fno-sanitize-recover=all']
   compile = fuzzed + ['-D_GNU_SOURCE', '-DHOLDFAST_VERSION=""', '-DLLHTTP_STRICT_MODE=1', '-isystem', '/usr/share/include/llhttp', raft_fuzzed_includes]
-  foreach folder : ['base/include', 'client/include', 'cluster', 'daemon/include', 'gateway/queue', 'ledger/include', 'node', 'node/jwt', 'raft', 'raft/include',
-      'raft/transport', 'rpc', 'rpc/include', 'rpc/json', 'storage', 'storage/include', 'tests/lib', 'tests/unit/rpc/json', 'tls/include', 'trace/include']
+  foreach folder : ['support/base/include', 'client/include', 'cluster', 'support/daemon/include', 'gateway/queue', 'ledger/include', 'node', 'node/jwt', 'raft', 'raft/include',
+      'raft/transport', 'rpc', 'rpc/include', 'rpc/json', 'storage', 'storage/include', 'tests/lib', 'tests/unit/rpc/json', 'support/tls/include', 'support/trace/include']
     compile += '-I' + meson.project_source_root() / folder
   endforeach
   foreach folder : ['proto', 'raft/transport', 'tests/unit/rpc/json']

@@ -12,7 +12,7 @@ if grpc_python_plugin.found()
       meson.project_source_root() / 'proto/holdfast/v1/cluster.proto',
       meson.project_source_root() / 'proto/grpc/health/v1/health.proto',
       meson.project_source_root() / 'proto/grpc/reflection/v1/reflection.proto',
-      meson.project_source_root() / 'trace/proto/otlp.proto',
+      meson.project_source_root() / 'support/trace/proto/otlp.proto',
     ],
     output: 'stubs.stamp',
     command: [find_program('generate-stubs'), protoc, grpc_python_plugin, meson.project_source_root() / 'proto', well_known, '@OUTDIR@/stubs', '@OUTPUT@'],

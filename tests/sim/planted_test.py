@@ -20,7 +20,7 @@ import statistics
 import subprocess
 import sys
 
-HEADER = pathlib.Path(__file__).resolve().parents[2] / "base/include/base/planted.h"
+HEADER = pathlib.Path(__file__).resolve().parents[2] / "support/base/include/base/planted.h"
 FIRST_SEED = 1
 BETWEEN_STARTS = 100_000
 SECONDS_PER_SEED = 300  # of the processor; most need tenths, and what takes so long hangs. By the clock a busy machine may take any time
