@@ -1,6 +1,14 @@
 # What needs no cluster: parsers, the plan, output, figures; and the verbs over a stand-in for the client library.
-foreach name : ['arguments', 'cell', 'lists', 'measure', 'moment', 'orders_file', 'output', 'playground_processes', 'replay_plan', 'sheet', 'table_file', 'words']
-  test(name, executable('cluster_@0@_test'.format(name), '@0@_test.c'.format(name), dependencies: [cluster_dep, client_dep, cmocka, math, zlib], include_directories: test_support),
+foreach path : [
+    'cli/arguments', 'cli/moment', 'cli/words',
+    'commands/lists',
+    'files/cell', 'files/sheet', 'files/table_file',
+    'load/measure', 'load/orders_file', 'load/replay_plan',
+    'output/output',
+    'playground/playground_processes',
+  ]
+  name = fs.name(path)
+  test(name, executable('cluster_@0@_test'.format(name), path + '_test.c', dependencies: [cluster_dep, client_dep, cmocka, math, zlib], include_directories: test_support),
     suite: 'cluster', protocol: 'tap', env: {'CMOCKA_MESSAGE_OUTPUT': 'TAP'}, timeout: 60)
 endforeach
 

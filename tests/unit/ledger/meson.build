@@ -2,9 +2,13 @@
 ledger_private = include_directories('../../../ledger')
 ledger_test_env = environment({'CMOCKA_MESSAGE_OUTPUT': 'TAP'})
 
-foreach name : ['entry', 'command', 'record']
+foreach path : [
+    'command', 'entry',
+    'records/record',
+  ]
+  name = fs.name(path)
   test('ledger-' + name,
-    executable('test_ledger_' + name, 'test_@0@.c'.format(name),
+    executable('test_ledger_' + name, fs.parent(path) / 'test_@0@.c'.format(name),
       include_directories: [test_support, ledger_private],
       dependencies: [ledger_dep, cmocka]),
     suite: 'ledger', protocol: 'tap', env: ledger_test_env, timeout: 60)
@@ -13,10 +17,23 @@ endforeach
 ledger_fixture = static_library('ledger_fixture',
   'fixture.c', 'random_commands.c', 'script_answer.c', 'script_command.c', 'script_words.c',
   include_directories: [test_support, ledger_private], dependencies: [in_memory_dep, ledger_dep, cmocka])
-foreach name : ['adjustments', 'alarms', 'audit', 'backorder', 'batch', 'changes', 'count', 'due', 'first_version', 'foresight', 'history', 'machine', 'order_edits', 'orders', 'policy', 'query', 'refusal', 'requests', 'return_order', 'settings', 'shipment',
-  'stock_commands', 'stock_sums', 'transfer', 'trim_history', 'users', 'version', 'warehouse']
+foreach path : [
+    'audit/audit',
+    'commands/admin/first_version', 'commands/admin/settings', 'commands/admin/trim_history', 'commands/admin/users',
+    'commands/admin/version', 'commands/admin/warehouse',
+    'commands/batch',
+    'commands/counts/count',
+    'commands/orders/backorder', 'commands/orders/due', 'commands/orders/order_edits', 'commands/orders/orders',
+    'commands/orders/refusal', 'commands/orders/return_order',
+    'commands/requests',
+    'commands/stock/adjustments', 'commands/stock/alarms', 'commands/stock/policy', 'commands/stock/stock_commands',
+    'commands/transfers/shipment', 'commands/transfers/transfer',
+    'foresight', 'machine',
+    'queries/changes', 'queries/history', 'queries/query', 'queries/stock_sums',
+  ]
+  name = fs.name(path)
   test('ledger-' + name,
-    executable('test_ledger_' + name, 'test_@0@.c'.format(name),
+    executable('test_ledger_' + name, fs.parent(path) / 'test_@0@.c'.format(name),
       link_with: ledger_fixture, include_directories: [test_support, ledger_private],
       dependencies: [in_memory_dep, ledger_dep, cmocka]),
     suite: 'ledger', protocol: 'tap', env: ledger_test_env, timeout: 60)

@@ -1,6 +1,16 @@
-foreach name : ['admission', 'answer_first', 'bulk_sender', 'config_file', 'contacts', 'data_path', 'digests', 'hot_skus', 'json_needs', 'ledger_clock', 'metrics_text', 'options', 'proposer', 'reads', 'refusals', 'registrations', 'result_reply', 'results', 'token_bucket', 'wall_clocks']
+foreach path : [
+    'answer_first', 'bulk_sender',
+    'config/config_file', 'config/data_path', 'config/options',
+    'core/contacts', 'core/digests', 'core/ledger_clock', 'core/proposer', 'core/reads', 'core/registrations',
+    'core/wall_clocks',
+    'refusals',
+    'requests/admission', 'requests/json_needs', 'requests/result_reply', 'requests/results',
+    'telemetry/hot_skus', 'telemetry/metrics_text',
+    'token_bucket',
+  ]
+  name = fs.name(path)
   test('node-' + name,
-    executable('node-' + name + '-test', name + '_test.c', dependencies: [node_dep, cmocka], include_directories: test_support),
+    executable('node-' + name + '-test', path + '_test.c', dependencies: [node_dep, cmocka], include_directories: test_support),
     suite: 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 endforeach
 
@@ -9,9 +19,14 @@ foreach each : [['node', holdfastd, 'node-manual'], ['gateway', gateway, 'gatewa
   test(each[2], python3, args: [files('manual_test.py'), each[1], page], suite: each[0], protocol: 'exitcode', timeout: 60)
 endforeach
 
-foreach name : ['query', 'scope', 'watch']
+foreach path : [
+    'access/scope',
+    'query/query',
+    'watch/watch',
+  ]
+  name = fs.name(path)
   test('node-' + name,
-    executable('node-' + name + '-test', name + '_test.c', dependencies: [in_memory_dep, node_dep, cmocka], include_directories: test_support),
+    executable('node-' + name + '-test', path + '_test.c', dependencies: [in_memory_dep, node_dep, cmocka], include_directories: test_support),
     suite: 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 endforeach
 
@@ -25,36 +40,40 @@ core_world = static_library('core_world', 'core_snapshot_world.c', 'core_world.c
   dependencies: [in_memory_dep, node_core_dep, cmocka], include_directories: test_support)
 foreach name : ['backups', 'snapshots', 'fetching', 'installing']
   test('node-core-' + name,
-    executable('node-core-' + name + '-test', 'core_' + name + '_test.c', link_with: core_world,
+    executable('node-core-' + name + '-test', 'core/core_' + name + '_test.c', link_with: core_world,
       dependencies: [in_memory_dep, node_core_dep, cmocka], include_directories: test_support),
     suite: 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 120)
 endforeach
 test('node-core-disk-watch',
-  executable('node-core-disk-watch-test', 'core_disk_watch_test.c', link_with: core_world,
+  executable('node-core-disk-watch-test', 'core/core_disk_watch_test.c', link_with: core_world,
     dependencies: [in_memory_dep, node_core_dep, cmocka], include_directories: test_support),
   suite: 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 test('node-core-digests',
-  executable('node-core-digests-test', 'core_digests_test.c', link_with: core_world,
+  executable('node-core-digests-test', 'core/core_digests_test.c', link_with: core_world,
     dependencies: [in_memory_dep, node_core_dep, cmocka], include_directories: test_support),
   suite: 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 120)
 foreach name : ['time', 'upgrade']
   test('node-core-' + name,
-    executable('node-core-' + name + '-test', 'core_' + name + '_test.c', link_with: core_world,
+    executable('node-core-' + name + '-test', 'core/core_' + name + '_test.c', link_with: core_world,
       dependencies: [in_memory_dep, node_core_dep, cmocka], include_directories: test_support),
     suite: 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 120)
 endforeach
 test('node-core',
-  executable('node-core-test', 'core_test.c', dependencies: [in_memory_dep, node_core_dep, cmocka], include_directories: test_support),
+  executable('node-core-test', 'core/core_test.c', dependencies: [in_memory_dep, node_core_dep, cmocka], include_directories: test_support),
   suite: 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 test('node-core-members',
-  executable('node-core-members-test', 'core_members_test.c', link_with: core_world,
+  executable('node-core-members-test', 'core/core_members_test.c', link_with: core_world,
     dependencies: [in_memory_dep, node_core_dep, cmocka], include_directories: test_support),
   suite: 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 120)
 
 # Who calls.
 jwt_maker = static_library('jwt_maker', 'jwt_maker.c', dependencies: [base_dep, rpc_json_dep, openssl, cmocka], include_directories: test_support)
-foreach name : ['audit_log', 'callers', 'jwt']
+foreach path : [
+    'access/audit_log', 'access/callers',
+    'jwt/jwt',
+  ]
+  name = fs.name(path)
   test('node-' + name,
-    executable('node-' + name + '-test', name + '_test.c', link_with: jwt_maker, dependencies: [node_dep, openssl, cmocka], include_directories: test_support),
+    executable('node-' + name + '-test', path + '_test.c', link_with: jwt_maker, dependencies: [node_dep, openssl, cmocka], include_directories: test_support),
     suite: 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 endforeach

@@ -4,10 +4,19 @@ rpc_test_env.set('CMOCKA_MESSAGE_OUTPUT', 'TAP')
 rpc_test_dep = [rpc_server_dep, cmocka, nghttp2]
 rpc_fixture = static_library('rpc_fixture', 'client_fixture.c', 'count_stream.c', 'http2_peer.c', 'loop_fixture.c', 'session_fixture.c', 'socket_peer.c', 'web_fixture.c',
   include_directories: [rpc_private, test_support], dependencies: rpc_test_dep + [uv])
-foreach name : ['call_follower', 'call_intake', 'call_intake_random', 'door', 'grpc_framing', 'parts', 'routes', 'http1_server', 'http1_server_session', 'http1_random', 'web_face', 'web_guard', 'web_http2', 'web_intake', 'http2_server_bounds', 'http2_server_session', 'server_stream', 'server_stream_random', 'client', 'client_by_hand',
-  'health_watch', 'streams', 'server']
+foreach path : [
+    'client/client', 'client/client_by_hand',
+    'http/http1_random', 'http/http1_server', 'http/http1_server_session', 'http/http2_server_bounds',
+    'http/http2_server_session',
+    'parts',
+    'protocols/grpc_framing', 'protocols/routes', 'protocols/web_face', 'protocols/web_guard', 'protocols/web_http2',
+    'protocols/web_intake',
+    'server/call_follower', 'server/call_intake', 'server/call_intake_random', 'server/door', 'server/health_watch',
+    'server/server', 'server/server_stream', 'server/server_stream_random', 'server/streams',
+  ]
+  name = fs.name(path)
   test('rpc-' + name,
-    executable('test_rpc_' + name, 'test_' + name + '.c',
+    executable('test_rpc_' + name, fs.parent(path) / 'test_@0@.c'.format(name),
       link_with: rpc_fixture, include_directories: [rpc_private, test_support], dependencies: rpc_test_dep + [uv],
       link_args: name == 'client' ? ['-Wl,--wrap=uv_getaddrinfo'] : []),
     suite: 'rpc', protocol: 'tap', env: rpc_test_env, timeout: 120)
@@ -22,7 +31,7 @@ if system_python.found()
 endif
 
 test('rpc-tls',
-  executable('test_rpc_tls', 'test_tls.c',
+  executable('test_rpc_tls', 'server/test_tls.c',
     link_with: rpc_fixture, include_directories: [rpc_private, tls_private, test_support], dependencies: rpc_test_dep + [uv, tls_dep, tls_fixture_dep],
     link_args: ['-Wl,--wrap=tls_session_receive']),
   suite: 'rpc', protocol: 'tap', env: rpc_test_env, timeout: 120)
