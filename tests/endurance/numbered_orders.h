@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "verb.h"
+#include "cli/verb.h"
 
 #define ORDER_NAME_BYTES 96
 

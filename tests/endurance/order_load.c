@@ -29,11 +29,11 @@
 #include <time.h>
 
 #include "base/bytes.h"
-#include "completion.h"
-#include "histogram.h"
+#include "cli/completion.h"
+#include "cli/verb.h"
+#include "load/histogram.h"
 #include "numbered_orders.h"
-#include "summary.h"
-#include "verb.h"
+#include "output/summary.h"
 
 #define ORDER_TTL_MS    (INT64_C(7) * 24 * 3600 * 1000)
 #define WAIT_MS         200

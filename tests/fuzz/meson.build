@@ -117,7 +117,7 @@ if has_fuzzer and not sanitized
   fuzzed = [clang, '-std=c17', '-O1', '-g1', '-fno-omit-frame-pointer', '-fsanitize=fuzzer,address,undefined', '-fno-sanitize=pointer-overflow',
     '-fno-sanitize-recover=all']
   compile = fuzzed + ['-D_GNU_SOURCE', '-DHOLDFAST_VERSION=""', '-DLLHTTP_STRICT_MODE=1', '-isystem', '/usr/share/include/llhttp', raft_fuzzed_includes]
-  foreach folder : ['support/base/include', 'client/include', 'cluster', 'support/daemon/include', 'gateway/queue', 'ledger/include', 'node', 'node/jwt', 'raft', 'raft/include',
+  foreach folder : ['support/base/include', 'client/include', 'cluster', 'support/daemon/include', 'gateway/queue', 'ledger', 'ledger/include', 'node', 'node/jwt', 'raft', 'raft/include',
       'raft/transport', 'rpc', 'rpc/include', 'rpc/json', 'storage', 'storage/include', 'tests/lib', 'tests/unit/rpc/json', 'support/tls/include', 'support/trace/include']
     compile += '-I' + meson.project_source_root() / folder
   endforeach
