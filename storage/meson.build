@@ -5,6 +5,7 @@ storage_log_sources = files(
   'directory/data_directory.c',
   'directory/directory_contents.c',
   'directory/manifest.c',
+  'directory/note.c',
   'log/log_batch.c',
   'log/log_index.c',
   'log/log_recovery.c',

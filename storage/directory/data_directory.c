@@ -28,6 +28,7 @@
 #include "base/planted.h"
 #include "directory_contents.h"
 #include "manifest.h"
+#include "note.h"
 
 #define FIRST_GENERATION 1
 
@@ -418,6 +419,33 @@ char *data_directory_checkpoint_path(const struct data_directory *directory, uin
 char *data_directory_backup_path(const struct data_directory *directory)
 {
     return directory_backup_path(directory->path);
+}
+
+/* ---- notes ---- */
+
+static struct note_place note_place_of(const struct data_directory *directory, const char *name)
+{
+    return (struct note_place){
+        .files = &directory->files,
+        .directory = directory->path,
+        .name = name,
+        .cluster_id = get_locked(directory, &directory->manifest.cluster_id),
+        .incarnation = get_locked(directory, &directory->manifest.incarnation),
+    };
+}
+
+bool data_directory_store_note(const struct data_directory *directory, const char *name,
+                               struct bytes content, struct error *error)
+{
+    const struct note_place place = note_place_of(directory, name);
+    return note_store(&place, content, error);
+}
+
+bool data_directory_load_note(const struct data_directory *directory, const char *name,
+                              struct buffer *content, bool *found, struct error *error)
+{
+    const struct note_place place = note_place_of(directory, name);
+    return note_load(&place, content, found, error);
 }
 
 /* ---- storing ---- */

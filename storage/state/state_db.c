@@ -90,10 +90,11 @@ static bool read_applied_index(struct state_reader *reader, uint64_t *applied_in
         if (!is_empty(reader, &empty, error)) {
             return false;
         }
-        return empty || error_set(error,
-                                  "the state database %s holds records but no applied index: it is "
-                                  "damaged, or not a node's; " ADVICE_STATE_LOST,
-                                  reader->path);
+        return empty ||
+               error_refuse(error, ERROR_DAMAGED,
+                            "the state database %s holds records but no applied index: it is "
+                            "damaged, or not a node's; " ADVICE_STATE_LOST,
+                            reader->path);
     case STORE_FOUND:
         break;
     }
@@ -109,10 +110,10 @@ static bool read_applied_index(struct state_reader *reader, uint64_t *applied_in
     }
     *applied_index = read_u64(&in);
     if (!reader_finished(&in) || format == 0 || *applied_index == 0) {
-        return error_set(error,
-                         "the state database %s has an applied index that can't be "
-                         "read; " ADVICE_STATE_LOST,
-                         reader->path);
+        return error_refuse(error, ERROR_DAMAGED,
+                            "the state database %s has an applied index that can't be "
+                            "read; " ADVICE_STATE_LOST,
+                            reader->path);
     }
     return true;
 }
@@ -185,7 +186,7 @@ static void tell_unopened(const struct state_db_options *options, bool is_foreig
                           struct error *error)
 {
     if (is_foreign && options->is_foreign != NULL) {
-        error_set(error, "the state database %s can't be opened: %.200s", options->path, words);
+        error_set(error, "the state database %s can't be opened: %s", options->path, words);
         rocksdb_free(words);
     } else {
         state_fail(error, options->path, "opened", words);

@@ -13,8 +13,9 @@
 
 /* RocksDB's words are all that the C interface gives of a failure. A table that is gone is a state
  * that is lost, like a damaged one; but a failing disk comes first, whatever it has led to. */
-static const char *advice_of(const char *words)
+static const char *advice_of(const char *words, enum error_kind *kind)
 {
+    *kind = ERROR_OTHER;
     if (strstr(words, strerror(EIO)) != NULL) {
         return error_disk_advice(EIO);
     }
@@ -26,13 +27,15 @@ static const char *advice_of(const char *words)
     }
     bool lost = strncmp(words, "Corruption", strlen("Corruption")) == 0 ||
                 strstr(words, strerror(ENOENT)) != NULL;
+    *kind = lost ? ERROR_DAMAGED : ERROR_OTHER;
     return lost ? "; " ADVICE_STATE_LOST : "";
 }
 
 bool state_fail(struct error *error, const char *path, const char *what, char *words)
 {
-    error_set(error, "the state database %s can't be %s: %.200s%s", path, what, words,
-              advice_of(words));
+    enum error_kind kind;
+    const char *advice = advice_of(words, &kind);
+    error_refuse(error, kind, "the state database %s can't be %s: %s%s", path, what, words, advice);
     rocksdb_free(words);
     return false;
 }

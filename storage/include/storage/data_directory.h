@@ -86,6 +86,20 @@ bool data_directory_begin_log(struct data_directory *directory, struct error *er
 bool data_directory_forget_lineage(struct data_directory *directory, uint64_t generation,
                                    struct error *error);
 
+/* ---- notes ---- */
+
+/* A note is a small checksummed file, DIR/<name>, that the node can do without: earlier releases
+ * ignore it. One thread at a time per name. */
+#define DATA_NOTE_MAX_BYTES (1u << 20)
+
+/* Replaces the note atomically; it is synced when this returns true. */
+bool data_directory_store_note(const struct data_directory *directory, const char *name,
+                               struct bytes content, struct error *error);
+/* Appends the note's content to `content`. *found is false if the note is missing, damaged or
+ * another directory's. Returns false only if the disk fails. */
+bool data_directory_load_note(const struct data_directory *directory, const char *name,
+                              struct buffer *content, bool *found, struct error *error);
+
 /* ---- a state from another node ---- */
 
 /* Where the next generation is gathered, owned by the directory until the next install. There is

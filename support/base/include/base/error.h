@@ -18,6 +18,7 @@ enum error_kind {
     ERROR_BROKEN,       /* it failed before, and takes no more */
     ERROR_NEWER,        /* a newer release has made it, and this one can't go by it */
     ERROR_WRONG_STATE,  /* of this node: it is not that of the others */
+    ERROR_DAMAGED,      /* stored data is corrupt or missing, although the disk still works */
 };
 
 struct error {

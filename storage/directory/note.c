@@ -1,0 +1,117 @@
+/*
+ * note.c - writes and reads small checksummed files (note.h).
+ */
+#include "note.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "base/codec.h"
+#include "base/hash.h"
+#include "directory_contents.h"
+#include "storage/data_directory.h"
+
+#define NOTE_FORMAT       1u
+#define NOTE_HEADER_BYTES 28u
+
+static void encode(const struct note_place *place, struct bytes content, struct buffer *out)
+{
+    struct buffer body = {0};
+    write_u32(&body, NOTE_FORMAT);
+    write_u64(&body, place->cluster_id);
+    write_u64(&body, place->incarnation);
+    write_bytes32(&body, content);
+    write_u32(out, crc32c(0, body.data, body.len));
+    buffer_append_bytes(out, buffer_bytes(&body));
+    buffer_free(&body);
+}
+
+/* Bytes may follow the content: a crash can leave a longer temporary file, which is then reused. */
+static bool decode(const struct note_place *place, struct bytes stored, struct bytes *content)
+{
+    struct reader in = reader_of(stored);
+    uint32_t crc = read_u32(&in);
+    uint32_t format = read_u32(&in);
+    uint64_t cluster_id = read_u64(&in);
+    uint64_t incarnation = read_u64(&in);
+    *content = read_raw(&in, read_u32(&in));
+    return !in.failed &&
+           crc ==
+               crc32c(0, stored.data + sizeof crc, NOTE_HEADER_BYTES - sizeof crc + content->len) &&
+           format == NOTE_FORMAT && cluster_id == place->cluster_id &&
+           incarnation == place->incarnation;
+}
+
+bool note_store(const struct note_place *place, struct bytes content, struct error *error)
+{
+    const struct file_system *files = place->files;
+    struct buffer encoded = {0};
+    struct buffer name = {0};
+    assert(content.len <= DATA_NOTE_MAX_BYTES);
+    encode(place, content, &encoded);
+    char *path = directory_join(place->directory, place->name);
+    buffer_printf(&name, "%s.new", path);
+    buffer_append(&name, "", 1);
+    const char *temporary = (const char *)name.data;
+    struct file *file = files->open(files->context, temporary, true, error);
+    bool stored = file != NULL && files->write(file, 0, encoded.data, encoded.len, error) &&
+                  files->sync(file, error);
+    if (file != NULL) {
+        files->close(file);
+    }
+    stored = stored && files->rename(files->context, temporary, path, error) &&
+             files->sync_directory(files->context, place->directory, error);
+    free(path);
+    buffer_free(&name);
+    buffer_free(&encoded);
+    return stored;
+}
+
+struct search {
+    const char *name;
+    bool found;
+};
+
+static bool match_name(void *context, const char *name)
+{
+    struct search *search = context;
+    search->found = search->found || strcmp(name, search->name) == 0;
+    return true;
+}
+
+static bool read_file(const struct note_place *place, struct buffer *out, struct error *error)
+{
+    const struct file_system *files = place->files;
+    char *path = directory_join(place->directory, place->name);
+    struct file *file = files->open(files->context, path, false, error);
+    free(path);
+    if (file == NULL) {
+        return false;
+    }
+    uint64_t size;
+    bool read = files->size(file, &size, error);
+    if (read && size > 0) {
+        const size_t limit = NOTE_HEADER_BYTES + DATA_NOTE_MAX_BYTES;
+        size_t len = size < limit ? (size_t)size : limit;
+        read = files->read(file, 0, buffer_reserve(out, len), len, &out->len, error);
+    }
+    files->close(file);
+    return read;
+}
+
+bool note_load(const struct note_place *place, struct buffer *content, bool *found,
+               struct error *error)
+{
+    const struct file_system *files = place->files;
+    struct search search = {.name = place->name};
+    struct buffer stored = {0};
+    struct bytes decoded;
+    bool read = files->list(files->context, place->directory, match_name, &search, error) &&
+                (!search.found || read_file(place, &stored, error));
+    *found = read && stored.len > 0 && decode(place, buffer_bytes(&stored), &decoded);
+    if (*found) {
+        buffer_append_bytes(content, decoded);
+    }
+    buffer_free(&stored);
+    return read;
+}

@@ -1,0 +1,26 @@
+/*
+ * note.h - the file format behind data_directory_store_note.
+ *
+ *   0 crc u32, 4 format u32, 8 cluster id u64, 16 incarnation u64, 24 length u32, 28 content
+ *
+ * crc is the CRC-32C of everything after it, up to the end of the content. A note is written to
+ * "<name>.new", synced and renamed, so a crash leaves the old note or the new one.
+ */
+#ifndef STORAGE_NOTE_H
+#define STORAGE_NOTE_H
+
+#include "storage/file.h"
+
+struct note_place {
+    const struct file_system *files;
+    const char *directory;
+    const char *name;
+    uint64_t cluster_id; /* with the incarnation: the owner of the directory */
+    uint64_t incarnation;
+};
+
+bool note_store(const struct note_place *place, struct bytes content, struct error *error);
+bool note_load(const struct note_place *place, struct buffer *content, bool *found,
+               struct error *error);
+
+#endif
