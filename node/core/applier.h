@@ -80,6 +80,7 @@ struct applier {
     size_t node_count;
     size_t node_capacity;
     uint64_t nodes_seen; /* of ledger_nodes_registered */
+    bool is_halted;      /* see core_is_halted */
 
     struct applier_env env;
     uint32_t light_lines;

@@ -81,6 +81,11 @@ bool core_leads(const struct core *core)
     return core->state == REPLICA_LEADER;
 }
 
+bool core_is_halted(const struct core *core)
+{
+    return core->applier.is_halted;
+}
+
 uint64_t core_applied_index(const struct core *core)
 {
     return core->applier.facts.applied_index;
@@ -171,6 +176,7 @@ bool core_replace_state(struct core *core, const struct state_store *state,
         return false;
     }
     core_begin_digests(core);
+    damage_clear(core, DAMAGE_STATE);
     registrations_free(&core->logged); /* the log that they stood in is gone */
     return true;
 }

@@ -26,6 +26,7 @@
 #include "applier.h"
 #include "core/membership/contacts.h"
 #include "core/membership/registrations.h"
+#include "core/repair/damage.h"
 #include "core/snapshot/backups.h"
 #include "core/snapshot/fetching.h"
 #include "core/snapshot/snapshots.h"
@@ -161,6 +162,7 @@ struct core {
     struct disk_watch *disk_watch;
     struct digests *digests;
     uint64_t state_generation; /* of the manifest: that whose digests are noted */
+    struct damages damages;
     struct ledger_clock clock;
     struct wall_clocks wall_clocks;
     bool clock_warned; /* something is wrong with it, and was said: */
@@ -264,6 +266,9 @@ bool core_transfer_leadership(struct core *core, uint64_t to, bool *accepted, st
                               struct error *error);
 
 bool core_leads(const struct core *core);
+/* The state is damaged and cannot be used: nothing is applied or read until it is replaced. It may
+ * not even be open; applier.state.ops and applier.ledger are NULL then. */
+bool core_is_halted(const struct core *core);
 uint64_t core_applied_index(const struct core *core);
 /* Leads, or knows who does: a linearizable read may be taken. */
 bool core_knows_leader(const struct core *core);

@@ -18,6 +18,7 @@ node_core_sources = files(
   'membership/members.c',
   'membership/registrations.c',
   'membership/upgrade.c',
+  'repair/damage.c',
   'snapshot/backups.c',
   'snapshot/checkpoint_server.c',
   'snapshot/fetching.c',

@@ -167,7 +167,8 @@ bool core_found_open(struct core *core, struct core_found *found, struct error *
     data_directory_snapshot(core->directory, &found->snapshot);
     found->logged = &core->logged;
     /* The log before the state: a node that refuses a damaged log has changed nothing. */
-    if (!open_log(core, found, error) || !open_state(core, found, error)) {
+    if (!damage_load(core, error) || !open_log(core, found, error) ||
+        !open_state(core, found, error)) {
         return false;
     }
     core->applier.entry_lines = core->config.entry_lines;

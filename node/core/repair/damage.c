@@ -1,0 +1,168 @@
+/*
+ * damage.c - keeps the damage records in memory and in their note.
+ *
+ * The note holds, for each record: kind u8, source u8, number u64, found_ms i64, then the file and
+ * the message, each with a u16 length.
+ */
+#include "damage.h"
+
+#include <stdio.h>
+
+#include "base/codec.h"
+#include "core/core.h"
+
+#define NOTE_NAME "damage"
+
+const char *damage_kind_name(enum damage_kind kind)
+{
+    static const char *const names[DAMAGE_KINDS] = {"state", "log", "manifest"};
+    return names[kind];
+}
+
+const struct damage *damage_find(const struct core *core, enum damage_kind kind)
+{
+    return core->damages.is_present[kind] ? &core->damages.records[kind] : NULL;
+}
+
+const char *damage_repair_status(const struct core *core)
+{
+    return core->damages.status.text;
+}
+
+/* ---- the note ---- */
+
+static void save(struct core *core)
+{
+    struct buffer note = {0};
+    struct error error;
+    for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {
+        const struct damage *damage = damage_find(core, kind);
+        if (damage != NULL) {
+            write_u8(&note, (uint8_t)damage->kind);
+            write_u8(&note, (uint8_t)damage->source);
+            write_u64(&note, damage->number);
+            write_i64(&note, damage->found_ms);
+            write_bytes16(&note, bytes_of_string(damage->file));
+            write_bytes16(&note, bytes_of_string(damage->message));
+        }
+    }
+    if (!core->failed &&
+        !data_directory_store_note(core->directory, NOTE_NAME, buffer_bytes(&note), &error)) {
+        core_fail(core, &error);
+    }
+    buffer_free(&note);
+}
+
+static void read_text(struct reader *in, char *text, size_t size)
+{
+    struct bytes stored = read_raw(in, read_u16(in));
+    snprintf(text, size, "%.*s", (int)stored.len, stored.len > 0 ? (const char *)stored.data : "");
+}
+
+/* A repair may have finished just before a crash, or an operator may have moved the state away. */
+static bool is_current(const struct core *core, enum damage_kind kind, uint64_t number)
+{
+    return kind != DAMAGE_STATE || number == data_directory_generation(core->directory);
+}
+
+bool damage_load(struct core *core, struct error *error)
+{
+    struct buffer note = {0};
+    bool found;
+    if (!data_directory_load_note(core->directory, NOTE_NAME, &note, &found, error)) {
+        return false;
+    }
+    struct reader in = reader_of(note.len > 0 ? buffer_bytes(&note) : BYTES_LITERAL(""));
+    while (reader_left(&in) > 0) {
+        struct damage damage;
+        uint8_t kind = read_u8(&in);
+        damage.source = read_u8(&in) == DAMAGE_BY_USE ? DAMAGE_BY_USE : DAMAGE_BY_SCAN;
+        damage.number = read_u64(&in);
+        damage.found_ms = read_i64(&in);
+        read_text(&in, damage.file, sizeof damage.file);
+        read_text(&in, damage.message, sizeof damage.message);
+        if (!in.failed && kind < DAMAGE_KINDS && is_current(core, kind, damage.number)) {
+            damage.kind = kind;
+            core->damages.records[kind] = damage;
+            core->damages.is_present[kind] = true;
+        }
+    }
+    buffer_free(&note);
+    return true;
+}
+
+/* ---- reports ---- */
+
+/* A failed read says more than a scan, and trimming a log segment removes the earlier ones too. */
+static bool supersedes(const struct damage *known, enum damage_source source, uint64_t number)
+{
+    return known->kind == DAMAGE_LOG_SEGMENT ? number > known->number : source > known->source;
+}
+
+void damage_report(struct core *core, enum damage_kind kind, enum damage_source source,
+                   uint64_t number, const char *file, const char *message)
+{
+    struct damages *damages = &core->damages;
+    const struct damage *known = damage_find(core, kind);
+    if (!is_current(core, kind, number) || (known != NULL && !supersedes(known, source, number))) {
+        return;
+    }
+    struct damage *damage = &damages->records[kind];
+    damage->kind = kind;
+    damage->source = source;
+    damage->number = number;
+    damage->found_ms = core->env.wall_ms(core->env.context);
+    snprintf(damage->file, sizeof damage->file, "%s", file);
+    snprintf(damage->message, sizeof damage->message, "%s", message);
+    damages->found[kind] += known == NULL;
+    damages->is_present[kind] = true;
+    save(core);
+    core->env.warn(core->env.context, "damage", damage->message);
+}
+
+void damage_clear(struct core *core, enum damage_kind kind)
+{
+    if (core->damages.is_present[kind]) {
+        core->damages.is_present[kind] = false;
+        core->damages.repaired[kind]++;
+        save(core);
+    }
+}
+
+/* The state's file that the message names, or else the state's directory. */
+static void find_file(const char *directory, const char *message, char file[DAMAGE_FILE_BYTES])
+{
+    size_t len = strlen(directory);
+    for (const char *at = message; (at = strstr(at, directory)) != NULL; at += len) {
+        if (at[len] == '/') {
+            snprintf(file, DAMAGE_FILE_BYTES, "%.*s", (int)(len + strcspn(at + len, " :;,")), at);
+            return;
+        }
+    }
+    snprintf(file, DAMAGE_FILE_BYTES, "%s", directory);
+}
+
+/* Storage errors end with advice for a node that has to stop, possibly cut short. It does not apply
+ * to a node that repairs itself. */
+static void cut_advice(char *message, const char *advice)
+{
+    for (char *at = message; (at = strchr(at, ';')) != NULL; at++) {
+        if (strncmp(at, advice, strlen(at)) == 0) {
+            *at = '\0';
+            return;
+        }
+    }
+}
+
+void damage_or_fail(struct core *core, enum damage_source source, const struct error *error)
+{
+    if (error->kind != ERROR_DAMAGED) {
+        core_fail(core, error);
+        return;
+    }
+    struct error finding = *error;
+    char file[DAMAGE_FILE_BYTES];
+    cut_advice(finding.text, "; " ADVICE_STATE_LOST);
+    find_file(data_directory_state_path(core->directory), finding.text, file);
+    damage_report(core, DAMAGE_STATE, source, core->state_generation, file, finding.text);
+}
