@@ -61,7 +61,7 @@ static void warn_if_open(const struct gateway_options *options)
     const char *words = NULL;
     if (!options->access && options->client_ca == NULL) {
         words = "whoever reaches this gateway can sell the stock: --access on asks who calls "
-                "(docs/operations.md, \"Who may call a gateway\")";
+                "(docs/operating/gateways.md, \"Access control\")";
     } else if (options->access && options->tls != GATEWAY_TLS_REQUIRE) {
         words = "tokens can be read on their way: --tls require closes that";
     }

@@ -47,7 +47,7 @@ static void warn_if_open(const struct node_options *options)
     const char *words = NULL;
     if (!options->access) {
         words = "whoever reaches this node may do everything: --access on asks who calls "
-                "(docs/operations.md, \"Who may do what\")";
+                "(docs/operating/security.md, \"Access control\")";
     } else if (options->tls != TLS_STEP_REQUIRE) {
         words = "tokens can be read on their way, and whoever reaches the nodes' own port may do "
                 "everything: --tls require closes both";

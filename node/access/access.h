@@ -1,5 +1,5 @@
 /*
- * access.h - who may do what on this node (docs/operations.md, "Who may do what").
+ * access.h - who may do what on this node (docs/operating/security.md).
  *
  *   a request's headers ─► access_admit       the one door: who is it, and may it call this at all?
  *   its handler         ─► access_caller      the same again, as things stand now

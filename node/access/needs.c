@@ -1,5 +1,5 @@
 /*
- * needs.c - the table. docs/operations.md says the same in words.
+ * needs.c - the table. docs/reference/roles.md says the same in words.
  */
 #include "needs.h"
 

@@ -1,7 +1,7 @@
 /*
  * call_trace_spans.c - from notes to spans. All times are put on the wall's clock together, so that
  * a span never lies outside of the one above it. The names of attributes are those that shops'
- * monitoring looks for (docs/operations.md, Traces).
+ * monitoring looks for (docs/reference/traces.md).
  */
 #include <inttypes.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-# Alerts of a cluster, for Prometheus. What to do for each: docs/operations.md, Alerts.
+# Alerts of a cluster, for Prometheus. What to do for each: docs/operating/monitoring.md, Alerts.
 # severity: critical is for whoever is on call, at any hour; warning for the next working day.
 groups:
   - name: holdfast

@@ -20,7 +20,7 @@ from holdfast.v1 import ledger_pb2
 from holdfast.v1.ledger_pb2 import Grant
 from test_access import AccessCase, Login, ask_grpc, ask_http
 
-KNOWN_S = 5  # docs/operations.md: so long the door remembers
+KNOWN_S = 5  # docs/operating/gateways.md: so long the door remembers
 INVENTORY = "/inventory.InventoryService/"
 
 

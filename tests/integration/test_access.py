@@ -2,7 +2,7 @@
 """Who may do what: each method, path and port without an identity, with a wrong, an ended and a lesser one, by gRPC and JSON; roles for some stocks; and that
 nobody who retries notices when roles and tokens change.
 
-The table of methods stands in docs/operations.md, for people. Here it is held against the .proto files and against what the nodes do, so that no method
+The table of methods stands in docs/reference/roles.md, for people. Here it is held against the .proto files and against what the nodes do, so that no method
 can be forgotten in any of them.
 """
 
@@ -42,14 +42,8 @@ def new_id():
 
 def documented_needs():
     """{"Ledger/GetStock": "read"} as the manual's table has it."""
-    text = (SOURCES / "docs/operations.md").read_text()
-    table = text.split("| role | methods |", 1)[1].split("\n\n", 1)[0]
-    needs = {}
-    for row in table.splitlines()[2:]:
-        role, methods = (cell.strip() for cell in row.split("|")[1:3])
-        for service, name in re.findall(r"`(\w+)/(\w+)`", methods):
-            needs[f"{service}/{name}"] = role.strip("`")
-    return needs
+    text = (SOURCES / "docs/reference/roles.md").read_text()
+    return dict(re.findall(r"(?m)^\| `(\w+/\w+)` \| `(\w+)` \|$", text))
 
 
 def every_method():
@@ -59,7 +53,7 @@ def every_method():
     for module, service in ((ledger_pb2, "Ledger"), (cluster_pb2, "Cluster")):
         for method in module.DESCRIPTOR.services_by_name[service].methods:
             found[f"/holdfast.v1.{service}/{method.name}"] = needs.pop(f"{service}/{method.name}", None)
-    assert not needs, f"docs/operations.md has methods that there are not: {needs}"
+    assert not needs, f"docs/reference/roles.md has methods that there are not: {needs}"
     return found
 
 
@@ -183,7 +177,7 @@ class EachMethod(AccessCase):
 
     def test_each_method_needs_its_role(self):
         methods = every_method()
-        self.assertEqual([path for path, need in methods.items() if need is None], [], "missing in the table of docs/operations.md")
+        self.assertEqual([path for path, need in methods.items() if need is None], [], "missing in the table of docs/reference/roles.md")
         strangers = self.strangers()
         for node in (self.cluster.leader(), self.cluster.followers()[0]):
             with grpc.insecure_channel(node.client_address) as channel:

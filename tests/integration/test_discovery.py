@@ -30,8 +30,8 @@ AT_CONSUL = "srv:holdfast.service.consul@127.0.0.1:8600"
 TYPE_A, TYPE_SRV, NO_SUCH_NAME = 1, 33, 3
 
 
-def manual_section(heading):
-    text = (SOURCES / "docs/operations.md").read_text()
+def manual_section(page, heading):
+    text = (SOURCES / "docs/operating" / page).read_text()
     return re.split(r"^#+ ", text.partition(f"# {heading}\n")[2], maxsplit=1, flags=re.MULTILINE)[0]
 
 
@@ -141,7 +141,7 @@ class InAShop(harness.TestCase):
 
     def test_a_name_server_that_is_named_gives_addresses(self):
         """Nobody else knows the hosts of Consul's records, and no certificate has them. The first node is gone."""
-        self.assertIn(AT_CONSUL, manual_section("Finding nodes by DNS or Consul"))
+        self.assertIn(AT_CONSUL, manual_section("discovery.md", "DNS SRV records"))
         self.list_nodes(8600, "holdfast.service.consul", ("gone.node.dc1.consul", 7072, "127.0.0.1"), ("one.node.dc1.consul", 7070, "127.0.0.1"))
         for words in (("stock", "set", "cup", "3"), ("cluster", "status")):
             result = holdfast(*words, endpoints=AT_CONSUL, environment=self.operator)
@@ -203,7 +203,7 @@ class InAShop(harness.TestCase):
         """By the manual's script."""
         if shutil.which("curl") is None:
             self.skipTest("curl is not installed")
-        script = self.here("\n".join(re.findall(r"^    (.*)$", manual_section("Options from Nacos or another configuration centre"), re.MULTILINE)))
+        script = self.here(re.search(r"(?s)```sh\n(.*?)```", manual_section("configuration.md", "Using a configuration service"))[1])
         stand_ins = f'runuser() {{ shift 3; "$@"; }}; systemctl() {{ echo "$1"; kill -HUP {self.node.pid}; }}\n'
         centre = self.serve(http.server.HTTPServer(("127.0.0.1", 8848), Centre))
         file = self.etc / "node.conf"

@@ -36,9 +36,9 @@ def family_of(name):
     return re.sub(r"(_duration_seconds)_(bucket|sum|count)$", r"\1", name)
 
 
-def manual_section(title):
-    text = (SOURCES / "docs" / "operations.md").read_text()
-    return re.search(rf"(?ms)^#+ {title}$(.*?)^#", text)[1]
+def manual_section(page, title):
+    text = (SOURCES / "docs" / page).read_text()
+    return re.search(rf"(?ms)^#+ {title}$(.*?)(?:^#|\Z)", text)[1]
 
 
 class Page(harness.TestCase):
@@ -91,7 +91,7 @@ class Page(harness.TestCase):
             self.assertEqual(page[f'holdfast_member_lag_entries{{member="{node.id}"}}'], 0)
 
     def test_the_manual_names_every_metric_and_no_other(self):
-        named = set(METRIC.findall(manual_section("Metrics")))
+        named = set(METRIC.findall(manual_section("reference/metrics.md", "Node metrics")))
         self.assertEqual({family_of(name) for name in named}, families(read_page(self.leader)))
 
 
@@ -106,7 +106,7 @@ class Shipped(harness.TestCase):
 
     def test_the_manual_has_advice_for_every_alert(self):
         alerts = re.findall(r"- alert: (\w+)", (MONITORING / "holdfast.rules.yml").read_text())
-        advised = re.findall(r"(?m)^\| (Holdfast\w+) \|", manual_section("Alerts"))
+        advised = re.findall(r"(?m)^\| (Holdfast\w+) \|", manual_section("operating/monitoring.md", "Alerts"))
         self.assertEqual(advised, alerts)
 
 
@@ -159,7 +159,7 @@ class Alerts(harness.TestCase):
 
     def look_at_the_dashboard(self, page):
         """Every figure that it shows is there, and Prometheus understands what is asked. Of gateways the manual tells, which their tests see to."""
-        there = families(page) | set(METRIC.findall(manual_section("Gateways")))
+        there = families(page) | set(METRIC.findall(manual_section("reference/metrics.md", "Gateway metrics")))
         dashboard = json.loads((MONITORING / "dashboard.json").read_text())
         asked = [target["expr"] for panel in dashboard["panels"] for target in panel.get("targets", [])]
         self.assertGreater(len(asked), 20)

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Bare machines get the packages, and found a cluster by the commands of docs/operations.md, Installing, as they stand there.
+"""Bare machines get the packages, and found a cluster by the commands of docs/operating/install.md, as they stand there.
 
 There are three for the nodes and one for the operator, each a fresh Debian with a network card of its own, and real ssh between them. What is not
 real is systemctl: no systemd runs there (tests/packages/systemctl). Then the package is removed, purged, installed again, and upgraded.
@@ -32,10 +32,10 @@ def parse():
 
 
 def commands(heading):
-    """The commands that stand below a heading of the manual, in order; what is done by hand comes after them."""
-    manual = (SOURCES / "docs" / "operations.md").read_text()
-    section = re.split(r"^#+ ", manual.partition(f" {heading}\n")[2], maxsplit=1, flags=re.MULTILINE)[0].partition("**By hand**")[0]
-    return re.findall(r"^    (.*)$", section, re.MULTILINE)
+    """The commands that stand below a heading of the manual, in order."""
+    manual = (SOURCES / "docs" / "operating" / "install.md").read_text()
+    section = re.split(r"^#+ ", manual.partition(f" {heading}\n")[2], maxsplit=1, flags=re.MULTILINE)[0]
+    return "".join(re.findall(r"(?s)```sh\n(.*?)```", section)).splitlines()
 
 
 def say(text):
@@ -78,7 +78,7 @@ class Site:
 
     def install(self):
         """The packages, by apt alone."""
-        for_node, for_operator = commands("Installing")
+        for_node, for_operator = commands("Packages")
         made = []
         for name, command in (("node", for_node), ("operator", for_operator)):
             machine = self.machine(name, self.reachable())
@@ -113,7 +113,7 @@ class Site:
 
 def found(operator):
     """The manual's commands, one after the other in one shell."""
-    lines = commands("Founding a cluster")
+    lines = commands("Bootstrapping a cluster")
     began = time.monotonic()
     told = operator.do("\n".join(lines))
     say(f"{len(lines)} commands, {time.monotonic() - began:.1f} s:")
@@ -161,7 +161,7 @@ def check_removal(node, operator):
     say("after a purge:")
     print("".join(line for line in said.splitlines(keepends=True) if " stays: " in line))
     # apt's own lists are there; the network to the archive is not, nor is it needed.
-    node.do(commands("Installing")[0].replace("apt install", "apt-get -qq install"))
+    node.do(commands("Packages")[0].replace("apt install", "apt-get -qq install"))
     node.do("systemctl enable --now holdfastd")
     deadline = time.monotonic() + 120
     while operator.do(". ./cluster/env; holdfast cluster status 2>&1").count("VOTER  FOLLOWER") != 2:
