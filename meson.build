@@ -61,7 +61,7 @@ if raft_version < 2201
 endif
 
 # One static library per folder. Each exports <folder>_dep, whose include path shows the folder's headers as "folder/name.h" only
-# to those who name it as a dependency: docs/architecture.md has the directions, tests/link proves them.
+# to those who name it as a dependency: docs/internals/architecture.md has the directions, tests/link proves them.
 generated = []
 subdir('support/base')
 subdir('support/tls')

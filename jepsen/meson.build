@@ -1,4 +1,4 @@
-# The chaos suite. docs/jepsen.md tells what is what. Of the ledger it knows the public header of the client library only.
+# The chaos suite. docs/internals/chaos.md tells what is what. Of the ledger it knows the public header of the client library only.
 jepsen_needs = [base_dep, client_dep.partial_dependency(includes: true), threads, math]
 jepsen_includes = include_directories('history', 'checkers', 'artifacts')
 jepsen_lib = static_library('jepsen',

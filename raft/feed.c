@@ -2,7 +2,7 @@
  * feed.c - one event into libraft's core, and its update out, in an order that survives a crash at
  * any point of it.
  *
- * The order (docs/replication.md, "The turn of the loop"):
+ * The order (docs/internals/replication.md, "Processing an event"):
  *   1. term and vote, stored and synced before anything that depends on them leaves (rule 3)
  *   2. state, term, leader: told to the owner
  *   3. a snapshot to install: a new generation, and a log that is empty (snapshot.c)

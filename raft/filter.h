@@ -1,7 +1,7 @@
 /*
  * filter.h - what stands between the network and libraft's core: small, pure functions, one per
- * rule, each for a fault of libraft 0.22.1 that a real network brings out. docs/replication.md has
- * the rules by number.
+ * rule, each for a fault of libraft 0.22.1 that a real network brings out.
+ * docs/internals/replication.md has the rules by number.
  *
  * Purity: no state, no I/O; a verdict about one message, or a changed copy of it.
  */

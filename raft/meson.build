@@ -1,4 +1,4 @@
-# Replication: libraft's core behind the rules of docs/replication.md. Knows neither the ledger nor a disk; transport/ alone knows libuv.
+# Replication: libraft's core behind the rules of docs/internals/replication.md. Knows neither the ledger nor a disk; transport/ alone knows libuv.
 raft_core_sources = files(
   'apply.c', 'bootstrap.c', 'configuration.c', 'entry.c', 'feed.c',
   'filter_append.c', 'filter_shape.c', 'filter_term.c', 'filter_vote.c', 'freshness.c',

@@ -3,7 +3,7 @@
  *
  * Of several gateways one publishes: the one that has the last message of the queue "position",
  * which says up to where all is published. The broker gives that to one connection at a time, and
- * to the next when it ends (docs/decisions/026-who-publishes.md).
+ * to the next when it ends (docs/internals/decisions.md, 26).
  *
  *     receive the position -> watch from there -> publish changes -> publish the new position ->
  *     all of that is confirmed -> the old position is acknowledged when the new one has come

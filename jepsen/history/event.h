@@ -26,7 +26,7 @@
  *
  * The commands of an atomic Execute are operations of their own, each by a process of its own: all
  * are invoked, then all are completed.
- * docs/jepsen.md has the values of every function.
+ * docs/internals/chaos.md has the values of every function.
  *
  * Ownership: struct event owns nothing; what a reader gives lives until its next call.
  */

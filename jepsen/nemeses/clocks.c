@@ -2,10 +2,10 @@
  * clocks.c - wall clocks that are wrong: they jump, run too fast or too slowly, or can't make up
  * their mind.
  *
- * Only a minority's: ledger time goes by what a majority's clocks show (docs/replication.md), and
- * what holds is promised against that. A node that is replaced, or restarted, keeps its number's
- * clock until the fault is over. After it all clocks are right again. The value of `stop` tells
- * how far off one of the others has found them, before.
+ * Only a minority's: ledger time goes by what a majority's clocks show
+ * (docs/internals/replication.md), and what holds is promised against that. A node that is
+ * replaced, or restarted, keeps its number's clock until the fault is over. After it all clocks are
+ * right again. The value of `stop` tells how far off one of the others has found them, before.
  *
  * Fails: the control file of a clock can't be written; the run ends.
  */

@@ -1,5 +1,5 @@
 /*
- * main.c - chaos: runs of the chaos suite. docs/jepsen.md tells how to use it.
+ * main.c - chaos: runs of the chaos suite. docs/internals/chaos.md tells how to use it.
  */
 #include <stdio.h>
 

@@ -79,8 +79,10 @@ bool programs_find(struct programs *programs, const struct chaos_options *option
             return false;
         }
     } else if (options->planted != NULL && !is_planted(options->planted)) {
-        return error_set(error, "--planted: there is no bug '%s': docs/planted-bugs.md names them",
-                         options->planted);
+        return error_set(
+            error,
+            "--planted: there is no bug '%s': support/base/include/base/planted.h lists them",
+            options->planted);
     } else {
         find_built(programs->node,
                    options->planted == NULL ? "../node/holdfastd" : "planted/holdfastd-planted");

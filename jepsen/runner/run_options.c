@@ -66,7 +66,7 @@ static const struct option {
      "run after run, workload after workload, seed after seed, for so long or until one is not "
      "valid"},
     {"planted", "BUG", KIND_TEXT, offsetof(struct chaos_options, planted), 0, 0,
-     "nodes run with this bug, planted on purpose (docs/planted-bugs.md)"},
+     "nodes run with this bug, planted on purpose (docs/internals/simulator.md)"},
     {"program", "FILE", KIND_TEXT, offsetof(struct chaos_options, program), 0, 0,
      "the holdfastd to test (default: that of this build, with or without bugs)"},
     {"store", "DIR", KIND_TEXT, offsetof(struct chaos_options, store), 0, 0,
@@ -359,7 +359,7 @@ void chaos_options_help(struct buffer *out)
     buffer_printf(out, "\nNeeds root: a run lives in namespaces of its own and leaves nothing "
                        "behind. Ctrl-C ends it early and\nanalyses what is there, a second one "
                        "ends it at once. Exit 0 valid, 1 invalid, 2 it could not run,\n3 "
-                       "unknown. docs/jepsen.md has more.\n");
+                       "unknown. docs/internals/chaos.md has more.\n");
 }
 
 void chaos_options_list(struct buffer *out, const struct chaos_catalogue *catalogue)

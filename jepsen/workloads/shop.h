@@ -9,7 +9,7 @@
  * client, by then a new process, reads or releases it before it does anything else, again and again
  * until there is an answer. What only a request id tells from its repetition - a command on a
  * stock, a transfer, a batch - is given again, under that id. So what nobody knows is known soon,
- * or surely at the end, when all is read (docs/jepsen.md).
+ * or surely at the end, when all is read (docs/internals/chaos.md).
  *
  * Threads: all calls with a client's number come from that client's thread; what is shared is
  * locked. Ownership: the shop owns all.

@@ -7,7 +7,7 @@
  * of each entry's: after it u64 index and u32 sub of the row that follows. The record's key is the
  * place of its last row, so a scan from any place finds the record that has it. Before there are
  * enough changes for a record they stand in the clock's, which every entry writes anyway: a record
- * for each entry would cost a Reserve 10 % (docs/decisions/017-events.md).
+ * for each entry would cost a Reserve 10 % (docs/internals/decisions.md, 17).
  *
  * Invariant, from ledger version 2 on: each history row is named once, those of version 1 when
  * their turn has come (old_changes.c). The oldest ones end by age, their names with them

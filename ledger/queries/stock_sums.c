@@ -6,7 +6,8 @@
  * two scans, whatever else there is. Both are bounded by the records that the caller allows.
  *
  * Where a warehouse takes no new holds, nothing is available and nothing can be promised. What is
- * overdue or has no date is promised to nobody: nobody knows when it comes (docs/decisions/025).
+ * overdue or has no date is promised to nobody: nobody knows when it comes
+ * (docs/internals/decisions.md, 25).
  */
 #include "machine.h"
 

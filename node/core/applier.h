@@ -1,7 +1,8 @@
 /*
  * applier.h - the state machine of a node: committed entries go to the ledger and its database,
  * those that touch little at once, on the loop's thread, and those that touch much in the pool, so
- * that the loop goes on with heartbeats, log and clients meanwhile (docs/decisions/014).
+ * that the loop goes on with heartbeats, log and clients meanwhile
+ * (docs/internals/decisions.md, 14).
  *
  *   applier_apply -> few lines: ledger, commit, results, env.applied -> REPLICA_APPLIED
  *                 -> many: REPLICA_APPLYING -> pool: ledger, commit -> results, env.applied

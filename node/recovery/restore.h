@@ -4,7 +4,7 @@
  *
  * The new cluster has the ledger of the backup, another id, and no nodes but this one: others join
  * it as they join any. Its log goes on far beyond the indexes that the old one can have come to, so
- * no index that a client has kept stands for two things (decision 018).
+ * no index that a client has kept stands for two things (docs/internals/storage.md).
  */
 #ifndef NODE_RESTORE_H
 #define NODE_RESTORE_H

@@ -3,9 +3,9 @@
  *
  * Walks the bytes of a protobuf message along its descriptor, and refuses what protobuf would let
  * pass: fields that this version does not know (an older replica must not skip what a newer one
- * obeys: docs/architecture.md), enum values without a name, numbers beyond their type, text that is
- * not UTF-8 or hides a NUL, and more nested messages than any request needs. message_read also
- * hands out what it has checked, so that commands need no second reading.
+ * obeys: docs/internals/decisions.md, 1), enum values without a name, numbers beyond their type,
+ * text that is not UTF-8 or hides a NUL, and more nested messages than any request needs.
+ * message_read also hands out what it has checked, so that commands need no second reading.
  *
  * Threads: none. Errors: false, and words that name the field.
  */

@@ -1,5 +1,5 @@
 /*
- * watch.h - the readers of the ledger's events on this node (docs/decisions/020-watch.md).
+ * watch.h - the readers of the ledger's events on this node (docs/internals/decisions.md, 20).
  *
  *   watch_service_begin -> a linearizable read -> READING <-> WAITING, at the end of what is
  * applied READING <-> FULL, until its client takes something

@@ -43,12 +43,12 @@ class Runner(unittest.TestCase):
         status, output = chaos.run(chaos.STORE, "--program", "/nowhere", timeout=10)
         self.assertEqual((status, output), (2, "chaos: --program /nowhere: No such file or directory\n"))
         status, output = chaos.run(chaos.STORE, "--planted", "nothing", timeout=10)
-        self.assertEqual((status, output), (2, "chaos: --planted: there is no bug 'nothing': docs/planted-bugs.md names them\n"))
+        self.assertEqual((status, output), (2, "chaos: --planted: there is no bug 'nothing': support/base/include/base/planted.h lists them\n"))
         status, output = chaos.run(chaos.STORE, "--nodes", "1", "--nemesis", "partition-one", timeout=10)
         self.assertEqual((status, output), (2, "chaos: partition-one needs more nodes (--nodes)\n"))
 
     def test_the_page_has_all_that_is_listed(self):
-        page = (pathlib.Path(__file__).parents[2] / "docs" / "jepsen.md").read_text(encoding="utf-8")
+        page = (pathlib.Path(__file__).parents[2] / "docs" / "internals" / "chaos.md").read_text(encoding="utf-8")
         status, output = chaos.run(chaos.STORE, "--list", timeout=10)
         self.assertEqual(status, 0)
         for line in output.splitlines():

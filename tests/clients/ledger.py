@@ -2,7 +2,7 @@
 
 One request id is one request. Whoever sends it again gets the first answer; with other contents it is IDEMPOTENCY_MISMATCH. Grants are kept always,
 and so is what becomes of a stock's commands. The refusal of a command on an order is kept only if that attempt says `resent`: this is how the real
-ledger does it (docs/decisions/012-answers-are-final.md), so a client that forgets the word sees an earlier attempt granted after all.
+ledger does it (docs/internals/decisions.md, 12), so a client that forgets the word sees an earlier attempt granted after all.
 """
 
 import threading

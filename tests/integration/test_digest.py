@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""States compared: `holdfast cluster verify` at one log index, and nodes that stop because theirs is wrong (docs/replication.md)."""
+"""States compared: `holdfast cluster verify` at one log index, and nodes that stop because theirs is wrong (docs/internals/replication.md)."""
 
 import json
 import subprocess

@@ -483,7 +483,7 @@ class Execute(LedgerCase):
         self.assertEqual(history_of(self.leader.stubs, sku), before)
 
     def test_ten_thousand_commands(self):
-        """The most that a call takes, and the longest turn of a node's loop (decision 005). A machine that has no time for its nodes meanwhile takes
+        """The most that a call takes, and the longest turn of a node's loop (docs/internals/decisions.md, 5). A machine that has no time for its nodes meanwhile takes
         the leadership from under it: so it is asked as clients ask, again under the same identities. Its answer is the same, whoever gives it."""
         sku = self.tag
         client = Client([node.client_address for node in self.cluster.nodes], attempt_timeout=30)

@@ -3,7 +3,8 @@
  * records whose age is over are trimmed. Oldest first, then by id, no more than the bounds allow;
  * what is left waits for the next entry and counts as alive until then.
  *
- * The bounds (docs/decisions/003, Time): a fixed number, and what the entry itself can have made.
+ * The bounds (docs/internals/decisions.md, 3): a fixed number, and what the entry itself can have
+ * made.
  */
 #include <endian.h>
 #include <stdlib.h>

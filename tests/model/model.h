@@ -1,10 +1,10 @@
 /*
  * model.h - a second implementation of the ledger's rules, to judge the first by.
  *
- * Written from the rules (docs/decisions/003 and the design they complete), not from ledger/: plain
- * arrays and loops that hold everything in memory and forget nothing. It shares with the production
- * the reader of log entries (ledger/command.h), the shapes of records and results (ledger/record.h,
- * ledger/ledger.h) so that they compare field by field, the numbers of the rules
+ * Written from the rules (docs/verdicts.md, and docs/internals/decisions.md, 3), not from
+ * ledger/: plain arrays and loops that hold everything in memory and forget nothing. It shares with
+ * the production the reader of log entries (ledger/command.h), the shapes of records and results
+ * (ledger/record.h, ledger/ledger.h) so that they compare field by field, the numbers of the rules
  * (ledger/settings.h, base/limits.h), and the length of an encoded record where a bound is in
  * bytes. It shares no rule.
  *

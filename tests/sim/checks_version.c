@@ -1,6 +1,6 @@
 /*
- * checks_version.c - the checks of the ledger's version (docs/decisions/010): who may go by it, and
- * who may raise it.
+ * checks_version.c - the checks of the ledger's version (docs/internals/replication.md): who may go
+ * by it, and who may raise it.
  *
  * Which version stands after an entry the model says. A node whose program does not know it must
  * stop there: if it goes on it judges commands by rules that it does not have, and the digest need

@@ -175,7 +175,7 @@ BEHIND = {
     "unknown-version-applied": Planted(("fail-stop", "digest", "liveness"), 400, ("--without", "version", *UPGRADES)),
 }
 
-# docs/decisions/006-rules-that-nothing-misses.md says why.
+# docs/internals/simulator.md says why.
 NOT_CAUGHT = {
     "old-connection-counts": "what an acknowledgement says stays true, whatever connection it comes over",
 }

@@ -1,7 +1,7 @@
 /*
  * replacements.h - the operator of a simulated cluster who replaces nodes that have lost their
  * directories: a spare machine joins under an id of its own, gets the log or a state, gets a vote,
- * and the lost one is removed, before that or after it (docs/decisions/008).
+ * and the lost one is removed, before that or after it (docs/internals/decisions.md, 8).
  *
  * The lost one comes back all the while, under its old id, with an empty directory, and is refused;
  * at the end its machine is taken away, sooner or later. Now and then the operator errs and adds it

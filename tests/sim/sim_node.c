@@ -292,7 +292,7 @@ static bool show_found(struct sim_node *node, struct error *error)
     return true;
 }
 
-/* Whoever joins is told it (docs/decisions/008). */
+/* Whoever joins is told it (docs/internals/decisions.md, 8). */
 static uint64_t founded_cluster_id(struct sim_node *node)
 {
     struct replica_member founders[LIMIT_NODES];

@@ -1,7 +1,7 @@
 /*
  * spoilt.c - after a storm: states that went wrong in it are found by the nodes themselves, or,
- * where states that were handed on have left nobody to tell, by those who run them (decision 011);
- * and in the end each state that was handed on counts again.
+ * where states that were handed on have left nobody to tell, by those who run them
+ * (docs/internals/decisions.md, 11); and in the end each state that was handed on counts again.
  *
  * What can fail: a wrong one goes on though a majority is right, each by itself (liveness).
  */

@@ -1,7 +1,7 @@
 /*
  * upgrades.h - the operator of a simulated cluster who upgrades it: puts other programs in, one
  * node at a time, newer ones and now and then an older one again, and asks leaders to raise the
- * ledger's version (docs/decisions/010), also to what not everybody knows.
+ * ledger's version (docs/internals/replication.md), also to what not everybody knows.
  *
  * In storms nobody waits for anything: a raise is asked for in the midst of a restart, and a node
  * that comes back with an older program meets it in the log, in its state, or in the one that it is

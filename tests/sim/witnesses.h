@@ -1,6 +1,6 @@
 /*
- * witnesses.h - of several states, the most that can bear witness each by itself (decision 011):
- * none of them stems from another one, and no two from a third.
+ * witnesses.h - of several states, the most that can bear witness each by itself
+ * (docs/internals/decisions.md, 11): none of them stems from another one, and no two from a third.
  *
  * Exact: who takes them as they come may take a copy of two that are each by itself, and has one
  * where there are two. Made anew here, and in another way than node/core/digests.c, which it is

@@ -4,7 +4,7 @@
  *
  * An entry is {header, commands}. Commands have a fixed binary layout of our own, not protobuf:
  * three replicas decode each one, and a layout that can't carry an unknown field can't be read
- * differently by an older node (docs/decisions/001).
+ * differently by an older node (docs/internals/decisions.md, 1).
  *
  * Ownership: a decoded command views the entry's bytes; its `lines` array is owned by the struct
  * ledger_command_lines that was passed in. Threads: none. Errors: a decode that fails leaves why in

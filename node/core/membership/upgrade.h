@@ -1,7 +1,7 @@
 /*
  * upgrade.h - of core.h, what upgrade.c does for core.c and for who wires a core: the ledger's
  * version is raised once every member has told that it knows it, by an operator, or, in a new
- * cluster, by the leader itself (docs/decisions/010).
+ * cluster, by the leader itself (docs/internals/replication.md).
  */
 #ifndef NODE_CORE_UPGRADE_H
 #define NODE_CORE_UPGRADE_H

@@ -1,6 +1,7 @@
 /*
  * fetching.h - a state from another node: fetched part by part, staged where the next state
- * generation lies, opened, and installed in place of our own (Raft rule 12; decision 007).
+ * generation lies, opened, and installed in place of our own (Raft rule 12;
+ * docs/internals/storage.md).
  *
  *   idle -> list -> opening -> parts <-> writing -> checking -> staged -> installing -> cleaning
  *                                                                   \-> cleaning (not wanted)

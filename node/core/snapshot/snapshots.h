@@ -1,7 +1,7 @@
 /*
  * snapshots.h - a node's own snapshots: when the log has grown enough, or when another node needs
  * one, the state is made durable at some applied index, the manifest says so, and the log is
- * trimmed after it (Raft rule 12; decision 007).
+ * trimmed after it (Raft rule 12; docs/internals/storage.md).
  *
  *   idle -> taking (pool: state_store's checkpoint, and its list if somebody wants it)
  *        -> storing (pool: the manifest) -> trimming (pool: the log) -> idle

@@ -16,7 +16,7 @@
  * Errors: a call that returns false has broken the replica for good - a disk or libraft failed, or
  * a contract of libraft was about to be violated. The process must stop with the error's text (rule
  * 2). Nothing is retried onto a disk that has failed. Source: Ongaro, Consensus: Bridging Theory
- * and Practice (2014); libraft 0.22.1; docs/replication.md for the rules by number.
+ * and Practice (2014); libraft 0.22.1; docs/internals/replication.md for the rules by number.
  */
 #ifndef RAFT_REPLICA_H
 #define RAFT_REPLICA_H

@@ -1,5 +1,5 @@
 /*
- * test_speed.c - what docs/jepsen.md promises of the two checkers that could be slow.
+ * test_speed.c - time limits for the two checkers that could be slow.
  *
  *   test_speed [OPERATIONS]   of the witness; 1000000 takes a minute to make and to read
  *

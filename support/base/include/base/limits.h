@@ -274,8 +274,8 @@
 /* The same of who is to take over the leadership: nothing is submitted until it has them. */
 #define LIMIT_TRANSFER_LAG 1000
 /* No word from the leader for this long: elect. And how many heartbeats must fit into it: a leader
- * may wait for one to hear from all at once, and some may be late (docs/replication.md, rule 14).
- */
+ * may wait for one to hear from all at once, and some may be late
+ * (docs/internals/replication.md, rule 14). */
 #define DEFAULT_ELECTION_TIMEOUT_MS     300
 #define HEARTBEATS_PER_ELECTION_TIMEOUT 4
 /* One entry: a full Execute and its framing. Group commit stops gathering at the target, one

@@ -4,7 +4,7 @@
  *
  * What was wrong with the first is wrong with its copies, digest and all. So when states are
  * compared, two of which one stems from the other, or both from a third, bear witness once
- * (node/core/digests.h; decision 011).
+ * (node/core/digests.h; docs/internals/decisions.md, 11).
  *
  * A plain value; ids each once, in the order in which they came. Where more are told than there is
  * room for, the state stems from LINEAGE_ANYBODY, and is taken for a copy of every other one.

@@ -7,7 +7,7 @@
  * (tests/link looks). In the two programs that are made with -DHOLDFAST_PLANT_BUGS, a simulator
  * (tests/sim, sim-planted) and a node (jepsen/planted, holdfastd-planted), it asks whether this bug
  * was chosen at run time; one at a time, none at first. Which check must catch which bug, and how
- * soon: docs/planted-bugs.md.
+ * soon: docs/internals/simulator.md.
  *
  * To plant one: a line below, and one `if (PLANTED(IT))` at the place in the production code where
  * the rule is kept, reading as if the rule had been forgotten there. No #ifdef anywhere else.
@@ -17,8 +17,8 @@
 
 #include "base/bytes.h"
 
-/* Name, as it is chosen by; what is broken, a number being a rule of docs/replication.md; what the
- * node does instead. */
+/* Name, as it is chosen by; what is broken, a number being a rule of docs/internals/replication.md;
+ * what the node does instead. */
 #define PLANTED_BUGS(X)                                                                            \
     /* ---- the log and its promises ---- */                                                       \
     X(ACK_BEFORE_QUORUM, "ack-before-quorum", "rule 9",                                            \
