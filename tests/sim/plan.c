@@ -260,7 +260,7 @@ static void draw_digests(struct plan *plan, struct random *random)
 static void draw_upgrades(struct plan *plan, struct random *random)
 {
     plan->upgrade_gap_us = between_magnitudes(random, 20000, 1000000);
-    plan->newest_version = (unsigned)sim_random_between(random, LEDGER_VERSION, 5);
+    plan->newest_version = (unsigned)sim_random_between(random, LEDGER_VERSION, LEDGER_VERSION + 2);
 }
 
 /* A reserve of some segments of the log, and disks that run into it. */

@@ -196,7 +196,7 @@ unsigned ledger_choice_since(unsigned field_number, unsigned value);
 #define LEDGER_ENTRY_FORMAT 1 /* layout of the header and the commands */
 /* Meaning of the commands: the newest that this program knows, and the one that a new ledger begins
  * with. Raised by a log command only, once every node knows it. */
-#define LEDGER_VERSION       3
+#define LEDGER_VERSION       4
 #define LEDGER_VERSION_FIRST 1
 
 struct ledger_entry_header {
