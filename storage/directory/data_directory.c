@@ -41,6 +41,9 @@ struct data_directory {
     struct buffer slot;
     bool is_new;
     bool has_state;
+    /* Copies of what never changes in the manifest, to be read without the mutex. */
+    uint64_t cluster_id;
+    uint64_t incarnation;
 
     pthread_mutex_t *mutex;   /* guards what follows, and whose turn it is to store */
     struct manifest manifest; /* as stored */
@@ -299,6 +302,8 @@ struct data_directory *data_directory_open(const struct data_directory_options *
         data_directory_close(directory);
         return NULL;
     }
+    directory->cluster_id = directory->manifest.cluster_id;
+    directory->incarnation = directory->manifest.incarnation;
     set_paths(directory);
     return directory;
 }
@@ -345,12 +350,12 @@ static uint64_t get_locked(const struct data_directory *directory, const uint64_
 
 uint64_t data_directory_cluster_id(const struct data_directory *directory)
 {
-    return directory->manifest.cluster_id;
+    return directory->cluster_id;
 }
 
 uint64_t data_directory_incarnation(const struct data_directory *directory)
 {
-    return directory->manifest.incarnation; /* for ever */
+    return directory->incarnation;
 }
 
 uint64_t data_directory_term(const struct data_directory *directory)
