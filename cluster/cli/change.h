@@ -30,10 +30,12 @@
          .value_name = "TEXT",                                                                     \
          .max = LIMIT_TEXT_BYTES,                                                                  \
          .help = "a note for the history"},                                                        \
-    {                                                                                              \
-        .kind = OPTION_TEXT, .name = "trace-id", .target = &(command).trace_id,                    \
-        .value_name = "ID", .max = LIMIT_TEXT_BYTES, .help = "links the change to a trace"         \
-    }
+        {.kind = OPTION_TEXT,                                                                      \
+         .name = "trace-id",                                                                       \
+         .target = &(command).trace_id,                                                            \
+         .value_name = "ID",                                                                       \
+         .max = LIMIT_TEXT_BYTES,                                                                  \
+         .help = "links the change to a trace"}
 
 /* The operands from `first` on as lines, in `warehouse` where they name none (0: the first). One
  * array to free; NULL after a wrong one, which has been said, and where there is none (*count

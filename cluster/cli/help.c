@@ -39,7 +39,7 @@ void help_default(const struct command_option *option, struct buffer *out)
         return;
     case OPTION_TIME:
         if (*(int64_t *)option->target != 0) {
-            amount_print((uint64_t) * (int64_t *)option->target, amount_ms, text, sizeof text);
+            amount_print((uint64_t)*(int64_t *)option->target, amount_ms, text, sizeof text);
             buffer_printf(out, "%s", text);
         }
         return;

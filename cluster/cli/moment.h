@@ -42,10 +42,12 @@ struct period {
      .value_name = "TIME",                                                                         \
      .max = LIMIT_TEXT_BYTES,                                                                      \
      .help = "from then on, " MOMENT_HELP},                                                        \
-    {                                                                                              \
-        .kind = OPTION_TEXT, .name = "until", .target = &(period).until, .value_name = "TIME",     \
-        .max = LIMIT_TEXT_BYTES, .help = "before then, in the same forms; else until now"          \
-    }
+        {.kind = OPTION_TEXT,                                                                      \
+         .name = "until",                                                                          \
+         .target = &(period).until,                                                                \
+         .value_name = "TIME",                                                                     \
+         .max = LIMIT_TEXT_BYTES,                                                                  \
+         .help = "before then, in the same forms; else until now"}
 
 /* 0 for what was not given. Two times of day are the ends of the latest such time, as 17:00 and
  * 18:00 at noon: those of yesterday. */

@@ -26,11 +26,13 @@ struct reading {
      .name = "stale",                                                                              \
      .target = &(reading).stale,                                                                   \
      .help = "what any one node has, and how old it may be; needs no leader"},                     \
-    {                                                                                              \
-        .kind = OPTION_NUMBER, .name = "min-index", .target = &(reading).min_index,                \
-        .value_name = "N", .min = 0, .max = INT64_MAX,                                             \
-        .help = "wait until the node that answers has applied log index N"                         \
-    }
+        {.kind = OPTION_NUMBER,                                                                    \
+         .name = "min-index",                                                                      \
+         .target = &(reading).min_index,                                                           \
+         .value_name = "N",                                                                        \
+         .min = 0,                                                                                 \
+         .max = INT64_MAX,                                                                         \
+         .help = "wait until the node that answers has applied log index N"}
 
 /* After verb_begin. */
 void reading_begin(struct reading *reading);

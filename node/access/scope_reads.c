@@ -198,10 +198,7 @@ static enum scope_answer see_watch(const struct asked *asked)
     return narrow(asked, answer, "name skus or a sku_prefix, and warehouses");
 }
 
-#define READ(name, rule)                                                                           \
-    {                                                                                              \
-        &holdfast__v1__##name##_request__descriptor, (rule)                                        \
-    }
+#define READ(name, rule) {&holdfast__v1__##name##_request__descriptor, (rule)}
 
 static const struct {
     const ProtobufCMessageDescriptor *type;

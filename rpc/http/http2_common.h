@@ -14,11 +14,11 @@ nghttp2_mem *http2_memory(void);
 
 /* A header whose name and value outlive the frame (literals): nghttp2 keeps pointers only. */
 #define HTTP2_STATIC_HEADER(header_name, header_value)                                             \
-    {                                                                                              \
-        .name = (uint8_t *)(header_name), .value = (uint8_t *)(header_value),                      \
-        .namelen = sizeof(header_name) - 1, .valuelen = sizeof(header_value) - 1,                  \
-        .flags = NGHTTP2_NV_FLAG_NO_COPY_NAME | NGHTTP2_NV_FLAG_NO_COPY_VALUE                      \
-    }
+    {.name = (uint8_t *)(header_name),                                                             \
+     .value = (uint8_t *)(header_value),                                                           \
+     .namelen = sizeof(header_name) - 1,                                                           \
+     .valuelen = sizeof(header_value) - 1,                                                         \
+     .flags = NGHTTP2_NV_FLAG_NO_COPY_NAME | NGHTTP2_NV_FLAG_NO_COPY_VALUE}
 
 /* A header that nghttp2 copies. */
 nghttp2_nv http2_header(struct bytes name, struct bytes value);

@@ -215,12 +215,12 @@ static int http_status_of(struct bytes reply)
 }
 
 #define CHECK(at)                                                                                  \
-    {                                                                                              \
-        .path = (at), .handler = on_check,                                                         \
-        .input = &grpc__health__v1__health_check_request__descriptor,                              \
-        .output = &grpc__health__v1__health_check_response__descriptor, .reads = true,             \
-        .http_status = http_status_of                                                              \
-    }
+    {.path = (at),                                                                                 \
+     .handler = on_check,                                                                          \
+     .input = &grpc__health__v1__health_check_request__descriptor,                                 \
+     .output = &grpc__health__v1__health_check_response__descriptor,                               \
+     .reads = true,                                                                                \
+     .http_status = http_status_of}
 
 const struct rpc_method health_methods[HEALTH_METHODS] = {
     CHECK("/grpc.health.v1.Health/Check"),

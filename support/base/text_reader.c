@@ -15,7 +15,7 @@
 #include "base/bytes.h"
 
 #define BLOCK_BYTES 8192
-#define NO_ICONV    ((iconv_t)-1)
+#define NO_ICONV    ((iconv_t) - 1)
 
 struct text_reader {
     text_source source;

@@ -212,10 +212,7 @@ typedef struct hf_tls {
     const char *key_file;         /* ... and its private key */
 } hf_tls;
 
-#define HF_TLS                                                                                     \
-    {                                                                                              \
-        sizeof(hf_tls), NULL, NULL, NULL                                                           \
-    }
+#define HF_TLS {sizeof(hf_tls), NULL, NULL, NULL}
 
 /* As hf_client_open, and every connection is in TLS 1.2 or 1.3. NULL for `tls`: in plain. */
 HF_API HF_MUST_CHECK hf_client *hf_client_open_tls(const hf_options *options, const hf_tls *tls);
@@ -273,10 +270,7 @@ typedef struct hf_guest {
     const char *address; /* where they call from, for the nodes' audit log; NULL: it is not told */
 } hf_guest;
 
-#define HF_GUEST                                                                                   \
-    {                                                                                              \
-        sizeof(hf_guest), NULL, NULL                                                               \
-    }
+#define HF_GUEST {sizeof(hf_guest), NULL, NULL}
 
 /* A client for a guest of this one. It has the same connections, limits and options, and costs next
  * to nothing, but nodes judge its calls by who the guest is: neither the client's own token nor its
@@ -758,10 +752,7 @@ typedef struct hf_stock_filter {
     bool retired_too;
 } hf_stock_filter;
 
-#define HF_STOCK_FILTER                                                                            \
-    {                                                                                              \
-        sizeof(hf_stock_filter), NULL, 0, false, false, false                                      \
-    }
+#define HF_STOCK_FILTER {sizeof(hf_stock_filter), NULL, 0, false, false, false}
 
 /* Stocks of which all of the filter is true, in pages as in hf_list_stock. filter NULL: the same as
  * that. */
@@ -801,10 +792,7 @@ typedef struct hf_order_check {
     bool allow_backorder; /* what may be promised counts as available, too */
 } hf_order_check;
 
-#define HF_ORDER_CHECK                                                                             \
-    {                                                                                              \
-        sizeof(hf_order_check), NULL, 0, NULL, false                                               \
-    }
+#define HF_ORDER_CHECK {sizeof(hf_order_check), NULL, 0, NULL, false}
 
 /* hf_check_stock for a Reserve that says more than its lines: would it be granted? */
 HF_API HF_MUST_CHECK hf_verdict hf_check_order(hf_client *client, const hf_order_check *check,
@@ -1162,10 +1150,7 @@ typedef struct hf_order_filter {
     int64_t expires_before_ms; /* with HF_STATE_ACTIVE: their hold ends before */
 } hf_order_filter;
 
-#define HF_ORDER_FILTER                                                                            \
-    {                                                                                              \
-        sizeof(hf_order_filter), HF_STATE_NONE, NULL, 0, 0                                         \
-    }
+#define HF_ORDER_FILTER {sizeof(hf_order_filter), HF_STATE_NONE, NULL, 0, 0}
 
 typedef struct hf_order_list {
     hf_verdict verdict;
@@ -1299,9 +1284,7 @@ typedef struct hf_watch_options {
 } hf_watch_options;
 
 #define HF_WATCH_OPTIONS                                                                           \
-    {                                                                                              \
-        sizeof(hf_watch_options), NULL, false, NULL, 0, NULL, NULL, 0, NULL, 0, NULL, 0            \
-    }
+    {sizeof(hf_watch_options), NULL, false, NULL, 0, NULL, NULL, 0, NULL, 0, NULL, 0}
 
 typedef struct hf_event {
     hf_verdict verdict;
@@ -1607,10 +1590,7 @@ typedef struct hf_history_filter {
     bool newest_first;
 } hf_history_filter;
 
-#define HF_HISTORY_FILTER                                                                          \
-    {                                                                                              \
-        sizeof(hf_history_filter), NULL, 0, NULL, NULL, 0, 0, false                                \
-    }
+#define HF_HISTORY_FILTER {sizeof(hf_history_filter), NULL, 0, NULL, NULL, 0, 0, false}
 
 /* Changes by SKU, order, time and actor; filter NULL: all. HF_OK, HF_SKU_NOT_FOUND or
  * HF_ORDER_NOT_FOUND. Pages as in hf_list_stock: one with few or no rows need not be the last. What

@@ -577,7 +577,7 @@ static void put_field(struct message *message, uint32_t number, const hf_request
         put_number(message, number, *(const uint64_t *)value);
         return;
     case VALUE_I64:
-        put_number(message, number, (uint64_t) * (const int64_t *)value);
+        put_number(message, number, (uint64_t)*(const int64_t *)value);
         return;
     case VALUE_THIRD:
         put_number(message, number, 2);

@@ -28,15 +28,18 @@ struct cert_wish {
      .value_name = "DIR",                                                                          \
      .max = PATH_MAX,                                                                              \
      .help = "where the CA is, and the files go; else " DEFAULT_DIRECTORY},                        \
-    {                                                                                              \
-        .kind = OPTION_NUMBER, .name = "days", .target = &(wish).days, .value_name = "N",          \
-        .min = 1, .max = MOST_DAYS, .help = "how long the certificate is good"                     \
-    }
+        {.kind = OPTION_NUMBER,                                                                    \
+         .name = "days",                                                                           \
+         .target = &(wish).days,                                                                   \
+         .value_name = "N",                                                                        \
+         .min = 1,                                                                                 \
+         .max = MOST_DAYS,                                                                         \
+         .help = "how long the certificate is good"}
 #define CERT_OVERWRITE(wish)                                                                       \
-    {                                                                                              \
-        .kind = OPTION_FLAG, .name = "overwrite", .target = &(wish).replaces,                      \
-        .help = "replace the files; programs that use them take the new ones by themselves"        \
-    }
+    {.kind = OPTION_FLAG,                                                                          \
+     .name = "overwrite",                                                                          \
+     .target = &(wish).replaces,                                                                   \
+     .help = "replace the files; programs that use them take the new ones by themselves"}
 
 static void show(struct verb *verb, const struct cert_paths *made, const struct cert_wish *wish)
 {

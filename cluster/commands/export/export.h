@@ -21,7 +21,7 @@ struct export
     bool with_retired;    /* stocks that lists leave out */
     uint64_t first_index; /* that the first page was read at */
     /* Once all of it is written and safe; may be NULL. */
-    void (*finished)(struct export * export);
+    void (*finished)(struct export *export);
     void *user; /* the verb's own */
 };
 

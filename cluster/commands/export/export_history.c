@@ -197,7 +197,7 @@ static bool write_histories(struct export *export, const hf_stock_list *page)
 /* Every page was read at this index, or after it: all changes up to it are in the file. */
 static void tell_done(struct export *export)
 {
-    const hf_setting_value exported = {"history_exported", (int64_t) export->first_index};
+    const hf_setting_value exported = {"history_exported", (int64_t)export->first_index};
     hf_request request = HF_REQUEST(HF_CHANGE_SETTINGS);
     hf_result *result;
     request.settings = &exported;

@@ -37,10 +37,7 @@ static const struct table_column our_columns[] = {
     [HOLD_TTL] = {.name = "ttl", .optional = true},                                                \
     [HOLD_STATUS] = {.name = "status", .optional = true}, [HOLD_DELETED] = SHOP_DELETED,           \
     [HOLD_CHANGE] = {.name = "operation_type", .optional = true, SHOP_COLUMN("change_type")}
-#define SHOP_QUANTITY                                                                              \
-    {                                                                                              \
-        .name = "quantity", SHOP_COLUMN("qty", "num")                                              \
-    }
+#define SHOP_QUANTITY {.name = "quantity", SHOP_COLUMN("qty", "num")}
 
 /* a table of reservations, */
 static const struct table_column reservation_columns[] = {

@@ -75,10 +75,10 @@ struct places {
          .value_name = "W,W",                                                                      \
          .max = LIMIT_ID_BYTES,                                                                    \
          .help = "lines that name no warehouse come from the first of these that has them all"},   \
-    {                                                                                              \
-        .kind = OPTION_FLAG, .name = "split", .target = &(request).split,                          \
-        .help = "with --sources: where none has all, each line from the first that has it"         \
-    }
+        {.kind = OPTION_FLAG,                                                                      \
+         .name = "split",                                                                          \
+         .target = &(request).split,                                                               \
+         .help = "with --sources: where none has all, each line from the first that has it"}
 
 /* An order that nobody has reserved is released for good: its Reserve, if it was only late, is then
  * refused. Programs count on that. A person has mostly mistyped the id: so it is looked for first.
@@ -297,11 +297,11 @@ static int run_end_of_order(struct verb *verb, const hf_command *command, int64_
 }
 
 #define UNSEEN_OPTION(variable)                                                                    \
-    {                                                                                              \
-        .kind = OPTION_FLAG, .name = "unseen", .target = &(variable),                              \
-        .help = "an order that nobody has reserved yet, too: its Reserve is then refused. A "      \
-                "program needs no such word"                                                       \
-    }
+    {.kind = OPTION_FLAG,                                                                          \
+     .name = "unseen",                                                                             \
+     .target = &(variable),                                                                        \
+     .help = "an order that nobody has reserved yet, too: its Reserve is then refused. A "         \
+             "program needs no such word"}
 
 int verb_order_cancel(int argc, char **argv)
 {

@@ -8,10 +8,12 @@
 #include "cli/reading.h"
 
 #define AT_OPTION(target_)                                                                         \
-    {                                                                                              \
-        .kind = OPTION_TEXT, .name = "at", .target = &(target_), .value_name = "TIME",             \
-        .max = LIMIT_TEXT_BYTES, .help = "as it was then, " MOMENT_HELP "; a day: as it began"     \
-    }
+    {.kind = OPTION_TEXT,                                                                          \
+     .name = "at",                                                                                 \
+     .target = &(target_),                                                                         \
+     .value_name = "TIME",                                                                         \
+     .max = LIMIT_TEXT_BYTES,                                                                      \
+     .help = "as it was then, " MOMENT_HELP "; a day: as it began"}
 
 /* keys NULL: all that there were; then only those of the filter's warehouse and SKUs. The verb is
  * connected. */

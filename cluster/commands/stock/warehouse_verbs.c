@@ -22,10 +22,12 @@ static bool take_warehouse(struct verb *verb, uint32_t *warehouse)
 }
 
 #define TEXT_OPTION(option, variable, value, words)                                                \
-    {                                                                                              \
-        .kind = OPTION_ANY_TEXT, .name = (option), .target = &(variable), .value_name = (value),   \
-        .max = LIMIT_TEXT_BYTES, .help = (words)                                                   \
-    }
+    {.kind = OPTION_ANY_TEXT,                                                                      \
+     .name = (option),                                                                             \
+     .target = &(variable),                                                                        \
+     .value_name = (value),                                                                        \
+     .max = LIMIT_TEXT_BYTES,                                                                      \
+     .help = (words)}
 
 int verb_warehouse_put(int argc, char **argv)
 {

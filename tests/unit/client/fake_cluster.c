@@ -370,10 +370,7 @@ static void on_request(void *context, struct rpc_call *call, struct bytes messag
 
 /* ---- nodes ---- */
 
-#define METHOD(service, name)                                                                      \
-    {                                                                                              \
-        .path = "/holdfast.v1." service "/" name, .handler = on_request                            \
-    }
+#define METHOD(service, name) {.path = "/holdfast.v1." service "/" name, .handler = on_request}
 
 static const struct rpc_method METHODS[] = {
     METHOD("Ledger", "SetStock"),      METHOD("Ledger", "AdjustStock"),

@@ -30,10 +30,7 @@ struct gathered {
     int may_have_executed;
 };
 
-#define GATHERED_INIT                                                                              \
-    {                                                                                              \
-        PTHREAD_MUTEX_INITIALIZER, PTHREAD_COND_INITIALIZER, 0, {0}, 0, 0                          \
-    }
+#define GATHERED_INIT {PTHREAD_MUTEX_INITIALIZER, PTHREAD_COND_INITIALIZER, 0, {0}, 0, 0}
 
 static void on_results(void *user, hf_results *results)
 {

@@ -223,10 +223,7 @@ static void test_nothing_to_choose_from(void **state)
     schedule_free(&schedule);
 }
 
-#define ACT(at, what, of)                                                                          \
-    {                                                                                              \
-        .at_ms = (at), .kind = ACT_##what, .nemesis = (of)                                         \
-    }
+#define ACT(at, what, of) {.at_ms = (at), .kind = ACT_##what, .nemesis = (of)}
 
 /* Each rule, broken by hand. */
 static void test_faults_are_found(void **state)

@@ -7,11 +7,8 @@
 
 #include "base/bytes.h"
 
-#define TEXT(literal) BYTES_LITERAL(literal)
-#define TEXT_INIT(literal)                                                                         \
-    {                                                                                              \
-        (const uint8_t *)(literal), sizeof(literal) - 1                                            \
-    }
+#define TEXT(literal)      BYTES_LITERAL(literal)
+#define TEXT_INIT(literal) {(const uint8_t *)(literal), sizeof(literal) - 1}
 
 #define KEY(kind, ...) (*ledger_key_##kind(&(struct ledger_key){0}, __VA_ARGS__))
 

@@ -179,11 +179,8 @@ static void wake(void *owner)
     (void)owner;
 }
 
-#define MESSAGE &grpc__health__v1__health_check_request__descriptor
-#define METHOD(name, function, ...)                                                                \
-    {                                                                                              \
-        .path = "/test.Web/" name, .handler = function, __VA_ARGS__                                \
-    }
+#define MESSAGE                     &grpc__health__v1__health_check_request__descriptor
+#define METHOD(name, function, ...) {.path = "/test.Web/" name, .handler = function, __VA_ARGS__}
 
 static void make_page(void *context, struct buffer *out)
 {

@@ -13,15 +13,18 @@ bool log_options_take(struct told *told, int level_option, int file_option, enum
 
 /* The rows of a program's table, the same for every one that serves. */
 #define LOG_LEVEL_OPTION_ROW                                                                       \
-    {                                                                                              \
-        .name = "log-level", .value = "LEVEL", .default_words = "info",                            \
-        .help = "debug, info, warning or error", .reloads = true                                   \
-    }
+    {.name = "log-level",                                                                          \
+     .value = "LEVEL",                                                                             \
+     .default_words = "info",                                                                      \
+     .help = "debug, info, warning or error",                                                      \
+     .reloads = true}
 
 #define LOG_FILE_OPTION_ROW                                                                        \
-    {                                                                                              \
-        .name = "log-file", .value = "FILE", .kind = OPTION_PATH, .default_words = "stderr",       \
-        .help = "where the log goes; SIGHUP opens it anew", .reloads = true                        \
-    }
+    {.name = "log-file",                                                                           \
+     .value = "FILE",                                                                              \
+     .kind = OPTION_PATH,                                                                          \
+     .default_words = "stderr",                                                                    \
+     .help = "where the log goes; SIGHUP opens it anew",                                           \
+     .reloads = true}
 
 #endif

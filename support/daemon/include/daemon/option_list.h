@@ -62,9 +62,9 @@ void option_list_print(const struct option_list *list);
 
 /* The row of a program's table, the same for every one that serves. */
 #define CONFIG_OPTION_ROW                                                                          \
-    {                                                                                              \
-        .name = "config", .value = "FILE", .kind = OPTION_PATH,                                    \
-        .help = "a file with lines `name = value`; # begins a comment"                             \
-    }
+    {.name = "config",                                                                             \
+     .value = "FILE",                                                                              \
+     .kind = OPTION_PATH,                                                                          \
+     .help = "a file with lines `name = value`; # begins a comment"}
 
 #endif

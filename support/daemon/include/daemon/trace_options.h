@@ -14,16 +14,17 @@ bool trace_options_take(struct told *told, int to_option, int sample_option, cha
 
 /* The rows of a program's table, the same for every one that serves. */
 #define TRACE_TO_OPTION_ROW                                                                        \
-    {                                                                                              \
-        .name = "trace-to", .value = "HOST:PORT", .default_words = "none, and no traces",          \
-        .help = "a collector of traces, which takes OTLP by gRPC", .reloads = true                 \
-    }
+    {.name = "trace-to",                                                                           \
+     .value = "HOST:PORT",                                                                         \
+     .default_words = "none, and no traces",                                                       \
+     .help = "a collector of traces, which takes OTLP by gRPC",                                    \
+     .reloads = true}
 
 #define TRACE_SAMPLE_OPTION_ROW                                                                    \
-    {                                                                                              \
-        .name = "trace-sample", .value = "SHARE", .default_words = DEFAULT_TRACE_SAMPLE,           \
-        .help = "of the calls whose callers don't say whether they are traced, 0 to 1",            \
-        .reloads = true                                                                            \
-    }
+    {.name = "trace-sample",                                                                       \
+     .value = "SHARE",                                                                             \
+     .default_words = DEFAULT_TRACE_SAMPLE,                                                        \
+     .help = "of the calls whose callers don't say whether they are traced, 0 to 1",               \
+     .reloads = true}
 
 #endif

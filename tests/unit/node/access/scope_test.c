@@ -9,10 +9,7 @@
 #include "message_json.h"
 
 /* Of a literal, where constants are wanted. */
-#define TEXT(text)                                                                                 \
-    {                                                                                              \
-        (const uint8_t *)(text), sizeof(text) - 1                                                  \
-    }
+#define TEXT(text) {(const uint8_t *)(text), sizeof(text) - 1}
 
 static struct ledger *ledger;
 static struct memory_store *store;
@@ -96,14 +93,11 @@ static const struct ledger_line a1[] = {{TEXT("A1"), 0, 1}};
 static const struct ledger_line a1_in_2[] = {{TEXT("A1"), 2, 1}};
 static const struct ledger_line a1_b1[] = {{TEXT("A1"), 0, 1}, {TEXT("B1"), 0, 1}};
 
-#define LINES(of) .lines = (of), .line_count = sizeof(of) / sizeof(of)[0]
-#define MINE      TEXT("mine")
-#define MIXED     TEXT("mixed")
-#define UNKNOWN   TEXT("unknown")
-#define COMMAND(...)                                                                               \
-    {                                                                                              \
-        __VA_ARGS__                                                                                \
-    }
+#define LINES(of)    .lines = (of), .line_count = sizeof(of) / sizeof(of)[0]
+#define MINE         TEXT("mine")
+#define MIXED        TEXT("mixed")
+#define UNKNOWN      TEXT("unknown")
+#define COMMAND(...) {__VA_ARGS__}
 
 static const struct command_case {
     struct ledger_command command;
@@ -212,9 +206,7 @@ static void check_read(const char *path, const ProtobufCMessageDescriptor *type,
 }
 
 #define READ(name, json, a, one)                                                                   \
-    {                                                                                              \
-#name, &holdfast__v1__##name##_request__descriptor, (json), (a), (one)                     \
-    }
+    {#name, &holdfast__v1__##name##_request__descriptor, (json), (a), (one)}
 
 static void reads_are_judged_by_what_they_show(void **state)
 {

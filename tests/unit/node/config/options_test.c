@@ -14,7 +14,7 @@
 static enum options_outcome run(struct node_options *options, struct error *error,
                                 const char *const *flags)
 {
-    char *argv[MOST_ARGUMENTS] = {(char *)(uintptr_t) "holdfastd"};
+    char *argv[MOST_ARGUMENTS] = {(char *)(uintptr_t)"holdfastd"};
     int argc = 1;
     for (; flags[argc - 1] != NULL; argc++) {
         argv[argc] = (char *)(uintptr_t)flags[argc - 1];

@@ -22,7 +22,7 @@ static struct buffer pack(const ProtobufCMessage *message)
 static Holdfast__V1__ReserveRequest reserve_of(Holdfast__V1__Line **lines, size_t count)
 {
     Holdfast__V1__ReserveRequest request = HOLDFAST__V1__RESERVE_REQUEST__INIT;
-    request.order_id = (char *)(uintptr_t) "o-1";
+    request.order_id = (char *)(uintptr_t)"o-1";
     request.n_lines = count;
     request.lines = lines;
     return request;
@@ -66,8 +66,8 @@ static void test_a_good_reserve_comes_out_as_it_went_in(void **state)
     ttl.seconds = 60;
     ttl.nanos = 500000000;
     request.ttl = &ttl;
-    request.actor = (char *)(uintptr_t) "shop";
-    request.request_id = (char *)(uintptr_t) "r-1";
+    request.actor = (char *)(uintptr_t)"shop";
+    request.request_id = (char *)(uintptr_t)"r-1";
     request.resent = true;
     struct buffer message = pack(&request.base);
 
@@ -130,22 +130,22 @@ static void test_refused_forms(void **state)
     expect(LEDGER_RESERVE, pack(&request.base), "order");
     id[255] = '\0';
     expect(LEDGER_RESERVE, pack(&request.base), NULL);
-    request.order_id = (char *)(uintptr_t) "";
+    request.order_id = (char *)(uintptr_t)"";
     expect(LEDGER_RESERVE, pack(&request.base), "order");
-    request.order_id = (char *)(uintptr_t) "\xff\xfe";
+    request.order_id = (char *)(uintptr_t)"\xff\xfe";
     expect(LEDGER_RESERVE, pack(&request.base), "UTF-8");
 
     Holdfast__V1__DeductRequest deduct = HOLDFAST__V1__DEDUCT_REQUEST__INIT;
-    deduct.order_id = (char *)(uintptr_t) "o";
+    deduct.order_id = (char *)(uintptr_t)"o";
     expect(LEDGER_DEDUCT, pack(&deduct.base), NULL);
     deduct.n_lines = 1;
     deduct.lines = lines;
     expect(LEDGER_DEDUCT, pack(&deduct.base), "request_id");
 
     Holdfast__V1__SetStockRequest set = HOLDFAST__V1__SET_STOCK_REQUEST__INIT;
-    set.sku = (char *)(uintptr_t) "s";
+    set.sku = (char *)(uintptr_t)"s";
     expect(LEDGER_SET_STOCK, pack(&set.base), "request_id");
-    set.request_id = (char *)(uintptr_t) "r";
+    set.request_id = (char *)(uintptr_t)"r";
     expect(LEDGER_SET_STOCK, pack(&set.base), NULL);
     set.on_hand = -1;
     expect(LEDGER_SET_STOCK, pack(&set.base), "on_hand");
@@ -161,8 +161,8 @@ static void test_a_command_of_a_later_version_waits_for_it(void **state)
 {
     (void)state;
     Holdfast__V1__ReturnOrderRequest request = HOLDFAST__V1__RETURN_ORDER_REQUEST__INIT;
-    request.order_id = (char *)(uintptr_t) "o";
-    request.request_id = (char *)(uintptr_t) "r";
+    request.order_id = (char *)(uintptr_t)"o";
+    request.request_id = (char *)(uintptr_t)"r";
     struct buffer message = pack(&request.base);
     struct admission *admission = admission_new();
     struct admitted admitted = {.ledger_version = 1};
@@ -319,15 +319,15 @@ static void test_an_atomic_execute_judges_forms_first(void **state)
     Holdfast__V1__Command *pointers[] = {&command};
     Holdfast__V1__ExecuteRequest batch = HOLDFAST__V1__EXECUTE_REQUEST__INIT;
     batch.atomic = true;
-    batch.request_id = (char *)(uintptr_t) "r";
+    batch.request_id = (char *)(uintptr_t)"r";
     batch.n_commands = 1;
     batch.commands = pointers;
     struct admission *admission = admission_new();
     static const char *const expected[] = {NULL, "commands[0]: remark",
                                            "commands[0]: it has a request_id"};
     for (int i = 0; i < 3; i++) {
-        reserve.remark = i == 1 ? text : (char *)(uintptr_t) "";
-        reserve.request_id = i == 2 ? text : (char *)(uintptr_t) "";
+        reserve.remark = i == 1 ? text : (char *)(uintptr_t)"";
+        reserve.request_id = i == 2 ? text : (char *)(uintptr_t)"";
         struct buffer message = pack(&batch.base);
         struct admitted admitted = {.ledger_version = LEDGER_VERSION};
         struct error error = {0};
