@@ -11,7 +11,6 @@ CHAOS = os.environ["CHAOS"]
 RECHECK = os.environ["RECHECK"]
 STORE = pathlib.Path(os.environ["CHAOS_STORE"])
 RATE = os.environ.get("CHAOS_RATE", "600")
-TIME = os.environ.get("CHAOS_TIME", "2m")
 SKIPPED = 77  # as meson knows it
 PATIENCE = 10  # of a limit: it ends what hangs, and the machine may be slow or busy
 

@@ -5,13 +5,13 @@ import sys
 import chaos
 
 
-def main():
+def main(duration):
     chaos.skip_unless_possible()
-    words = ("--workload", "mixed", "--time", chaos.TIME, "--nodes", "3", "--rate", chaos.RATE, "--tls")
-    status, output = chaos.run(chaos.fresh_store("mixed"), *words, timeout=340)
+    words = ("--workload", "mixed", "--time", duration, "--nodes", "3", "--rate", chaos.RATE, "--tls")
+    status, output = chaos.run(chaos.fresh_store(f"mixed-{duration}"), *words, timeout=340)
     print(output)
     return status
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(sys.argv[1]))
