@@ -7,12 +7,13 @@
 # It also keeps what was freed out of use, to see who still touches it: the last 256 MiB, each page of which the kernel has to find and clear first.
 # 64 MiB are thousands of calls, and cost a fifth less.
 asan_options = 'halt_on_error=1:malloc_context_size=8:quarantine_size_mb=64'
-sanitized = get_option('b_sanitize') != 'none'
+# A coverage build is slow too, and needs the same selection of tests: those that reach lines that no other test does.
+sanitized = get_option('b_sanitize') != 'none' or get_option('b_coverage')
 add_test_setup('patient', is_default: true, timeout_multiplier: sanitized ? 25 : 10,
-  env: {'ASAN_OPTIONS': asan_options})
+  env: {'ASAN_OPTIONS': asan_options, 'TSAN_OPTIONS': 'suppressions=' + meson.current_source_dir() / 'threads/suppressions.txt'})
 
 # Sanitizers look at what our own code does with its memory. These are not run again with them: their time goes elsewhere, and others run the same
-# code. docs/testing.md, What sanitizers see, says which.
+# code. docs/internals/testing.md, Sanitizers, says which.
 not_sanitized = not sanitized ? [] : [
   'api_page', 'connect', 'console', 'gateway_go_client', 'gateway_moving_in', # browsers, compilers, other databases
   'gateway_kafka', 'gateway_rocketmq', # brokers in Java; gateway_queues has the same cases
@@ -20,11 +21,12 @@ not_sanitized = not sanitized ? [] : [
   'released_interfaces', 'released_programs', 'released_upgrade', # programs of the first release
   'failover', 'jepsen_speed', 'power_cut', 'rolling_restart', # how long it takes; what a file system keeps
   'chaos_planted', 'chaos_runner', 'sim_planted', # bugs that no release has
+  'chaos_mixed_long', # chaos_mixed is the same, but shorter
   'jepsen_random', # hundreds of histories, of which others have some
 ]
 
-# These have the same cases in both builds, and bound no time or memory that sanitizers would stretch. A whole run (run-all) has them once, with
-# sanitizers. By name they run in any build.
+# These have the same cases in both builds, and bound no time or memory that sanitizers would stretch. ./dev test --full runs them only
+# with sanitizers.
 sanitizers_suffice = [
   'access', 'backup', 'bad_input', 'digest', 'discovery', 'disk_faults', 'files', 'gateway_queues', 'history', 'membership', 'metrics', 'startup',
   'texts', 'watch',
@@ -63,6 +65,7 @@ subdir('endurance')
 # They look at sources, scripts and names, not at what a program does.
 if not sanitized
   subdir('link')
+  subdir('tools')
 
   test('at-leisure', python,
     args: [files('test_at_leisure.py'), files('at-leisure')],

@@ -1,4 +1,4 @@
-# Parsers under libFuzzer, which brings sanitizers of its own: some seconds of each, as tests. docs/testing.md says how to run them for longer.
+# Parsers under libFuzzer, which brings sanitizers of its own: some seconds of each, as tests. docs/internals/testing.md says how to run them for longer.
 clang = find_program('clang', required: false)
 has_fuzzer = clang.found() and run_command(clang, '-fsanitize=fuzzer', files('probe.c'), '-o', '/dev/null', check: false).returncode() == 0
 if has_fuzzer and not sanitized
