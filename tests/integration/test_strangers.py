@@ -8,6 +8,7 @@ import grpc
 
 from cluster import Client, get_stock, new_address, set_stock
 from harness import seconds, wait_until
+from holdfast.v1 import cluster_pb2
 
 
 class Strangers(harness.TestCase):
