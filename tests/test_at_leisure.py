@@ -3,10 +3,14 @@
 
 import os
 import shutil
+import pathlib
 import subprocess
 import sys
 import tempfile
 import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[0] / "lib"))
+import skips  # noqa: E402
 
 NOBODY = 65534
 AT_ONCE = 6
@@ -74,4 +78,4 @@ class AtLeisure(unittest.TestCase):
 
 if __name__ == "__main__":
     AT_LEISURE = os.path.abspath(sys.argv.pop(1))
-    unittest.main()
+    skips.main()

@@ -11,7 +11,9 @@ import sys
 import tempfile
 import unittest
 
-SKIPPED = 77
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[0] / "lib"))
+import skips  # noqa: E402
+
 SCRIPT = sys.argv.pop(1)
 
 
@@ -108,6 +110,5 @@ class Archives(unittest.TestCase):
 
 if __name__ == "__main__":
     if shutil.which("apt-get") is None:
-        print("skipped: there is no apt here")
-        sys.exit(SKIPPED)
-    unittest.main(verbosity=2)
+        skips.skip_program("apt-get is not installed")
+    skips.main()

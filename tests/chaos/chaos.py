@@ -7,23 +7,23 @@ import signal
 import subprocess
 import sys
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "lib"))
+import skips  # noqa: E402
+
 CHAOS = os.environ["CHAOS"]
 RECHECK = os.environ["RECHECK"]
 STORE = pathlib.Path(os.environ["CHAOS_STORE"])
 RATE = os.environ.get("CHAOS_RATE", "600")
-SKIPPED = 77  # as meson knows it
 PATIENCE = 10  # of a limit: it ends what hangs, and the machine may be slow or busy
 
 
 def skip_unless_possible():
     """Ends the program as skipped where there is no root, or no namespace."""
     if os.geteuid() != 0:
-        print("skipped: a chaos run needs root")
-        sys.exit(SKIPPED)
+        skips.skip_program("a chaos run needs root")
     tried = subprocess.run(["unshare", "--mount", "--pid", "--net", "--fork", "true"], capture_output=True, text=True, timeout=30, check=False)
     if tried.returncode != 0:
-        print(f"skipped: a chaos run needs namespaces of its own: {tried.stderr.strip()}")
-        sys.exit(SKIPPED)
+        skips.skip_program(f"a chaos run needs namespaces of its own: {tried.stderr.strip()}")
 
 
 def fresh_store(name):

@@ -21,8 +21,8 @@ LONGEST_PAUSE = 0.5  # between two attempts, where an election takes long
 
 def hold_to_cases(test, *driver):
     done = subprocess.run([sys.executable, pathlib.Path(__file__).with_name("run_cases.py"), *driver], capture_output=True, text=True, check=False)
-    print(done.stdout, file=sys.stderr)
-    test.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+    print(f"\n{done.stdout}{done.stderr}", file=sys.stderr)
+    test.assertEqual(done.returncode, 0, "the client fails the cases above")
 
 
 def commit_all(directory):

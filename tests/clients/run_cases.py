@@ -16,6 +16,7 @@ import unittest
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
 import harness  # noqa: E402, F401
 import cases  # noqa: E402
+import skips  # noqa: E402
 from driver import Driver  # noqa: E402
 
 SIDE_BY_SIDE = 3  # two for the cases that take long, and one for the others; each costs the start of a driver
@@ -38,7 +39,7 @@ class Runner:
             self.counts[what] += 1
             print(f"{what} {took:5.1f} s  {case.promise()}", flush=True)
             for _, why in result.skipped:
-                print(f"        {why}")
+                skips.report(case.id(), why)
             for _, trace in result.failures + result.errors:
                 print(f"{case.id()}\n{trace}", flush=True)
 

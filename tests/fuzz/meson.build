@@ -155,4 +155,6 @@ if has_fuzzer and not sanitized
     seeds = executable(name + '_seeds', name + '_seeds.c', 'seeds.c', dependencies: [parts['seeds'], base_dep])
     test('fuzz-' + name.replace('_', '-'), find_program('run-fuzzer'), args: [fuzzer, seeds], suite: parts['suite'], timeout: 60)
   endforeach
+elif not sanitized
+  test('fuzz', skip, args: ['all fuzzers', 'clang with libFuzzer is not installed: apt-get install clang libclang-rt-dev'])
 endif

@@ -1,7 +1,7 @@
 """What every integration test needs: where the build is, a working directory that survives a failure, conditions with deadlines.
 
 A test program is a file test_*.py of unittest cases that ends with `harness.main()`. Its exit status is meson's: 0 passed, 1 failed, 77
-skipped. Everything it writes lies below one directory, which is removed when all went well and named when it did not.
+skipped (tests/lib/skips.py). Everything it writes lies below one directory, which is removed when all went well and named when it did not.
 
 No test fails because the machine is slow or busy. A limit (`seconds`) ends what hangs. What must be quick is held against what the machine takes
 at that moment (stalls.py, `at_this_pace`), and nodes of a crowded machine get longer election timeouts.
@@ -25,7 +25,6 @@ import time
 import traceback
 import unittest
 
-SKIPPED = 77
 PR_SET_PDEATHSIG = 1
 
 SOURCES = pathlib.Path(__file__).resolve().parents[2]
@@ -40,11 +39,9 @@ PATIENCE = 5  # of a limit, with a machine that is slow or busy
 TASKS_PER_CORE = 4  # that tests which run side by side make by themselves
 LONGEST_PAUSE = 0.025  # between two questions, so that a test sees what does not last
 
-
-def skip_program(why):
-    print(f"skipped: {why}")
-    sys.exit(SKIPPED)
-
+sys.path.insert(0, str(SOURCES / "tests" / "lib"))
+import skips  # noqa: E402
+from skips import skip_program  # noqa: E402
 
 sys.path.insert(0, str(BUILD / "tests" / "integration" / "stubs"))
 # grpcio looks after a lost connection only while a call waits on its channel, and else every 5 s: too seldom for nodes that come back at once.
@@ -259,14 +256,7 @@ def main():
         part, parts = map(int, sys.argv[2].split("/"))
         del sys.argv[1:3]
         loader = Part(part - 1, parts)
-    program = unittest.main(module="__main__", verbosity=2, exit=False, testLoader=loader)
-    result = program.result
-    if not result.wasSuccessful():
+    status = skips.run(testLoader=loader)
+    if status == 1:
         WORK.keep = True
-        sys.exit(1)
-    # A class that is skipped as a whole counts as none that ran.
-    skipped = [test for test, _ in result.skipped if isinstance(test, unittest.TestCase)]
-    if result.skipped and len(skipped) == result.testsRun:
-        print(f"skipped: {result.skipped[0][1]}", file=sys.stderr)
-        sys.exit(SKIPPED)
-    sys.exit(0 if result.testsRun > 0 else 1)
+    sys.exit(status)

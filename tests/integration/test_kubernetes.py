@@ -95,7 +95,6 @@ class Manifest(harness.TestCase):
 
 if __name__ == "__main__":
     if not enter_private_network():
-        print("a network of its own needs root, and a kernel that permits it")
-        sys.exit(77)
+        harness.skip_program("a network namespace needs root, and a kernel that permits it")
     raise_loopback()
     harness.main()

@@ -18,3 +18,7 @@ planted_lib = static_library('planted', ledger_sources, storage_log_sources, raf
 # the calls that it stands in for have two names each, which _FILE_OFFSET_BITS would make one.
 disk_faults = shared_library('disk_faults', 'disk_faults.c',
   c_args: ['-U_FILE_OFFSET_BITS', '-U_FORTIFY_SOURCE'], override_options: ['b_sanitize=none'], gnu_symbol_visibility: 'hidden')
+
+# Stands in for a test that cannot be built on this machine: test(NAME, skip, args: [CASE, REASON]).
+skip = find_program('skip')
+test('skips', find_program('/usr/bin/python3', 'python3'), args: files('../test_skips.py'), suite: 'scripts', timeout: 60)

@@ -36,6 +36,8 @@ cxx = find_program('c++', required: false)
 if cxx.found()
   test('client-header-cpp', cxx, suite: 'client', args: ['-std=c++11', '-pedantic', '-Wall', '-Wextra', '-Werror',
     '-fsyntax-only', '-x', 'c++', client_header])
+else
+  test('client-header-cpp', skip, suite: 'client', args: ['the header as C++', 'c++ is not installed: apt-get install g++'])
 endif
 # Sanitizers add names of their own.
 if not sanitized

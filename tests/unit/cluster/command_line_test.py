@@ -17,6 +17,9 @@ import threading
 import time
 import unittest
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "lib"))
+import skips  # noqa: E402
+
 from terminal import run_on_terminal
 
 PROGRAM = None
@@ -521,4 +524,4 @@ if __name__ == "__main__":
     PROGRAM = os.path.abspath(sys.argv.pop(1))
     MANUAL_PAGE = pathlib.Path(sys.argv.pop(1))
     VERBS = re.findall(r"^  ([a-z-]+(?: [a-z-]+){0,2})  ", holdfast("help").stdout.decode(), re.MULTILINE)
-    unittest.main()
+    skips.main()

@@ -364,6 +364,7 @@ int main(void)
     struct error error;
     if (!sandbox_enter(&error)) {
         printf("1..0 # SKIP %s\n", error.text);
+        (void)fprintf(stderr, "SKIPPED: test_network: %s\n", error.text);
         return geteuid() == 0;
     }
     const struct CMUnitTest tests[] = {

@@ -395,6 +395,7 @@ int main(void)
 {
     if (!sandbox_enter(&error)) {
         printf("1..0 # SKIP %s\n", error.text);
+        (void)fprintf(stderr, "SKIPPED: test_nodes: %s\n", error.text);
         return geteuid() == 0;
     }
     const struct CMUnitTest tests[] = {

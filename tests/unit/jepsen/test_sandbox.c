@@ -269,6 +269,7 @@ int main(void)
 {
     if (geteuid() != 0) {
         printf("1..0 # SKIP namespaces need root\n");
+        (void)fprintf(stderr, "SKIPPED: test_sandbox: namespaces need root\n");
         return 0;
     }
     if (mkdtemp(work) == NULL) {

@@ -5,15 +5,18 @@ grpcio is missing. Each test is bounded by the deadlines of its calls.
 """
 import concurrent.futures
 import contextlib
+import pathlib
 import subprocess
 import sys
 import unittest
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "lib"))
+import skips  # noqa: E402
+
 try:
     import grpc
 except ImportError:
-    print("skipped: python3-grpcio is not installed")
-    sys.exit(77)
+    skips.skip_program("python3-grpcio is not installed")
 
 PATIENCE = 20  # seconds
 
@@ -208,4 +211,4 @@ class GrpcioTest(unittest.TestCase):
 
 if __name__ == "__main__":
     SERVER = sys.argv.pop(1)
-    unittest.main(verbosity=2)
+    skips.main()

@@ -359,7 +359,7 @@ static void ipv6_works(void **state)
         close(probe);
     }
     if (!has_ipv6) {
-        print_message("# no IPv6 on this machine\n");
+        (void)fprintf(stderr, "SKIPPED: ipv6_works: this machine has no IPv6 loopback\n");
         skip();
     }
     for (uint64_t id = 1; id <= 2; id++) {
