@@ -10,11 +10,11 @@ import re
 import shutil
 import subprocess
 import sys
-import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
 import harness  # first: it finds grpcio and the stubs  # noqa: E402
 import programs  # noqa: E402
+import skips  # noqa: E402
 from harness import SOURCES, WORK, seconds  # noqa: E402
 
 sys.path.insert(0, str(SOURCES / "tests" / "interop"))
@@ -22,8 +22,8 @@ import tools  # noqa: E402
 
 PACKAGE = SOURCES / "client" / "go"
 README = (PACKAGE / "README.md").read_text()
-FLAGS = os.environ.get("GOFLAGS", "") + " -buildvcs=false -ldflags=-w"
-ENVIRONMENT = {**os.environ, "GOFLAGS": f"{FLAGS} -mod=readonly", "GOPROXY": "off"}
+FLAGS = tools.GO_ENVIRONMENT["GOFLAGS"] + " -buildvcs=false -ldflags=-w"
+ENVIRONMENT = {**os.environ, **tools.GO_ENVIRONMENT, "GOFLAGS": f"{FLAGS} -mod=readonly", "GOPROXY": "off"}
 
 
 def go(*arguments, directory=PACKAGE, **environment):
@@ -33,15 +33,12 @@ def go(*arguments, directory=PACKAGE, **environment):
 
 
 def setUpModule():
-    try:
-        tools.go_modules(PACKAGE)
-    except tools.Missing as missing:
-        raise unittest.SkipTest(str(missing)) from None
+    tools.go_modules(PACKAGE)
 
 
 class Package(harness.TestCase):
     def test_its_own_tests(self):
-        go("test", "-vet=off", "-count=1", "-timeout", f"{seconds(60):.0f}s", "./...")
+        skips.relay_go(go("test", "-v", "-vet=off", "-count=1", "-timeout", f"{seconds(60):.0f}s", "./..."))
 
     def test_style(self):
         go("vet", "./...")
@@ -49,12 +46,8 @@ class Package(harness.TestCase):
         self.assertEqual(subprocess.run([gofmt, "-l", PACKAGE], capture_output=True, text=True, check=True).stdout, "", "gofmt would change these")
 
     def test_generated_code_is_current(self):
-        if shutil.which("protoc") is None:
-            self.skipTest("protoc is missing: apt-get install protobuf-compiler")
-        try:
-            plugin = tools.go_program("protoc-gen-go-grpc")
-        except tools.Missing as missing:
-            raise unittest.SkipTest(str(missing)) from None
+        tools.require("protoc")
+        plugin = tools.go_program("protoc-gen-go-grpc")
         made = WORK.new("generated")
         path = f"{plugin.parent}:{os.environ['PATH']}"
         subprocess.run([PACKAGE / "generate", made], env={**ENVIRONMENT, "PATH": path}, check=True)
@@ -126,7 +119,7 @@ def publish(directory):
     )
     environment = {"GIT_CONFIG_GLOBAL": str(settings), "GIT_CONFIG_NOSYSTEM": "1"}
     programs.commit_all(repository)
-    return {**environment, "GOPRIVATE": "git.example.com", "GOFLAGS": f"{FLAGS} -mod=mod -modcacherw"}
+    return {**environment, "GOPRIVATE": "git.example.com", "GOFLAGS": f"{FLAGS} -mod=mod"}
 
 
 def forget(host):

@@ -2,6 +2,7 @@
 """The client package for Java (client/java): its own tests, the cases that every client passes, and programs that use it as its README says. What it
 needs from Maven's registry is fetched as tests/interop/tools.py says."""
 
+import contextlib
 import os
 import pathlib
 import re
@@ -13,6 +14,7 @@ import unittest
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
 import harness  # first: it finds grpcio and the stubs  # noqa: E402
 import programs  # noqa: E402
+import skips  # noqa: E402
 from harness import SOURCES, WORK  # noqa: E402
 
 sys.path.insert(0, str(SOURCES / "tests" / "interop"))
@@ -23,54 +25,29 @@ CLASSPATH = ("dependency:build-classpath", "-Dmdep.outputFile=target/classpath")
 # For programs that run for some seconds: half of the processor time.
 JAVA = ("java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
 
-repository = None  # Maven's, with the package
 package = None  # a copy of the sources, in which it was built
 
 
-def mvn(project, *goals):
-    """Without the registry."""
-    command = ["mvn", "--offline", "--batch-mode", "--file", project, f"-Dmaven.repo.local={repository}", f"-DargLine={' '.join(JAVA[1:])}", *goals]
-    return subprocess.run(command, env={**os.environ, "MAVEN_OPTS": " ".join(JAVA[1:])}, capture_output=True, text=True, check=False)
+def build(project, goal):
+    command = ["mvn", "--batch-mode", "--file", project, f"-Dmaven.repo.local={tools.MAVEN_REPOSITORY}"]
+    command += [f"-DargLine={' '.join(JAVA[1:])}", goal, *CLASSPATH]
+    built = subprocess.run(command, env={**os.environ, "MAVEN_OPTS": " ".join(JAVA[1:])}, capture_output=True, text=True, check=False)
+    assert built.returncode == 0, built.stdout + built.stderr
 
 
 def setUpModule():
-    """Builds the package with its tests, and installs it in a repository of its own."""
-    global repository, package
-    for tool, debian in (("mvn", "maven"), ("javac", "default-jdk-headless")):
-        if shutil.which(tool) is None:
-            raise unittest.SkipTest(f"{tool} is missing: apt-get install {debian}")
+    """Builds and tests the package, and installs it in the tests' Maven repository. No other run may replace it there until this one ends."""
+    global package
+    tools.require("mvn", "javac")
+    lock = contextlib.ExitStack()
+    lock.enter_context(tools.locked(tools.MAVEN_REPOSITORY))
+    unittest.addModuleCleanup(lock.close)
     root = WORK.new("sources")
     package = root / "client" / "java"
     shutil.copytree(PACKAGE, package, ignore=shutil.ignore_patterns("target"))
     shutil.copytree(SOURCES / "proto", root / "proto")
-    repository = WORK.new("repository")
-    build(PACKAGE, package, "install")
-
-
-def build(source, project, goal):
-    """This project, which is a copy of that one."""
-    share_repository()
-    built = mvn(project, goal, *CLASSPATH)
-    if "offline mode" in built.stdout:
-        missing = None
-        try:
-            tools.maven_packages(source, goal, *CLASSPATH)
-        except tools.Missing as error:  # or it has brought all, and then met a mistake of ours
-            missing = error
-        share_repository()
-        built = mvn(project, goal, *CLASSPATH)
-        if missing is not None and "offline mode" in built.stdout:
-            raise unittest.SkipTest(str(missing))
-    assert built.returncode == 0, built.stdout + built.stderr
-
-
-def share_repository():
-    """What the user's repository has is there, and what is installed here stays here."""
-    users = pathlib.Path.home() / ".m2" / "repository"
-    for group in users.glob("*"):
-        place = repository / group.name
-        if group.name != "holdfast" and not place.exists():
-            place.symlink_to(group)
+    build(package, "install")
+    skips.relay_junit(package / "target" / "surefire-reports")
 
 
 class Package(harness.TestCase):
@@ -100,7 +77,7 @@ class Program(harness.TestCase):
         example = PACKAGE / "examples" / "orders"
         cls.project = WORK.new("programs") / "orders"
         shutil.copytree(example, cls.project, ignore=shutil.ignore_patterns("target"))
-        build(example, cls.project, "compile")
+        build(cls.project, "compile")
         cls.java = [*JAVA, "-cp", f"{cls.project}/target/classes:{(cls.project / 'target' / 'classpath').read_text()}"]
 
     def test_first_order(self):

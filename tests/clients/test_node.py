@@ -8,11 +8,11 @@ import re
 import shutil
 import subprocess
 import sys
-import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
 import harness  # first: it finds grpcio and the stubs  # noqa: E402
 import programs  # noqa: E402
+import skips  # noqa: E402
 from harness import SOURCES, WORK, seconds  # noqa: E402
 
 sys.path.insert(0, str(SOURCES / "tests" / "interop"))
@@ -20,7 +20,6 @@ import tools  # noqa: E402
 
 PACKAGE = SOURCES / "client" / "node"
 MADE = ("node_modules", "dist", "generated", "*.tgz")
-OLDEST = 18
 
 checkout = None  # a copy of the sources, in which the package is built
 outside = None  # where a user has installed it
@@ -35,20 +34,13 @@ def run(*command, directory, **options):
 def setUpModule():
     """Builds the package, and installs it as a user does: from its tarball, for programs outside the checkout."""
     global checkout, outside
-    for tool, package in (("node", "nodejs"), ("npm", "npm"), ("protoc", "protobuf-compiler")):
-        if shutil.which(tool) is None:
-            raise unittest.SkipTest(f"{tool} is missing: apt-get install {package}")
-    version = run("node", "--version", directory=SOURCES).strip()
-    if int(version[1:].split(".")[0]) < OLDEST:
-        raise unittest.SkipTest(f"the package needs Node.js {OLDEST}, and this is {version}")
+    tools.require("protoc")
+    modules = tools.npm_packages(PACKAGE)
     root = WORK.new("sources")
     checkout = root / "client" / "node"
     shutil.copytree(PACKAGE, checkout, ignore=shutil.ignore_patterns(*MADE))
     shutil.copytree(SOURCES / "proto", root / "proto")
-    try:
-        (checkout / "node_modules").symlink_to(tools.npm_packages(PACKAGE))
-    except tools.Missing as missing:
-        raise unittest.SkipTest(str(missing)) from None
+    (checkout / "node_modules").symlink_to(modules)
     tarball = checkout / run("npm", "pack", "--silent", directory=checkout).split()[-1]
     outside = WORK.new("programs")
     (outside / "package.json").write_text(json.dumps({"private": True}))
@@ -70,7 +62,9 @@ def program(name, *files):
 
 class Package(harness.TestCase):
     def test_its_own_tests(self):
-        run("npm", "test", directory=checkout, timeout=seconds(120))
+        output = run("npm", "test", "--", "--test-reporter=tap", directory=checkout, timeout=seconds(120))
+        self.assertRegex(output, r"(?m)^# pass [1-9]")
+        skips.relay_tap(output)
 
     def test_style(self):
         run("npm", "run", "lint", directory=checkout)

@@ -8,12 +8,12 @@ import re
 import shutil
 import subprocess
 import sys
-import unittest
 
 CASES = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(CASES.parent / "integration"))
 import harness  # noqa: E402 - first: it finds grpcio and the stubs
 import programs  # noqa: E402
+import skips  # noqa: E402
 from certificates import Certificates  # noqa: E402
 from harness import SOURCES, WORK, seconds  # noqa: E402
 
@@ -35,10 +35,7 @@ def run(*command, status=0, **options):
 class PythonPackage(harness.TestCase):
     @classmethod
     def setUpClass(cls):
-        try:
-            cls.python = tools.python_with(*NEEDED)
-        except tools.Missing as missing:
-            raise unittest.SkipTest(str(missing)) from None
+        cls.python = tools.python_with(*NEEDED)
         # A copy, so that nothing is written beside the sources: it has the .proto files in the place of the link to them, as a source distribution has.
         copy = shutil.copytree(PACKAGE, WORK.new("package") / "python", ignore=MADE)
         cls.environment = cls.install(copy)
@@ -54,7 +51,10 @@ class PythonPackage(harness.TestCase):
         return {**os.environ, "PYTHONPATH": str(place)}
 
     def test_its_own_tests(self):
-        run(self.python, PACKAGE / "tests" / "test_client.py", env=self.environment)
+        command = [self.python, PACKAGE / "tests" / "test_client.py", "--verbose"]
+        done = subprocess.run(command, env=self.environment, capture_output=True, text=True, timeout=seconds(300), check=False)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        skips.relay_unittest(done.stderr)
 
     def test_cases_with_threads(self):
         programs.hold_to_cases(self, *self.with_package, DRIVER)

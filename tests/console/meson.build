@@ -1,5 +1,4 @@
-# The console in Chromium, against real nodes; and its types. Neither Chromium nor TypeScript is among ./dev's packages: where one is missing, its
-# test is skipped. The first takes a minute, and so begins early.
+# The console in Chromium, against real nodes, and its type check. The first takes a minute, and so begins early.
 if 'console' not in not_sanitized
   test('console', python,
     args: files('test_console.py'),
@@ -17,7 +16,8 @@ if 'console' not in not_sanitized
     depends: [holdfastd, holdfast, integration_stubs],
     timeout: 120)
 endif
-test('console-types', find_program('check-types'),
-  args: [meson.project_source_root() / 'console', meson.project_build_root() / 'api'],
+test('console-types', python,
+  args: [files('check_types.py'), meson.project_source_root() / 'console', meson.project_build_root() / 'api'],
   depends: api_types,
-  suite: 'console')
+  suite: 'console',
+  timeout: 60)

@@ -8,7 +8,6 @@ import shutil
 import subprocess
 import sys
 import time
-import unittest
 
 import gateways  # first: it finds grpcio and the stubs
 from harness import SOURCES, WORK, seconds
@@ -32,7 +31,7 @@ def build():
             command += [f"--{kind}_out={directory / package}", f"--{kind}_opt=paths=source_relative", f"--{kind}_opt=M{proto.name}=shop/{package}"]
         subprocess.run([*command, proto.name], check=True)
     program = directory / "shop.test"
-    environment = {**os.environ, "GOPROXY": "off"}
+    environment = {**os.environ, **tools.GO_ENVIRONMENT, "GOPROXY": "off"}
     run = subprocess.run(["go", "test", "-c", "-o", program], cwd=directory, env=environment, capture_output=True, text=True, check=False)
     assert run.returncode == 0, run.stderr
     return program
@@ -41,10 +40,7 @@ def build():
 class GoClient(gateways.TestCase):
     @classmethod
     def setUpClass(cls):
-        try:
-            cls.program = build()
-        except tools.Missing as missing:
-            raise unittest.SkipTest(str(missing)) from None
+        cls.program = build()
         cls.cluster = cls.open_class_cluster(3)
         cls.gateway = cls.open_gateway(cls.cluster)
 

@@ -1,5 +1,4 @@
-# Other projects' tests and tools, against a server of our own or a node. What is not installed is skipped, with words that say how to get it
-# (tools.py). A machine that installs it takes some minutes more, once.
+# Other projects' tests and tools, against a server of our own or a node. They are installed on first use (tools.py), which takes some minutes.
 interop_server = executable('interop_server', 'answer.c', 'conformance_service.c', 'conformance_types.c', 'grpc_testing_service.c', 'interop_server.c',
   include_directories: rpc_private, dependencies: [rpc_server_dep, rpc_json_dep, nghttp2, uv, cc.find_library('dl', required: false)])
 foreach name : ['conformance', 'grpc_interop']

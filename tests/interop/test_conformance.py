@@ -12,6 +12,9 @@ import tempfile
 
 import tools
 
+sys.path.insert(0, str(tools.SOURCES / "tests" / "lib"))
+import skips  # noqa: E402
+
 # What is not there: TLS, compression, gRPC in JSON, and gRPC-Web.
 FEATURES = """
 features:
@@ -57,7 +60,7 @@ def main(server):
     try:
         suite, protos = tools.go_program("connectconformance"), tools.conformance_protos()
     except tools.Missing as missing:
-        tools.skip_program(f"no connectconformance: {missing}")
+        skips.skip_program(missing)
     with tempfile.TemporaryDirectory() as name:
         directory = pathlib.Path(name)
         (directory / "features.yaml").write_text(FEATURES)

@@ -10,6 +10,9 @@ import unittest
 
 import tools
 
+sys.path.insert(0, str(tools.SOURCES / "tests" / "lib"))
+import skips  # noqa: E402
+
 PATIENCE = 120  # seconds
 CASES = (
     "cancel_after_begin",
@@ -48,6 +51,6 @@ if __name__ == "__main__":
     try:
         CLIENT = tools.go_program("grpc-interop-client")
     except tools.Missing as missing:
-        tools.skip_program(f"no interop client: {missing}")
+        skips.skip_program(missing)
     SERVER = sys.argv.pop(1)
-    unittest.main(verbosity=2)
+    skips.main()

@@ -75,5 +75,5 @@ if __name__ == "__main__":
     try:
         H2SPEC = tools.go_program("h2spec")
     except tools.Missing as missing:
-        tools.skip_program(f"no h2spec: {missing}")
+        harness.skip_program(missing)
     harness.main()

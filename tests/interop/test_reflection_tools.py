@@ -5,7 +5,6 @@ import json
 import pathlib
 import subprocess
 import sys
-import unittest
 
 import tools
 
@@ -17,21 +16,13 @@ from google.protobuf import descriptor_pool  # noqa: E402
 from harness import seconds  # noqa: E402
 
 
-def tool(find, *arguments):
-    """The same, but a test without its tool is skipped."""
-    try:
-        return find(*arguments)
-    except tools.Missing as missing:
-        raise unittest.SkipTest(str(missing)) from None
-
-
 class ReflectionTools(harness.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.node = cls.open_class_cluster(1).leader()
 
     def test_grpcurl(self):
-        program = tool(tools.conda_program, "grpcurl")
+        program = tools.conda_program("grpcurl")
 
         def ask(*arguments, data=None):
             options = ["-plaintext"] + (["-d", json.dumps(data)] if data is not None else [])
@@ -46,7 +37,7 @@ class ReflectionTools(harness.TestCase):
         self.assertEqual((reply["verdict"], reply["stock"]["onHand"]), ("OK", "10"))
 
     def test_grpcio_reflection(self):
-        tool(tools.python_package, "grpcio-reflection", grpc.__version__)
+        tools.python_package("grpcio-reflection", grpc.__version__)
         from grpc_reflection.v1alpha.proto_reflection_descriptor_database import ProtoReflectionDescriptorDatabase
 
         with grpc.insecure_channel(self.node.client_address) as channel:

@@ -21,10 +21,10 @@ func TestInventoryConsistency(t *testing.T) {
 	var group sync.WaitGroup
 	for i := range errors {
 		group.Add(1)
-		go func() {
+		go func(i int) {
 			defer group.Done()
 			_, errors[i] = client.DecrementStock(ctx, &inventory.DecrementStockRequest{ProductId: product, Count: count})
-		}()
+		}(i)
 	}
 	group.Wait()
 	for i, err := range errors {
@@ -46,11 +46,11 @@ func TestNothingIsOversold(t *testing.T) {
 	var group sync.WaitGroup
 	for i := range codesSeen {
 		group.Add(1)
-		go func() {
+		go func(i int) {
 			defer group.Done()
 			_, err := client.DecrementStock(ctx, &inventory.DecrementStockRequest{ProductId: product, Count: 1})
 			codesSeen[i] = status.Code(err)
-		}()
+		}(i)
 	}
 	group.Wait()
 	counts := map[codes.Code]int{}

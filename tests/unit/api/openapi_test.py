@@ -5,20 +5,21 @@ usage: openapi_test.py openapi.json descriptors.binpb
 
 import json
 import pathlib
+import subprocess
 import sys
 import unittest
 
 from google.protobuf import descriptor_pb2, descriptor_pool, json_format, message_factory
 
+TESTS = pathlib.Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(TESTS / "interop"), str(TESTS / "lib")]
+import skips  # noqa: E402
+import tools  # noqa: E402
+
 try:
     import jsonschema
 except ImportError:
-    print("skipped: apt-get install python3-jsonschema")
-    sys.exit(77)
-try:
-    import openapi_spec_validator  # which Debian does not have: for who has it from elsewhere
-except ImportError:
-    openapi_spec_validator = None
+    skips.skip_program("python3-jsonschema is not installed")
 
 DOCUMENT = POOL = SERVICES = None
 
@@ -145,9 +146,10 @@ class OpenApi(unittest.TestCase):
                 self.assertEqual(names, [field.json_name for field in method(path).input_type.fields])
 
     def test_document_is_openapi(self):
-        if openapi_spec_validator is None:
-            self.skipTest("pip install openapi-spec-validator")
-        openapi_spec_validator.validate(DOCUMENT)
+        python = tools.python_with("openapi-spec-validator==0.7.2")
+        program = "import json, sys, openapi_spec_validator as v; v.validate(json.load(sys.stdin))"
+        done = subprocess.run([python, "-c", program], input=json.dumps(DOCUMENT), capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, 0, done.stderr)
 
 
 if __name__ == "__main__":
@@ -157,4 +159,4 @@ if __name__ == "__main__":
     for file in described.file:
         POOL.Add(file)
     SERVICES = {f"{file.package}.{service.name}": service for file in described.file for service in file.service}
-    unittest.main()
+    skips.main()
