@@ -1,13 +1,28 @@
 """What a case has: three nodes with one ledger, a client that the driver opened, and questions about what has come of it."""
 
+import itertools
+import os
 import time
 import unittest
 
 from harness import wait_until
 from ledger import Ledger
 from nodes import Nodes
+from stall_meter import StallMeter
 
 ADJUST = {"sku": "A", "change": "-1", "reason": "DAMAGE"}
+SHORTEST_ATTEMPT = 0.5  # seconds that a client gives an attempt, unless the call's deadline comes first
+LEAST_STALL = 0.01  # the last attempt has 50 ms, and several threads in a row can each be delayed by this much
+MAX_STALLS = 30
+_trials = itertools.count()
+
+
+class Inconclusive(Exception):
+    """A result that is safe, but that a correct client produces only if the machine stalls for `stall` seconds."""
+
+    def __init__(self, message, stall=LEAST_STALL):
+        super().__init__(message)
+        self.stall = max(stall, LEAST_STALL)
 
 
 def takes_long(test):
@@ -60,22 +75,47 @@ class Case(unittest.TestCase):
     def adjust(self, **options):
         return self.call("AdjustStock", ADJUST, **options)
 
+    def repeat_after_stalls(self, trial):
+        """Returns the result of `trial()`. It runs again only if it raised Inconclusive and a stall was measured meanwhile."""
+        for _ in range(MAX_STALLS):
+            try:
+                with StallMeter(os.getpid(), self.driver.process.pid) as stall:
+                    return trial()
+            except Inconclusive as result:
+                self.assertGreaterEqual(stall.seconds, result.stall, f"no stall explains this: {result}")
+                print(f"repeating {self.id()} after a stall of {stall.seconds:.3f} s: {result}", flush=True)
+        return self.fail(f"the machine stalled in each of {MAX_STALLS} trials")
+
     def adjust_in_vain(self, outcome, least_attempts=0, first=None):
-        """A command that gets no answer until its deadline, and is to end so; its attempts that nodes saw, and how long it took. `first` is what its
-        first attempt meets. Where the machine is held up, an attempt runs out of time by itself, most easily the last one, which has little, or never
-        comes to a node: then again."""
-        timeout_ms = 1000
-        for _ in range(30):
+        """Sends a command that gets no answer before its deadline and must end with `outcome`. `first` is what its first attempt meets.
+
+        Returns the outcome, the attempts that the nodes saw, and the duration of the call.
+        """
+        timeout = 1
+
+        def trial():
             self.nodes.steps = [first] if first else []
-            before = len(self.attempts())
+            mark = f"TRIAL_{next(_trials)}"  # an attempt of an earlier trial may arrive late
             begun = time.monotonic()
-            told = self.adjust(timeout_ms=timeout_ms)
-            took = time.monotonic() - begun
-            self.assertGreater(took, 0.9 * timeout_ms / 1000, "it has given up too early")
-            attempts = self.attempts()[before:]
-            if told.outcome == outcome and len(attempts) >= least_attempts:
-                return told, attempts, took
-        self.fail(f"the call should have ended as {outcome} after {least_attempts} attempts: {told}")
+            call = self.begin("AdjustStock", {**ADJUST, "reason": mark}, timeout_ms=timeout * 1000)
+            told = call.outcome(within=timeout + 10)
+            took = call.ended_at - begun
+            attempts = [attempt for attempt in self.attempts() if getattr(attempt.message, "reason", "") == mark]
+            self.assertIn(told.outcome, ("unknown", "notExecuted"), told)
+            self.assertGreater(took, 0.9 * timeout, "it has given up too early")
+            if any(attempt.step.leaves_doubt() for attempt in attempts):
+                self.assertEqual(told.outcome, "unknown", f"the command may have been executed: {told}")
+            elif told.outcome == "unknown":
+                times = sorted([begun, *(attempt.began for attempt in attempts), call.ended_at])
+                longest = max(later - earlier for earlier, later in zip(times, times[1:]))
+                has_timed_out = took > 0.99 * timeout or longest > 0.9 * SHORTEST_ATTEMPT
+                self.assertTrue(has_timed_out, f"every attempt was refused in time, so nothing was executed: {told}")
+                raise Inconclusive(f"an attempt timed out: {told.message}")
+            if told.outcome != outcome or len(attempts) < least_attempts:
+                raise Inconclusive(f"expected {outcome} after {least_attempts} attempts, but the nodes saw {len(attempts)}: {told}")
+            return told, attempts, took
+
+        return self.repeat_after_stalls(trial)
 
     def watch(self, request, events, timeout_ms=120000):
         return self.driver.ask(watch=request, events=events, timeoutMs=timeout_ms)

@@ -7,7 +7,7 @@ that is busy.
 
 import time
 
-from case import ADJUST, Case, takes_long
+from case import ADJUST, Case, Inconclusive, takes_long
 from harness import seconds, wait_until
 from holdfast.v1 import ledger_pb2 as pb
 from nodes import ANSWER, CUT, EXECUTED_AND_CUT, FREEZE, HANG, LATE, OVERLOADED, RUBBISH, UNAVAILABLE, UNKNOWN, Step, node_says, proxy_says
@@ -138,14 +138,16 @@ class Doubt(Case):
     def test_election(self):
         """While nodes may be electing a leader, for ten attempts, no pause is longer than 0.2 s: a failover is over for the caller within a second."""
         self.open()
-        for _ in range(30):  # a machine that is held up makes any pause longer
+
+        def trial():
             self.nodes.next(*10 * [UNAVAILABLE])
             self.assert_answer(self.adjust())
             times = [attempt.began for attempt in self.attempts()[-5:]]
             pauses = sorted(later - earlier for earlier, later in zip(times, times[1:]))
-            if pauses[1] < 0.24:  # doubled on, each of them would be 0.25 s at least
-                return
-        self.fail(f"the last four pauses: {pauses}")
+            if pauses[1] >= 0.24:  # doubled on, each of them would be 0.25 s at least
+                raise Inconclusive(f"the last four pauses: {pauses}", stall=pauses[1] - 0.24)
+
+        self.repeat_after_stalls(trial)
 
     def test_no_node_at_all(self):
         """Where no node can be reached, nothing was executed; and once one is back, the same client finds it."""
@@ -296,20 +298,23 @@ class Time(Case):
         self.assertEqual(len(self.attempts()), 1)
 
     def test_cancelled_in_a_pause(self):
-        """A call that is cancelled while all nodes refuse it says that nothing was executed."""
-        self.open(needs="cancel")
-        for node in self.nodes.all:
-            node.always = UNAVAILABLE
-        for _ in range(20):  # an attempt may be under way just then
+        """A call that is cancelled after all its attempts were refused says that nothing was executed."""
+        self.open(self.one, needs="cancel")
+
+        def trial():
             before = len(self.attempts())
+            self.one.next(*5 * [UNAVAILABLE], node_says("RESOURCE_EXHAUSTED", pause_ms=3600000))
             call = self.begin("AdjustStock", ADJUST, timeout_ms=400000)
             self.wait_for_attempts(before + 6)
+            wait_until(self.attempts()[-1].ended.is_set, "the last refusal is sent")
+            self.assert_answer(self.call("GetStock", {"sku": "A"}))  # on the same connection, so the refusal has arrived
             self.driver.ask(cancel=call.number)
             outcome = call.outcome()
             self.assertEqual(outcome.outcome, "cancelled", outcome)
-            if outcome.mayHaveBeenExecuted is False:
-                return
-        self.fail(f"twenty calls that no node has executed: {outcome}")
+            if outcome.mayHaveBeenExecuted is not False:
+                raise Inconclusive(f"the client had not processed the last refusal: {outcome}")
+
+        self.repeat_after_stalls(trial)
 
     def test_closed(self):
         """A client that is closed ends what is under way at once, and says that it may have been executed."""

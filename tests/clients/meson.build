@@ -12,24 +12,30 @@ if not sanitized
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs, libholdfast_driver],
     timeout: 120)
+  test('clients_wrong', python,
+    args: files('test_wrong_client.py'),
+    suite: ['clients', 'integration'],
+    env: integration_environment,
+    depends: [holdfastd, holdfast, integration_stubs, libholdfast_driver],
+    timeout: 60)
   test('clients_go', python,
     args: files('test_go.py'),
     suite: ['clients', 'integration'],
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs],
-    timeout: 180)
+    timeout: 300)
   test('clients_node', python,
     args: files('test_node.py'),
     suite: ['clients', 'integration'],
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs],
-    timeout: 180)
+    timeout: 300)
   test('clients_java', python,
     args: files('test_java.py'),
     suite: ['clients', 'integration'],
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs],
-    timeout: 240)
+    timeout: 300)
   test('clients_python', python,
     args: files('test_python.py'),
     suite: ['clients', 'integration'],

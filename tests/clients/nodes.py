@@ -43,6 +43,11 @@ class Step:
     body: bytes = b""
     events: int = 0  # a Watch: so many events before that; an answer goes on for ever
 
+    def leaves_doubt(self):
+        """Whether the caller must assume that the command may have been executed."""
+        refusals = (grpc.StatusCode.UNAVAILABLE, grpc.StatusCode.RESOURCE_EXHAUSTED)
+        return not (self.what == "fail" and self.marked and self.status in refusals)
+
 
 ANSWER = Step()
 HANG = Step("hang")
@@ -76,6 +81,8 @@ class Attempt:
     metadata: dict
     began: float  # time.monotonic()
     left: typing.Optional[float]  # seconds that the caller gave it; None: no deadline
+    step: Step
+    ended: threading.Event  # set when the node has sent its reply, or the caller has given up
 
     def commands(self):
         """The commands in it, each with its own `resent`: a client may send several calls as one Execute."""
@@ -246,11 +253,14 @@ class Node(grpc.GenericRpcHandler):
     def _note(self, name, body, context):
         message = getattr(pb, METHODS[name].input_type.name).FromString(body)
         metadata = dict(context.invocation_metadata())
-        attempt = Attempt(self, name, body, message, metadata, time.monotonic(), context.time_remaining())
+        began, left, ended = time.monotonic(), context.time_remaining(), threading.Event()
+        if not context.add_callback(ended.set):
+            ended.set()
         with self._cluster.changed:
-            self._cluster.attempts.append(attempt)
             steps = self._steps or self._cluster.steps
             step = steps.pop(0) if steps else self.always
+            attempt = Attempt(self, name, body, message, metadata, began, left, step, ended)
+            self._cluster.attempts.append(attempt)
             self._cluster.changed.notify_all()
         return attempt, step
 
@@ -320,9 +330,7 @@ class Node(grpc.GenericRpcHandler):
             self._relay.cut()
         if step.what == "freeze":
             self._relay.freeze()
-        given_up = threading.Event()
-        if context.add_callback(given_up.set):
-            given_up.wait()
+        attempt.ended.wait()
         if step.what == "late":
             self._cluster.late_ones_come.wait()
             self._execute(attempt, context)

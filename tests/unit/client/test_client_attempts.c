@@ -8,6 +8,7 @@
 #include <time.h>
 
 #include "holdfast/v1/ledger.pb-c.h"
+#include "stall_meter.h"
 
 #define SHORT_MS 300
 
@@ -40,30 +41,59 @@ static hf_verdict reserve_within(struct client_fixture *fixture, uint32_t timeou
     return hf_call(fixture->client, &command, &options, out);
 }
 
-#define HELD_UP_MOST 20
+#define MAX_STALLS     20
+#define LEAST_STALL_MS 10 /* the last attempt has 50 ms, and several threads in a row handle it */
 
-/* A call that ends at its deadline, of nodes that answer each attempt at once. Where the machine is
- * held up meanwhile, an attempt runs out of time all the same, or there is time for few: then the
- * call is made again. `first`: what the first attempt meets, or NULL. */
+/* Whether the first request that the nodes recorded from `first` on is for this order. */
+static bool first_request_is_for(struct client_fixture *fixture, size_t first, const char *order_id)
+{
+    if (fake_cluster_count(fixture->nodes) == first) {
+        return false;
+    }
+    const struct buffer *message = &fake_cluster_request(fixture->nodes, first)->message;
+    return memmem(message->data, message->len, order_id, strlen(order_id)) != NULL;
+}
+
+/* Makes a call that ends at its deadline, to nodes that answer each attempt at once. `first` is
+ * NULL, or a step that leaves the first attempt in doubt. A stall of the machine can make an
+ * attempt time out, or leave time for few attempts. Only then is the call made again. */
 static hf_result *reserve_to_the_end(struct client_fixture *fixture, const struct fake_step *first,
                                      hf_verdict verdict, uint32_t least_attempts)
 {
-    for (int i = 0; i < HELD_UP_MOST; i++) {
+    for (int i = 0; i < MAX_STALLS; i++) {
         if (first != NULL) {
             fake_cluster_next(fixture->nodes, 0, *first);
         }
+        char order_id[24]; /* an attempt of an earlier call may arrive late */
+        (void)snprintf(order_id, sizeof order_id, "trial-%02d", i);
+        hf_command command = {
+            .kind = HF_RESERVE, .order_id = order_id, .lines = LINES, .line_count = 2};
+        size_t before = fake_cluster_count(fixture->nodes);
         hf_result *result = NULL;
+        struct stall_meter meter;
+        stall_meter_start(&meter);
         int64_t began_ms = now_ms();
-        hf_verdict end = reserve_within(fixture, SHORT_MS, &result);
+        hf_verdict end =
+            hf_call(fixture->client, &command, &(hf_call_options){.timeout_ms = SHORT_MS}, &result);
+        int64_t took_ms = now_ms() - began_ms;
+        int64_t stall_ms = stall_meter_stop(&meter);
         assert_took_short(began_ms);
         if (end == verdict && result->attempts >= least_attempts) {
             return result;
         }
-        print_message("verdict %d after %u attempts: %s\n", end, result->attempts, result->message);
+        print_message("# verdict %d after %u attempts and a stall of %lld ms: %s\n", end,
+                      result->attempts, (long long)stall_ms, result->message);
         hf_free(result);
+        if (first != NULL && first_request_is_for(fixture, before, order_id)) {
+            assert_int_equal(end, HF_OUTCOME_UNKNOWN);
+        }
+        if (end != verdict) { /* only an attempt that timed out explains another verdict */
+            assert_true(end == HF_OUTCOME_UNKNOWN || end == HF_UNREACHABLE);
+            assert_true(took_ms >= SHORT_MS - 2 || (first != NULL && end == HF_UNREACHABLE));
+        }
+        assert_true(stall_ms >= LEAST_STALL_MS);
     }
-    fail_msg("no call of %d ended with verdict %d after %u attempts", HELD_UP_MOST, verdict,
-             least_attempts);
+    fail_msg("the machine stalled in each of %d calls", MAX_STALLS);
     return NULL;
 }
 
