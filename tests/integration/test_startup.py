@@ -20,7 +20,7 @@ from cluster import Cluster, get_order, get_stock, new_address, reserve, set_sto
 from harness import HOLDFASTD, WORK, seconds, wait_until
 
 
-INPUTS = harness.SOURCES.parent / "shared" / "data" / "inputs" / "conf"
+INPUTS = harness.SOURCES / "tests" / "fixtures" / "conf"
 
 
 def environment(**variables):
@@ -360,7 +360,7 @@ def contents(directory):
 
 
 class FilesAsPeopleWriteThem(harness.TestCase):
-    """The configurations of ../shared/data/inputs: each starts the same node, or says what to write."""
+    """The configurations of tests/fixtures/conf: each starts the same node, or says what to write."""
 
     DIRECTORIES = {"hash-in-path.conf": "data#2", "path-space.conf": "data one"}
     RELATIVE = {"quoted-relative.conf"}
@@ -369,8 +369,7 @@ class FilesAsPeopleWriteThem(harness.TestCase):
 
     def test_each(self):
         inputs = sorted(INPUTS.glob("*.conf"))
-        if not inputs:
-            self.skipTest(f"{INPUTS} is not there")
+        self.assertTrue(inputs)
         for path in inputs:
             with self.subTest(path.name):
                 self.check(path)
