@@ -9,11 +9,16 @@ import io
 import os
 import pathlib
 import subprocess
+import sys
 import tempfile
 import time
 import unittest
 
+import saved_files
 from stand_in import PROGRAM, holdfast, lines_of, made_orders
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "lib"))
+import skips  # noqa: E402
 
 DATA = pathlib.Path(__file__).resolve().parents[4] / "shared" / "data"
 REAL_ORDERS = DATA / "online-retail-orders.csv.gz"
@@ -246,48 +251,41 @@ class Replay(unittest.TestCase):
 
 
 class FilesAsPeopleSaveThem(unittest.TestCase):
-    """Real orders in the forms of ../shared/data/inputs: the result of the clean file, or words that tell what to do."""
+    """Each form in saved_files.py gives the result of the clean file, or an error that says what to do."""
 
-    SOLD = {  # files with orders of their own: units sold and returned
-        "demo.csv": (1, 0), "no-time.csv": (12, 0), "return-leading-space.csv": (6, 2), "return-lower-case.csv": (6, 2), "trailing-space-sku.csv": (18, 0),
-    }
-    REFUSED = {
-        "cp1252.csv": b"line 30: stock_code \"Me\\xeb B\\xe9g\\xfc-Ni\\xe7n\\xe2t\\xe9\" is not UTF-8: save the file as UTF-8, or name its code page",
-        "invoice-as-float.csv": b"line 3: invoice \"536366.0\" is an id that a program has taken for a number",
-        "invoice-scientific.csv": b"line 2: invoice \"5.36E+05\" is an id that a program has taken for a number",
-        "thousands.csv": b"line 2: quantity \"1,000\" may mean 1000 or 1.000",
-        "total-row.csv": b"line 41: no invoice in \"Total,,,2163\"; write it, or remove the row",
-    }
-
-    def setUp(self):
-        if not (DATA / "inputs" / "csv").is_dir():
-            self.skipTest(f"{DATA / 'inputs'} is not here")
-
-    def replay(self, path, *args):
+    def replay(self, content, *args):
         with tempfile.TemporaryDirectory() as directory:
-            state = pathlib.Path(directory) / "state"
+            path, state = pathlib.Path(directory) / "orders.csv", pathlib.Path(directory) / "state"
+            path.write_bytes(content if isinstance(content, bytes) else content.encode())
             result = holdfast("replay", str(path), "--stock", "100", "-o", "json", *args, STAND_IN_STATE=str(state))
             figures = {name: value for line in lines_of(result) for name, value in line.items() if isinstance(value, int)}
             return result, figures, state.read_text(encoding="utf-8") if state.exists() else None
 
-    def test_each(self):
-        _, figures, stocks = self.replay(DATA / "inputs" / "sample.csv")
-        self.assertEqual((figures["units_sold"], figures["returned_units"]), (479, 17))
-        for path in sorted((DATA / "inputs" / "csv").iterdir()):
-            with self.subTest(path.name):
-                result, got, state = self.replay(path)
-                if path.name in self.REFUSED:
-                    self.assertEqual((result.returncode, state), (2, None))
-                    self.assertIn(self.REFUSED[path.name], result.stderr)
-                elif path.name in self.SOLD:
-                    self.assertEqual((got["units_sold"], got["returned_units"]), self.SOLD[path.name])
-                else:
-                    self.assertEqual((got, state), (figures, stocks), result.stderr)
+    def test_equivalent_forms(self):
+        _, figures, stocks = self.replay(saved_files.CLEAN)
+        self.assertEqual((figures["units_sold"], figures["returned_units"], figures["refused"]), (18, 2, 1))
+        for name, content in saved_files.EQUIVALENT.items():
+            with self.subTest(name):
+                result, got, state = self.replay(content)
+                self.assertEqual((got, state), (figures, stocks), result.stderr)
+
+    def test_other_orders(self):
+        for name, (content, units) in saved_files.OTHER_ORDERS.items():
+            with self.subTest(name):
+                _, got, _ = self.replay(content)
+                self.assertEqual((got["units_sold"], got["returned_units"]), units)
+
+    def test_refused_forms(self):
+        for name, (content, message) in saved_files.REFUSED.items():
+            with self.subTest(name):
+                result, _, state = self.replay(content)
+                self.assertEqual((result.returncode, state), (2, None))
+                self.assertIn(message, result.stderr)
 
     def test_a_code_page_that_is_named(self):
-        result, _, stocks = self.replay(DATA / "inputs" / "csv" / "cp1252.csv", "--encoding", "cp1252")
+        result, _, stocks = self.replay(saved_files.CP1252, "--encoding", "cp1252")
         self.assertEqual(result.returncode, 0, result.stderr)
-        self.assertIn("Meë Bégü-Niçnâté 99 0\n", stocks)
+        self.assertIn("Crème brûlée 99 0\n", stocks)
 
 
 class Import(unittest.TestCase):
@@ -492,4 +490,4 @@ class Numbers(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    skips.main()
