@@ -4,13 +4,14 @@
 A test calls `find()` before it starts anything: it gets the programs, built when they are first wanted, and kept; or it is skipped where this is
 no clone with the whole history. Run by itself this file builds them, so that no test has to wait for it.
 
-Environment: HOLDFAST_RELEASED is the directory where they are kept (default: released/ in the build directory), for builds that share them.
+Each release is built once, into a directory that all build directories share: build/deps/released, or the one named by HOLDFAST_RELEASED.
 """
 
 import fcntl
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -19,9 +20,14 @@ import unittest
 import harness
 
 FIRST = "124d93f619a9c6a61b150c6b63a10801a26e4e10"
-DIRECTORY = pathlib.Path(os.environ.get("HOLDFAST_RELEASED") or harness.BUILD / "released").resolve()
+SECOND = "71cdb369404d136074198e8d9f3e9444687abafe"
+COMMITS = (FIRST, SECOND)
+LEDGER_VERSIONS = {FIRST: 1, SECOND: 3}
+DIRECTORY = pathlib.Path(os.environ.get("HOLDFAST_RELEASED") or harness.SOURCES / "build" / "deps" / "released").resolve()
 TARGETS = ("node/holdfastd", "cluster/holdfast", "client/order", "tests/integration/stubs.stamp")
 JOBS = 2  # other tests run meanwhile
+# Time without a leader postpones the expiry of a hold, and message texts are no interface.
+STORED_VARIES = re.compile("^(expires_at|message)$")
 
 
 class Release:
@@ -29,6 +35,7 @@ class Release:
 
     def __init__(self, commit):
         self.commit = commit
+        self.ledger_version = LEDGER_VERSIONS[commit]
         self.directory = DIRECTORY / commit[:7]
         self.sources = self.directory / "sources"
         self.build = self.directory / "build"
@@ -41,8 +48,9 @@ class Release:
 
     def link_shared_holdfast(self, path):
         """Its `holdfast` command once more, on the shared library: whatever it does goes through the public header."""
-        objects = ["cluster/holdfast.p/main.c.o", "cluster/libcluster.a", "base/libbase.a"]
-        libraries = ["-Lclient", "-lholdfast", "-lxxhash", "-lisal", "-lz", "-lm", "-pthread"]
+        archives = [*self.build.glob("tls/*.a"), "cluster/libcluster.a", "base/libbase.a"]
+        objects = ["cluster/holdfast.p/main.c.o", "-Wl,--start-group", *archives, "-Wl,--end-group"]
+        libraries = ["-Lclient", "-lholdfast", "-lxxhash", "-lisal", "-lz", "-ljansson", "-lssl", "-lcrypto", "-lm", "-pthread"]
         subprocess.run(["cc", "-o", path, *objects, *libraries], cwd=self.build, check=True)
 
 
@@ -104,24 +112,33 @@ def _build(release):
         _unpack(release)
     if not all((release.build / each).exists() for each in ("build.ninja", "meson-info/meson-info.json")):  # the second is meson's last
         shutil.rmtree(release.build, ignore_errors=True)
-        # Later compilers warn of more. Nobody debugs it or measures it: without both the compilers need half of their time.
-        options = (f"-Draft_prefix={_raft_prefix()}", "-Dwerror=false", "-Ddebug=false", "-Doptimization=1")
+        # Later compilers warn of more. Nobody debugs it or measures it: so it needs neither debug information nor optimization.
+        options = (f"-Draft_prefix={_raft_prefix()}", "-Dwerror=false", "-Ddebug=false", "-Doptimization=0")
         _run("meson", "setup", release.build, release.sources, *options)
     _run("ninja", "-C", release.build, "-j", JOBS, *TARGETS)
 
 
 def find(commit=FIRST):
-    """The release's programs. One process builds them, others that want them wait for it."""
-    missing = _missing(commit)
+    """The programs of one of COMMITS. One process builds them, others that want them wait for it."""
     release = Release(commit)
     release.directory.mkdir(parents=True, exist_ok=True)
+    complete = release.directory / "complete"
     with (release.directory / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if missing is None:
+        if not complete.exists() or complete.read_text() != " ".join(TARGETS):
+            if missing := _missing(commit):
+                raise unittest.SkipTest(missing)
             _build(release)
-        elif not release.example.exists():
-            raise unittest.SkipTest(missing)
+            complete.write_text(" ".join(TARGETS))
     return release
+
+
+def stored_parts(line):
+    """An answer without the log's index as of when it was given; a line of history has one of its own."""
+    answer = json.loads(line)
+    if "op" not in answer:
+        answer.pop("log_index", None)
+    return answer
 
 
 def difference(was, now, varies, name=""):
@@ -144,6 +161,7 @@ def difference(was, now, varies, name=""):
 
 if __name__ == "__main__":
     try:
-        print(find().directory)
+        for each in COMMITS:
+            print(find(each).directory)
     except unittest.SkipTest as missing:
         harness.skip_program(missing)

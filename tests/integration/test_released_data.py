@@ -1,25 +1,16 @@
 #!/usr/bin/python3
-"""What the first release stored opens whole: each stock, order, line of history and kept request is as that release answered it."""
+"""What a release stored opens whole: each stock, order, line of history and kept request is as that release answered it."""
 
-import datetime
-import json
-import os
-import re
 import subprocess
-import tarfile
-import time
 
 import harness  # first: it finds grpcio and the stubs
 import released
 from cluster import adjust_stock, deduct, execute, get_order, release, reserve, set_stock, verdict_name
-from harness import HOLDFAST, HOLDFASTD, HOLDFASTD_NEXT, SOURCES, WORK, seconds, wait_until
+from harness import HOLDFAST, HOLDFASTD, seconds, wait_until
 from holdfast.v1.ledger_pb2 import Order
 
 SKUS = [*(f"SKU-{number}" for number in range(1, 8)), "tée/ ß 茶壶", "  spaced  ", "00017", "SKU-1@2"]
 ORDERS = ["active", "paid", "released", "expired", "half", "grown", "elsewhere", "tombstone", "refused", "bestellung/ä ö 1"]
-STORED = SOURCES.parent / "shared" / "data" / "released" / released.FIRST[:7]
-# The end of a hold is put off by the time without a leader; words are the client's.
-VARIES = re.compile("^(expires_at|message)$")
 
 
 def fill(cluster):
@@ -64,30 +55,24 @@ QUESTIONS = (
 )
 
 
-def stored_parts(line):
-    """An answer without the log's index as of when it was given; a line of history has one of its own."""
-    answer = json.loads(line)
-    if "op" not in answer:
-        answer.pop("log_index", None)
-    return answer
-
-
 def ask(program, endpoints):
     answers = []
     for question in QUESTIONS:
         command = [str(each) for each in (program, *question, "--endpoints", endpoints, "-o", "json")]
         told = subprocess.run(command, capture_output=True, text=True, timeout=seconds(60), check=False)
         assert told.returncode in (0, 1), told.stderr
-        answers.append([stored_parts(line) for line in told.stdout.splitlines()])
+        answers.append([released.stored_parts(line) for line in told.stdout.splitlines()])
     return answers
 
 
 class ReleasedData(harness.TestCase):
+    commit = released.FIRST
+
     def assertSameAnswers(self, was, now):
-        self.assertIsNone(released.difference(was, now, VARIES))
+        self.assertIsNone(released.difference(was, now, released.STORED_VARIES))
 
     def test_after_a_kill(self):
-        old = released.find()
+        old = released.find(self.commit)
         cluster = self.open_cluster(3, election_timeout_ms=1000, program=old.holdfastd)
         fill(cluster)
         answers = ask(old.holdfast, cluster.endpoints)
@@ -109,33 +94,9 @@ class ReleasedData(harness.TestCase):
         self.assertSameAnswers(answers, ask(HOLDFAST, cluster.endpoints))
         cluster.check_sound()
 
-    def test_stored(self):
-        """A directory that was kept when the release was made, with the answers of that day."""
-        if not STORED.exists():
-            self.skipTest(f"{STORED} is not there")
-        directory = WORK.new("stored")
-        with tarfile.open(STORED / "playground.tar.xz") as archive:
-            archive.extractall(directory)
-        answers = (STORED / "answers.json").read_text().splitlines()
-        # Holds and requests end by the clock, so the nodes' is set back to that day.
-        times = re.findall(r'"(?:time|updated_at)":"([^"]*)Z"', "".join(answers))
-        then = datetime.datetime.fromisoformat(max(times) + "+00:00").timestamp() + 60
-        clock = directory / "clock"
-        clock.write_text(str(int((then - time.time()) * 1000)))
-        environment = {**os.environ, "HOLDFAST_TEST_CLOCK_FILE": str(clock)}
-        playground = harness.spawn(
-            [HOLDFAST, "playground", "--dir", directory / "pg", "--port", 23000, "--holdfastd", HOLDFASTD_NEXT],
-            stdout=subprocess.PIPE,
-            text=True,
-            env=environment,
-        )
-        self.addCleanup(playground.communicate)
-        self.addCleanup(playground.terminate)
-        ready, endpoints = playground.stdout.readline().split()
-        self.assertEqual(ready, "ready:")
-        environment = {**os.environ, "PATH": f"{HOLDFAST.parent}:{os.environ['PATH']}", "HOLDFAST_ENDPOINTS": endpoints}
-        told = subprocess.run(["bash", STORED / "answers.sh"], env=environment, capture_output=True, text=True, timeout=seconds(120), check=False)
-        self.assertSameAnswers([stored_parts(line) for line in answers], [stored_parts(line) for line in told.stdout.splitlines()])
+
+class ReleasedDataOfSecond(ReleasedData):
+    commit = released.SECOND
 
 
 if __name__ == "__main__":

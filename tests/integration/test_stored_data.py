@@ -1,0 +1,95 @@
+"""The data that each release left on disk (tests/fixtures/released) opens whole, and gives that release's answers."""
+
+import datetime
+import fcntl
+import json
+import os
+import pathlib
+import subprocess
+import tarfile
+import tempfile
+import time
+
+import harness  # first: it finds grpcio and the stubs
+import released
+from harness import HOLDFAST, HOLDFASTD, HOLDFASTD_NEXT, SOURCES, WORK, seconds
+
+FIXTURES = SOURCES / "tests" / "fixtures" / "released"
+PORT = 23000  # the stored playgrounds have their members' addresses in their logs
+
+
+class StoredData(harness.TestCase):
+    def unpack(self, archive):
+        directory = WORK.new("stored")
+        with tarfile.open(archive) as file:
+            file.extractall(directory)
+        return directory
+
+    def clock_of(self, fixture):
+        """Returns the environment that sets a node's clock to a minute after the fixture was written."""
+        written = datetime.datetime.fromisoformat((fixture / "clock").read_text().strip() + "+00:00")
+        clock = WORK.new("clock") / "offset"
+        clock.write_text(str(int((written.timestamp() + 60 - time.time()) * 1000)))
+        return {"HOLDFAST_TEST_CLOCK_FILE": str(clock)}
+
+    def reserve_port(self):
+        """Waits for other tests that use these ports: test_playground.py takes the same lock."""
+        directory = pathlib.Path(tempfile.gettempdir()) / f"holdfast-ports-{os.getuid()}"
+        directory.mkdir(exist_ok=True)
+        fcntl.flock(self.enterContext((directory / str(PORT)).open("w")), fcntl.LOCK_EX)
+
+    def assert_same_answers(self, fixture, endpoints):
+        environment = {**os.environ, "PATH": f"{HOLDFAST.parent}:{os.environ['PATH']}", "HOLDFAST_ENDPOINTS": endpoints}
+        command = ["bash", fixture / "answers.sh"]
+        run = subprocess.run(
+            command, env=environment, capture_output=True, text=True, timeout=seconds(120), check=False
+        )
+        expected = (fixture / "answers.json").read_text().splitlines()
+        found = run.stdout.splitlines()
+        self.assertEqual(len(found), len(expected), run.stderr)
+        for was, now in zip(expected, found, strict=True):
+            difference = released.difference(released.stored_parts(was), json.loads(now), released.STORED_VARIES)
+            self.assertIsNone(difference, f"\nwas: {was}\nnow: {now}")
+
+    def check_playground(self, release):
+        fixture = FIXTURES / release
+        directory = self.unpack(fixture / "playground.tar.xz")
+        self.reserve_port()
+        playground = harness.spawn(
+            [HOLDFAST, "playground", "--dir", directory / "pg", "--port", PORT, "--holdfastd", HOLDFASTD_NEXT],
+            stdout=subprocess.PIPE,
+            text=True,
+            env={**os.environ, **self.clock_of(fixture)},
+        )
+        self.addCleanup(playground.communicate)
+        self.addCleanup(playground.terminate)
+        line = playground.stdout.readline()
+        self.assertRegex(line, r"^ready: ")
+        self.assert_same_answers(fixture, line.split()[1])
+
+    def test_every_release_has_a_fixture(self):
+        self.assertEqual({each.name for each in FIXTURES.iterdir()}, {commit[:7] for commit in released.COMMITS})
+
+    def test_playground_of_124d93f(self):
+        self.check_playground("124d93f")
+
+    def test_playground_of_71cdb36(self):
+        self.check_playground("71cdb36")
+
+    def test_backup_of_71cdb36(self):
+        fixture = FIXTURES / "71cdb36"
+        backup = self.unpack(fixture / "backup.tar.xz") / "backup"
+        cluster = self.new_cluster(1, program=HOLDFASTD_NEXT)
+        (node,) = cluster.nodes
+        place = ["--data", node.data, "--id", str(node.id), "--peer-address", node.peer_address]
+        run = subprocess.run([HOLDFASTD, "--restore", backup, *place], capture_output=True, text=True, check=False)
+        self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
+        node.told = []
+        node.environment = self.clock_of(fixture)
+        node.start()
+        cluster.wait_ready()
+        self.assert_same_answers(fixture, cluster.endpoints)
+
+
+if __name__ == "__main__":
+    harness.main()
