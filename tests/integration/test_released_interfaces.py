@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""What scripts and programs rely on since the first release is still there: verbs, options, exit statuses and JSON of the commands, the names, numbers
+"""What scripts and programs rely on since each release is still there: verbs, options, exit statuses and JSON of the commands, the names, numbers
 and layouts of the C library. Each is taken from that release's own programs and header, and looked for in today's."""
 
 import json
@@ -83,9 +83,11 @@ def run_steps(program, cluster, orders):
 
 
 class Commands(harness.TestCase):
+    commit = released.FIRST
+
     @classmethod
     def setUpClass(cls):
-        cls.release = released.find()
+        cls.release = released.find(cls.commit)
 
     def help_of(self, program, *words):
         return subprocess.run([program, *words, "--help"], capture_output=True, text=True, check=True).stdout
@@ -103,7 +105,7 @@ class Commands(harness.TestCase):
         self.assertOptionsKept(self.help_of(self.release.holdfastd), self.help_of(HOLDFASTD))
 
     def test_verbs_and_their_options(self):
-        verbs = re.findall(r"^  ([a-z-]+(?: [a-z-]+)?)  ", self.help_of(self.release.holdfast), re.MULTILINE)
+        verbs = re.findall(r"^  ([a-z-]+(?: [a-z-]+){0,2})  ", self.help_of(self.release.holdfast), re.MULTILINE)
         self.assertGreater(len(verbs), 20)
         for verb in verbs:
             with self.subTest(verb):
@@ -131,12 +133,21 @@ MAY_GROW = {
     "hf_results", "hf_stock_list", "hf_availability", "hf_order", "hf_history", "hf_fetching", "hf_status", "hf_verification", "hf_snapshot",
     "hf_membership", "hf_leadership", "hf_upgrade",
 }  # fmt: skip
+# The second release has hf_order in arrays, and adds these.
+MAY_GROW_SINCE_SECOND = MAY_GROW - {"hf_order"} | {
+    "hf_stock_details", "hf_stock_place", "hf_stock_sum", "hf_stock_sums", "hf_warehouse_list", "hf_adjustment_list", "hf_settings", "hf_user_list",
+    "hf_transfer_list", "hf_count_list", "hf_counted_list", "hf_order_list", "hf_event", "hf_backup", "hf_backup_part",
+    "hf_history_sums", "hf_past_stock_list",
+}  # fmt: skip
 
 
 class Library(harness.TestCase):
+    commit = released.FIRST
+    may_grow = MAY_GROW
+
     @classmethod
     def setUpClass(cls):
-        cls.release = released.find()
+        cls.release = released.find(cls.commit)
         cls.header = subprocess.run(
             ["cc", "-E", "-P", cls.release.include / "holdfast" / "holdfast.h"], capture_output=True, text=True, check=True
         ).stdout
@@ -160,7 +171,7 @@ class Library(harness.TestCase):
             for field in re.findall(r"(\w+);", body):
                 yield f"offsetof({name}, {field})"
                 yield f"sizeof((({name} *)0)->{field})"
-            if name not in MAY_GROW:
+            if name not in self.may_grow and not re.match(r"\s*\w+ size;", body):  # a struct that begins with its size may grow, too
                 yield f"sizeof({name})"
         for body in enums:
             yield from re.findall(r"\bHF_\w+", body)
@@ -181,10 +192,18 @@ class Library(harness.TestCase):
         files = [sources / "client" / "examples" / "order.c", *sorted((sources / "cluster").glob("*.c"))]
         self.assertGreater(len(files), 20)
         flags = ["-std=c17", "-D_GNU_SOURCE", '-DHOLDFAST_VERSION="0"', "-Wall", "-Werror", "-fsyntax-only"]
-        run = subprocess.run(
-            ["cc", *flags, "-I", SOURCES / "client" / "include", "-I", sources / "base" / "include", *files], capture_output=True, text=True, check=False
-        )
+        includes = [SOURCES / "client" / "include", sources / "base" / "include", sources / "tls" / "include"]
+        run = subprocess.run(["cc", *flags, *(f"-I{each}" for each in includes), *files], capture_output=True, text=True, check=False)
         self.assertEqual(run.returncode, 0, run.stderr)
+
+
+class CommandsOfSecond(Commands):
+    commit = released.SECOND
+
+
+class LibraryOfSecond(Library):
+    commit = released.SECOND
+    may_grow = MAY_GROW_SINCE_SECOND
 
 
 if __name__ == "__main__":

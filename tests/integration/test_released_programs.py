@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Programs written against the first release work on today's nodes and with today's library, unchanged.
+"""Programs written against each release work on today's nodes and with today's library, unchanged.
 
 They are that release's own: its tests of every call, from Python stubs of its .proto files; its `holdfast` command and its C example, compiled
 with its header and linked with its shared library, which today's takes the place of.
@@ -11,6 +11,7 @@ import subprocess
 
 import harness  # first: it finds grpcio and the stubs
 import released
+import skips
 from harness import BUILD, WORK, seconds
 
 # Cases of that release's tests that expect what was wrong, and has been corrected since: "FILE CLASS.CASE", and what was wrong.
@@ -25,9 +26,11 @@ def cases_of(path):
 
 
 class ReleasedPrograms(harness.TestCase):
+    commit = released.FIRST
+
     @classmethod
     def setUpClass(cls):
-        cls.release = released.find()
+        cls.release = released.find(cls.commit)
         cls.build = cls.lay_out(cls.release)
 
     @staticmethod
@@ -58,6 +61,7 @@ class ReleasedPrograms(harness.TestCase):
         self.addCleanup(test.kill)
         output, _ = test.communicate(timeout=seconds(300))
         self.assertEqual(test.returncode, 0, output)
+        skips.relay_unittest(output)
 
     def test_today_s_library_is_used(self):
         for program in ("client/order", "cluster/holdfast"):
@@ -68,10 +72,18 @@ class ReleasedPrograms(harness.TestCase):
         self.run_its_tests("test_rpcs.py")
 
     def test_the_command(self):
-        self.run_its_tests("test_cli.py")
+        files = sorted((self.release.sources / "tests" / "integration").glob("test_cli*.py"))
+        self.assertTrue(files)
+        for file in files:
+            with self.subTest(file.name):
+                self.run_its_tests(file.name)
 
     def test_the_example(self):
         self.run_its_tests("test_example.py")
+
+
+class ReleasedProgramsOfSecond(ReleasedPrograms):
+    commit = released.SECOND
 
 
 if __name__ == "__main__":
