@@ -15,6 +15,11 @@ storage_log_sources = files(
   'snapshot/checkpoint.c',
   'snapshot/checkpoint_receiver.c')
 storage_sources = [storage_log_sources, files(
+  'check/direct_file.c',
+  'check/file_check.c',
+  'check/log_segment.c',
+  'check/state_manifest.c',
+  'check/table.c',
   'file_posix.c',
   'state/chunks.c',
   'state/flusher.c',
@@ -31,8 +36,8 @@ storage_sources = [storage_log_sources, files(
   'state/state_options.c',
   'state/state_read.c')]
 storage_lib = static_library('storage', storage_sources,
-  include_directories: 'include', dependencies: [base_dep, ledger_store_dep, rocksdb, threads])
+  include_directories: 'include', dependencies: [base_dep, ledger_store_dep, rocksdb, lz4, threads])
 storage_dep = declare_dependency(link_with: storage_lib, include_directories: 'include',
-  dependencies: [base_dep, ledger_store_dep, rocksdb, threads])
+  dependencies: [base_dep, ledger_store_dep, rocksdb, lz4, threads])
 # The tests of storage see its private headers.
 storage_private = include_directories('.')

@@ -113,6 +113,13 @@ static enum slot_finding decode_slot(struct bytes slot, struct manifest *manifes
                : SLOT_BROKEN;
 }
 
+bool manifest_slot_is_valid(struct bytes slot)
+{
+    struct manifest manifest;
+    uint32_t format;
+    return decode_slot(slot, &manifest, &format) == SLOT_VALID;
+}
+
 static bool same_node(const struct manifest *a, const struct manifest *b)
 {
     return a->cluster_id == b->cluster_id && a->node_id == b->node_id &&

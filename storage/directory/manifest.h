@@ -60,6 +60,8 @@ struct manifest {
 
 /* Fills one slot. */
 void manifest_encode(const struct manifest *manifest, struct buffer *slot);
+/* Whether one slot holds a record with a correct checksum. */
+bool manifest_slot_is_valid(struct bytes slot);
 /* Chooses the record from the file's content. The error speaks of what is wrong with `path`. */
 bool manifest_choose(struct bytes content, const char *path, struct manifest *manifest,
                      struct error *error);

@@ -511,6 +511,47 @@ bool log_store_reset(struct log_store *store, uint64_t index, struct error *erro
 
 /* ---- looking ---- */
 
+/* The number of places in this segment and the earlier ones. */
+static size_t count_places_up_to(const struct log_index *index, uint64_t segment)
+{
+    size_t low = 0;
+    size_t high = index->count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (index->places[middle].segment <= segment) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+bool log_store_next_segment(struct log_store *store, uint64_t from,
+                            struct log_segment_extent *extent)
+{
+    const struct log_index *index = &store->index;
+    pthread_mutex_lock(&store->lock);
+    bool found = index->count > 0 && from <= index->places[index->count - 1].segment;
+    if (found) {
+        uint64_t number = from > index->places[0].segment ? from : index->places[0].segment;
+        size_t count = count_places_up_to(index, number);
+        const struct log_place *last = &index->places[count - 1];
+        *extent = (struct log_segment_extent){
+            .number = number,
+            .written_bytes = last->segment == number ? (uint64_t)last->offset + last->length : 0,
+            .is_last = count == index->count,
+        };
+    }
+    pthread_mutex_unlock(&store->lock);
+    return found;
+}
+
+char *log_store_segment_path(const struct log_store *store, uint64_t number)
+{
+    return log_segment_path(store->directory, number);
+}
+
 bool log_store_is_trimmed(const struct log_store *store, uint64_t index)
 {
     return index < log_store_first_index(store);

@@ -297,6 +297,30 @@ uint64_t state_db_file_bytes(const struct state_db *db)
     return bytes;
 }
 
+const char *state_db_path(const struct state_db *db)
+{
+    return db->path;
+}
+
+/* rocksdb_livefiles omits the sequence numbers. This property has a line for each table:
+ * " NUMBER:SIZE[FIRST .. LAST][KEYS]", with the keys in hexadecimal. */
+void state_db_list_tables(const struct state_db *db, state_db_table_visit visit, void *context)
+{
+    char *text = rocksdb_property_value(db->db, "rocksdb.sstables");
+    assert(text != NULL);
+    char *rest = NULL;
+    for (char *line = strtok_r(text, "\n", &rest); line != NULL;
+         line = strtok_r(NULL, "\n", &rest)) {
+        char *end;
+        uint64_t number = strtoull(line, &end, 10);
+        const char *range = strstr(end, " .. ");
+        if (*end == ':' && range != NULL) {
+            visit(context, number, strtoull(range + strlen(" .. "), NULL, 10));
+        }
+    }
+    rocksdb_free(text);
+}
+
 uint64_t state_db_slowed_us(const struct state_db *db)
 {
     return atomic_load(&db->pace.slowed_us);

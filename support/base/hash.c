@@ -13,6 +13,11 @@ static struct hash128 from_xxh(XXH128_hash_t hash)
     return (struct hash128){hash.low64, hash.high64};
 }
 
+uint64_t hash64_of(struct bytes data)
+{
+    return XXH3_64bits(data.data, data.len);
+}
+
 struct hash128 hash128_of(struct bytes data)
 {
     return from_xxh(XXH3_128bits(data.data, data.len));

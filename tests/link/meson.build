@@ -16,7 +16,7 @@ foreach each : [
     ['tls-issue', tls_issue_lib, [base_dep, openssl]],
     ['tls-token', tls_token_lib, [base_dep, openssl]],
     ['ledger', ledger_lib, [base_dep]],
-    ['storage', storage_lib, [base_dep, rocksdb, threads]],
+    ['storage', storage_lib, [base_dep, rocksdb, lz4, threads]],
     ['raft', raft_lib, [base_dep, libraft]],
     ['raft-transport', raft_transport_lib, [raft_dep, tls_dep, uv, protobuf_c], [peer_proto_lib]],
     ['node-core', node_core_lib, [ledger_dep, storage_dep, raft_dep]],

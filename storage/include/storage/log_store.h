@@ -95,6 +95,18 @@ bool log_store_trim(struct log_store *store, uint64_t up_to_index, struct error 
  * installed (data_directory_install). `begun` is false again. */
 bool log_store_reset(struct log_store *store, uint64_t index, struct error *error);
 
+/* A segment file, for a check of its bytes (file_check.h). */
+struct log_segment_extent {
+    uint64_t number;
+    uint64_t written_bytes; /* up to the end of its last batch that has not been superseded */
+    bool is_last;           /* more batches may be appended to it */
+};
+/* Finds the first segment in use whose number is at least `from`. False if there is none. */
+bool log_store_next_segment(struct log_store *store, uint64_t from,
+                            struct log_segment_extent *extent);
+/* The caller frees it. */
+char *log_store_segment_path(const struct log_store *store, uint64_t number);
+
 uint64_t log_store_first_index(const struct log_store *store); /* or of what comes next */
 uint64_t log_store_last_index(const struct log_store *store);  /* empty: first index - 1 */
 uint64_t log_store_disk_bytes(const struct log_store *store);

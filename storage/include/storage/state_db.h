@@ -59,6 +59,12 @@ uint64_t state_db_applied_index(const struct state_db *db);
 
 /* Of its files, those included that only views and checkpoints still need. */
 uint64_t state_db_file_bytes(const struct state_db *db);
+/* The database's directory; valid until it is closed. */
+const char *state_db_path(const struct state_db *db);
+/* Visits each table file that the current state consists of, with its number and the highest
+ * sequence number in it. From any thread. */
+typedef void (*state_db_table_visit)(void *context, uint64_t number, uint64_t last_sequence);
+void state_db_list_tables(const struct state_db *db, state_db_table_visit visit, void *context);
 /* For how long commits were slowed down since it was opened, so that merging keeps up. */
 uint64_t state_db_slowed_us(const struct state_db *db);
 

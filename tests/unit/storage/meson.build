@@ -2,7 +2,7 @@
 # disk and the database in tests and in the simulator (tests/lib) is tested here too.
 foreach path : [
     'directory/data_directory', 'directory/data_directory_snapshot', 'directory/manifest',
-    'file_posix',
+    'check/file_check', 'file_posix',
     'log/log_batch', 'log/log_index', 'log/log_segments', 'log/log_store', 'log/log_store_damage',
     'log/log_store_reset', 'log/log_store_threads', 'log/log_store_trim',
     'memory_store', 'sim_files', 'sim_state', 'sim_states',

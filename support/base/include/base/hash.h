@@ -13,6 +13,8 @@ struct hash128 {
     uint64_t high;
 };
 
+/* XXH3-64, for formats that prescribe it. */
+uint64_t hash64_of(struct bytes data);
 struct hash128 hash128_of(struct bytes data);
 /* The hash of a then b, with a boundary between them: ("a","bc") and ("ab","c") differ. */
 struct hash128 hash128_of_pair(struct bytes a, struct bytes b);

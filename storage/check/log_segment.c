@@ -1,0 +1,58 @@
+/*
+ * log_segment.c - checks a segment of the Raft log (log_batch.h has the layout).
+ *
+ * Up to written_bytes there must be valid batches. After that, a segment that is no longer written
+ * holds batches that were superseded, and then zeros. They matter too, because recovery reads them.
+ */
+#include <inttypes.h>
+
+#include "formats.h"
+#include "log/log_batch.h"
+
+static bool check_next(struct direct_file *file, struct file_check *check)
+{
+    static const uint8_t zeros[LOG_BATCH_ALIGNMENT];
+    struct log_batch_header header;
+    struct bytes data;
+    uint64_t offset = check->offset;
+    uint64_t left = file->size - offset;
+    if (!direct_file_read(file, offset, left < sizeof zeros ? left : sizeof zeros, &data)) {
+        return false;
+    }
+    if (offset >= check->written_bytes && memcmp(data.data, zeros, data.len) == 0) {
+        check->offset += data.len;
+        return true;
+    }
+    if (log_batch_read_header(data, &header) != LOG_BATCH_VALID) {
+        return direct_file_damaged(file, "invalid batch header at offset %" PRIu64, offset);
+    }
+    if (!direct_file_read(file, offset, header.length, &data)) {
+        return false;
+    }
+    if (log_batch_read(data, offset, &header) != LOG_BATCH_VALID) {
+        return direct_file_damaged(
+            file, "batch checksum mismatch at offset %" PRIu64 ", entries %" PRIu64 " to %" PRIu64,
+            offset, header.first_index, header.first_index + header.count - 1);
+    }
+    check->offset += header.length;
+    return true;
+}
+
+bool check_log_segment(struct direct_file *file, struct file_check *check, uint64_t max_bytes)
+{
+    if (file->size < check->written_bytes) {
+        return direct_file_damaged(file, "it has %" PRIu64 " bytes, but %" PRIu64 " were written",
+                                   file->size, check->written_bytes);
+    }
+    uint64_t end = check->is_growing ? check->written_bytes : file->size;
+    uint64_t step_end = check->offset + max_bytes;
+    while (check->offset < end && check->offset < step_end) {
+        if (!check_next(file, check)) {
+            return false;
+        }
+    }
+    if (check->offset >= end) {
+        check->offset = file->size;
+    }
+    return true;
+}

@@ -1,0 +1,302 @@
+/*
+ * table.c - checks an SST file in RocksDB's block-based format, version 5.
+ *
+ *   data blocks | filter | index | properties | metaindex | footer
+ *
+ * Every block is followed by a compression type (1 byte) and a checksum (4 bytes). The footer
+ * locates the index and the metaindex, and these locate all other blocks. Only the index needs to
+ * be decompressed. The footer has no checksum, but each of its bytes is either a constant or leads
+ * to a block that has one.
+ */
+#include <inttypes.h>
+#include <lz4.h>
+
+#include "base/codec.h"
+#include "base/hash.h"
+#include "formats.h"
+
+#define MAGIC          UINT64_C(0x88e241b785f4cff7)
+#define FORMAT_VERSION 5u
+#define FOOTER_BYTES   53u
+#define HANDLES_BYTES  40u /* of the footer: two block handles, padded with zeros */
+#define TRAILER_BYTES  5u
+
+#define CHECKSUM_CRC32C  1u
+#define CHECKSUM_XXH3    4u
+#define COMPRESSION_NONE 0u
+#define COMPRESSION_LZ4  4u
+
+#define MAX_INDEX_BYTES (256u << 20)
+/* Each step reads the index again. It checks this many times as much data, whatever the limit. */
+#define DATA_PER_INDEX_BYTE 8u
+
+#define PROPERTIES_KEY   "rocksdb.properties"
+#define GLOBAL_SEQNO_KEY "rocksdb.external_sst_file.global_seqno"
+
+struct handle {
+    uint64_t offset;
+    uint64_t size; /* without the trailer */
+};
+
+struct table {
+    struct direct_file *file;
+    uint8_t checksum_type;
+    const uint64_t *last_sequence; /* NULL: not known */
+    struct handle metaindex;
+    struct handle index;
+};
+
+static uint64_t read_varint(struct reader *in)
+{
+    uint64_t value = 0;
+    for (unsigned shift = 0; shift < 64; shift += 7) {
+        uint8_t byte = read_u8(in);
+        value |= (uint64_t)(byte & 0x7f) << shift;
+        if (byte < 0x80) {
+            return value;
+        }
+    }
+    in->failed = true;
+    return 0;
+}
+
+static struct handle read_handle(struct reader *in)
+{
+    uint64_t offset = read_varint(in);
+    return (struct handle){offset, read_varint(in)};
+}
+
+static bool read_footer(struct table *table)
+{
+    struct direct_file *file = table->file;
+    struct bytes footer;
+    uint64_t offset = file->size > FOOTER_BYTES ? file->size - FOOTER_BYTES : 0;
+    if (!direct_file_read(file, offset, FOOTER_BYTES, &footer)) {
+        return false;
+    }
+    struct reader in = reader_of(footer);
+    table->checksum_type = read_u8(&in);
+    struct reader handles = reader_of(read_raw(&in, HANDLES_BYTES));
+    uint32_t version = read_u32(&in);
+    if (read_u64(&in) != MAGIC) {
+        return direct_file_damaged(file, "bad table magic number");
+    }
+    if (version != FORMAT_VERSION) {
+        return direct_file_damaged(file, "the footer names table format %" PRIu32 " instead of %u",
+                                   version, FORMAT_VERSION);
+    }
+    table->metaindex = read_handle(&handles);
+    table->index = read_handle(&handles);
+    bool is_valid = !handles.failed && (table->checksum_type == CHECKSUM_CRC32C ||
+                                        table->checksum_type == CHECKSUM_XXH3);
+    while (reader_left(&handles) > 0) {
+        is_valid = read_u8(&handles) == 0 && is_valid;
+    }
+    return is_valid || direct_file_damaged(file, "invalid footer at offset %" PRIu64, offset);
+}
+
+/* ---- blocks ---- */
+
+/* `block` includes its trailer, as in the functions below. */
+static struct bytes contents_of(struct bytes block)
+{
+    return bytes_of(block.data, block.len - TRAILER_BYTES);
+}
+
+static uint8_t compression_of(struct bytes block)
+{
+    return block.data[block.len - TRAILER_BYTES];
+}
+
+static bool verify_checksum(const struct table *table, struct handle handle, struct bytes block)
+{
+    struct bytes contents = contents_of(block);
+    struct reader trailer = reader_of(bytes_of(contents.data + contents.len + 1, 4));
+    uint32_t stored = read_u32(&trailer);
+    uint32_t computed = table->checksum_type == CHECKSUM_XXH3
+                            ? (uint32_t)hash64_of(contents) ^ (compression_of(block) * 0x6b9083d9U)
+                            : rocksdb_masked_crc(crc32c(0, contents.data, contents.len + 1));
+    return stored == computed ||
+           direct_file_damaged(table->file,
+                               "block checksum mismatch: stored = %" PRIu32 ", computed = %" PRIu32
+                               ", offset %" PRIu64 ", size %" PRIu64,
+                               stored, computed, handle.offset, handle.size);
+}
+
+static bool read_block(const struct table *table, struct handle handle, struct bytes *block)
+{
+    uint64_t len = handle.size < table->file->size ? handle.size + TRAILER_BYTES : handle.size;
+    return direct_file_read(table->file, handle.offset, len, block);
+}
+
+static bool check_block(const struct table *table, struct handle handle, struct bytes *block)
+{
+    return read_block(table, handle, block) && verify_checksum(table, handle, *block);
+}
+
+/* A block with a valid checksum is as RocksDB wrote it, so a layout that we cannot parse is not
+ * damage. */
+static bool fail_layout(const struct table *table)
+{
+    return direct_file_unchecked(table->file, "a block has a layout that this release cannot read");
+}
+
+/* Checks a block and copies its uncompressed contents. */
+static bool load_block(const struct table *table, struct handle handle, struct buffer *out)
+{
+    struct bytes block;
+    if (!check_block(table, handle, &block)) {
+        return false;
+    }
+    if (compression_of(block) == COMPRESSION_NONE) {
+        buffer_append_bytes(out, contents_of(block));
+        return true;
+    }
+    struct reader in = reader_of(contents_of(block));
+    uint64_t len = read_varint(&in);
+    if (compression_of(block) != COMPRESSION_LZ4 || in.failed || len > MAX_INDEX_BYTES ||
+        LZ4_decompress_safe((const char *)in.next, (char *)buffer_reserve(out, (size_t)len),
+                            (int)reader_left(&in), (int)len) != (int)len) {
+        return fail_layout(table);
+    }
+    out->len = (size_t)len;
+    return true;
+}
+
+/* The entries of a block: everything before the array of restart points and its length. */
+static struct reader entries_of(struct bytes contents)
+{
+    struct reader none = {.failed = true};
+    if (contents.len < 4) {
+        return none;
+    }
+    struct reader count = reader_of(bytes_of(contents.data + contents.len - 4, 4));
+    uint64_t restarts_bytes = 4 * ((uint64_t)read_u32(&count) + 1);
+    return restarts_bytes <= contents.len
+               ? reader_of(bytes_of(contents.data, contents.len - (size_t)restarts_bytes))
+               : none;
+}
+
+/* Reads an entry of a meta block. `key` holds the previous key, whose prefix it may share. */
+static bool next_entry(struct reader *in, struct buffer *key, struct bytes *value)
+{
+    if (reader_left(in) == 0) {
+        return false;
+    }
+    uint64_t shared = read_varint(in);
+    uint64_t unshared = read_varint(in);
+    uint64_t value_len = read_varint(in);
+    struct bytes suffix = read_raw(in, (size_t)unshared);
+    *value = read_raw(in, (size_t)value_len);
+    in->failed = in->failed || shared > key->len;
+    if (!in->failed) {
+        key->len = (size_t)shared;
+        buffer_append_bytes(key, suffix);
+    }
+    return !in->failed;
+}
+
+/* ---- meta blocks ---- */
+
+/* When RocksDB ingests a file, it overwrites one property in place without updating the checksum.
+ * The checksum covers the original value, zero. RocksDB refuses to open the table unless the value
+ * is zero or the table's sequence number. */
+static bool check_properties(const struct table *table, struct handle handle)
+{
+    struct bytes block;
+    if (!read_block(table, handle, &block)) {
+        return false;
+    }
+    struct buffer copy = {0};
+    struct buffer key = {0};
+    struct bytes value;
+    uint64_t sequence = 0;
+    buffer_append_bytes(&copy, block);
+    struct reader in = entries_of(contents_of(block));
+    while (next_entry(&in, &key, &value)) {
+        if (bytes_equal(buffer_bytes(&key), bytes_of_string(GLOBAL_SEQNO_KEY))) {
+            struct reader number = reader_of(value);
+            sequence = read_u64(&number);
+            memset(copy.data + (value.data - block.data), 0, value.len);
+        }
+    }
+    bool is_sound = verify_checksum(table, handle, buffer_bytes(&copy));
+    buffer_free(&key);
+    buffer_free(&copy);
+    if (is_sound && sequence != 0 && table->last_sequence != NULL &&
+        sequence != *table->last_sequence) {
+        return direct_file_damaged(table->file,
+                                   "its sequence number is %" PRIu64 " instead of %" PRIu64,
+                                   sequence, *table->last_sequence);
+    }
+    return is_sound;
+}
+
+static bool check_meta_blocks(const struct table *table)
+{
+    struct buffer metaindex = {0};
+    struct buffer key = {0};
+    struct bytes value;
+    struct bytes block;
+    bool is_sound = load_block(table, table->metaindex, &metaindex);
+    struct reader in = entries_of(buffer_bytes(&metaindex));
+    while (is_sound && next_entry(&in, &key, &value)) {
+        struct reader encoded = reader_of(value);
+        struct handle handle = read_handle(&encoded);
+        if (encoded.failed) {
+            is_sound = fail_layout(table);
+        } else if (bytes_equal(buffer_bytes(&key), bytes_of_string(PROPERTIES_KEY))) {
+            is_sound = check_properties(table, handle);
+        } else {
+            is_sound = check_block(table, handle, &block);
+        }
+    }
+    is_sound = is_sound && (!in.failed || fail_layout(table));
+    buffer_free(&key);
+    buffer_free(&metaindex);
+    return is_sound;
+}
+
+/* ---- data blocks ---- */
+
+/* Checks the blocks that begin in [*offset, end). Every entry of the index is a restart point: it
+ * has a whole key and a whole handle. */
+static bool check_data_blocks(const struct table *table, struct bytes index, uint64_t *offset,
+                              uint64_t end)
+{
+    struct reader in = entries_of(index);
+    struct bytes block;
+    while (reader_left(&in) > 0) {
+        uint64_t shared = read_varint(&in);
+        read_raw(&in, (size_t)read_varint(&in));
+        struct handle handle = read_handle(&in);
+        if (in.failed || shared != 0) {
+            return fail_layout(table);
+        }
+        if (handle.offset >= end) {
+            *offset = handle.offset;
+            return true;
+        }
+        if (handle.offset >= *offset && !check_block(table, handle, &block)) {
+            return false;
+        }
+    }
+    *offset = table->file->size;
+    return !in.failed || fail_layout(table);
+}
+
+bool check_table(struct direct_file *file, struct file_check *check, uint64_t max_bytes)
+{
+    struct table table = {.file = file,
+                          .last_sequence = check->has_last_sequence ? &check->last_sequence : NULL};
+    struct buffer index = {0};
+    bool is_sound = read_footer(&table) && load_block(&table, table.index, &index) &&
+                    (check->offset > 0 || check_meta_blocks(&table));
+    if (is_sound) {
+        uint64_t min_bytes = DATA_PER_INDEX_BYTE * table.index.size;
+        uint64_t end = check->offset + (max_bytes > min_bytes ? max_bytes : min_bytes);
+        is_sound = check_data_blocks(&table, buffer_bytes(&index), &check->offset, end);
+    }
+    buffer_free(&index);
+    return is_sound;
+}
