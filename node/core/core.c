@@ -14,6 +14,7 @@
 #include "core.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <string.h>
 
 #include "base/planted.h"
@@ -212,6 +213,9 @@ bool core_receive(struct core *core, uint64_t peer_id, struct peer_message *mess
         return core_checked(core, true, error);
     }
     contacts_note(&core->contacts, peer_id, now);
+    if (message->type == PEER_APPEND_ENTRIES_RESULT) {
+        contacts_note_disk(&core->contacts, peer_id, message->append_entries_result.capacity);
+    }
     if (message->type == PEER_CHECKPOINT_ASK || message->type == PEER_CHECKPOINT_PART) {
         if (core_is_working(core) && message->type == PEER_CHECKPOINT_ASK) {
             snapshots_answer(core->snapshots, peer_id, message);
@@ -378,6 +382,16 @@ static uint64_t successor(const struct core *core)
         matches[i] = replica_match_index(core->replica, members[i].id);
     }
     return contacts_successor(&core->contacts, &view, matches);
+}
+
+bool core_successor_has_room(const struct core *core, uint64_t to, struct error *why)
+{
+    uint64_t id = to != 0 ? to : successor(core);
+    return contacts_disk(&core->contacts, id) != PEER_DISK_LOW ||
+           error_set(why,
+                     "node %" PRIu64 " has less free disk space than its reserve, and as the "
+                     "leader it would refuse all commands; free some space there first",
+                     id);
 }
 
 bool core_transfer_leadership(struct core *core, uint64_t to, bool *accepted, struct error *why,

@@ -76,6 +76,10 @@ struct core_env {
     bool (*open_state)(void *context, const char *path, struct state_store *state, bool *is_foreign,
                        struct error *error);
 
+    /* Reads the files of a state that is not open from the disk and verifies their checksums; in
+     * the pool. Fails with ERROR_DAMAGED, or with another kind if it cannot tell. May be NULL. */
+    bool (*check_state)(void *context, const char *path, struct error *error);
+
     /* Runs work->run in the pool, then work->done on the loop's thread; several at a time. False:
      * it can't. */
     bool (*run_in_pool)(void *context, struct pool_work *work, struct error *error);
@@ -264,6 +268,10 @@ bool core_change_members(struct core *core, const struct replica_change *change,
  * that are heard from, if any is. */
 bool core_transfer_leadership(struct core *core, uint64_t to, bool *accepted, struct error *why,
                               struct error *error);
+
+/* False, with the reason, if the node to which core_transfer_leadership would transfer has reported
+ * a low disk. A leader that cannot go on transfers regardless; an operator's request is refused. */
+bool core_successor_has_room(const struct core *core, uint64_t to, struct error *why);
 
 bool core_leads(const struct core *core);
 /* The state is damaged and cannot be used: nothing is applied or read until it is replaced. It may

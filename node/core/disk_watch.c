@@ -128,8 +128,22 @@ static size_t voters_after(const struct core *core, const struct contacts_view *
     return count;
 }
 
+static size_t voters_with_room(const struct core *core, const struct contacts_view *view,
+                               uint64_t *ids)
+{
+    size_t heard = voters_after(core, view, core->config.id, ids);
+    size_t count = 0;
+    for (size_t i = 0; i < heard; i++) {
+        if (contacts_disk(&core->contacts, ids[i]) == PEER_DISK_ENOUGH) {
+            ids[count++] = ids[i];
+        }
+    }
+    return count;
+}
+
 /* Whom to ask: once in DISK_HANDOVER_MS all of them; in between who comes after the last one that
- * was asked, if that one has not taken over, or is gone. */
+ * was asked, if that one has not taken over, or is gone. If it did take over and this node leads
+ * again, those that report enough space. */
 static size_t successors(const struct disk_watch *watch, uint64_t *ids)
 {
     const struct core *core = watch->core;
@@ -141,7 +155,11 @@ static size_t successors(const struct disk_watch *watch, uint64_t *ids)
     }
     bool was_in_vain = watch->handed_over_term == core->term ||
                        !contacts_is_heard(&core->contacts, &view, watch->handed_to);
-    return was_in_vain ? voters_after(core, &view, watch->handed_to, ids) : 0;
+    if (was_in_vain) {
+        return voters_after(core, &view, watch->handed_to, ids);
+    }
+    /* Reports from this node's previous term are stale until its barrier has made the round. */
+    return core_leads_by_latest(core) ? voters_with_room(core, &view, ids) : 0;
 }
 
 static void hand_over(struct disk_watch *watch)
@@ -207,6 +225,14 @@ bool disk_watch_free_bytes(const struct disk_watch *watch, uint64_t *free_bytes)
 bool disk_watch_is_low(const struct disk_watch *watch)
 {
     return watch->is_low;
+}
+
+enum peer_disk disk_watch_report(const struct disk_watch *watch)
+{
+    if (!watch->is_known) {
+        return PEER_DISK_UNKNOWN;
+    }
+    return watch->is_low ? PEER_DISK_LOW : PEER_DISK_ENOUGH;
 }
 
 bool disk_watch_refuses(const struct disk_watch *watch, struct error *why)

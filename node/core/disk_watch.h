@@ -6,11 +6,12 @@
  * disk_reserve_bytes,
  *   - the leader refuses commands, all of them: each makes the log and the state grow. Reads go on,
  *     and so do the entries that the cluster needs itself (barriers, expiry, members);
- *   - the leader hands over, for another node may have room. None tells another how much it has, so
+ *   - the leader hands over, for another node may have room. Earlier releases do not report it, so
  *     the hand-over goes to the voter with the next id that is heard from: once round it has met
  *     each that has room. One that was handed the leadership and has no room either hands it on.
  *     Where the one that was asked does not take over, or dies, the next is asked. Each node goes
  *     round at most once in DISK_HANDOVER_MS, so that a cluster without any room is quiet;
+ *     between rounds it transfers only to a voter that reports enough space;
  *   - a follower goes on: it must follow, or it would stop the cluster for want of a majority;
  *   - a snapshot is due at once (disk_watch_is_low, in snapshots.c): trimming the log makes room.
  * Commands are taken again at an eighth more than the reserve, so that it does not flap.
@@ -25,6 +26,7 @@
 #include <stdint.h>
 
 #include "base/error.h"
+#include "core/membership/contacts.h"
 
 struct core;
 struct disk_watch;
@@ -40,6 +42,8 @@ void disk_watch_upkeep(struct disk_watch *watch);
 bool disk_watch_free_bytes(const struct disk_watch *watch, uint64_t *free_bytes);
 /* Below the reserve, and not well above it since. */
 bool disk_watch_is_low(const struct disk_watch *watch);
+/* What this node reports to its leader. */
+enum peer_disk disk_watch_report(const struct disk_watch *watch);
 /* Must a command be refused, if this node leads? And why. */
 bool disk_watch_refuses(const struct disk_watch *watch, struct error *why);
 

@@ -68,6 +68,12 @@ static void replica_send_to(void *context, uint64_t peer_id, const struct peer_m
         core->env.send(core->env.context, peer_id, &with_time);
         return;
     }
+    if (message->type == PEER_APPEND_ENTRIES_RESULT) {
+        struct peer_message with_disk = *message;
+        with_disk.append_entries_result.capacity = disk_watch_report(core->disk_watch);
+        core->env.send(core->env.context, peer_id, &with_disk);
+        return;
+    }
     core->env.send(core->env.context, peer_id, message);
 }
 

@@ -382,6 +382,10 @@ void cluster_change_leader(struct node *node, struct rpc_call *call, uint64_t to
         confirm(change);
         return;
     }
+    if (!core_successor_has_room(&node->core, to, &why)) {
+        end_failed(change, RPC_FAILED_PRECONDITION, why.text);
+        return;
+    }
     node_must("replication", core_transfer_leadership(&node->core, to, &accepted, &why, &error),
               &error);
     if (!accepted) {

@@ -20,6 +20,27 @@ void contacts_note(struct contacts *contacts, uint64_t peer_id, uint64_t now_ms)
     size_t place = contacts->count < LIMIT_PEERS_KNOWN ? contacts->count++ : oldest;
     contacts->items[place].peer_id = peer_id;
     contacts->items[place].heard_ms = now_ms;
+    contacts->items[place].disk = PEER_DISK_UNKNOWN;
+}
+
+void contacts_note_disk(struct contacts *contacts, uint64_t peer_id, uint32_t reported)
+{
+    for (size_t i = 0; i < contacts->count; i++) {
+        if (contacts->items[i].peer_id == peer_id) {
+            contacts->items[i].disk =
+                reported <= PEER_DISK_ENOUGH ? (enum peer_disk)reported : PEER_DISK_UNKNOWN;
+        }
+    }
+}
+
+enum peer_disk contacts_disk(const struct contacts *contacts, uint64_t peer_id)
+{
+    for (size_t i = 0; i < contacts->count; i++) {
+        if (contacts->items[i].peer_id == peer_id) {
+            return contacts->items[i].disk;
+        }
+    }
+    return PEER_DISK_UNKNOWN;
 }
 
 bool contacts_age_ms(const struct contacts *contacts, uint64_t peer_id, uint64_t now_ms,
@@ -94,11 +115,14 @@ uint64_t contacts_successor(const struct contacts *contacts, const struct contac
 {
     uint64_t best = 0;
     uint64_t best_match = 0;
+    bool is_best_low = false;
     for (size_t i = 0; i < view->member_count; i++) {
         const struct replica_member *member = &view->members[i];
+        bool is_low = contacts_disk(contacts, member->id) == PEER_DISK_LOW;
+        bool is_better = is_low != is_best_low ? !is_low : matches[i] > best_match;
         if (member->role == REPLICA_VOTER && member->id != view->self_id &&
-            contacts_is_heard(contacts, view, member->id) &&
-            (best == 0 || matches[i] > best_match)) {
+            contacts_is_heard(contacts, view, member->id) && (best == 0 || is_better)) {
+            is_best_low = is_low;
             best = member->id;
             best_match = matches[i];
         }

@@ -14,16 +14,29 @@
 #include "base/limits.h"
 #include "raft/replica.h"
 
+/* What a follower reports about its disk, in the `capacity` field of each AppendEntries result.
+ * Earlier releases send 0 and ignore the field. */
+enum peer_disk {
+    PEER_DISK_UNKNOWN = 0,
+    PEER_DISK_LOW = 1, /* below its reserve: as the leader it would refuse commands */
+    PEER_DISK_ENOUGH = 2,
+};
+
 /* Zero-initialise. */
 struct contacts {
     struct {
         uint64_t peer_id;
         uint64_t heard_ms;
+        enum peer_disk disk;
     } items[LIMIT_PEERS_KNOWN];
     size_t count;
 };
 
 void contacts_note(struct contacts *contacts, uint64_t peer_id, uint64_t now_ms);
+/* Records a report from a peer that has just been noted. */
+void contacts_note_disk(struct contacts *contacts, uint64_t peer_id, uint32_t reported);
+/* The peer's latest report. Only a leader receives them. */
+enum peer_disk contacts_disk(const struct contacts *contacts, uint64_t peer_id);
 /* Since the peer was last heard from. False: never. */
 bool contacts_age_ms(const struct contacts *contacts, uint64_t peer_id, uint64_t now_ms,
                      uint64_t *age_ms);
@@ -52,7 +65,8 @@ bool contacts_allow_change(const struct contacts *contacts, const struct contact
                            const struct replica_change *change, struct error *why);
 
 /* The best to lead next: of the other voters that are heard from the one that has most of the
- * log; matches[i]: how much members[i] has. 0: none is heard from. */
+ * log, preferring those whose disk is not low. matches[i]: how much members[i] has. 0: none is
+ * heard from. */
 uint64_t contacts_successor(const struct contacts *contacts, const struct contacts_view *view,
                             const uint64_t *matches);
 

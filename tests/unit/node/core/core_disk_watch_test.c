@@ -141,6 +141,30 @@ static void the_next_one_takes_over_from_one_that_dies(void **state)
     world_free(world);
 }
 
+/* An election does not ask about disks, so a node may lead again right after it has stepped down.
+ */
+static void a_low_node_that_leads_again_steps_down_at_once(void **state)
+{
+    (void)state;
+    struct world *world = world_of(3);
+    uint64_t low = world_leader(world);
+    uint64_t next = low % 3 + 1;
+    bool accepted;
+    struct error why;
+    struct error error;
+    set_free(world, low, RESERVE - 1);
+    WORLD_UNTIL(world, 5000, world_leader(world) == next);
+    world_write(world, 10);
+    assert_false(core_successor_has_room(&world->nodes[next].core, low, &why));
+    assert_true(core_successor_has_room(&world->nodes[next].core, 0, &why));
+    uint64_t term = world->nodes[next].core.term;
+    assert_true(core_transfer_leadership(&world->nodes[next].core, low, &accepted, &why, &error));
+    assert_true(accepted);
+    WORLD_UNTIL(world, 5000, world_leader(world) == next && world->nodes[next].core.term > term);
+    world_write(world, 10);
+    world_free(world);
+}
+
 /* Nobody takes over, and everybody has been asked: it is quiet for a minute, and asks again. */
 static void each_voter_is_asked_once_in_a_while(void **state)
 {
@@ -263,6 +287,7 @@ int main(void)
         cmocka_unit_test(a_silent_voter_is_not_asked_to_lead),
         cmocka_unit_test(who_does_not_take_over_is_not_waited_for),
         cmocka_unit_test(the_next_one_takes_over_from_one_that_dies),
+        cmocka_unit_test(a_low_node_that_leads_again_steps_down_at_once),
         cmocka_unit_test(each_voter_is_asked_once_in_a_while),
         cmocka_unit_test(the_leadership_goes_round_to_who_has_room),
         cmocka_unit_test(nobody_has_room),
