@@ -24,9 +24,9 @@ static void audit_run_done(struct pool_work *work)
     struct core *core = audit->core;
     core->applier.state.ops->view_close(audit->view);
     core->is_auditing = false;
-    /* A state that can't be read can't be gone on with either. */
-    if (!audit->ok && !atomic_load(&core->audits_stopped)) {
-        core_fail(core, &audit->error);
+    /* Looking for damage never ends the node: any other error only fails the audit. */
+    if (!audit->ok && audit->error.kind == ERROR_DAMAGED) {
+        damage_or_fail(core, DAMAGE_BY_SCAN, &audit->error);
     }
     audit->ended(audit);
     core_work_ended(core); /* which may close the core */

@@ -330,6 +330,9 @@ bool checkpoint_reader_read(struct checkpoint_reader *reader, size_t file, uint6
         read =
             error_set(error, "%s is shorter than the %" PRIu64 " bytes it had", path, entry->size);
     }
+    if (!read && reader->file != NULL) {
+        error->kind = ERROR_DAMAGED; /* an unreadable sector, or a truncated file */
+    }
     out->len += read ? wanted : 0;
     free(path);
     return read;

@@ -274,8 +274,8 @@ class Snapshots(harness.TestCase):
         wait_tidy(cluster.nodes)
 
     def test_a_damaged_file_on_the_way(self):
-        """A byte of a checkpoint changes on the leader's disk while it is fetched. Its own state is made of it: it stops and says so. Nobody
-        installs it, and the other one serves."""
+        """A byte of a checkpoint changes on the leader's disk while it is fetched. Its own state is made of it: it reports the damage and keeps
+        running. Nobody installs it."""
         cluster, behind = self.with_one_behind(*SLOWLY)
         behind.start()
         fetching = wait_fetching(cluster, behind, 1)
@@ -289,9 +289,9 @@ class Snapshots(harness.TestCase):
             byte = file.read(1)
             file.seek(-1, 1)
             file.write(bytes([byte[0] ^ 1]))
-        self.assertNotEqual(leader.wait_exit(60), 0)
-        last = leader.log_events()[-1]
-        self.assertIn(f"{files[-1].name} is damaged", str(last))
+        message = f"{files[-1].name} is damaged"
+        wait_until(lambda: message in str(leader.log_events("damage")), "the sender does not report its damage", 60)
+        self.assertEqual(leader.terminate(), 0)
         wait_until(lambda: behind.status() and behind.status().snapshot_index > behind.last_before, lambda: f"not fed: {cluster.describe()}", 60)
         self.was_fed(behind)
         wait_until(behind.serving, lambda: f"it does not serve: {cluster.describe()}", 30)

@@ -110,7 +110,7 @@ static bool start_work(struct backups *backups, enum backups_phase phase,
     return true;
 }
 
-/* Tells who waits; a disk that has failed ends the node. */
+/* Answers the caller. Damage is reported; any other failure of the disk ends the node. */
 static void end_work(struct backups *backups, enum backups_phase phase)
 {
     struct core *core = backups->core;
@@ -119,7 +119,7 @@ static void end_work(struct backups *backups, enum backups_phase phase)
     backups->wait = NULL;
     backups->asked_ms = core_now_ms(core);
     if (!backups->ok) {
-        core_fail(core, &backups->error);
+        damage_or_fail(core, DAMAGE_BY_SCAN, &backups->error);
     }
     if (wait != NULL) {
         wait->ok = backups->ok;
@@ -186,6 +186,11 @@ static bool may_begin(const struct backups *backups, struct error *why)
                          "another backup is being copied from this node, or was until less than "
                          "%" PRIu64 " s ago: ask another node, or again then",
                          core->config.checkpoint_kept_ms / 1000);
+    }
+    const struct damage *damage = damage_find(core, DAMAGE_STATE);
+    if (damage != NULL) {
+        return error_set(why, "the state of this node is damaged; ask another node: %s",
+                         damage->message);
     }
     if (disk_watch_is_low(core->disk_watch)) {
         return error_set(why, "the disk of this node is nearly full: ask another node");

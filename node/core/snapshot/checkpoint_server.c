@@ -10,6 +10,7 @@
 #include "checkpoint_server.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdlib.h>
 
 #include "core/core.h"
@@ -20,6 +21,7 @@ void checkpoint_server_offer(struct checkpoint_server *server, char *path, uint6
     assert(server->path == NULL);
     server->path = path;
     server->index = index;
+    server->is_checked = false;
     server->list = *list;
     *list = (struct checkpoint_list){0};
     buffer_clear(&server->encoded);
@@ -107,10 +109,9 @@ static bool check_sum(struct checkpoint_reading *reading)
     reading->sum = crc32c(reading->sum, reading->data.data, reading->data.len);
     reading->sum_offset += reading->data.len;
     return reading->sum_offset < file->size || reading->sum == file->crc ||
-           error_set(&reading->error,
-                     "%s/%s is damaged: it has changed since the snapshot was taken, and this "
-                     "node's state shares its bytes; " ADVICE_STATE_LOST,
-                     server->path, file->name);
+           error_refuse(&reading->error, ERROR_DAMAGED,
+                        "%s/%s is damaged: it has changed since the snapshot was taken",
+                        server->path, file->name);
 }
 
 static void read_part(struct pool_work *work)
@@ -129,7 +130,7 @@ static void read_part_done(struct pool_work *work)
     reading->is_busy = false;
     if (!reading->ok) {
         buffer_free(&reading->data);
-        core_fail(core, &reading->error);
+        damage_or_fail(core, DAMAGE_BY_SCAN, &reading->error);
     } else if (core_is_working(core)) {
         const struct peer_message ask = {
             .type = PEER_CHECKPOINT_ASK,
@@ -186,6 +187,46 @@ static void begin_reading(struct checkpoint_server *server, uint64_t peer_id,
     reading->is_busy = core_work_start(server->core, &reading->work, &ignored);
 }
 
+static void check_files(struct pool_work *work)
+{
+    struct checkpoint_reading *reading = (struct checkpoint_reading *)work;
+    const struct core_env *env = &reading->server->core->env;
+    reading->ok = env->check_state(env->context, reading->server->path, &reading->error);
+}
+
+static void check_files_done(struct pool_work *work)
+{
+    struct checkpoint_reading *reading = (struct checkpoint_reading *)work;
+    struct core *core = reading->server->core;
+    reading->is_busy = false;
+    if (reading->ok) {
+        error_set(&reading->error,
+                  "node %" PRIu64 " rejected this node's snapshot as damaged, but the files are "
+                  "sound here; check the disk of that node",
+                  reading->peer_id);
+    }
+    if (!reading->ok && reading->error.kind == ERROR_DAMAGED) {
+        damage_or_fail(core, DAMAGE_BY_SCAN, &reading->error);
+    } else {
+        core->env.warn(core->env.context, "snapshot", reading->error.text);
+    }
+    core_work_ended(core);
+}
+
+static void take_notice(struct checkpoint_server *server, uint64_t peer_id)
+{
+    if (server->is_checked || server->is_held || server->core->env.check_state == NULL) {
+        return;
+    }
+    struct checkpoint_reading *reading = find_reading(server, peer_id);
+    if (reading != NULL) {
+        struct error ignored; /* the notice is repeated */
+        reading->work = (struct pool_work){check_files, check_files_done};
+        reading->is_busy = core_work_start(server->core, &reading->work, &ignored);
+        server->is_checked = reading->is_busy;
+    }
+}
+
 static bool is_range(const struct checkpoint_server *server, const struct peer_message *ask)
 {
     uint32_t file = ask->checkpoint_ask.file;
@@ -204,6 +245,7 @@ void checkpoint_server_answer(struct checkpoint_server *server, uint64_t peer_id
     }
     server->asked_ms = core_now_ms(server->core);
     if (max_bytes == 0) {
+        take_notice(server, peer_id);
         return;
     }
     if (ask->checkpoint_ask.file == 0) {

@@ -8,9 +8,13 @@
  * Bounds: one part at a time is read for each node that asks, LIMIT_CHECKPOINT_READERS at once; a
  * question beyond that is dropped, and comes again. How fast parts leave is its
  * owner's to say (core_env.send_bulk).
- * Threads: the loop's; files are read in the pool. Errors: a file that can't be read, or that is
- * not any more what the list says, ends the process (core_fail): our own state is made of it. What
- * others ask for is judged.
+ *
+ * A request for no bytes is a receiver's notice that the checkpoint is damaged; earlier releases
+ * ignore it. The node then checks the files itself, and reports only damage that it confirms.
+ *
+ * Threads: the loop's; files are read in the pool. Errors: the checkpoint shares its files with the
+ * state, so a file that cannot be read or has changed is reported as damage (repair/damage.h).
+ * Requests from peers are validated.
  */
 #ifndef NODE_CORE_CHECKPOINT_SERVER_H
 #define NODE_CORE_CHECKPOINT_SERVER_H
@@ -53,6 +57,7 @@ struct checkpoint_server {
     struct buffer encoded; /* the list as it travels */
     uint64_t asked_ms;     /* when anybody last wanted it */
     bool is_held;          /* nothing is read any more */
+    bool is_checked;       /* after a notice; once for each checkpoint */
     struct checkpoint_reading readings[LIMIT_CHECKPOINT_READERS];
 };
 

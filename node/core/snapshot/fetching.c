@@ -197,12 +197,30 @@ static void ask_anew(struct fetching *fetching, enum fetching_phase phase, uint3
     ask(fetching);
 }
 
+/* A request for no bytes tells the sender that its checkpoint is damaged (checkpoint_server.h). */
+static void notify_sender(const struct fetching *fetching)
+{
+    const struct core *core = fetching->core;
+    const struct peer_message notice = {
+        .type = PEER_CHECKPOINT_ASK,
+        .checkpoint_ask = {.checkpoint = fetching->offer.checkpoint},
+    };
+    core->env.send_bulk(core->env.context, fetching->offer.peer_id, &notice);
+}
+
 static void begin(struct fetching *fetching)
 {
     fetching_forget(fetching);
     fetching->offer = fetching->next;
     fetching->next.peer_id = 0;
     fetching->begun_ms = core_now_ms(fetching->core);
+    if (fetching->begun_ms < fetching->damaged_until_ms &&
+        hash128_equal(fetching->offer.checkpoint, fetching->damaged)) {
+        notify_sender(fetching); /* the first notice may have been lost */
+        fetching->phase = FETCHING_WAITING;
+        fetching->asked_ms = fetching->begun_ms;
+        return;
+    }
     fetching->wrong = 0;
     fetching->bytes = 0;
     fetching->total_bytes = 0;
@@ -262,17 +280,32 @@ static bool goes_on(struct fetching *fetching)
 
 /* ---- checking ---- */
 
+/* The checksums of the transfer only prove that the files arrived as the sender's disk has them. */
+static bool has_sound_files(struct fetching *fetching)
+{
+    const struct core_env *env = &fetching->core->env;
+    if (env->check_state == NULL ||
+        env->check_state(env->context, fetching->path, &fetching->error)) {
+        return true;
+    }
+    fetching->is_damaged = fetching->error.kind == ERROR_DAMAGED;
+    fetching->is_foreign = !fetching->is_damaged;
+    return false;
+}
+
 static void check(struct pool_work *work)
 {
     struct fetching *fetching = (struct fetching *)work;
     struct core *core = fetching->core;
     bool is_opened = false;
     fetching->is_foreign = false;
-    if (checkpoint_receiver_finish(fetching->receiver, &fetching->error)) {
+    fetching->is_damaged = false;
+    if (checkpoint_receiver_finish(fetching->receiver, &fetching->error) &&
+        has_sound_files(fetching)) {
         is_opened = core->env.open_state(core->env.context, fetching->path, &fetching->state,
                                          &fetching->is_foreign, &fetching->error);
     }
-    fetching->ok = is_opened || fetching->is_foreign;
+    fetching->ok = is_opened || fetching->is_foreign || fetching->is_damaged;
     if (!is_opened) {
         error_wrap(&fetching->error, "the state at entry %" PRIu64 " from node %" PRIu64,
                    fetching->offer.snapshot.index, fetching->offer.peer_id);
@@ -295,11 +328,33 @@ static void refuse_foreign(struct fetching *fetching)
     fetching_drop_staged(fetching);
 }
 
+/* Only this checkpoint is refused: any other offer is fetched at once. */
+static void refuse_damaged(struct fetching *fetching)
+{
+    struct core *core = fetching->core;
+    struct error message;
+    error_set(&message,
+              "%s; the snapshot was discarded and its sender notified; if that node keeps "
+              "offering it, transfer leadership to another node",
+              fetching->error.text);
+    core->env.warn(core->env.context, "snapshot", message.text);
+    notify_sender(fetching);
+    fetching->damaged = fetching->offer.checkpoint;
+    fetching->damaged_until_ms = core_now_ms(core) + core->config.staging_kept_ms;
+    replica_snapshot_forget(core->replica);
+    fetching_drop_staged(fetching);
+}
+
 static void check_done(struct pool_work *work)
 {
     struct fetching *fetching = (struct fetching *)work;
     struct core *core = fetching->core;
     if (!goes_on(fetching)) {
+        core_work_ended(core);
+        return;
+    }
+    if (fetching->is_damaged) {
+        refuse_damaged(fetching);
         core_work_ended(core);
         return;
     }

@@ -19,6 +19,9 @@
  * removed, and no other one fetched for STAGING_KEPT_MS. Our own disk ends the process (core_fail).
  * A crash before the manifest names the new generation leaves the old one, after it the new one.
  *
+ * Before it is opened, the state's own checksums are verified (core_env.check_state). A damaged
+ * state is discarded and its sender is notified.
+ *
  * Threads: the loop's. Bounds: one fetch, one part under way.
  */
 #ifndef NODE_CORE_FETCHING_H

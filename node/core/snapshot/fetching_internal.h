@@ -50,13 +50,16 @@ struct fetching {
     bool is_left;           /* something may lie there, since left_ms */
     uint64_t left_ms;
     struct checkpoint_receiver *receiver;
-    struct state_store state; /* opened there; ops NULL: not */
-    uint64_t held_until_ms;   /* no other one is fetched before */
+    struct state_store state;  /* opened there; ops NULL: not */
+    uint64_t held_until_ms;    /* no other one is fetched before */
+    struct hash128 damaged;    /* a checkpoint that failed its check, */
+    uint64_t damaged_until_ms; /* and is not fetched again before this time */
 
     /* In the pool, or on its way there. */
     bool is_refused;
     bool ok;
     bool is_foreign; /* it can't be opened, and our disk is not to blame */
+    bool is_damaged; /* a file has a wrong checksum */
     struct error error;
     struct entry *part;
     enum checkpoint_taken taken;
