@@ -33,9 +33,9 @@
 #define TURN_MOST_MS 50
 /* Threads of the pool: one for each work that may be there at once, for an entry must not wait
  * behind an audit. The core has an entry, an audit, a snapshot, a backup, a fetch, a look at the
- * disk, LIMIT_CHECKPOINT_READERS and LIMIT_VIEW_READS; rpc has LIMIT_POOL_WORKS. Names are looked
- * up by those that are free. */
-#define POOL_THREADS "14"
+ * disk, LIMIT_CHECKPOINT_READERS and LIMIT_VIEW_READS; rpc has LIMIT_POOL_WORKS; the scrubber and
+ * Verify have a disk scan each. Names are looked up by those that are free. */
+#define POOL_THREADS "16"
 
 static uint64_t monotonic_ms(void)
 {
@@ -134,6 +134,14 @@ static bool env_open_state(void *context, const char *path, struct state_store *
     }
     *state = state_db_interface(db);
     return true;
+}
+
+static bool env_check_state(void *context, const char *path, struct error *error)
+{
+    (void)context;
+    enum check_result result = file_check_state(path, error);
+    error->kind = result == CHECK_DAMAGED ? ERROR_DAMAGED : ERROR_OTHER;
+    return result == CHECK_SOUND;
 }
 
 static void env_warn(void *context, const char *what, const char *words)
@@ -406,6 +414,8 @@ static void on_upkeep(uv_timer_t *timer)
     node_must("replication", core_upkeep(&node->core, &error), &error);
     peers_follow(node);
     snapshot_service_log(node);
+    scrubber_upkeep(&node->scrubber, node->options->scrub_interval_ms,
+                    node->options->scrub_rate_bytes);
     watch_service_upkeep(node);
     hot_skus_upkeep(admission_hot_skus(node->admission), monotonic_ms());
     certificates_look(&node->certificates, monotonic_ms());
@@ -504,6 +514,7 @@ static bool open_core(struct node *node, struct error *error)
         .write_log = env_write_log,
         .applies_later = env_applies_later,
         .open_state = env_open_state,
+        .check_state = env_check_state,
         .run_in_pool = env_run_in_pool,
         .role_changed = env_role_changed,
         .warn = env_warn,
@@ -569,6 +580,7 @@ bool node_start(struct node *node, uv_loop_t *loop, const struct node_options *o
         !open_core(node, error) || !open_network(node, error) || !start_core(node, error)) {
         return false; /* the process ends: its descriptors and its lock go with it */
     }
+    scrubber_open(&node->scrubber, &node->core);
     uv_timer_init(loop, &node->replica_timer);
     uv_timer_init(loop, &node->upkeep_timer);
     uv_check_init(loop, &node->turn);
@@ -603,6 +615,7 @@ static void part_closed(void *context)
     uint64_t term = node->core.term;
     /* If not, nothing is lost, the log has it; but somebody should look at the disk. */
     node_must("state", core_close(&node->core, &error), &error);
+    scrubber_close(&node->scrubber);
     metrics_close(node);
     access_close(&node->access);
     call_limits_free(node->call_limits);

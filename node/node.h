@@ -25,6 +25,7 @@
 #include "requests/decode_arena.h"
 #include "requests/forwarder.h"
 #include "rpc/server.h"
+#include "scrub/scrubber.h"
 #include "services/backup_service.h"
 #include "services/cluster_change.h"
 #include "services/pages.h"
@@ -61,6 +62,8 @@ struct node {
     struct transport *transport;
     struct bulk_sender bulk_sender;
     struct backup_service backup;
+    struct scrubber scrubber;
+    bool is_verifying; /* a Verify call is being served */
     struct certificates certificates;
     struct rpc_server *server;
     struct forwarder *forwarder;

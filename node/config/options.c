@@ -92,6 +92,8 @@ static bool take_snapshots(struct node_options *options, const struct told *told
         !take_number(told, OPTION_SNAPSHOT_LOG_BYTES, &options->snapshot_log_bytes, error) ||
         !take_number(told, OPTION_HELD_LOG_BYTES, &options->held_log_bytes, error) ||
         !take_number(told, OPTION_LOG_SEGMENT_BYTES, &options->log_segment_bytes, error) ||
+        !take_number(told, OPTION_SCRUB_INTERVAL, &options->scrub_interval_ms, error) ||
+        !take_number(told, OPTION_SCRUB_RATE, &options->scrub_rate_bytes, error) ||
         !take_number(told, OPTION_SNAPSHOT_RATE, &options->snapshot_rate_bytes, error)) {
         return false;
     }

@@ -63,6 +63,8 @@ struct node_options {
     uint64_t held_log_bytes;       /* while another node fetches a state: not before this */
     uint64_t log_segment_bytes;
     uint64_t snapshot_rate_bytes; /* per second; 0: no limit */
+    uint64_t scrub_interval_ms;   /* 0: the scrubber is off */
+    uint64_t scrub_rate_bytes;    /* per second */
     char *trace_to;               /* NULL: no traces */
     double trace_sample;
     struct replica_member members[LIMIT_NODES]; /* parsed from initial_cluster: may be none */

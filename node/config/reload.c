@@ -28,6 +28,8 @@ static void take_over(struct node_options *options, struct node_options *fresh)
     options->snapshot_log_bytes = fresh->snapshot_log_bytes;
     options->held_log_bytes = fresh->held_log_bytes;
     options->snapshot_rate_bytes = fresh->snapshot_rate_bytes;
+    options->scrub_interval_ms = fresh->scrub_interval_ms;
+    options->scrub_rate_bytes = fresh->scrub_rate_bytes;
 }
 
 static void apply(struct node *node, const struct node_options *options)

@@ -13,6 +13,7 @@
 #include "base/backup_layout.h"
 #include "base/hash.h"
 #include "build.h"
+#include "storage/file_check.h"
 #include "storage/state_db.h"
 
 #define CHECK_NICE 10
@@ -198,6 +199,7 @@ bool backup_check(const char *path)
     /* It takes a core for as long as it lasts, perhaps one that nodes need. */
     setpriority(PRIO_PROCESS, 0, CHECK_NICE);
     bool good = backup_open(path, &copy, &error) && backup_read_all(&copy, NULL, NULL, &error) &&
+                file_check_state(copy.state, &error) == CHECK_SOUND &&
                 judge_in_place(&copy, &findings, &error);
     if (good) {
         backup_tell(&copy, &findings);

@@ -1,9 +1,6 @@
 /*
- * cluster_service.c - what this node knows of itself and the others (Status), the audit of its
- * state (Verify), and the way in for changes of the members and the leader: the form is checked
- * here, the rest is cluster_change.c's.
- *
- * A Verify is an audit of the core's (core/state_audit.h), with its findings as the answer.
+ * cluster_service.c - what this node knows of itself and the others (Status), and the way in for
+ * changes of the members and the leader: the form is checked here, the rest is cluster_change.c's.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -30,6 +27,32 @@ static char *digest_text(char text[DIGEST_TEXT_BYTES], struct hash128 digest)
 {
     snprintf(text, DIGEST_TEXT_BYTES, "%016" PRIx64 "%016" PRIx64, digest.high, digest.low);
     return text;
+}
+
+/* What a StatusResponse points to. */
+struct damage_description {
+    Holdfast__V1__Damage messages[DAMAGE_KINDS];
+    Holdfast__V1__Damage *pointers[DAMAGE_KINDS];
+    Google__Protobuf__Timestamp times[DAMAGE_KINDS];
+};
+
+static void describe_damage(const struct core *core, struct damage_description *description,
+                            Holdfast__V1__StatusResponse *response)
+{
+    for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {
+        const struct damage *damage = damage_find(core, kind);
+        if (damage != NULL) {
+            Holdfast__V1__Damage *message = &description->messages[kind];
+            holdfast__v1__damage__init(message);
+            message->kind = (char *)(uintptr_t)damage_kind_name(kind);
+            message->file = (char *)(uintptr_t)damage->file;
+            message->message = (char *)(uintptr_t)damage->message;
+            message->found_time = proto_time_to(&description->times[kind], damage->found_ms);
+            description->pointers[response->n_damage++] = message;
+        }
+    }
+    response->damage = description->pointers;
+    response->repair = (char *)(uintptr_t)damage_repair_status(core);
 }
 
 void cluster_service_status(void *context, struct rpc_call *call, struct bytes message)
@@ -91,110 +114,12 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     struct error read_only = {0};
     (void)read_only_is_on(node, &read_only);
     response.read_only = read_only.text;
+    struct damage_description damage;
+    describe_damage(&node->core, &damage, &response);
 
     struct buffer out = {0};
     reply_pack(&out, &response.base);
     rpc_call_reply_take(call, &out);
-}
-
-/* A Verify while its audit runs. */
-struct verify {
-    struct audit audit; /* first: what ends is this */
-    struct node *node;
-    struct rpc_call *call;
-};
-
-static void reply_verify(const struct verify *verify)
-{
-    const struct ledger_audit *result = &verify->audit.result;
-    enum { SHOWN = sizeof result->violations / sizeof result->violations[0] };
-    char stored[DIGEST_TEXT_BYTES];
-    char recomputed[DIGEST_TEXT_BYTES];
-    char *violations[SHOWN];
-    size_t shown = result->violation_count < SHOWN ? (size_t)result->violation_count : SHOWN;
-    for (size_t i = 0; i < shown; i++) {
-        violations[i] = (char *)(uintptr_t)result->violations[i];
-    }
-    Holdfast__V1__VerifyResponse response = HOLDFAST__V1__VERIFY_RESPONSE__INIT;
-    response.applied_index = verify->audit.applied_index;
-    response.digest = digest_text(stored, result->stored_digest);
-    response.recomputed_digest = digest_text(recomputed, result->recomputed_digest);
-    response.stocks = result->stocks;
-    response.orders = result->orders;
-    response.history_rows = result->history_rows;
-    response.violation_count = result->violation_count;
-    response.n_violations = shown;
-    response.violations = violations;
-    struct buffer out = {0};
-    reply_pack(&out, &response.base);
-    rpc_call_reply_take(verify->call, &out);
-}
-
-static enum rpc_status status_of(enum audit_refusal why)
-{
-    switch (why) {
-    case AUDIT_BUSY:
-        return RPC_RESOURCE_EXHAUSTED;
-    case AUDIT_BEHIND:
-        return RPC_OUT_OF_RANGE;
-    case AUDIT_GIVEN_UP:
-        return RPC_UNAVAILABLE;
-    case AUDIT_FAILED:
-        break;
-    }
-    return RPC_INTERNAL;
-}
-
-static void audit_ended(struct audit *audit)
-{
-    struct verify *verify = (struct verify *)audit;
-    struct node *node = verify->node;
-    if (audit->ok) {
-        node->metrics.audited_ms = build_wall_ms();
-        node->metrics.audit_violations = audit->result.violation_count;
-        reply_verify(verify);
-    } else {
-        bool stopping = node->stopping.state != STOPPING_NOT;
-        rpc_call_fail(verify->call, stopping ? RPC_UNAVAILABLE : status_of(audit->why), "%s%s",
-                      stopping ? "this node is stopping: " : "", audit->error.text);
-    }
-    free(verify);
-}
-
-static void verify_cancelled(void *context, struct rpc_call *call)
-{
-    struct verify *verify = context;
-    (void)call;
-    audit_cancel(&verify->audit);
-}
-
-void cluster_service_verify(void *context, struct rpc_call *call, struct bytes message)
-{
-    struct node *node = context;
-    struct error error;
-    if (!message_check(&holdfast__v1__verify_request__descriptor, message, &error)) {
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
-        return;
-    }
-    Holdfast__V1__VerifyRequest *request =
-        holdfast__v1__verify_request__unpack(NULL, message.len, message.data);
-    if (request == NULL) {
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "the request can't be decoded");
-        return;
-    }
-    struct verify *verify = memory_zalloc(sizeof *verify);
-    enum audit_refusal why;
-    verify->audit.ended = audit_ended;
-    verify->audit.at_index = request->at_index;
-    verify->node = node;
-    verify->call = call;
-    holdfast__v1__verify_request__free_unpacked(request, NULL);
-    if (!audit_start(&verify->audit, &node->core, &why, &error)) {
-        rpc_call_fail(call, status_of(why), "%s", error.text);
-        free(verify);
-        return;
-    }
-    rpc_call_set_cancelled(call, verify_cancelled, verify);
 }
 
 /* ---- changes ---- */

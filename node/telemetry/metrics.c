@@ -240,6 +240,48 @@ static void tell_state(const struct node *node, struct metrics_text *text)
                     metrics->audited_ms);
 }
 
+static void tell_by_damage_kind(const uint64_t counts[DAMAGE_KINDS], struct metrics_text *text)
+{
+    for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {
+        metric_label(text, "kind", damage_kind_name(kind));
+        metric_number(text, counts[kind]);
+    }
+}
+
+static void tell_damage(const struct node *node, struct metrics_text *text)
+{
+    const struct core *core = &node->core;
+    uint64_t is_damaged[DAMAGE_KINDS];
+    metric_begin(text, METRIC_GAUGE, "holdfast_damage_info",
+                 "The file and the error of damage that is not repaired yet; always 1.");
+    for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {
+        const struct damage *damage = damage_find(core, kind);
+        is_damaged[kind] = damage != NULL;
+        if (damage != NULL) {
+            metric_label(text, "kind", damage_kind_name(kind));
+            metric_label(text, "file", damage->file);
+            metric_label(text, "message", damage->message);
+            metric_number(text, 1);
+        }
+    }
+    metric_begin(text, METRIC_GAUGE, "holdfast_damaged",
+                 "1 if the node has damage of this kind that is not repaired yet.");
+    tell_by_damage_kind(is_damaged, text);
+    metric_begin(text, METRIC_COUNTER, "holdfast_damage_found_total", "Times damage was found.");
+    tell_by_damage_kind(core->damages.found, text);
+    metric_begin(text, METRIC_COUNTER, "holdfast_damage_repaired_total",
+                 "Times damage was repaired.");
+    tell_by_damage_kind(core->damages.repaired, text);
+    metric_counter(text, "holdfast_scrub_read_bytes_total", "Bytes that the scrubber has read.",
+                   node->scrubber.read_bytes);
+    metric_gauge_ms(text, "holdfast_scrub_interval_seconds",
+                    "The configured time between scrubber passes; 0 if the scrubber is off.",
+                    (int64_t)node->options->scrub_interval_ms);
+    metric_gauge_ms(text, "holdfast_scrub_timestamp_seconds",
+                    "When the scrubber last completed a pass; Unix time, 0 if it never has.",
+                    node->scrubber.record.completed_ms);
+}
+
 /* ---- the shop's own ---- */
 
 /* Of the kinds of changes: the last one is a Watch's own. */
@@ -333,6 +375,7 @@ void metrics_page(void *context, struct buffer *out)
     tell_members(node, &status, &text);
     tell_disk(node, &text);
     tell_state(node, &text);
+    tell_damage(node, &text);
     tell_shop(node, &text);
     call_times_tell(node->metrics.call_times, verdict_name, &text);
     rpc_server_tell(node->server, &text);

@@ -19,6 +19,9 @@ tests:
       - {series: 'holdfast_disk_reserve_bytes{job="holdfast", instance="a"}', values: "536870912x360"}
       - {series: 'holdfast_clock_wrong{job="holdfast", instance="a"}', values: "0x360"}
       - {series: 'holdfast_states_differ{job="holdfast", instance="a"}', values: "0x360"}
+      - {series: 'holdfast_damage_repaired_total{job="holdfast", instance="a", kind="state"}', values: "1x360"}
+      - {series: 'holdfast_scrub_timestamp_seconds{job="holdfast", instance="a"}', values: "1x360"}
+      - {series: 'holdfast_scrub_interval_seconds{job="holdfast", instance="a"}', values: "86400x360"}
       - {series: 'holdfast_audit_violations{job="holdfast", instance="a"}', values: "0x360"}
       - {series: 'holdfast_stock_changes_total{job="holdfast", instance="a", kind="OVERCOMMITTED"}', values: "3x360"}
       - {series: 'holdfast_stock_changes_total{job="holdfast", instance="a", kind="RESERVE"}', values: "0+100x360"}
@@ -76,6 +79,10 @@ tests:
       - {series: 'holdfast_disk_reserve_bytes{job="holdfast", instance="b"}', values: "400000x120"}
       - {series: 'holdfast_clock_wrong{job="holdfast", instance="a"}', values: "1x120"}
       - {series: 'holdfast_states_differ{job="holdfast", instance="a"}', values: "1x120"}
+      - {series: 'holdfast_damage_info{job="holdfast", instance="a", kind="state", file="7.sst", message="bad"}', values: "1x120"}
+      - {series: 'holdfast_damage_repaired_total{job="holdfast", instance="a", kind="log"}', values: "0x60 1x59"}
+      - {series: 'holdfast_scrub_timestamp_seconds{job="holdfast", instance="a"}', values: "1x120"}
+      - {series: 'holdfast_scrub_interval_seconds{job="holdfast", instance="a"}', values: "1x120"}
       - {series: 'holdfast_audit_violations{job="holdfast", instance="a"}', values: "2x120"}
       - {series: 'holdfast_stock_changes_total{job="holdfast", instance="a", kind="OVERCOMMITTED"}', values: "0x110 1x10"}
       - {series: 'holdfast_stock_changes_total{job="holdfast", instance="b", kind="OVERCOMMITTED"}', values: "0x110 1x10"}
@@ -104,6 +111,9 @@ tests:
           - {labels: '{alertname="HoldfastDiskFillsUp", instance="a"}', value: 1}
           - {labels: '{alertname="HoldfastDiskFillsUp", instance="b"}', value: 1}
           - {labels: '{alertname="HoldfastClockWrong", instance="a"}', value: 1}
+          - {labels: '{alertname="HoldfastDiskDamaged", instance="a"}', value: 1}
+          - {labels: '{alertname="HoldfastDamageRepaired", instance="a"}', value: 1}
+          - {labels: '{alertname="HoldfastScrubOverdue", instance="a"}', value: 1}
           - {labels: '{alertname="HoldfastStatesDiffer", instance="a"}', value: 1}
           - {labels: '{alertname="HoldfastAuditFailed", instance="a"}', value: 1}
           - {labels: '{alertname="HoldfastStockOvercommitted"}', value: 1}

@@ -82,6 +82,29 @@ groups:
           summary: "the clock of {{ $labels.instance }} is wrong"
           description: "One wrong clock of three does no harm, two do. Set it, and see that NTP runs."
 
+      - alert: HoldfastDiskDamaged
+        expr: holdfast_damage_info == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.file }} on {{ $labels.instance }} is damaged and not repaired yet"
+          description: "{{ $labels.message }}. Run holdfast cluster status to see the state of the repair."
+
+      - alert: HoldfastDamageRepaired
+        expr: increase(holdfast_damage_repaired_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has repaired damage in its {{ $labels.kind }}"
+          description: "The disk may be failing. The damage event in the node's log names the file."
+
+      - alert: HoldfastScrubOverdue
+        expr: time() - (holdfast_scrub_timestamp_seconds > 0) > 3 * (holdfast_scrub_interval_seconds > 0)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "the scrubber of {{ $labels.instance }} has not completed a pass for three intervals"
+          description: "Damage may go unnoticed. Look for scrub warnings in the node's log, or raise scrub-rate."
+
       - alert: HoldfastStatesDiffer
         expr: holdfast_states_differ == 1
         labels: {severity: critical}

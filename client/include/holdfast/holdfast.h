@@ -1360,6 +1360,14 @@ typedef struct hf_fetching {
     bool installing;      /* it is all here, and about to replace the state */
 } hf_fetching;
 
+/* A damaged file in a node's data directory. */
+typedef struct hf_damage {
+    const char *kind; /* "state", "log" or "manifest" */
+    const char *file;
+    const char *message;
+    int64_t found_time_ms;
+} hf_damage;
+
 typedef struct hf_status {
     hf_verdict verdict;
     const char *message;
@@ -1408,6 +1416,11 @@ typedef struct hf_status {
     /* The setting read_only is on, and commands are refused (HF_REFUSED): who has switched it on,
      * when, and how it ends. "": it is off. */
     const char *read_only;
+    /* Damage in the node's data directory that is not repaired yet, and what the repair is doing or
+     * what an operator can do ("" if there is nothing to report). */
+    size_t damage_count;
+    const hf_damage *damage;
+    const char *repair;
 } hf_status;
 
 HF_API HF_MUST_CHECK hf_verdict hf_get_status(hf_client *client, const char *endpoint,

@@ -80,6 +80,18 @@ static void fill_status(hf_status *status, struct arena *arena,
     status->disk_free_bytes = reply->disk_free_bytes;
     status->disk_reserve_bytes = reply->disk_reserve_bytes;
     status->refuses = decode_text(arena, reply->refuses);
+    hf_damage *damage = arena_zalloc_array(arena, reply->n_damage, sizeof(*damage));
+    for (size_t i = 0; i < reply->n_damage; i++) {
+        damage[i] = (hf_damage){
+            .kind = decode_text(arena, reply->damage[i]->kind),
+            .file = decode_text(arena, reply->damage[i]->file),
+            .message = decode_text(arena, reply->damage[i]->message),
+            .found_time_ms = decode_timestamp_ms(reply->damage[i]->found_time),
+        };
+    }
+    status->damage = damage;
+    status->damage_count = reply->n_damage;
+    status->repair = decode_text(arena, reply->repair);
 }
 
 static hf_verdict decode_status(void *object, struct bytes reply, uint32_t attempts,

@@ -11,7 +11,7 @@
 
 #include "base/error.h"
 
-#define OPTIONS_MOST 40
+#define OPTIONS_MOST 64
 
 enum option_kind {
     OPTION_TEXT,   /* judged by who takes it */

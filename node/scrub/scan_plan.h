@@ -1,0 +1,45 @@
+/*
+ * scan_plan.h - the files that a node relies on at one moment, in the order in which a scan reads
+ * them: the manifest, the log's segments, the state's manifest, the state's tables.
+ *
+ * Threads: the loop's. Making a plan does no I/O.
+ */
+#ifndef NODE_SCRUB_SCAN_PLAN_H
+#define NODE_SCRUB_SCAN_PLAN_H
+
+#include "core/core.h"
+#include "storage/file_check.h"
+
+struct scan_target {
+    enum file_kind kind;
+    uint64_t number; /* of the segment or table; otherwise 0 */
+    /* As in struct file_check. */
+    uint64_t written_bytes;
+    bool is_growing;
+    uint64_t last_sequence;
+};
+
+struct scan_plan {
+    struct scan_target *targets; /* sorted by kind, then by number */
+    size_t count;
+    size_t capacity;
+    uint64_t state_generation;
+    char *state_path; /* NULL if the state is not open; its files are then left out */
+};
+
+void scan_plan_make(struct scan_plan *plan, const struct core *core);
+void scan_plan_free(struct scan_plan *plan);
+
+/* The index of the first target at or after this file; plan->count if there is none. */
+size_t scan_plan_seek(const struct scan_plan *plan, enum file_kind kind, uint64_t number);
+/* The path for struct file_check. The caller frees it. */
+char *scan_plan_path(const struct scan_plan *plan, const struct core *core, size_t index);
+/* Whether the node still relies on the file. Compaction, trimming and snapshots delete files. */
+bool scan_plan_is_live(const struct scan_plan *plan, const struct core *core, size_t index);
+
+static inline bool scan_target_is_state(const struct scan_target *target)
+{
+    return target->kind == FILE_KIND_STATE_MANIFEST || target->kind == FILE_KIND_STATE_TABLE;
+}
+
+#endif

@@ -1,0 +1,197 @@
+/*
+ * scrubber.c - when a pass begins, how its steps are paced, and the record of its position.
+ *
+ * The record is the note "scrub", little-endian: format u32 (1), begun i64, completed i64, in a
+ * pass u8, has skipped u8, state generation u64, file kind u8, file number u64, offset u64. Losing
+ * it only makes the next pass begin early.
+ */
+#include "scrubber.h"
+
+#include "base/codec.h"
+#include "daemon/log.h"
+
+#define NOTE_NAME     "scrub"
+#define RECORD_FORMAT 1u
+#define SAVE_MS       5000u
+/* A node that has just started needs its disk to catch up. */
+#define START_DELAY_MS 60000u
+
+static int64_t wall_ms(const struct scrubber *scrubber)
+{
+    return scrubber->core->env.wall_ms(scrubber->core->env.context);
+}
+
+/* ---- the record ---- */
+
+static void encode_record(const struct scrub_record *record, struct buffer *out)
+{
+    buffer_clear(out);
+    write_u32(out, RECORD_FORMAT);
+    write_i64(out, record->begun_ms);
+    write_i64(out, record->completed_ms);
+    write_u8(out, record->is_in_pass);
+    write_u8(out, record->has_skipped);
+    write_u64(out, record->position.state_generation);
+    write_u8(out, (uint8_t)record->position.kind);
+    write_u64(out, record->position.number);
+    write_u64(out, record->position.offset);
+}
+
+static struct scrub_record decode_record(struct bytes encoded)
+{
+    struct reader in = reader_of(encoded);
+    struct scrub_record record;
+    uint32_t format = read_u32(&in);
+    record.begun_ms = read_i64(&in);
+    record.completed_ms = read_i64(&in);
+    record.is_in_pass = read_u8(&in) != 0;
+    record.has_skipped = read_u8(&in) != 0;
+    record.position.state_generation = read_u64(&in);
+    record.position.kind = (enum file_kind)read_u8(&in);
+    record.position.number = read_u64(&in);
+    record.position.offset = read_u64(&in);
+    return format == RECORD_FORMAT && reader_finished(&in) ? record : (struct scrub_record){0};
+}
+
+static struct scrubber *scrubber_of_save(struct pool_work *work)
+{
+    return (struct scrubber *)(void *)((char *)work - offsetof(struct scrubber, save));
+}
+
+static void run_save(struct pool_work *work)
+{
+    struct scrubber *scrubber = scrubber_of_save(work);
+    scrubber->is_saved = data_directory_store_note(
+        scrubber->core->directory, NOTE_NAME, buffer_bytes(&scrubber->encoded), &scrubber->error);
+}
+
+static void warn_unsaved(struct scrubber *scrubber)
+{
+    error_wrap(&scrubber->error, "cannot save the scrubber's position");
+    log_warning("scrub", LOG_TEXT("message", scrubber->error.text));
+}
+
+static void save_done(struct pool_work *work)
+{
+    struct scrubber *scrubber = scrubber_of_save(work);
+    scrubber->is_busy = false;
+    if (!scrubber->is_saved) {
+        warn_unsaved(scrubber);
+    }
+    core_work_ended(scrubber->core);
+}
+
+static void save(struct scrubber *scrubber)
+{
+    encode_record(&scrubber->record, &scrubber->encoded);
+    scrubber->saved_ms = core_now_ms(scrubber->core);
+    scrubber->save = (struct pool_work){run_save, save_done};
+    scrubber->is_busy = core_work_start(scrubber->core, &scrubber->save, &scrubber->error);
+    if (!scrubber->is_busy) {
+        warn_unsaved(scrubber);
+    }
+}
+
+void scrubber_open(struct scrubber *scrubber, struct core *core)
+{
+    *scrubber = (struct scrubber){.core = core, .opened_ms = core_now_ms(core)};
+    bool is_found = false;
+    if (!data_directory_load_note(core->directory, NOTE_NAME, &scrubber->encoded, &is_found,
+                                  &scrubber->error)) {
+        error_wrap(&scrubber->error, "cannot load the scrubber's position");
+        log_warning("scrub", LOG_TEXT("message", scrubber->error.text));
+    } else if (is_found) {
+        scrubber->record = decode_record(buffer_bytes(&scrubber->encoded));
+    }
+}
+
+void scrubber_close(struct scrubber *scrubber)
+{
+    disk_scan_free(&scrubber->scan);
+    buffer_free(&scrubber->encoded);
+}
+
+/* ---- a pass ---- */
+
+static void end_pass(struct scrubber *scrubber)
+{
+    const struct disk_scan *scan = &scrubber->scan;
+    log_info("scrubbed", LOG_NUMBER("bytes", scan->read_bytes),
+             LOG_NUMBER("damaged_files", scan->damaged_files),
+             LOG_NUMBER("unchecked_files", scan->unchecked_files));
+    scrubber->record.is_in_pass = false;
+    if (!scrubber->record.has_skipped) {
+        scrubber->record.completed_ms = wall_ms(scrubber);
+    }
+    disk_scan_free(&scrubber->scan);
+    save(scrubber);
+}
+
+static void stepped(struct disk_scan *scan)
+{
+    struct scrubber *scrubber = (struct scrubber *)scan;
+    scrubber->is_busy = false;
+    scrubber->read_bytes += scan->step_bytes;
+    scrubber->owed_bytes = scan->step_bytes;
+    if (!core_is_working(scrubber->core)) {
+        return;
+    }
+    if (scan->result == CHECK_FAILED) {
+        scrubber->record.has_skipped = true;
+        log_warning("scrub", LOG_TEXT("message", scan->error.text));
+    }
+    if (disk_scan_is_finished(scan)) {
+        end_pass(scrubber);
+        return;
+    }
+    scrubber->record.position = disk_scan_position(scan);
+    if (core_now_ms(scrubber->core) - scrubber->saved_ms >= SAVE_MS) {
+        save(scrubber);
+    }
+}
+
+/* A clock that was set back must not postpone the next pass. */
+static bool is_pass_due(const struct scrubber *scrubber, uint64_t interval_ms)
+{
+    uint64_t up_ms = core_now_ms(scrubber->core) - scrubber->opened_ms;
+    int64_t since_ms = wall_ms(scrubber) - scrubber->record.begun_ms;
+    return (up_ms >= START_DELAY_MS || up_ms >= interval_ms) &&
+           (scrubber->record.is_in_pass || since_ms < 0 || (uint64_t)since_ms >= interval_ms);
+}
+
+static void begin_pass(struct scrubber *scrubber)
+{
+    struct scrub_record *record = &scrubber->record;
+    disk_scan_begin(&scrubber->scan, scrubber->core, record->is_in_pass ? &record->position : NULL,
+                    stepped);
+    if (!record->is_in_pass) {
+        record->begun_ms = wall_ms(scrubber);
+        record->is_in_pass = true;
+        record->has_skipped = false;
+    }
+    scrubber->saved_ms = core_now_ms(scrubber->core);
+}
+
+void scrubber_upkeep(struct scrubber *scrubber, uint64_t interval_ms, uint64_t rate_bytes)
+{
+    uint64_t now_ms = core_now_ms(scrubber->core);
+    if (interval_ms == 0 || scrubber->is_busy || !core_is_working(scrubber->core) ||
+        scrubber->core->applier.is_halted ||
+        now_ms - scrubber->step_begun_ms < scrubber->owed_bytes * 1000 / rate_bytes) {
+        return;
+    }
+    if (scrubber->scan.core == NULL) {
+        if (!is_pass_due(scrubber, interval_ms)) {
+            return;
+        }
+        begin_pass(scrubber);
+    }
+    if (disk_scan_is_finished(&scrubber->scan)) {
+        end_pass(scrubber); /* the files that a resumed pass had left are gone */
+        return;
+    }
+    struct error refused; /* the next upkeep tries again */
+    scrubber->step_begun_ms = now_ms;
+    scrubber->owed_bytes = 0;
+    scrubber->is_busy = disk_scan_step(&scrubber->scan, &refused);
+}

@@ -1,0 +1,234 @@
+/*
+ * verify_service.c - the Verify call: an audit of the records at one log index (core/state_audit.h)
+ * and, at the same time, a scan of all files on the disk (scrub/disk_scan.h). The audit alone could
+ * be served from caches. The call is answered when both have ended.
+ *
+ * Damaged files are reported as violations, so that every client treats the node as unsound.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "build.h"
+#include "holdfast/v1/cluster.pb-c.h"
+#include "node.h"
+#include "requests/message_check.h"
+#include "requests/reply.h"
+#include "service.h"
+
+#define DIGEST_TEXT_BYTES 33
+#define MAX_VIOLATIONS    100
+
+struct verify {
+    struct audit audit; /* first */
+    struct disk_scan scan;
+    struct node *node;
+    struct rpc_call *call;
+    bool is_auditing;
+    bool is_scanning;
+    bool is_cancelled;
+    struct error unchecked; /* why the scan is incomplete; empty if it is complete */
+
+    uint64_t damage_count;
+    size_t damage_text_count;
+    char *damage_texts[MAX_VIOLATIONS];
+};
+
+static void note_damage(struct verify *verify, const char *message)
+{
+    for (size_t i = 0; i < verify->damage_text_count; i++) {
+        if (strcmp(verify->damage_texts[i], message) == 0) {
+            return;
+        }
+    }
+    verify->damage_count++;
+    if (verify->damage_text_count < MAX_VIOLATIONS) {
+        verify->damage_texts[verify->damage_text_count++] = memory_strdup(message);
+    }
+}
+
+/* ---- the answer ---- */
+
+static char *digest_text(char text[DIGEST_TEXT_BYTES], struct hash128 digest)
+{
+    snprintf(text, DIGEST_TEXT_BYTES, "%016" PRIx64 "%016" PRIx64, digest.high, digest.low);
+    return text;
+}
+
+static void reply(const struct verify *verify)
+{
+    static const struct ledger_audit unread;
+    const struct ledger_audit *result = verify->audit.ok ? &verify->audit.result : &unread;
+    char stored[DIGEST_TEXT_BYTES];
+    char recomputed[DIGEST_TEXT_BYTES];
+    char *violations[MAX_VIOLATIONS];
+    _Static_assert(sizeof result->violations / sizeof result->violations[0] >= MAX_VIOLATIONS,
+                   "the audit must keep as many texts as are returned");
+    size_t count = 0;
+    for (; count < verify->damage_text_count; count++) {
+        violations[count] = verify->damage_texts[count];
+    }
+    for (size_t i = 0; i < result->violation_count && count < MAX_VIOLATIONS; i++) {
+        violations[count++] = (char *)(uintptr_t)result->violations[i];
+    }
+    Holdfast__V1__VerifyResponse response = HOLDFAST__V1__VERIFY_RESPONSE__INIT;
+    response.applied_index = verify->audit.ok ? verify->audit.applied_index : 0;
+    response.digest = digest_text(stored, result->stored_digest);
+    response.recomputed_digest = digest_text(recomputed, result->recomputed_digest);
+    response.stocks = result->stocks;
+    response.orders = result->orders;
+    response.history_rows = result->history_rows;
+    response.violation_count = result->violation_count + verify->damage_count;
+    response.n_violations = count;
+    response.violations = violations;
+    struct buffer out = {0};
+    reply_pack(&out, &response.base);
+    rpc_call_reply_take(verify->call, &out);
+}
+
+static enum rpc_status status_of(enum audit_refusal why)
+{
+    switch (why) {
+    case AUDIT_BUSY:
+        return RPC_RESOURCE_EXHAUSTED;
+    case AUDIT_BEHIND:
+        return RPC_OUT_OF_RANGE;
+    case AUDIT_GIVEN_UP:
+        return RPC_UNAVAILABLE;
+    case AUDIT_FAILED:
+        break;
+    }
+    return RPC_INTERNAL;
+}
+
+static void answer(const struct verify *verify)
+{
+    const struct audit *audit = &verify->audit;
+    bool has_findings =
+        verify->damage_count > 0 || (audit->ok && audit->result.violation_count > 0);
+    if (has_findings || (audit->ok && verify->unchecked.text[0] == '\0')) {
+        reply(verify);
+        return;
+    }
+    const char *reason = audit->ok ? verify->unchecked.text : audit->error.text;
+    if (verify->node->stopping.state != STOPPING_NOT) {
+        rpc_call_fail(verify->call, RPC_UNAVAILABLE, "this node is stopping: %s", reason);
+    } else {
+        rpc_call_fail(verify->call, audit->ok ? RPC_INTERNAL : status_of(audit->why), "%s", reason);
+    }
+}
+
+static void end_if_done(struct verify *verify)
+{
+    if (verify->is_auditing || verify->is_scanning) {
+        return;
+    }
+    for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {
+        const struct damage *known = damage_find(&verify->node->core, kind);
+        if (known != NULL) {
+            note_damage(verify, known->message);
+        }
+    }
+    verify->node->is_verifying = false;
+    answer(verify);
+    for (size_t i = 0; i < verify->damage_text_count; i++) {
+        free(verify->damage_texts[i]);
+    }
+    disk_scan_free(&verify->scan);
+    free(verify);
+}
+
+/* ---- the two parts ---- */
+
+static void audit_ended(struct audit *audit)
+{
+    struct verify *verify = (struct verify *)audit;
+    if (audit->ok) {
+        verify->node->metrics.audited_ms = build_wall_ms();
+        verify->node->metrics.audit_violations = audit->result.violation_count;
+    }
+    verify->is_auditing = false;
+    end_if_done(verify);
+}
+
+static void continue_scan(struct verify *verify)
+{
+    verify->is_scanning = false;
+    if (disk_scan_is_finished(&verify->scan)) {
+        return;
+    }
+    if (verify->is_cancelled || atomic_load(&verify->node->core.audits_stopped)) {
+        error_set(&verify->unchecked, "the disk scan was interrupted");
+        return;
+    }
+    verify->is_scanning = disk_scan_step(&verify->scan, &verify->unchecked);
+}
+
+static void scan_stepped(struct disk_scan *scan)
+{
+    struct verify *verify = (struct verify *)(void *)((char *)scan - offsetof(struct verify, scan));
+    if (scan->result == CHECK_DAMAGED) {
+        note_damage(verify, scan->error.text);
+    } else if (scan->result == CHECK_FAILED) {
+        verify->unchecked = scan->error;
+    }
+    continue_scan(verify);
+    end_if_done(verify);
+}
+
+static void cancelled(void *context, struct rpc_call *call)
+{
+    struct verify *verify = context;
+    (void)call;
+    verify->is_cancelled = true;
+    audit_cancel(&verify->audit);
+}
+
+static void begin(struct node *node, struct rpc_call *call, uint64_t at_index)
+{
+    struct verify *verify = memory_zalloc(sizeof *verify);
+    enum audit_refusal why;
+    struct error error;
+    verify->audit.ended = audit_ended;
+    verify->audit.at_index = at_index;
+    verify->node = node;
+    verify->call = call;
+    verify->is_auditing = audit_start(&verify->audit, &node->core, &why, &error);
+    /* A node with a damaged state answers with what it knows, even if it cannot be audited. */
+    if (!verify->is_auditing &&
+        (why == AUDIT_BEHIND || damage_find(&node->core, DAMAGE_STATE) == NULL)) {
+        rpc_call_fail(call, status_of(why), "%s", error.text);
+        free(verify);
+        return;
+    }
+    node->is_verifying = true;
+    rpc_call_set_cancelled(call, cancelled, verify);
+    if (verify->is_auditing) {
+        disk_scan_begin(&verify->scan, &node->core, NULL, scan_stepped);
+        continue_scan(verify);
+    }
+    end_if_done(verify);
+}
+
+void cluster_service_verify(void *context, struct rpc_call *call, struct bytes message)
+{
+    struct node *node = context;
+    struct error error;
+    if (!message_check(&holdfast__v1__verify_request__descriptor, message, &error)) {
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
+        return;
+    }
+    Holdfast__V1__VerifyRequest *request =
+        holdfast__v1__verify_request__unpack(NULL, message.len, message.data);
+    if (request == NULL) {
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "the request can't be decoded");
+        return;
+    }
+    uint64_t at_index = request->at_index;
+    holdfast__v1__verify_request__free_unpacked(request, NULL);
+    if (node->is_verifying) {
+        rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "another audit is running on this node");
+        return;
+    }
+    begin(node, call, at_index);
+}
