@@ -437,6 +437,22 @@ static void render_fetching(struct json *json, const hf_fetching *fetching)
     json_object_end(json);
 }
 
+static void render_damage(struct json *json, const hf_status *status)
+{
+    json_key(json, "damage");
+    json_array_begin(json);
+    for (size_t i = 0; i < status->damage_count; i++) {
+        json_object_begin(json);
+        json_field_text(json, "kind", status->damage[i].kind);
+        json_field_text(json, "file", status->damage[i].file);
+        json_field_text(json, "message", status->damage[i].message);
+        json_field_time(json, "found_time", status->damage[i].found_time_ms);
+        json_object_end(json);
+    }
+    json_array_end(json);
+    json_field_text(json, "repair", status->repair);
+}
+
 /* StatusResponse, after the endpoint. */
 void render_status(struct json *json, const char *endpoint, const hf_status *status)
 {
@@ -481,6 +497,7 @@ void render_status(struct json *json, const char *endpoint, const hf_status *sta
         json_field_uint(json, "ledger_version_ready", status->ledger_version_ready);
         json_field_bool(json, "history_waits", status->history_waits);
         json_field_text(json, "read_only", status->read_only);
+        render_damage(json, status);
     }
     json_object_end(json);
 }

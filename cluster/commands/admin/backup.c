@@ -8,9 +8,9 @@
  *
  * What can fail: this machine (exit 2: the place is taken, the disk is full, there is no
  * holdfastd); the nodes (exit 3: each that could give a backup was asked for one, and why it gave
- * none); the copy is not sound (exit 1). A lost connection does not matter for a while, and a node
- * that goes away is replaced by the next one, from the beginning. DIR is there only if all went
- * well.
+ * none); no copy is sound (exit 1). A lost connection does not matter for a while. A node that goes
+ * away, or whose copy is not sound, is replaced by the next one, from the beginning. DIR is there
+ * only if all went well.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -47,6 +47,7 @@ struct backup_run {
     struct nodes nodes;
     struct refusal refusals[NODES_MOST]; /* told if nobody could do it */
     size_t refusal_count;
+    bool has_unsound_copy;
     hf_backup *backup; /* of the node that was asked last */
     uint64_t bytes;
     uint64_t copied;
@@ -202,6 +203,29 @@ static enum copy_end copy_from(struct backup_run *run, const struct node_answer 
     return end;
 }
 
+static enum copy_end check_copy(struct backup_run *run)
+{
+    struct error error;
+    struct ticker ticker = {.what = "the copy is checked"};
+    ticker_begin(&ticker);
+    bool good = backup_check(run->program, run->directory.part, &run->facts, &error);
+    ticker_end(&ticker);
+    if (good) {
+        return COPY_DONE;
+    }
+    if (error.kind != ERROR_DAMAGED) {
+        verb_fail(run->verb, EXIT_CODE_REFUSED, "cannot check the copy from node %" PRIu64 ": %s",
+                  run->backup->node_id, error.text);
+        return COPY_FAILED;
+    }
+    run->has_unsound_copy = true;
+    fprintf(stderr,
+            "warning: the copy from node %" PRIu64 " is not sound and was discarded: %s. "
+            "To check that node, run: holdfast cluster verify\n",
+            run->backup->node_id, error.text);
+    return COPY_NOT_HERE;
+}
+
 /* ---- which node ---- */
 
 /* The lower, the better: whoever does not vote or lead has the least to do with how fast orders
@@ -213,7 +237,7 @@ static int cost_of(const struct backup_run *run, const hf_status *status)
     if (member == NULL) {
         return 4;
     }
-    if (status->refuses[0] != '\0' || status->fetching != NULL) {
+    if (status->refuses[0] != '\0' || status->fetching != NULL || status->damage_count > 0) {
         return 3;
     }
     if (status->state == HF_SERVER_LEADER) {
@@ -252,7 +276,10 @@ static void tell_refusals(struct backup_run *run)
         const struct refusal *refusal = &run->refusals[i];
         verb_fail_node(run->verb, refusal->endpoint, refusal->verdict, refusal->message, "");
     }
-    if (run->refusal_count == 0) {
+    if (run->has_unsound_copy) {
+        verb_fail(run->verb, EXIT_CODE_REFUSED, "no node gave a sound copy");
+        run->verb->exit_code = EXIT_CODE_REFUSED; /* takes precedence over unreachable nodes */
+    } else if (run->refusal_count == 0) {
         verb_fail(run->verb, EXIT_CODE_UNREACHED,
                   run->node_id != 0 ? "node %" PRId64 " does not answer, or is no member"
                                     : "no node answered; see: holdfast cluster status",
@@ -267,6 +294,7 @@ static bool copy_from_any(struct backup_run *run)
     const struct node_answer *node;
     while (end == COPY_NOT_HERE && (node = choose(run, was_asked)) != NULL) {
         end = copy_from(run, node);
+        end = end == COPY_DONE ? check_copy(run) : end;
     }
     if (end == COPY_NOT_HERE) {
         tell_refusals(run);
@@ -279,18 +307,9 @@ static bool copy_from_any(struct backup_run *run)
 
 /* ---- the copy ---- */
 
-static bool judge(struct backup_run *run)
+static bool keep(struct backup_run *run)
 {
     struct error error;
-    struct ticker ticker = {.what = "the copy is checked"};
-    ticker_begin(&ticker);
-    bool good = backup_check(run->program, run->directory.part, &run->facts, &error);
-    ticker_end(&ticker);
-    if (!good) {
-        return verb_fail(run->verb, EXIT_CODE_REFUSED,
-                         "the copy from node %" PRIu64 " is not good, and was not kept: %s",
-                         run->backup->node_id, error.text);
-    }
     return backup_directory_keep(&run->directory, &error) ||
            verb_fail(run->verb, EXIT_CODE_USAGE, "%s", error.text);
 }
@@ -346,7 +365,7 @@ static void run_backup(struct backup_run *run)
     }
     if (verb_connect(run->verb) && verb_split_endpoints(run->verb, &endpoints)) {
         nodes_ask(&run->nodes, run->verb->client, &endpoints, STATUS_TIMEOUT_MS);
-        if (copy_from_any(run) && judge(run)) {
+        if (copy_from_any(run) && keep(run)) {
             print(run);
         }
         hf_free(run->backup);
@@ -385,7 +404,8 @@ int verb_backup(int argc, char **argv)
                    "and checks the copy. All nodes go on serving.",
         .details =
             "The copy has all that was acknowledged before. It is written to DIR.part, and called "
-            "DIR only when it is whole and sound: exit 0. Exit 1: it is not sound, 2: this machine "
+            "DIR only when it is whole and sound: exit 0. If a copy is not sound, the next node is "
+            "tried. Exit 1: no copy is sound, 2: this machine "
             "could not take it, 3: no node could give it.\n\n"
             "Any endpoint will do: it tells where the others are. `holdfastd --check-backup DIR` "
             "checks a backup again, `holdfastd --restore DIR` begins a new cluster with it.",

@@ -100,7 +100,7 @@ bool backup_check(const char *program, const char *directory, struct backup_fact
         return true;
     }
     return finding.text[0] != '\0'
-               ? error_set(error, "%s", finding.text)
+               ? error_refuse(error, ERROR_DAMAGED, "%s", finding.text)
                : error_set(error, "%s did not tell, and ended with %s %d", program,
                            WIFSIGNALED(status) ? "signal" : "exit status",
                            WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));

@@ -16,7 +16,8 @@ struct backup_facts {
     char digest[33];
 };
 
-/* False: it is not good, and why; or the program could not tell. */
+/* Fails with ERROR_DAMAGED if the copy is not sound, and with another kind if the program could not
+ * tell. */
 bool backup_check(const char *program, const char *directory, struct backup_facts *facts,
                   struct error *error);
 

@@ -358,7 +358,7 @@ static bool choose_leader(struct verb *verb, uint64_t *to)
         return false;
     }
     const hf_status *leader = nodes_leader(&nodes);
-    *to = leader != NULL ? nodes_best_voter(leader) : 0;
+    *to = leader != NULL ? nodes_best_voter(&nodes, leader) : 0;
     nodes_free(&nodes);
     return true;
 }
@@ -408,7 +408,7 @@ static bool hand_over_from(struct verb *verb, uint64_t id)
     }
     const hf_status *leader = nodes_leader(&nodes);
     bool leads = leader != NULL && leader->node_id == id;
-    uint64_t to = leads ? nodes_best_voter(leader) : 0;
+    uint64_t to = leads ? nodes_best_voter(&nodes, leader) : 0;
     nodes_free(&nodes);
     if (!leads) {
         return true;

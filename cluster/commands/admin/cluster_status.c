@@ -131,6 +131,17 @@ static void tell_read_only(const struct nodes *nodes)
     buffer_free(&line);
 }
 
+static void warn_of_damage(const struct node_answer *answer)
+{
+    const hf_status *status = answer->status;
+    for (size_t i = 0; i < status->damage_count; i++) {
+        warn(answer, "DAMAGE: ", "", status->damage[i].message);
+    }
+    if (status->damage_count > 0) {
+        warn(answer, "repair: ", "", status->repair);
+    }
+}
+
 static void tell_troubles(struct verb *verb, const struct nodes *nodes)
 {
     for (size_t i = 0; i < nodes->count; i++) {
@@ -139,6 +150,7 @@ static void tell_troubles(struct verb *verb, const struct nodes *nodes)
             warn(answer, "", " refuses commands", answer->status->refuses);
             warn(answer, "warning: ", "", answer->status->clock_warning);
             warn(answer, "ALARM: ", "", answer->status->digest_alarm);
+            warn_of_damage(answer);
             warn(answer, "warning: ", "",
                  answer->status->history_waits && answer->status->state == HF_SERVER_LEADER
                      ? "changes of stocks that are too old are kept until they are exported: "
@@ -214,7 +226,7 @@ int verb_cluster_status(int argc, char **argv)
             "The first line tells who leads, whether anything can be written, and which version "
             "runs. What should not be overlooked stands on standard error: nodes that are "
             "not reached, and why; that refuse commands; whose clock is off; states that "
-            "differ.\n\n"
+            "differ; damaged files.\n\n"
             "LAG is what a node has still to apply of what is committed, DISK FREE what its "
             "file system has left. With --wide: LOG is the entries that its log holds, LOG "
             "SIZE what they take on disk, LAST CONTACT how long ago the leader heard from "

@@ -173,6 +173,13 @@ static bool has_answered(const struct asked_node *node)
     return node->answer != NULL && node->verdict == HF_OK;
 }
 
+/* A node that is too damaged to read its records answers with violations only. */
+static bool has_read_records(const struct asked_node *node)
+{
+    return has_answered(node) &&
+           (node->answer->applied_index != 0 || node->answer->violation_count == 0);
+}
+
 static bool fail_node(struct asked_node *node, const char *what, const char *words)
 {
     node->is_wrong = true;
@@ -204,7 +211,7 @@ static void check_node(struct asked_node *node)
 
 static bool are_comparable(const struct asked_node *a, const struct asked_node *b)
 {
-    return has_answered(a) && has_answered(b) &&
+    return has_read_records(a) && has_read_records(b) &&
            a->answer->applied_index == b->answer->applied_index;
 }
 
@@ -274,7 +281,7 @@ static void compare(struct verify_run *run)
         size_t comparable;
         size_t equal;
         size_t most;
-        if (!has_answered(node)) {
+        if (!has_read_records(node)) {
             continue;
         }
         count_alike(run, node, &comparable, &equal);
@@ -321,7 +328,7 @@ static void print_rows(struct verify_run *run)
                                 has_answered(node) ? NULL : reason_of(node));
             verb_print_line(&line);
             buffer_free(&line);
-        } else if (has_answered(node)) {
+        } else if (has_read_records(node)) {
             table_uint(&table, node->id);
             table_text(&table, node->endpoint);
             table_uint(&table, node->answer->applied_index);
@@ -464,7 +471,8 @@ int verb_cluster_verify(int argc, char **argv)
                    "compares what they find. Exit 1 if anything is wrong, else 3 if a node was "
                    "not checked.",
         .details = "Any endpoint names the members. Each recomputes the digest of its state from "
-                   "the records and checks every invariant of the ledger, while it serves. The "
+                   "the records, checks every invariant of the ledger, and verifies the checksums "
+                   "of its files on the disk, while it serves. The "
                    "nodes that are wrong are named, and in what. The last line says EQUAL, "
                    "INCOMPLETE (nothing wrong was found, and some nodes were not checked) or "
                    "WRONG.\n\n"

@@ -245,13 +245,31 @@ const hf_member *member_of(const hf_status *status, uint64_t node_id)
     return NULL;
 }
 
-uint64_t nodes_best_voter(const hf_status *leader)
+static bool is_impaired(const struct nodes *nodes, uint64_t node_id)
+{
+    for (size_t i = 0; i < nodes->count; i++) {
+        const struct node_answer *answer = &nodes->items[i];
+        if (node_answered(answer) && answer->status->node_id == node_id) {
+            return answer->status->refuses[0] != '\0' || answer->status->damage_count > 0;
+        }
+    }
+    return false;
+}
+
+static bool is_better_voter(const struct nodes *nodes, const hf_member *a, const hf_member *b)
+{
+    bool is_b_impaired = is_impaired(nodes, b->node_id);
+    return is_impaired(nodes, a->node_id) != is_b_impaired ? is_b_impaired
+                                                           : a->match_index > b->match_index;
+}
+
+uint64_t nodes_best_voter(const struct nodes *nodes, const hf_status *leader)
 {
     const hf_member *best = NULL;
     for (size_t i = 0; i < leader->member_count; i++) {
         const hf_member *member = &leader->members[i];
         if (member->node_id != leader->node_id && member->role == HF_ROLE_VOTER && member->heard &&
-            (best == NULL || member->match_index > best->match_index)) {
+            (best == NULL || is_better_voter(nodes, member, best))) {
             best = member;
         }
     }

@@ -48,8 +48,8 @@ const char *nodes_endpoint_of(const struct nodes *nodes, uint64_t node_id);
 
 /* NULL: no member. */
 const hf_member *member_of(const hf_status *status, uint64_t node_id);
-/* The voter, other than this one, that the leader has heard from and that has most of the log. 0:
- * there is none. */
-uint64_t nodes_best_voter(const hf_status *leader);
+/* The voter, other than this one, that the leader has heard from and that has most of the log.
+ * Voters that would refuse commands or have damage come last. 0: there is none. */
+uint64_t nodes_best_voter(const struct nodes *nodes, const hf_status *leader);
 
 #endif

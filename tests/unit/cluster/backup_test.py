@@ -75,9 +75,16 @@ class Backup(unittest.TestCase):
 
     def test_a_copy_that_is_not_sound_is_not_kept(self):
         self.check_with('echo "sound           no: stock A: reserved 1, orders hold 2"; exit 1')
-        self.expect_nothing(self.run_backup(), 1, "not good, and was not kept: stock A: reserved 1")
+        self.expect_nothing(self.run_backup(), 1, "not sound and was discarded: stock A: reserved 1")
         self.check_with("kill -9 $$")
         self.expect_nothing(self.run_backup(), 1, "ended with signal 9")
+
+    def test_the_next_node_is_tried_after_a_copy_that_is_not_sound(self):
+        self.check_with('[ "$(cat "$2/state/CURRENT")" != 104 ] || { echo "sound           no: a.sst is damaged"; exit 1; }')
+        run = self.run_backup("-o", "json")
+        self.assertEqual(run.returncode, 0, run.stderr)
+        self.assertIn("the copy from node 4 is not sound and was discarded: a.sst is damaged", run.stderr)
+        self.assertEqual(json.loads(run.stdout)["node_id"], 2)
 
     def test_a_name_that_leads_elsewhere(self):
         self.expect_nothing(self.run_backup(STAND_IN_BACKUP="/104"), 2, "a file that no state has")

@@ -278,6 +278,7 @@ hf_verdict hf_get_status(hf_client *client, const char *endpoint, const hf_call_
                           .ledger_version_ready = getenv("STAND_IN_READY") != NULL ? 2 : 0,
                           .digest_alarm = port == 9 ? "they differ" : "",
                           .history_waits = port == 9,
+                          .repair = "",
                           .read_only = port == 9 ? "the ledger is read-only: 'anna' wants it" : "",
                           .member_count = told != 0 ? told : 1,
                           .members = told != 0 ? members : &member};
