@@ -48,6 +48,7 @@ foreach each : [
     ['reads', 240, 3],
     ['watch', 240, 2],
     ['disk_faults', 240, 3],
+    ['damage', 300, 3],
     ['snapshots', 300, 3],
     ['released_upgrade', 600, 3],
     ['released_programs', 600, 2],
