@@ -1,9 +1,10 @@
 #!/usr/bin/python3
 """A node from the files of `cluster prepare`, among what a shop runs: the DNS or Consul lists it, and a configuration centre feeds its options.
 
-All is at its usual port, in a network of this test's own. The name server and the centre are stand-ins; Consul is the real one, where it is installed.
+All is at its usual port, in a network of this test's own. The name server and the centre are stand-ins; Consul is the real one.
 """
 
+import contextlib
 import http.server
 import json
 import os
@@ -13,6 +14,7 @@ import socket
 import socketserver
 import struct
 import subprocess
+import sys
 import threading
 
 import harness  # first: it finds grpcio and the stubs
@@ -23,6 +25,9 @@ import health_pb2_grpc
 from cluster import HOST
 from harness import BUILD, HOLDFASTD, SOURCES, WORK, holdfast, seconds, wait_until
 from test_kubernetes import enter_private_network, raise_loopback
+
+sys.path.insert(0, str(SOURCES / "tests" / "interop"))
+import tools
 
 GATEWAY = BUILD / "gateway" / "holdfast-gateway"
 CONSUL_FILES = sorted((SOURCES / "packaging/consul").glob("*.json"))
@@ -182,11 +187,10 @@ class InAShop(harness.TestCase):
             self.assertTrue(serves(address, name, self.credentials if service["check"]["grpc_use_tls"] else None), file)
 
     def test_consul_lists_what_serves(self):
-        if shutil.which("consul") is None:
-            self.skipTest("consul is not installed")
+        consul = tools.conda_program("consul")
         log = WORK.new("consul") / "log"
         files = [f"-config-file={file}" for file in CONSUL_FILES]
-        start(self.addCleanup, log, "consul", "agent", "-dev", "-node=one", "-hcl=disable_update_check=true", *files)
+        start(self.addCleanup, log, consul, "agent", "-dev", "-node=one", "-hcl=disable_update_check=true", *files)
         wait_until(lambda: holdfast("cluster", "status", endpoints=AT_CONSUL, environment=self.operator).returncode == 0, log.read_text, 30, pause=0.2)
 
         def lists_a_gateway():
@@ -228,6 +232,8 @@ class InAShop(harness.TestCase):
 
 
 if __name__ == "__main__":
+    with contextlib.suppress(tools.Missing):  # its case reports the skip
+        tools.conda_program("consul")  # now, because the private network reaches no registry
     if not enter_private_network():
         harness.skip_program("a network of its own needs root")
     raise_loopback()

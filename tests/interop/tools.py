@@ -29,7 +29,7 @@ GO_PROGRAMS = {
     "grpc-interop-client": ("google.golang.org/grpc/interop/client@v1.86.0", (1, 26)),
     "protoc-gen-go": ("google.golang.org/protobuf/cmd/protoc-gen-go@v1.33.0", (1, 19)),
     "protoc-gen-go-grpc": ("google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.5.1", (1, 19)),
-    "h2spec": ("github.com/summerwind/h2spec/cmd/h2spec@v2.2.1+incompatible", (1, 19)),
+    "h2spec": ("github.com/summerwind/h2spec/cmd/h2spec@v2.2.1+incompatible", (1, 26)),  # it pins no dependency
 }
 # For every run of `go`. Without -modcacherw the cache is read-only, and the build directory cannot be removed.
 GO_ENVIRONMENT = {"GOMODCACHE": str(PLACE / "go-modules"), "GOFLAGS": f"{os.environ.get('GOFLAGS', '')} -modcacherw"}
