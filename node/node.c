@@ -439,6 +439,7 @@ static bool open_network(struct node *node, struct error *error)
         .client_address = node->options->advertise_client,
         .peer_address = peer_address,
         .tls = node->certificates.peers,
+        .node_hosts = node->options->node_hosts,
         /* Members: when the replica has started (peers_follow). */
     };
     const struct transport_events events = {
@@ -479,6 +480,7 @@ static bool open_network(struct node *node, struct error *error)
         .on_notice = on_notice,
         .on_outcome = metrics_count_call,
         .admit = access_is_on(&node->access) ? access_admit : NULL,
+        .is_node = peers_is_node,
         .on_doubted = access_note_doubted,
         .let_go = caller_let_go,
         .count_in = node->call_limits != NULL ? call_limits_count_in : NULL,

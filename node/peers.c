@@ -181,4 +181,13 @@ void peers_follow(struct node *node)
     node->followed = now;
     size_t count = was_removed ? 0 : replica_members(replica, members, LIMIT_NODES);
     transport_follow(node->transport, members, count);
+    if (count > 0 && now.committed_index == replica_members_index(replica)) {
+        transport_members_committed(node->transport, now.committed_index);
+    }
+}
+
+bool peers_is_node(void *context, struct tls_session *session)
+{
+    const struct node *node = context;
+    return transport_is_node(node->transport, session);
 }

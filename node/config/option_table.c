@@ -64,6 +64,11 @@ const struct option_row option_table[OPTION_COUNT] = {
                        .kind = OPTION_PATH,
                        .help = "the CA that other nodes' certificates must be of, and clients' "
                                "where they are asked for"},
+    [OPTION_NODE_HOSTS] = {.name = "node-hosts",
+                           .value = "HOST,...",
+                           .help = "accept certificates for these hosts as nodes', in addition to "
+                                   "the members'; *.DOMAIN matches one label",
+                           .reloads = true},
     [OPTION_CLIENT_CERTS] = {.name = "client-certs",
                              .value = "none|require",
                              .default_words = "none",

@@ -21,6 +21,7 @@
 #include "data_path.h"
 #include "option_members.h"
 #include "option_table.h"
+#include "tls/hosts.h"
 
 /* ---- numbers and words ---- */
 
@@ -152,6 +153,10 @@ static bool take_tls(struct node_options *options, struct told *told, struct err
     options->node_cert = told_copy(told, OPTION_NODE_CERT);
     options->node_key = told_copy(told, OPTION_NODE_KEY);
     options->tls_ca = told_copy(told, OPTION_TLS_CA);
+    options->node_hosts = told_copy(told, OPTION_NODE_HOSTS);
+    if (options->node_hosts != NULL && !tls_hosts_check(options->node_hosts, error)) {
+        return error_wrap(error, "%s", told->where[OPTION_NODE_HOSTS]);
+    }
     if (options->node_cert == NULL || options->node_key == NULL) {
         return error_set(error,
                          "%s %s needs --node-cert and --node-key, this node's certificate and its "
@@ -426,6 +431,7 @@ void options_free(struct node_options *options)
     free(options->node_cert);
     free(options->node_key);
     free(options->tls_ca);
+    free(options->node_hosts);
     free(options->advertise_peer);
     free(options->initial_cluster);
     free(options->force_new_cluster);

@@ -44,6 +44,7 @@ struct node_options {
     char *node_cert; /* NULL only if TLS is off, as the next two */
     char *node_key;
     char *tls_ca;
+    char *node_hosts;        /* as in tls/hosts.h; NULL: none */
     bool needs_client_certs; /* of clients in TLS */
     bool access;             /* callers are asked who they are */
     char *admin_token;       /* files; NULL: there is none, as the next */

@@ -19,6 +19,7 @@ static void take_text(char **to, char **from)
 static void take_over(struct node_options *options, struct node_options *fresh)
 {
     take_text(&options->host_names, &fresh->host_names);
+    take_text(&options->node_hosts, &fresh->node_hosts);
     take_text(&options->log_file, &fresh->log_file);
     take_text(&options->trace_to, &fresh->trace_to);
     options->trace_sample = fresh->trace_sample;
@@ -42,6 +43,7 @@ static void apply(struct node *node, const struct node_options *options)
     };
     log_configure(options->log_level, options->id);
     rpc_server_set_host_names(node->server, options->host_names);
+    transport_set_node_hosts(node->transport, options->node_hosts);
     call_traces_set(node);
     core_tune(&node->core, &tuned);
     bulk_sender_set_rate(&node->bulk_sender, options->snapshot_rate_bytes);

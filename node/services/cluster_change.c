@@ -75,6 +75,18 @@ static void end_not_leading(struct cluster_change *change)
 /* ---- answers ---- */
 
 /* With the members as they are now. */
+/* A joining node does not know the members yet. It needs their hosts, unless their certificates
+ * were made by `holdfast cert node`. */
+static void print_node_hosts(const struct node *node, struct buffer *out)
+{
+    const struct tls_context *own = node->certificates.peers.accept;
+    const char *allowed = node->options->node_hosts;
+    if (own != NULL && !tls_context_is_dedicated_node(own)) {
+        buffer_printf(out, " --node-hosts %s%s%s", transport_member_hosts(node->transport),
+                      allowed != NULL ? "," : "", allowed != NULL ? allowed : "");
+    }
+}
+
 static void lay_out_members(struct cluster_change *change, uint64_t index, bool unchanged)
 {
     char cluster_id[CLUSTER_ID_TEXT_BYTES];
@@ -88,6 +100,7 @@ static void lay_out_members(struct cluster_change *change, uint64_t index, bool 
     response.cluster_id = cluster_id_text(cluster_id, change->node->core.cluster_id);
     struct buffer shared = {0};
     shared_options_print(&change->node->options->told, &shared);
+    print_node_hosts(change->node, &shared);
     buffer_append(&shared, "", 1);
     response.shared_options = (char *)shared.data;
     reply_pack(&change->reply, &response.base);

@@ -69,6 +69,10 @@ static bool member_on_frame(struct connection *connection, struct frame_content 
                             struct error *error)
 {
     struct peer *peer = connection->owner;
+    if (content->kind == FRAME_MEMBER_HOSTS) {
+        node_hosts_learn(peer->transport, &content->members);
+        return true;
+    }
     if (content->kind != FRAME_MESSAGE) {
         return error_set(error, "node %" PRIu64 " said hello twice", peer->id);
     }
@@ -147,6 +151,27 @@ static void refuse(struct connection *connection, const struct hello *theirs, co
     transport_report(connection->transport, who, reason);
 }
 
+/* Our list of members may be out of date, so the sender must not conclude that it is unwanted, as
+ * it does from other refusals. A release that does not know temporary refusals gets no answer. The
+ * sender learns nothing about this node. */
+static void refuse_certificate(struct connection *connection, const struct hello *theirs,
+                               const char *reason)
+{
+    static const struct hello nobody = {.protocol_version = PEER_PROTOCOL_VERSION};
+    struct transport *transport = connection->transport;
+    char who[128];
+    snprintf(who, sizeof who, "a stranger from %s", address_plain(connection->remote_host));
+    if (theirs->checks_hosts) {
+        bool queued = connection_send(connection, frame_of_temporary_refusal(&nobody, reason));
+        assert(queued); /* the first frame of its connection */
+        connection->refused = true;
+    } else {
+        forget_stranger(connection);
+        connection_close(connection);
+    }
+    transport_report(transport, who, reason);
+}
+
 /* After it the connection is its new owner's. */
 static void say_welcome(struct connection *connection, struct peer *peer,
                         const struct hello *theirs)
@@ -208,6 +233,14 @@ static bool is_welcome(const struct connection *connection, const struct hello *
     return *peer != NULL;
 }
 
+/* A removed node's host is no longer listed, and is_welcome must still tell it why. */
+static bool was_removed(const struct transport *transport, const struct hello *theirs)
+{
+    const struct transport_events *events = &transport->events;
+    return theirs->cluster_id == transport->self.cluster_id && events->removed_at != NULL &&
+           events->removed_at(events->context, theirs->node_id) != 0;
+}
+
 static bool stranger_on_frame(struct connection *connection, struct frame_content *content,
                               struct error *error)
 {
@@ -222,6 +255,11 @@ static bool stranger_on_frame(struct connection *connection, struct frame_conten
     }
     struct peer *peer = NULL;
     struct error why;
+    if (connection->tls != NULL && !node_hosts_admit(connection, &content->hello, &why) &&
+        !was_removed(connection->transport, &content->hello)) {
+        refuse_certificate(connection, &content->hello, why.text);
+        return true;
+    }
     uint64_t removed_index;
     bool accepted = is_welcome(connection, &content->hello, &peer, &removed_index, &why);
     if (connection->ended) {

@@ -51,6 +51,11 @@ bool connection_tls_is_open(const struct connection *connection)
     return tls_session_is_open(connection->tls->session) && !connection->deaf;
 }
 
+struct tls_session *connection_tls_session(const struct connection *connection)
+{
+    return connection->tls->session;
+}
+
 bool connection_tls_is_ignored(const struct connection *connection)
 {
     return connection->tls != NULL && connection->tls->target != NULL &&

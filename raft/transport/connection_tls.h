@@ -40,6 +40,8 @@ bool connection_tls_has_to_write(const struct connection *connection);
  * while it is being written. */
 uv_buf_t connection_tls_seal(struct connection *connection, const uv_buf_t *parts, size_t count);
 
+struct tls_session *connection_tls_session(const struct connection *connection);
+
 /* It was dialled in TLS, and has not said a word. Plain: no. */
 bool connection_tls_is_ignored(const struct connection *connection);
 

@@ -216,6 +216,9 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
     if (content->kind != FRAME_ANSWER || peer->state != DIAL_GREETING) {
         return error_set(error, "it sent something else than the answer to our hello");
     }
+    if (content->is_temporary) {
+        return error_set(error, "%s", content->refusal);
+    }
     if (content->refusal[0] != '\0') {
         refused(peer, content->refusal, content->removed_index);
         return true;
@@ -227,6 +230,8 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
     enter(peer, DIAL_CONNECTED, NO_DEADLINE);
     peer->connected_ms = now_ms(peer);
     peer->told[0] = '\0';
+    peer->checks_hosts = content->hello.checks_hosts;
+    node_hosts_announce(peer); /* cannot fail: the queue holds the hello at most */
     transport_keep_client_address(peer, &content->hello);
     transport->events.connected(transport->events.context, peer->id, content->hello.incarnation,
                                 peer->client_address);

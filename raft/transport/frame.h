@@ -47,6 +47,9 @@ struct frame *frame_of_answer(const struct hello *hello, const char *refusal);
 /* Refused because it was removed, by the log's entry there or one before; 0: as frame_of_answer. */
 struct frame *frame_of_removal(const struct hello *hello, const char *refusal,
                                uint64_t removed_index);
+/* A refusal that the receiver does not count against itself. */
+struct frame *frame_of_temporary_refusal(const struct hello *hello, const char *refusal);
+struct frame *frame_of_member_hosts(const struct member_hosts *members);
 void frame_free(struct frame *frame);
 
 /* What is to be written, in order: the head, then each entry's bytes (which may be empty). */
@@ -68,7 +71,7 @@ static inline struct bytes frame_part(const struct frame *frame, size_t i)
 bool frame_measure(struct bytes input, size_t limit_bytes, size_t *total_bytes,
                    struct error *error);
 
-enum frame_kind { FRAME_HELLO = 1, FRAME_ANSWER = 2, FRAME_MESSAGE = 3 };
+enum frame_kind { FRAME_HELLO = 1, FRAME_ANSWER = 2, FRAME_MESSAGE = 3, FRAME_MEMBER_HOSTS = 4 };
 
 struct frame_content {
     enum frame_kind kind;
@@ -77,8 +80,10 @@ struct frame_content {
             struct hello hello;                        /* HELLO, ANSWER */
             char refusal[LIMIT_PEER_REASON_BYTES + 1]; /* ANSWER; control characters taken out */
             uint64_t removed_index;                    /* ANSWER; as of frame_of_removal */
+            bool is_temporary;                         /* ANSWER */
         };
         struct peer_message message; /* MESSAGE */
+        struct member_hosts members; /* MEMBER_HOSTS */
     };
 };
 

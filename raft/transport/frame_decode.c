@@ -81,6 +81,7 @@ static bool decode_hello(const Hello *proto, struct hello *hello, struct error *
         .session = proto->session,
         .connection = proto->connection,
         .purpose = proto->purpose,
+        .checks_hosts = proto->checks_hosts,
     };
     copy_text(hello->client_address, sizeof hello->client_address, proto->client_address);
     copy_text(hello->peer_address, sizeof hello->peer_address, proto->peer_address);
@@ -94,6 +95,7 @@ static bool decode_answer(const Answer *proto, struct frame_content *content, st
     }
     copy_text(content->refusal, sizeof content->refusal, proto->refusal);
     content->removed_index = proto->removed_index;
+    content->is_temporary = proto->is_temporary;
     return decode_hello(proto->hello, &content->hello, error);
 }
 
@@ -423,6 +425,18 @@ static bool decode_message(const Header *header, struct bytes body, struct peer_
            decode_install_snapshot(header->install_snapshot, message, error);
 }
 
+static bool decode_member_hosts(const Holdfast__Peer__V1__MemberHosts *proto,
+                                struct member_hosts *members, struct error *error)
+{
+    if (strlen(proto->hosts) > MEMBER_HOSTS_BYTES) {
+        return error_set(error, "a list of member hosts has %zu bytes; the maximum is %zu",
+                         strlen(proto->hosts), MEMBER_HOSTS_BYTES);
+    }
+    members->index = proto->index;
+    copy_text(members->hosts, sizeof members->hosts, proto->hosts);
+    return true;
+}
+
 static bool decode_header(const Header *header, struct bytes body, struct frame_content *content,
                           struct error *error)
 {
@@ -434,6 +448,9 @@ static bool decode_header(const Header *header, struct bytes body, struct frame_
     case HOLDFAST__PEER__V1__HEADER__BODY_ANSWER:
         content->kind = FRAME_ANSWER;
         return decode_answer(header->answer, content, error);
+    case HOLDFAST__PEER__V1__HEADER__BODY_MEMBER_HOSTS:
+        content->kind = FRAME_MEMBER_HOSTS;
+        return decode_member_hosts(header->member_hosts, &content->members, error);
     default:
         content->kind = FRAME_MESSAGE;
         return decode_message(header, body, &content->message, error);

@@ -63,6 +63,7 @@ static Hello hello_to_proto(const struct hello *hello)
     proto.connection = hello->connection;
     proto.peer_address = (char *)(uintptr_t)hello->peer_address;
     proto.purpose = hello->purpose;
+    proto.checks_hosts = hello->checks_hosts;
     return proto;
 }
 
@@ -80,8 +81,8 @@ struct frame *frame_of_answer(const struct hello *hello, const char *refusal)
     return frame_of_removal(hello, refusal, 0);
 }
 
-struct frame *frame_of_removal(const struct hello *hello, const char *refusal,
-                               uint64_t removed_index)
+static struct frame *build_answer(const struct hello *hello, const char *refusal,
+                                  uint64_t removed_index, bool is_temporary)
 {
     char text[LIMIT_PEER_REASON_BYTES + 1];
     snprintf(text, sizeof text, "%s", refusal);
@@ -90,9 +91,32 @@ struct frame *frame_of_removal(const struct hello *hello, const char *refusal,
     answer.hello = &proto;
     answer.refusal = text;
     answer.removed_index = removed_index;
+    answer.is_temporary = is_temporary;
     Header header = HOLDFAST__PEER__V1__HEADER__INIT;
     header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_ANSWER;
     header.answer = &answer;
+    return build(&header, NULL, 0);
+}
+
+struct frame *frame_of_removal(const struct hello *hello, const char *refusal,
+                               uint64_t removed_index)
+{
+    return build_answer(hello, refusal, removed_index, false);
+}
+
+struct frame *frame_of_temporary_refusal(const struct hello *hello, const char *refusal)
+{
+    return build_answer(hello, refusal, 0, true);
+}
+
+struct frame *frame_of_member_hosts(const struct member_hosts *members)
+{
+    Holdfast__Peer__V1__MemberHosts proto = HOLDFAST__PEER__V1__MEMBER_HOSTS__INIT;
+    proto.index = members->index;
+    proto.hosts = (char *)(uintptr_t)members->hosts;
+    Header header = HOLDFAST__PEER__V1__HEADER__INIT;
+    header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_MEMBER_HOSTS;
+    header.member_hosts = &proto;
     return build(&header, NULL, 0);
 }
 

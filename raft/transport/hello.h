@@ -6,6 +6,7 @@
 #define RAFT_TRANSPORT_HELLO_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 #include "base/error.h"
@@ -28,6 +29,15 @@ struct hello {
     char client_address[LIMIT_ADDRESS_BYTES + 1]; /* empty: none */
     char peer_address[LIMIT_ADDRESS_BYTES + 1];   /* where to answer it; empty: as members do */
     uint32_t purpose;
+    bool checks_hosts; /* the sender understands member_hosts and temporary refusals */
+};
+
+#define MEMBER_HOSTS_BYTES ((size_t)LIMIT_NODES * (LIMIT_HOST_BYTES + 1))
+
+/* The hosts of the members' peer addresses, in the format of tls/hosts.h. */
+struct member_hosts {
+    uint64_t index; /* of the configuration entry; 0: none is known */
+    char hosts[MEMBER_HOSTS_BYTES + 1];
 };
 
 /* Does `theirs` come from another node of our cluster that means us and speaks our protocol? False

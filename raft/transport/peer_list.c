@@ -168,6 +168,7 @@ void transport_follow(struct transport *transport, const struct replica_member *
             transport->events.disconnected(transport->events.context, members[i].id, why.text);
         }
     }
+    node_hosts_follow(transport, members, count);
 }
 
 /* ---- guests ---- */
@@ -188,6 +189,7 @@ struct peer *peers_host(struct transport *transport, const struct hello *theirs,
         set_address(peer, theirs->peer_address, &ignored);
     } else if (peer->is_member) {
         snprintf(peer->told_text, sizeof peer->told_text, "%s", theirs->peer_address);
+        node_hosts_update(transport);
     }
     return peer;
 }

@@ -142,6 +142,7 @@ static bool copy_identity(struct transport *transport, const struct transport_co
         .cluster_id = config->cluster_id,
         .node_id = config->node_id,
         .incarnation = config->incarnation,
+        .checks_hosts = true,
     };
     struct address address;
     if (config->client_address[0] != '\0' &&
@@ -201,6 +202,7 @@ struct transport *transport_open(uv_loop_t *loop, const struct transport_config 
         transport_close(transport, NULL, NULL);
         return NULL;
     }
+    node_hosts_open(transport, config);
     uv_update_time(loop);
     transport_follow(transport, config->members, config->member_count);
     return transport;
@@ -291,6 +293,7 @@ void transport_let_go(struct transport *transport)
         void (*closed)(void *context) = transport->closed;
         void *context = transport->closed_context;
         free(transport->peers);
+        node_hosts_free(&transport->node_hosts);
         buffer_free(&transport->unsealed);
         free(transport);
         if (closed != NULL) {

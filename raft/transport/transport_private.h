@@ -12,6 +12,7 @@
 #include "base/address.h"
 #include "base/random.h"
 #include "connection.h"
+#include "node_hosts.h"
 #include "raft/transport.h"
 
 /* What one gathered write can have: the limit, or one frame that alone exceeds it. */
@@ -76,6 +77,7 @@ struct peer {
     uint64_t attempt_ms; /* when the last attempt began */
     unsigned failures;
     uint64_t connected_ms;
+    bool checks_hosts;                      /* from its answer to our hello */
     char told[LIMIT_PEER_REASON_BYTES + 1]; /* the last reason why it is not connected */
 
     /* accept.c: the peer's connection to us */
@@ -111,6 +113,7 @@ struct transport {
     uv_buf_t parts[TRANSPORT_PARTS];
 
     struct transport_tls tls;
+    struct node_hosts node_hosts;
     struct connection_list handshakes;  /* that wait for their turn */
     uint8_t sealed[PEER_RECEIVE_BYTES]; /* of one read, and */
     struct buffer unsealed;             /* of one write */

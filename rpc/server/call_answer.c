@@ -120,7 +120,9 @@ const char *rpc_call_subject(const struct rpc_call *call)
 
 bool rpc_call_is_from_node(const struct rpc_call *call)
 {
-    return call->session != NULL && call->session->is_node;
+    const struct server_session *session = call->session;
+    return session != NULL && session->tls != NULL && session->registry->is_node != NULL &&
+           session->registry->is_node(session->registry->notice_context, session->tls);
 }
 
 /* Of "a=1; b=2" (RFC 6265, section 4.2). */

@@ -113,6 +113,7 @@ struct call_registry *call_registry_new(const struct rpc_server_config *config, 
     registry->on_outcome = config->on_outcome;
     registry->admit = config->admit;
     registry->on_doubted = config->on_doubted;
+    registry->is_node = config->is_node;
     registry->let_go = config->let_go;
     registry->count_in = config->count_in;
     registry->count_out = config->count_out;

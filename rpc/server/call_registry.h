@@ -41,7 +41,8 @@ struct call_registry {
     bool (*admit)(void *context, struct rpc_call *call, const struct rpc_errand *errand,
                   struct rpc_denial *denial); /* the same, and NULL: everybody is let in */
     void (*on_doubted)(void *context, const struct rpc_call *call,
-                       const struct rpc_denial *doubt); /* the same, or NULL */
+                       const struct rpc_denial *doubt);          /* the same, or NULL */
+    bool (*is_node)(void *context, struct tls_session *session); /* the same, or NULL */
     void (*let_go)(void *caller);
     bool (*count_in)(void *context, struct rpc_call *call, size_t method,
                      struct rpc_denial *denial); /* the same; NULL: nobody counts */

@@ -76,7 +76,7 @@ static void open_session(struct server_connection *connection, bool is_http2)
     find_origin(&connection->tcp, connection->session);
     connection->session->is_secret = connection->tls != NULL;
     connection->session->subject = server_tls_subject(connection);
-    connection->session->is_node = server_tls_is_node(connection);
+    connection->session->tls = server_tls_session(connection);
     connection->state = CONNECTION_OPEN;
     if (!is_http2) {
         ask_by_tcp(connection);

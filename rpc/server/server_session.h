@@ -105,10 +105,10 @@ struct server_session {
      * is repeated. */
     void (*wake)(void *owner);
     void *owner;
-    char origin[48];     /* the client's address; without its port */
-    bool is_secret;      /* it comes by TLS */
-    const char *subject; /* of the client's certificate; NULL: it has shown none */
-    bool is_node;        /* that certificate is a node's */
+    char origin[48];         /* the client's address; without its port */
+    bool is_secret;          /* it comes by TLS */
+    const char *subject;     /* of the client's certificate; NULL: it has shown none */
+    struct tls_session *tls; /* the connection's; NULL without TLS */
     struct rpc_call *calls;
     size_t reply_bytes;    /* of replies, not framed yet */
     uint64_t framed_bytes; /* grows with every byte of an answer that is framed */

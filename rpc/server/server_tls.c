@@ -174,7 +174,7 @@ const char *server_tls_subject(const struct server_connection *connection)
     return connection->tls != NULL ? tls_session_subject(connection->tls->session) : NULL;
 }
 
-bool server_tls_is_node(const struct server_connection *connection)
+struct tls_session *server_tls_session(const struct server_connection *connection)
 {
-    return connection->tls != NULL && tls_session_is_node(connection->tls->session);
+    return connection->tls != NULL ? connection->tls->session : NULL;
 }

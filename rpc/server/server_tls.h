@@ -37,6 +37,7 @@ void server_tls_end(struct server_connection *connection);
 
 /* Whom the client's certificate names; NULL: none, or it speaks in plain. */
 const char *server_tls_subject(const struct server_connection *connection);
-bool server_tls_is_node(const struct server_connection *connection);
+/* NULL without TLS. */
+struct tls_session *server_tls_session(const struct server_connection *connection);
 
 #endif

@@ -45,9 +45,9 @@ void certificate_doubt_node(const struct tls_context *context, const char *autho
     if (authorities != NULL && tls_context_passes_for_node(context, authorities)) {
         log_warning("certificate",
                     LOG_TEXT("message",
-                             "this server shows a node's certificate: whoever gets its key can "
-                             "pass for a node, and speak for every user. `holdfast cert gateway "
-                             "HOST` makes one that can't"));
+                             "this server shows a node's certificate: if it is valid for a node's "
+                             "host, anyone with its key can pass for a node and act as any user. "
+                             "Use one for serverAuth only, as `holdfast cert gateway HOST` makes"));
     }
 }
 

@@ -338,6 +338,11 @@ bool tls_context_passes_for_node(const struct tls_context *context, const char *
     return passes;
 }
 
+bool tls_context_is_dedicated_node(const struct tls_context *context)
+{
+    return certificate_is_dedicated(SSL_CTX_get0_certificate(context->ssl));
+}
+
 int64_t tls_context_end_s(const struct tls_context *context)
 {
     struct tm end = {0};

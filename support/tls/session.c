@@ -46,6 +46,7 @@ struct tls_session {
     uint32_t generation;
     char *subject;
     bool is_node;
+    struct buffer matched_host;
     struct error refusal; /* of the other end's certificate */
 };
 
@@ -197,6 +198,7 @@ void tls_session_free(struct tls_session *session)
         }
         SSL_free(session->ssl);
         free(session->subject);
+        buffer_free(&session->matched_host);
         free(session);
     }
 }
@@ -309,6 +311,26 @@ const char *tls_session_subject(const struct tls_session *session)
 bool tls_session_is_node(const struct tls_session *session)
 {
     return session->is_node;
+}
+
+bool tls_session_is_dedicated_node(const struct tls_session *session)
+{
+    return session->is_node && certificate_is_dedicated(session_certificate(session));
+}
+
+void tls_session_describe_hosts(const struct tls_session *session, struct buffer *out)
+{
+    append_certificate_hosts(out, session_certificate(session));
+}
+
+X509 *session_certificate(const struct tls_session *session)
+{
+    return SSL_get0_peer_certificate(session->ssl);
+}
+
+struct buffer *session_matched_host(struct tls_session *session)
+{
+    return &session->matched_host;
 }
 
 bool tls_session_is_resumed(const struct tls_session *session)

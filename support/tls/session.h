@@ -4,6 +4,8 @@
 #ifndef TLS_SESSION_PRIVATE_H
 #define TLS_SESSION_PRIVATE_H
 
+#include <openssl/x509.h>
+
 #include "tls/session.h"
 
 /* Where the words of a refused certificate go. */
@@ -14,5 +16,9 @@ const char *session_host(const struct tls_session *session);
 bool session_needs_node(const struct tls_session *session);
 /* The file of CAs that hold here, or words for those of the system. */
 const char *session_authorities(const struct tls_session *session);
+/* The other end's certificate; NULL if it showed none. */
+X509 *session_certificate(const struct tls_session *session);
+/* The host for which that certificate was last found valid (hosts.c); empty at first. */
+struct buffer *session_matched_host(struct tls_session *session);
 
 #endif

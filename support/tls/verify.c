@@ -6,6 +6,7 @@
 #include <arpa/inet.h>
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
+#include <stdlib.h>
 #include <time.h>
 
 #include "base/bytes.h"
@@ -32,8 +33,7 @@ static void append_name(struct buffer *out, const GENERAL_NAME *name)
     }
 }
 
-/* The names and addresses that the certificate is for. */
-static void append_names(struct buffer *out, const X509 *certificate)
+void append_certificate_hosts(struct buffer *out, const X509 *certificate)
 {
     GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
     for (int i = 0; i < sk_GENERAL_NAME_num(names) && out->len < NAMES_SHOWN_BYTES; i++) {
@@ -77,7 +77,7 @@ static void describe_refusal(struct error *why, int verdict, const X509 *certifi
         return;
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-        append_names(&names, certificate);
+        append_certificate_hosts(&names, certificate);
         error_set(why, "its certificate is for %.*s, and not for %s",
                   bytes_shown_len(buffer_bytes(&names), NAMES_SHOWN_BYTES), (char *)names.data,
                   session_host(session));
@@ -117,6 +117,14 @@ bool certificate_is_of_node(X509 *certificate)
     uint32_t uses = X509_get_extended_key_usage(certificate);
     return uses != UINT32_MAX /* it says nothing */ && (uses & both) == both &&
            has_host(certificate);
+}
+
+bool certificate_is_dedicated(const X509 *certificate)
+{
+    char *subject = format_subject(certificate);
+    bool is_dedicated = subject != NULL && strcmp(subject, "CN=node,O=Holdfast") == 0;
+    free(subject);
+    return is_dedicated;
 }
 
 int verify_certificate(int is_good, X509_STORE_CTX *store)

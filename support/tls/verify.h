@@ -6,6 +6,7 @@
 
 #include <openssl/ssl.h>
 
+#include "base/bytes.h"
 #include "base/error.h"
 
 struct tls_session;
@@ -22,6 +23,11 @@ bool certificate_has_ended(const X509 *certificate);
 
 /* tls_session_is_node; a certificate that a CA has confirmed. */
 bool certificate_is_of_node(X509 *certificate);
+
+/* Returns whether it has the subject of the certificates that `holdfast cert node` makes. */
+bool certificate_is_dedicated(const X509 *certificate);
+/* Writes the names and addresses that the certificate is valid for into an empty buffer. */
+void append_certificate_hosts(struct buffer *out, const X509 *certificate);
 
 /* "CN=orders,O=Shop", for the caller to free. */
 char *format_subject(const X509 *certificate);

@@ -41,9 +41,11 @@ static struct buffer seal(struct bytes header, struct bytes body)
 static struct buffer encode(const struct frame_content *content)
 {
     struct frame *frame =
-        content->kind == FRAME_MESSAGE ? frame_of_message(&content->message)
-        : content->kind == FRAME_HELLO
-            ? frame_of_hello(&content->hello)
+        content->kind == FRAME_MESSAGE        ? frame_of_message(&content->message)
+        : content->kind == FRAME_MEMBER_HOSTS ? frame_of_member_hosts(&content->members)
+        : content->kind == FRAME_HELLO        ? frame_of_hello(&content->hello)
+        : content->is_temporary
+            ? frame_of_temporary_refusal(&content->hello, content->refusal)
             : frame_of_removal(&content->hello, content->refusal, content->removed_index);
     struct buffer bytes = {0};
     for (size_t i = 0; i < frame_part_count(frame); i++) {

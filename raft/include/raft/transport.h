@@ -43,6 +43,7 @@ struct transport;
 #define PEER_PROTOCOL_VERSION 3
 
 struct tls_context; /* tls/context.h */
+struct tls_session; /* tls/session.h */
 
 /* Between nodes (tls_config.is_between_nodes). The contexts outlive the transport; who accepts is
  * looked at for new files by their owner, and who dials here. */
@@ -63,6 +64,10 @@ struct transport_config {
     const char *peer_address; /* where nodes connect that do not have this one among their members,
                                  or have it where it is no more; NULL: they can't */
     struct transport_tls tls;
+    /* Lists as in tls/hosts.h, or NULL. Certificates for these hosts count as nodes' in addition to
+     * the members': the first always, the second until this node is a member. */
+    const char *node_hosts;
+    const char *join_hosts;
     const struct replica_member *members; /* to begin with; this node may be among them */
     size_t member_count;
 };
@@ -102,6 +107,16 @@ struct transport *transport_open(uv_loop_t *loop, const struct transport_config 
  * they are admitted; call it also when that may have changed. */
 void transport_follow(struct transport *transport, const struct replica_member *members,
                       size_t count);
+/* The members last given to transport_follow are committed, by the entry at this index. Their hosts
+ * are announced to the peers. */
+void transport_members_committed(struct transport *transport, uint64_t index);
+/* Replaces transport_config.node_hosts. */
+void transport_set_node_hosts(struct transport *transport, const char *list);
+/* Returns whether the other end's certificate belongs to a node of this cluster now; the rule is in
+ * raft/transport/node_hosts.h. */
+bool transport_is_node(const struct transport *transport, struct tls_session *session);
+/* The hosts of the members, separated by commas. */
+const char *transport_member_hosts(const struct transport *transport);
 /* Queues, or drops when there is no connection or the queue is full. Frames queued in one turn of
  * the loop leave in one write. The message stays the caller's; its entries are referenced until
  * they are written. To somebody who is no peer (any more): dropped. */

@@ -134,6 +134,8 @@ struct rpc_server_limits {
     uint64_t idle_ms;            /* an HTTP/1.1 connection that asks for nothing is closed */
 };
 
+struct tls_session; /* tls/session.h */
+
 struct rpc_server_config {
     /* host:port: IPv4, [IPv6], or a name, of which every address is listened on (base/listening.h);
      * port 0: any free one. */
@@ -175,6 +177,8 @@ struct rpc_server_config {
                   struct rpc_denial *denial);
     /* A call hears what rpc_call_set_doubt has said, and no handler will see it. May be NULL. */
     void (*on_doubted)(void *context, const struct rpc_call *call, const struct rpc_denial *doubt);
+    /* Returns whether a client's certificate belongs to a node. If NULL, none does. */
+    bool (*is_node)(void *context, struct tls_session *session);
     /* For each caller that was set, when its call is gone; also after the server's end. */
     void (*let_go)(void *caller);
     /* Optional, of calls that the door lets in, once their headers are found good: is there room
@@ -258,7 +262,7 @@ struct bytes rpc_call_cookie(const struct rpc_call *call, const char *name);
 /* Who calls, as a CA confirms: the subject of the client's certificate, as "CN=orders,O=Shop". For
  * the handler to copy, before it returns. NULL: the client has shown none. */
 const char *rpc_call_subject(const struct rpc_call *call);
-/* It comes from a node: the client has shown a certificate that a CA has made for one. */
+/* Returns whether the client's certificate belongs to a node now (rpc_server_config.is_node). */
 bool rpc_call_is_from_node(const struct rpc_call *call);
 /* Where it comes from: the address of the connection's other end, "" once that is gone. */
 const char *rpc_call_origin(const struct rpc_call *call);

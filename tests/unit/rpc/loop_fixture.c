@@ -11,6 +11,8 @@
 
 #include "count_stream.h"
 
+#include "tls/hosts.h"
+
 #define PATIENCE_MS 60000 /* the machine may be busy */
 
 static void on_echo(void *context, struct rpc_call *call, struct bytes message)
@@ -96,6 +98,12 @@ static void on_who(void *context, struct rpc_call *call, struct bytes message)
     rpc_call_reply_take(call, &reply);
 }
 
+static bool is_node(void *context, struct tls_session *session)
+{
+    (void)context;
+    return tls_session_is_node_at(session, "localhost");
+}
+
 void loop_fixture_open(struct loop_fixture *fixture, const struct rpc_server_limits *limits)
 {
     loop_fixture_open_tls(fixture, limits, NULL, false);
@@ -124,6 +132,7 @@ void loop_fixture_open_tls(struct loop_fixture *fixture, const struct rpc_server
         .tls_only = tls_only,
         .context = fixture,
         .on_notice = on_notice,
+        .is_node = is_node,
     };
     if (limits != NULL) {
         config.limits = *limits;

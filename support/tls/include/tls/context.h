@@ -55,6 +55,8 @@ bool tls_context_is_for(const struct tls_context *context, const char *host);
 /* Would nodes that believe these CAs, a file in PEM, take its own certificate for a node's? Only
  * where it has one. */
 bool tls_context_passes_for_node(const struct tls_context *context, const char *authorities);
+/* Returns whether its own certificate was made by `holdfast cert node`. It must have one. */
+bool tls_context_is_dedicated_node(const struct tls_context *context);
 /* When its own certificate ends, in seconds since 1970; only where it has one. */
 int64_t tls_context_end_s(const struct tls_context *context);
 

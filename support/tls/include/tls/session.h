@@ -44,10 +44,16 @@ void tls_session_end(struct tls_session *session, struct buffer *out);
 /* Whom the other end's certificate names, and a CA has confirmed: "CN=orders,O=Shop" (RFC 4514).
  * NULL: it has shown none. Lives as long as the session. */
 const char *tls_session_subject(const struct tls_session *session);
-/* The other end has shown a node's certificate, as `holdfast cert node` makes them: said to be good
- * for servers and for clients, with a host's name or address. A certificate that does not say what
- * it is good for is nobody's. */
+/* The other end has shown a certificate that a node could have: one with the extended key usages
+ * serverAuth and clientAuth, and with a host. Many CAs issue those to ordinary clients too, so this
+ * alone does not make it a node: see tls_session_is_node_at (tls/hosts.h). */
 bool tls_session_is_node(const struct tls_session *session);
+/* The certificate also has the subject that only `holdfast cert node` and `cluster prepare` give.
+ */
+bool tls_session_is_dedicated_node(const struct tls_session *session);
+/* Writes the hosts of the other end's certificate into an empty buffer, for messages. The other end
+ * must have shown a certificate. */
+void tls_session_describe_hosts(const struct tls_session *session, struct buffer *out);
 /* It came back with a ticket. */
 bool tls_session_is_resumed(const struct tls_session *session);
 
