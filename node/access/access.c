@@ -55,14 +55,29 @@ static void warn_if_open(const struct node_options *options)
     exposure_warn(options->client_address, words);
 }
 
+static void warn_of_audience(const struct node_options *options)
+{
+    if (!options->access || options->jwt_keys == NULL || options->jwt_audience != NULL) {
+        return;
+    }
+    const char *words =
+        options->jwt_any_audience
+            ? "--jwt-any-audience is on: tokens that were issued for other applications are "
+              "accepted. Set --jwt-audience instead"
+            : "--jwt-audience is not set: tokens that name an audience (aud) are refused. Set it "
+              "to the audience for which your identity provider issues Holdfast's tokens";
+    log_warning("access", LOG_TEXT("message", words));
+}
+
 static struct callers_config config_of(const struct node_options *options, struct users users)
 {
     return (struct callers_config){
         .users = users,
         .admin_token = options->admin_token,
         .jwt_keys = options->jwt_keys,
-        .jwt_issuer = options->jwt_issuer,
-        .jwt_audience = options->jwt_audience,
+        .jwt_rules = {.issuer = options->jwt_issuer,
+                      .audience = options->jwt_audience,
+                      .any_audience = options->jwt_any_audience},
     };
 }
 
@@ -72,6 +87,7 @@ bool access_check(const struct node_options *options, struct error *error)
     struct callers *callers = options->access ? callers_open(&config, error) : NULL;
     bool is_good = callers != NULL || !options->access;
     callers_close(callers);
+    warn_of_audience(options);
     return is_good;
 }
 
@@ -82,6 +98,7 @@ bool access_open(struct node *node, struct error *error)
     *access = (struct access){.audit.fd = -1};
     take_needs(access, &node->service);
     warn_if_open(options);
+    warn_of_audience(options);
     if (!options->access) {
         return true;
     }

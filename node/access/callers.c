@@ -14,7 +14,6 @@
 #include "daemon/kept_file.h"
 #include "daemon/log.h"
 #include "jwk_set.h"
-#include "jwt.h"
 #include "tls/secret.h"
 #include "tls/token.h"
 
@@ -33,7 +32,6 @@ struct known {
 
 struct callers {
     struct callers_config config;
-    struct jwt_rules rules;
     struct kept_file admin_file;
     struct kept_file keys_file;
     struct buffer admin_token;
@@ -122,7 +120,6 @@ struct callers *callers_open(const struct callers_config *config, struct error *
 {
     struct callers *callers = memory_zalloc(sizeof *callers);
     callers->config = *config;
-    callers->rules = (struct jwt_rules){config->jwt_issuer, config->jwt_audience};
     if (!open_file(callers, &callers->admin_file, config->admin_token, take_admin_token, error) ||
         !open_file(callers, &callers->keys_file, config->jwt_keys, take_keys, error)) {
         callers_close(callers);
@@ -175,7 +172,7 @@ static enum callers_answer find_jwt(const struct callers *callers, struct bytes 
 {
     const struct users *users = &callers->config.users;
     struct jwt_claims claims;
-    switch (jwt_read(callers->keys, &callers->rules, token, now_s, &claims, why)) {
+    switch (jwt_read(callers->keys, &callers->config.jwt_rules, token, now_s, &claims, why)) {
     case JWT_GOOD:
         break;
     case JWT_STRANGE:

@@ -11,6 +11,7 @@
 
 #include "caller.h"
 #include "credentials.h"
+#include "jwt.h"
 
 #define ADMIN_NAME     "admin"
 #define ANONYMOUS_NAME "anonymous"
@@ -33,8 +34,7 @@ struct callers_config {
     struct users users;
     const char *admin_token; /* files; NULL: there is none */
     const char *jwt_keys;
-    const char *jwt_issuer; /* NULL: any */
-    const char *jwt_audience;
+    struct jwt_rules jwt_rules;
 };
 
 struct callers;

@@ -8,20 +8,29 @@
 #include "option_table.h"
 #include "options.h"
 
+static bool take_switch(const struct told *told, enum option_name option, bool *is_on,
+                        struct error *error)
+{
+    const char *value = told->value[option];
+    *is_on = value != NULL && strcasecmp(value, "on") == 0;
+    return value == NULL || *is_on || strcasecmp(value, "off") == 0 ||
+           error_set(error, "%s: '%s' is neither on nor off", told->where[option], value);
+}
+
 bool options_take_access(struct node_options *options, const struct told *told, struct error *error)
 {
-    const char *access = told->value[OPTION_ACCESS];
-    options->access = access != NULL && strcasecmp(access, "on") == 0;
-    if (access != NULL && !options->access && strcasecmp(access, "off") != 0) {
-        return error_set(error, "%s: '%s' is neither on nor off", told->where[OPTION_ACCESS],
-                         access);
+    if (!take_switch(told, OPTION_ACCESS, &options->access, error) ||
+        !take_switch(told, OPTION_JWT_ANY_AUDIENCE, &options->jwt_any_audience, error)) {
+        return false;
     }
     options->admin_token = told_copy(told, OPTION_ADMIN_TOKEN);
     options->jwt_keys = told_copy(told, OPTION_JWT_KEYS);
     options->jwt_issuer = told_copy(told, OPTION_JWT_ISSUER);
     options->jwt_audience = told_copy(told, OPTION_JWT_AUDIENCE);
     options->audit_log = told_copy(told, OPTION_AUDIT_LOG);
-    return true;
+    return !options->jwt_any_audience || options->jwt_audience == NULL ||
+           error_set(error, "%s contradicts %s: remove one of them",
+                     told->where[OPTION_JWT_ANY_AUDIENCE], told->where[OPTION_JWT_AUDIENCE]);
 }
 
 void options_free_access(struct node_options *options)

@@ -94,7 +94,14 @@ const struct option_row option_table[OPTION_COUNT] = {
                            .help = "only tokens of this issuer (iss)"},
     [OPTION_JWT_AUDIENCE] = {.name = "jwt-audience",
                              .value = "TEXT",
-                             .help = "only tokens that are for this audience (aud)"},
+                             .help =
+                                 "accept only tokens for this audience (aud); if it is not set, "
+                                 "tokens that name an audience are refused"},
+    [OPTION_JWT_ANY_AUDIENCE] = {.name = "jwt-any-audience",
+                                 .value = "off|on",
+                                 .default_words = "off",
+                                 .help = "on: accept tokens for any audience, including those "
+                                         "issued for other applications"},
     [OPTION_AUDIT_LOG] = {.name = "audit-log",
                           .value = "FILE",
                           .kind = OPTION_PATH,

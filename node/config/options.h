@@ -49,8 +49,9 @@ struct node_options {
     bool access;             /* callers are asked who they are */
     char *admin_token;       /* files; NULL: there is none, as the next */
     char *jwt_keys;
-    char *jwt_issuer; /* NULL: any, as the next */
-    char *jwt_audience;
+    char *jwt_issuer;   /* NULL: any */
+    char *jwt_audience; /* NULL: tokens must name none, unless: */
+    bool jwt_any_audience;
     char *audit_log;    /* NULL: the log */
     uint64_t call_rate; /* of each client address, a second; 0: any */
     uint64_t calls_at_once;

@@ -163,8 +163,15 @@ static bool check_purpose(const json_t *payload, const struct jwt_rules *rules, 
     if (rules->issuer != NULL && !names(json_object_get(payload, "iss"), rules->issuer)) {
         return error_set(error, "it is of another issuer (iss)");
     }
-    return rules->audience == NULL || names(json_object_get(payload, "aud"), rules->audience) ||
-           error_set(error, "it is for somebody else (aud)");
+    const json_t *audience = json_object_get(payload, "aud");
+    if (rules->audience != NULL) {
+        return names(audience, rules->audience) ||
+               error_set(error, "it is for somebody else (aud)");
+    }
+    /* RFC 7519, section 4.1.3. */
+    return audience == NULL || rules->any_audience ||
+           error_set(error, "it names an audience (aud), and this node has none configured. Set "
+                            "--jwt-audience on the nodes");
 }
 
 enum jwt_outcome jwt_read(const struct jwk_set *keys, const struct jwt_rules *rules,

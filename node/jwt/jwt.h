@@ -17,10 +17,11 @@
 
 struct jwk_set;
 
-/* What every token must say; NULL: it may say what it likes. */
+/* What every token must say. */
 struct jwt_rules {
-    const char *issuer;   /* iss */
-    const char *audience; /* among aud */
+    const char *issuer;   /* iss; NULL: any */
+    const char *audience; /* among aud; NULL: the token must have no aud, unless: */
+    bool any_audience;
 };
 
 struct jwt_claims {

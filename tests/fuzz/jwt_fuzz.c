@@ -36,7 +36,7 @@ static void read_keys(struct bytes text)
 
 static enum jwt_outcome read_token(const struct jwk_set *set, struct bytes token)
 {
-    static const struct jwt_rules rules = {"login", "stock"};
+    static const struct jwt_rules rules = {.issuer = "login", .audience = "stock"};
     struct jwt_claims claims;
     struct error error = {0};
     enum jwt_outcome outcome = jwt_read(set, &rules, token, NOW_S, &claims, &error);

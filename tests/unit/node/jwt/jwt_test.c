@@ -137,7 +137,7 @@ static void a_token_can_not_choose_its_algorithm(void **state)
 static void what_it_says_is_held_against_the_rules(void **state)
 {
     (void)state;
-    static const struct jwt_rules rules = {"login", "stock"};
+    static const struct jwt_rules rules = {.issuer = "login", .audience = "stock"};
     static const struct {
         const char *payload;
         const char *words; /* NULL: it is taken */
@@ -173,6 +173,20 @@ static void what_it_says_is_held_against_the_rules(void **state)
             assert_int_equal(out.outcome, JWT_REFUSED);
             assert_non_null(strstr(out.error.text, cases[i].words));
         }
+    }
+}
+
+static void an_audience_must_be_configured(void **state)
+{
+    (void)state;
+    static const struct jwt_rules any = {.any_audience = true};
+    static const char *const payloads[] = {GOOD ",\"aud\":\"mail\"}", GOOD ",\"aud\":[\"mail\"]}",
+                                           GOOD ",\"aud\":[]}", GOOD ",\"aud\":7}"};
+    for (size_t i = 0; i < sizeof payloads / sizeof payloads[0]; i++) {
+        struct outcome out = judge(0, NULL, NULL, payloads[i]);
+        assert_int_equal(out.outcome, JWT_REFUSED);
+        assert_non_null(strstr(out.error.text, "--jwt-audience"));
+        assert_int_equal(judge(0, &any, NULL, payloads[i]).outcome, JWT_GOOD);
     }
 }
 
@@ -246,6 +260,7 @@ int main(void)
         cmocka_unit_test(a_token_that_was_changed_is_strange),
         cmocka_unit_test(a_token_can_not_choose_its_algorithm),
         cmocka_unit_test(what_it_says_is_held_against_the_rules),
+        cmocka_unit_test(an_audience_must_be_configured),
         cmocka_unit_test(long_tokens_are_not_looked_at),
         cmocka_unit_test(a_single_key_needs_no_id),
         cmocka_unit_test(keys_that_are_none_are_refused),
