@@ -77,7 +77,9 @@ static struct callers_config config_of(const struct node_options *options, struc
         .jwt_keys = options->jwt_keys,
         .jwt_rules = {.issuer = options->jwt_issuer,
                       .audience = options->jwt_audience,
-                      .any_audience = options->jwt_any_audience},
+                      .any_audience = options->jwt_any_audience,
+                      .user_claim = options->jwt_user_claim,
+                      .role_claims = options->jwt_role_claims},
     };
 }
 

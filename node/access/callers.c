@@ -75,6 +75,14 @@ static bool take_keys(struct callers *callers, struct buffer *text, struct error
     if (keys == NULL) {
         return error_wrap(error, "%s", callers->keys_file.path);
     }
+    const char *reason;
+    size_t skipped = jwk_set_skipped(keys, &reason);
+    if (skipped > 0) {
+        struct error words;
+        error_set(&words, "%s: skipped %zu of the signing keys, starting with %s",
+                  callers->keys_file.path, skipped, reason);
+        log_warning("access", LOG_TEXT("message", words.text));
+    }
     jwk_set_free(callers->keys);
     callers->keys = keys;
     return true;
@@ -183,7 +191,7 @@ static enum callers_answer find_jwt(const struct callers *callers, struct bytes 
     }
     *out = make(callers, bytes_of_string(claims.subject));
     for (size_t i = 0; i < claims.role_count; i++) {
-        (void)users->grant(users->context, bytes_of_string(claims.roles[i]), *out);
+        (void)users->grant(users->context, bytes_of_string(jwt_role(&claims, i)), *out);
     }
     (*out)->until_s = earlier(claims.end_s, now_s + KNOWN_FOR_S);
     return CALLER_FOUND;

@@ -27,6 +27,8 @@ bool options_take_access(struct node_options *options, const struct told *told, 
     options->jwt_keys = told_copy(told, OPTION_JWT_KEYS);
     options->jwt_issuer = told_copy(told, OPTION_JWT_ISSUER);
     options->jwt_audience = told_copy(told, OPTION_JWT_AUDIENCE);
+    options->jwt_user_claim = told_copy(told, OPTION_JWT_USER_CLAIM);
+    options->jwt_role_claims = told_copy(told, OPTION_JWT_ROLE_CLAIMS);
     options->audit_log = told_copy(told, OPTION_AUDIT_LOG);
     return !options->jwt_any_audience || options->jwt_audience == NULL ||
            error_set(error, "%s contradicts %s: remove one of them",
@@ -39,5 +41,7 @@ void options_free_access(struct node_options *options)
     free(options->jwt_keys);
     free(options->jwt_issuer);
     free(options->jwt_audience);
+    free(options->jwt_user_claim);
+    free(options->jwt_role_claims);
     free(options->audit_log);
 }

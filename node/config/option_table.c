@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "daemon/log_options.h"
 #include "daemon/trace_options.h"
+#include "jwt.h"
 #include "ledger/user.h"
 
 /* Of what is said about the log in bytes. */
@@ -102,6 +103,15 @@ const struct option_row option_table[OPTION_COUNT] = {
                                  .default_words = "off",
                                  .help = "on: accept tokens for any audience, including those "
                                          "issued for other applications"},
+    [OPTION_JWT_USER_CLAIM] = {.name = "jwt-user-claim",
+                               .value = "CLAIM",
+                               .default_words = JWT_DEFAULT_USER_CLAIM,
+                               .help = "the claim that names the user"},
+    [OPTION_JWT_ROLE_CLAIMS] = {.name = "jwt-role-claims",
+                                .value = "CLAIM,...",
+                                .default_words = JWT_DEFAULT_ROLE_CLAIMS,
+                                .help = "the claims that list roles; each role adds the grants of "
+                                        "the user with that name"},
     [OPTION_AUDIT_LOG] = {.name = "audit-log",
                           .value = "FILE",
                           .kind = OPTION_PATH,

@@ -52,6 +52,8 @@ struct node_options {
     char *jwt_issuer;   /* NULL: any */
     char *jwt_audience; /* NULL: tokens must name none, unless: */
     bool jwt_any_audience;
+    char *jwt_user_claim; /* NULL: the default, as the next */
+    char *jwt_role_claims;
     char *audit_log;    /* NULL: the log */
     uint64_t call_rate; /* of each client address, a second; 0: any */
     uint64_t calls_at_once;

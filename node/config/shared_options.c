@@ -23,6 +23,8 @@ static const struct {
     {OPTION_JWT_ISSUER, false},
     {OPTION_JWT_AUDIENCE, false},
     {OPTION_JWT_ANY_AUDIENCE, false},
+    {OPTION_JWT_USER_CLAIM, false},
+    {OPTION_JWT_ROLE_CLAIMS, false},
     {OPTION_CALL_RATE, false},
     {OPTION_CALLS_AT_ONCE, false},
     {OPTION_ELECTION_TIMEOUT, false},

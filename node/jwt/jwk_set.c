@@ -14,29 +14,41 @@
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 #include <openssl/param_build.h>
+#include <openssl/rsa.h>
 #include <stdlib.h>
 
 #include "base64.h"
 #include "tls/secret.h"
 
-/* What RFC 7518 wants at least, sections 3.2 and 3.3; and at most, for each token costs it. */
-#define LEAST_SECRET_BYTES 32
-#define LEAST_RSA_BITS     2048
-#define MOST_RSA_BITS      8192
+/* What RFC 7518 wants at least, section 3.3; and at most, for each token costs it. */
+#define LEAST_RSA_BITS 2048
+#define MOST_RSA_BITS  8192
 
-/* Of a number on the curve P-256. */
-#define P256_BYTES ((size_t)32)
+/* Of a coordinate on P-521, the largest curve. */
+#define MAX_COORDINATE_BYTES ((size_t)66)
 
 struct jwk {
     const struct algorithm *algorithm;
     char *id;             /* NULL: it has none */
-    struct buffer secret; /* of HS256 */
+    struct buffer secret; /* of HMAC */
     EVP_PKEY *key;        /* of the others */
+};
+
+struct algorithm {
+    const char *name;
+    const char *type;              /* kty */
+    const char *curve;             /* crv; NULL: the key has none */
+    const EVP_MD *(*digest)(void); /* NULL: EdDSA, which has its own */
+    bool (*take)(const json_t *from, struct jwk *key, struct error *error);
+    bool (*verify)(const struct jwk *key, struct bytes text, struct bytes signature);
+    size_t bytes; /* of a coordinate, or of the shortest secret */
 };
 
 struct jwk_set {
     struct jwk keys[LIMIT_JWK_KEYS];
     size_t count;
+    size_t skipped;             /* signing keys that can't be used, */
+    struct error first_skipped; /* and the reason for the first one */
 };
 
 /* ---- members ---- */
@@ -68,9 +80,9 @@ static bool take_number(const json_t *from, const char *name, BIGNUM **out, stru
 static bool take_secret(const json_t *from, struct jwk *key, struct error *error)
 {
     return take_bytes(from, "k", &key->secret, error) &&
-           (key->secret.len >= LEAST_SECRET_BYTES ||
-            error_set(error, "k has %zu bytes: HS256 wants %d at least", key->secret.len,
-                      LEAST_SECRET_BYTES));
+           (key->secret.len >= key->algorithm->bytes ||
+            error_set(error, "k has %zu bytes; %s needs at least %zu", key->secret.len,
+                      key->algorithm->name, key->algorithm->bytes));
 }
 
 /* A public key of this kind. NULL: it is none. */
@@ -96,7 +108,7 @@ static bool take_rsa(const json_t *from, struct jwk *key, struct error *error)
     OSSL_PARAM_BLD *parts = OSSL_PARAM_BLD_new();
     bool good = take_number(from, "n", &modulus, error) && take_number(from, "e", &exponent, error);
     if (good && BN_num_bits(modulus) < LEAST_RSA_BITS) {
-        good = error_set(error, "n has %d bits: RS256 wants %d at least", BN_num_bits(modulus),
+        good = error_set(error, "n has %d bits; RSA keys need at least %d", BN_num_bits(modulus),
                          LEAST_RSA_BITS);
     }
     if (good) {
@@ -112,15 +124,16 @@ static bool take_rsa(const json_t *from, struct jwk *key, struct error *error)
 }
 
 /* A coordinate, with the zeros in front that some leave out. */
-static bool take_coordinate(const json_t *from, const char *name, uint8_t *out, struct error *error)
+static bool take_coordinate(const json_t *from, const char *name, const struct algorithm *algorithm,
+                            uint8_t *out, struct error *error)
 {
     struct buffer bytes = {0};
     bool good = take_bytes(from, name, &bytes, error);
-    if (good && bytes.len > P256_BYTES) {
-        good = error_set(error, "%s is too long for P-256", name);
+    if (good && bytes.len > algorithm->bytes) {
+        good = error_set(error, "%s is too long for %s", name, algorithm->curve);
     }
-    for (size_t i = 0; good && i < P256_BYTES; i++) {
-        size_t zeros = P256_BYTES - bytes.len;
+    for (size_t i = 0; good && i < algorithm->bytes; i++) {
+        size_t zeros = algorithm->bytes - bytes.len;
         out[i] = i < zeros ? 0 : bytes.data[i - zeros];
     }
     buffer_free(&bytes);
@@ -129,21 +142,34 @@ static bool take_coordinate(const json_t *from, const char *name, uint8_t *out, 
 
 static bool take_ec(const json_t *from, struct jwk *key, struct error *error)
 {
-    uint8_t point[1 + 2 * P256_BYTES] = {4}; /* uncompressed */
-    const char *curve = json_string_value(json_object_get(from, "crv"));
-    if (curve == NULL || strcmp(curve, "P-256") != 0) {
-        return error_set(error, "crv is not P-256, which is ES256's curve");
-    }
-    if (!take_coordinate(from, "x", point + 1, error) ||
-        !take_coordinate(from, "y", point + 1 + P256_BYTES, error)) {
+    const struct algorithm *algorithm = key->algorithm;
+    uint8_t point[1 + 2 * MAX_COORDINATE_BYTES] = {4}; /* uncompressed */
+    if (!take_coordinate(from, "x", algorithm, point + 1, error) ||
+        !take_coordinate(from, "y", algorithm, point + 1 + algorithm->bytes, error)) {
         return false;
     }
     OSSL_PARAM_BLD *parts = OSSL_PARAM_BLD_new();
-    OSSL_PARAM_BLD_push_utf8_string(parts, OSSL_PKEY_PARAM_GROUP_NAME, "prime256v1", 0);
-    OSSL_PARAM_BLD_push_octet_string(parts, OSSL_PKEY_PARAM_PUB_KEY, point, sizeof point);
+    OSSL_PARAM_BLD_push_utf8_string(parts, OSSL_PKEY_PARAM_GROUP_NAME, algorithm->curve, 0);
+    OSSL_PARAM_BLD_push_octet_string(parts, OSSL_PKEY_PARAM_PUB_KEY, point,
+                                     1 + 2 * algorithm->bytes);
     key->key = make_key("EC", parts);
     OSSL_PARAM_BLD_free(parts);
-    return key->key != NULL || error_set(error, "x and y are no point on P-256");
+    return key->key != NULL || error_set(error, "x and y are no point on %s", algorithm->curve);
+}
+
+/* RFC 8037. */
+static bool take_edwards(const json_t *from, struct jwk *key, struct error *error)
+{
+    const char *curve = key->algorithm->curve;
+    struct buffer x = {0};
+    bool good = take_bytes(from, "x", &x, error);
+    if (good) {
+        key->key = EVP_PKEY_new_raw_public_key_ex(NULL, curve, NULL, x.data, x.len);
+        good = key->key != NULL || error_set(error, "x is not an %s key", curve);
+        ERR_clear_error();
+    }
+    buffer_free(&x);
+    return good;
 }
 
 /* ---- signatures ---- */
@@ -152,48 +178,77 @@ static bool verify_hmac(const struct jwk *key, struct bytes text, struct bytes s
 {
     uint8_t wanted[EVP_MAX_MD_SIZE];
     unsigned len = 0;
-    return HMAC(EVP_sha256(), key->secret.data, (int)key->secret.len, text.data, text.len, wanted,
-                &len) != NULL &&
+    return HMAC(key->algorithm->digest(), key->secret.data, (int)key->secret.len, text.data,
+                text.len, wanted, &len) != NULL &&
            secret_equal(bytes_of(wanted, len), signature);
 }
 
-static bool verify_digest(const struct jwk *key, struct bytes text, struct bytes signature)
+/* The salt is as long as the digest (RFC 7518, section 3.5). */
+static bool use_pss(EVP_PKEY_CTX *context)
 {
+    return EVP_PKEY_CTX_set_rsa_padding(context, RSA_PKCS1_PSS_PADDING) == 1 &&
+           EVP_PKEY_CTX_set_rsa_pss_saltlen(context, RSA_PSS_SALTLEN_DIGEST) == 1;
+}
+
+static bool verify_signature(const struct jwk *key, bool is_pss, struct bytes text,
+                             struct bytes signature)
+{
+    const EVP_MD *digest = key->algorithm->digest != NULL ? key->algorithm->digest() : NULL;
     EVP_MD_CTX *context = EVP_MD_CTX_new();
+    EVP_PKEY_CTX *parameters = NULL;
     bool good = context != NULL &&
-                EVP_DigestVerifyInit(context, NULL, EVP_sha256(), NULL, key->key) == 1 &&
+                EVP_DigestVerifyInit(context, &parameters, digest, NULL, key->key) == 1 &&
+                (!is_pss || use_pss(parameters)) &&
                 EVP_DigestVerify(context, signature.data, signature.len, text.data, text.len) == 1;
     EVP_MD_CTX_free(context);
     ERR_clear_error();
     return good;
 }
 
+static bool verify_plain(const struct jwk *key, struct bytes text, struct bytes signature)
+{
+    return verify_signature(key, false, text, signature);
+}
+
+static bool verify_pss(const struct jwk *key, struct bytes text, struct bytes signature)
+{
+    return verify_signature(key, true, text, signature);
+}
+
 /* A JWT has the two numbers as they are (RFC 7518, section 3.4), OpenSSL wants them in DER. */
 static bool verify_ecdsa(const struct jwk *key, struct bytes text, struct bytes signature)
 {
-    if (signature.len != 2 * P256_BYTES) {
+    size_t half = key->algorithm->bytes;
+    if (signature.len != 2 * half) {
         return false;
     }
     ECDSA_SIG *numbers = ECDSA_SIG_new();
     uint8_t *der = NULL;
-    ECDSA_SIG_set0(numbers, BN_bin2bn(signature.data, P256_BYTES, NULL),
-                   BN_bin2bn(signature.data + P256_BYTES, P256_BYTES, NULL));
+    ECDSA_SIG_set0(numbers, BN_bin2bn(signature.data, (int)half, NULL),
+                   BN_bin2bn(signature.data + half, (int)half, NULL));
     int len = i2d_ECDSA_SIG(numbers, &der);
-    bool good = len > 0 && verify_digest(key, text, bytes_of(der, (size_t)len));
+    bool good = len > 0 && verify_plain(key, text, bytes_of(der, (size_t)len));
     OPENSSL_free(der);
     ECDSA_SIG_free(numbers);
     return good;
 }
 
-static const struct algorithm {
-    const char *name;
-    const char *kind; /* kty */
-    bool (*take)(const json_t *from, struct jwk *key, struct error *error);
-    bool (*verify)(const struct jwk *key, struct bytes text, struct bytes signature);
-} algorithms[] = {
-    {"HS256", "oct", take_secret, verify_hmac},
-    {"RS256", "RSA", take_rsa, verify_digest},
-    {"ES256", "EC", take_ec, verify_ecdsa},
+/* A public key without `alg` gets the first row that fits its kty and crv. */
+static const struct algorithm algorithms[] = {
+    {"HS256", "oct", NULL, EVP_sha256, take_secret, verify_hmac, 32},
+    {"HS384", "oct", NULL, EVP_sha384, take_secret, verify_hmac, 48},
+    {"HS512", "oct", NULL, EVP_sha512, take_secret, verify_hmac, 64},
+    {"RS256", "RSA", NULL, EVP_sha256, take_rsa, verify_plain, 0},
+    {"RS384", "RSA", NULL, EVP_sha384, take_rsa, verify_plain, 0},
+    {"RS512", "RSA", NULL, EVP_sha512, take_rsa, verify_plain, 0},
+    {"PS256", "RSA", NULL, EVP_sha256, take_rsa, verify_pss, 0},
+    {"PS384", "RSA", NULL, EVP_sha384, take_rsa, verify_pss, 0},
+    {"PS512", "RSA", NULL, EVP_sha512, take_rsa, verify_pss, 0},
+    {"ES256", "EC", "P-256", EVP_sha256, take_ec, verify_ecdsa, 32},
+    {"ES384", "EC", "P-384", EVP_sha384, take_ec, verify_ecdsa, 48},
+    {"ES512", "EC", "P-521", EVP_sha512, take_ec, verify_ecdsa, MAX_COORDINATE_BYTES},
+    {"EdDSA", "OKP", "Ed25519", NULL, take_edwards, verify_plain, 0},
+    {"EdDSA", "OKP", "Ed448", NULL, take_edwards, verify_plain, 0},
 };
 
 bool jwk_verify(const struct jwk *key, struct bytes text, struct bytes signature)
@@ -203,53 +258,100 @@ bool jwk_verify(const struct jwk *key, struct bytes text, struct bytes signature
 
 /* ---- the set ---- */
 
-static const struct algorithm *algorithm_of(const char *name)
+static bool has_text(const json_t *object, const char *name, const char *wanted)
 {
-    for (size_t i = 0; name != NULL && i < sizeof algorithms / sizeof algorithms[0]; i++) {
-        if (strcmp(algorithms[i].name, name) == 0) {
-            return &algorithms[i];
+    const char *text = json_string_value(json_object_get(object, name));
+    return text != NULL && strcmp(text, wanted) == 0;
+}
+
+/* Returns NULL, and the reason, if no supported algorithm fits the key. */
+static const struct algorithm *algorithm_of(const json_t *key, struct error *error)
+{
+    bool is_named = json_object_get(key, "alg") != NULL;
+    if (!is_named && has_text(key, "kty", "oct")) {
+        error_set(error, "a shared secret needs an alg: HS256, HS384 or HS512");
+        return NULL;
+    }
+    error_set(error, is_named ? "its alg is not supported" : "its kty or crv is not supported");
+    for (size_t i = 0; i < sizeof algorithms / sizeof algorithms[0]; i++) {
+        const struct algorithm *row = &algorithms[i];
+        if (is_named && !has_text(key, "alg", row->name)) {
+            continue;
+        }
+        if (has_text(key, "kty", row->type) &&
+            (row->curve == NULL || has_text(key, "crv", row->curve))) {
+            return row;
+        }
+        if (is_named) {
+            error_set(error, "alg %s needs kty %s%s%s", row->name, row->type,
+                      row->curve != NULL ? " and crv " : "", row->curve != NULL ? row->curve : "");
         }
     }
     return NULL;
 }
 
+static void free_key(struct jwk *key)
+{
+    secret_free(&key->secret);
+    EVP_PKEY_free(key->key);
+    free(key->id);
+}
+
 static bool take_key(const json_t *from, struct jwk *key, struct error *error)
 {
-    const char *kind = json_string_value(json_object_get(from, "kty"));
     const char *id = json_string_value(json_object_get(from, "kid"));
-    key->algorithm = algorithm_of(json_string_value(json_object_get(from, "alg")));
-    if (key->algorithm == NULL) {
-        return error_set(error, "alg is not HS256, RS256 or ES256: each key names the one that it "
-                                "is for");
-    }
-    if (kind == NULL || strcmp(kind, key->algorithm->kind) != 0) {
-        return error_set(error, "kty is not %s, as alg %s wants it", key->algorithm->kind,
-                         key->algorithm->name);
-    }
+    key->algorithm = algorithm_of(from, error);
     key->id = id != NULL ? memory_strdup(id) : NULL;
-    return key->algorithm->take(from, key, error);
+    return key->algorithm != NULL && key->algorithm->take(from, key, error);
 }
 
 static bool is_for_signatures(const json_t *key)
 {
+    const json_t *operations = json_object_get(key, "key_ops");
+    bool may_verify = !json_is_array(operations);
+    for (size_t i = 0; i < json_array_size(operations); i++) {
+        const char *name = json_string_value(json_array_get(operations, i));
+        may_verify |= name != NULL && (strcmp(name, "verify") == 0 || strcmp(name, "sign") == 0);
+    }
     const char *use = json_string_value(json_object_get(key, "use"));
-    return use == NULL || strcmp(use, "sig") == 0;
+    return may_verify && (use == NULL || strcmp(use, "sig") == 0);
 }
 
-/* Two of one id would leave it to chance which one a token is held against. */
+/* Two of one id and algorithm would leave it to chance which one a token is held against. */
 static bool check_id(const struct jwk_set *set, struct error *error)
 {
     const struct jwk *added = &set->keys[set->count - 1];
     for (size_t i = 0; i + 1 < set->count; i++) {
-        const char *other = set->keys[i].id;
-        if (other == NULL || added->id == NULL) {
+        const struct jwk *other = &set->keys[i];
+        if (other->id == NULL || added->id == NULL) {
             return error_set(error, "of several keys each needs a kid, by which tokens choose one");
         }
-        if (strcmp(other, added->id) == 0) {
+        if (strcmp(other->id, added->id) == 0 &&
+            strcmp(other->algorithm->name, added->algorithm->name) == 0) {
             return error_set(error, "an earlier key has this kid, too");
         }
     }
     return true;
+}
+
+/* A key that can't be used is skipped, and the others stay usable (RFC 7517, section 5). */
+static bool add_key(struct jwk_set *set, const json_t *from, size_t place, struct error *error)
+{
+    struct jwk key = {0};
+    struct error why;
+    if (!take_key(from, &key, &why)) {
+        free_key(&key);
+        if (set->skipped++ == 0) {
+            error_set(&set->first_skipped, "keys[%zu]: %s", place, why.text);
+        }
+        return true;
+    }
+    if (set->count == LIMIT_JWK_KEYS) {
+        free_key(&key);
+        return error_set(error, "it has more than %d keys", LIMIT_JWK_KEYS);
+    }
+    set->keys[set->count++] = key;
+    return check_id(set, error) || error_wrap(error, "keys[%zu]", place);
 }
 
 static bool take_keys(const json_t *root, struct jwk_set *set, struct error *error)
@@ -260,17 +362,13 @@ static bool take_keys(const json_t *root, struct jwk_set *set, struct error *err
     }
     for (size_t i = 0; i < json_array_size(keys); i++) {
         const json_t *from = json_array_get(keys, i);
-        if (!is_for_signatures(from)) {
-            continue;
-        }
-        if (set->count == LIMIT_JWK_KEYS) {
-            return error_set(error, "it has more than %d keys", LIMIT_JWK_KEYS);
-        }
-        if (!take_key(from, &set->keys[set->count++], error) || !check_id(set, error)) {
-            return error_wrap(error, "keys[%zu]", i);
+        if (is_for_signatures(from) && !add_key(set, from, i, error)) {
+            return false;
         }
     }
-    return set->count > 0 || error_set(error, "it has no key for signatures");
+    return set->count > 0 ||
+           error_set(error, "it has no key for signatures%s%s",
+                     set->skipped > 0 ? " that can be used: " : "", set->first_skipped.text);
 }
 
 struct jwk_set *jwk_set_read(struct bytes text, struct error *error)
@@ -301,10 +399,7 @@ void jwk_set_free(struct jwk_set *set)
         return;
     }
     for (size_t i = 0; i < set->count; i++) {
-        struct jwk *key = &set->keys[i];
-        secret_free(&key->secret);
-        EVP_PKEY_free(key->key);
-        free(key->id);
+        free_key(&set->keys[i]);
     }
     free(set);
 }
@@ -314,13 +409,19 @@ size_t jwk_set_count(const struct jwk_set *set)
     return set->count;
 }
 
+size_t jwk_set_skipped(const struct jwk_set *set, const char **first_reason)
+{
+    *first_reason = set->first_skipped.text;
+    return set->skipped;
+}
+
 const struct jwk *jwk_set_find(const struct jwk_set *set, const char *id, const char *algorithm)
 {
     for (size_t i = 0; i < set->count; i++) {
         const struct jwk *key = &set->keys[i];
         bool is_named = id != NULL && key->id != NULL ? strcmp(key->id, id) == 0 : set->count == 1;
-        if (is_named) {
-            return strcmp(key->algorithm->name, algorithm) == 0 ? key : NULL;
+        if (is_named && strcmp(key->algorithm->name, algorithm) == 0) {
+            return key;
         }
     }
     return NULL;

@@ -1,7 +1,8 @@
 /*
  * jwk_set.h - the keys by which tokens of others are known: a JWK set, as RFC 7517 has it.
  *
- * Each key names the one algorithm that it is for, and is good for no other: a token can't choose.
+ * Each key is good for one algorithm, so that a token can't choose: the one that it names, or the
+ * usual one for its type.
  * Ownership: the set owns its keys. Threads: one at a time. Pure.
  */
 #ifndef NODE_JWK_SET_H
@@ -19,6 +20,8 @@ struct jwk_set;
 struct jwk_set *jwk_set_read(struct bytes text, struct error *error);
 void jwk_set_free(struct jwk_set *set); /* NULL is fine */
 size_t jwk_set_count(const struct jwk_set *set);
+/* Returns how many signing keys were skipped as unsupported or invalid, and why the first was. */
+size_t jwk_set_skipped(const struct jwk_set *set, const char **first_reason);
 
 /* ---- for jwt.c ---- */
 

@@ -87,31 +87,100 @@ static bool is_signed(const struct jwk_set *keys, const struct parts *parts, str
 
 /* ---- what it says ---- */
 
-static bool take_name(const json_t *from, char *out, const char *what, struct error *error)
+/* Finds a claim by its path. Keys may contain dots themselves, as "https://shop.example/roles" and
+ * "kubernetes.io" do, so each dot is tried as a separator in turn. Returns NULL if it is absent. */
+static const json_t *find_claim(const json_t *object, struct bytes path)
 {
-    struct bytes name = bytes_of(json_string_value(from), json_string_length(from));
-    if (name.len == 0 || name.len > LIMIT_ID_BYTES || !bytes_is_text(name)) {
-        return error_set(error, "its %s is no text of 1 to %d bytes", what, LIMIT_ID_BYTES);
+    const char *text = (const char *)path.data;
+    size_t key_at = 0;
+    for (size_t i = 0; i < path.len; i++) {
+        const json_t *whole = i == key_at ? json_object_getn(object, text + i, path.len - i) : NULL;
+        if (whole != NULL) {
+            return whole;
+        }
+        const json_t *inner =
+            text[i] == '.' ? json_object_getn(object, text + key_at, i - key_at) : NULL;
+        if (json_is_object(inner)) {
+            object = inner;
+            key_at = i + 1;
+        }
     }
-    memcpy(out, name.data, name.len);
-    out[name.len] = '\0';
+    return NULL;
+}
+
+static struct bytes text_of(const json_t *value)
+{
+    return bytes_of(json_string_value(value), json_string_length(value));
+}
+
+static bool is_name(struct bytes name)
+{
+    return name.len > 0 && name.len <= LIMIT_ID_BYTES && bytes_is_text(name);
+}
+
+static bool take_user(const json_t *payload, const struct jwt_rules *rules,
+                      struct jwt_claims *claims, struct error *error)
+{
+    const char *path = rules->user_claim != NULL ? rules->user_claim : JWT_DEFAULT_USER_CLAIM;
+    struct bytes name = text_of(find_claim(payload, bytes_of_string(path)));
+    if (!is_name(name)) {
+        return error_set(error, "its user claim (%.100s) is not a string of 1 to %d bytes", path,
+                         LIMIT_ID_BYTES);
+    }
+    memcpy(claims->subject, name.data, name.len);
+    claims->subject[name.len] = '\0';
     return true;
 }
 
-/* One text, or a list of them. */
-static bool take_roles(const json_t *from, struct jwt_claims *claims, struct error *error)
+/* A role that no user could be named after is meant for another application, and is ignored. */
+static bool add_role(struct bytes name, struct jwt_claims *claims, struct error *error)
 {
-    size_t count = json_is_array(from) ? json_array_size(from) : from != NULL;
-    if (count > LIMIT_JWT_ROLES) {
-        return error_set(error, "it has more than %d roles", LIMIT_JWT_ROLES);
+    if (!is_name(name)) {
+        return true;
     }
+    if (claims->role_count == LIMIT_JWT_ROLES ||
+        name.len >= sizeof claims->role_names - claims->role_bytes) {
+        return error_set(error, "it has more than %d roles, or more than %d bytes of them",
+                         LIMIT_JWT_ROLES, LIMIT_TOKEN_BYTES);
+    }
+    claims->role_offsets[claims->role_count++] = (uint32_t)claims->role_bytes;
+    memcpy(claims->role_names + claims->role_bytes, name.data, name.len);
+    claims->role_bytes += name.len;
+    claims->role_names[claims->role_bytes++] = '\0';
+    return true;
+}
+
+/* One string, or a list of them. */
+static bool take_role_claim(const json_t *payload, struct bytes path, struct jwt_claims *claims,
+                            struct error *error)
+{
+    const json_t *from = find_claim(payload, path);
+    size_t count =
+        json_is_array(from) ? json_array_size(from) : from != NULL && !json_is_null(from);
     for (size_t i = 0; i < count; i++) {
         const json_t *role = json_is_array(from) ? json_array_get(from, i) : from;
-        if (!take_name(role, claims->roles[i], "`roles`", error)) {
+        if (!json_is_string(role)) {
+            return error_set(error, "its role claim (%.*s) is not a string or a list of strings",
+                             bytes_shown_len(path, 100), (const char *)path.data);
+        }
+        if (!add_role(text_of(role), claims, error)) {
             return false;
         }
     }
-    claims->role_count = count;
+    return true;
+}
+
+static bool take_roles(const json_t *payload, const struct jwt_rules *rules,
+                       struct jwt_claims *claims, struct error *error)
+{
+    const char *rest = rules->role_claims != NULL ? rules->role_claims : JWT_DEFAULT_ROLE_CLAIMS;
+    while (*rest != '\0') {
+        size_t len = strcspn(rest, ",");
+        if (!take_role_claim(payload, bytes_trim(bytes_of(rest, len)), claims, error)) {
+            return false;
+        }
+        rest += len + (rest[len] == ',');
+    }
     return true;
 }
 
@@ -190,9 +259,8 @@ enum jwt_outcome jwt_read(const struct jwk_set *keys, const struct jwt_rules *ru
     json_t *payload = read_part(parts.payload);
     bool good = payload != NULL || error_set(error, "what it says is no JSON object");
     good = good && check_times(payload, now_s, claims, error) &&
-           check_purpose(payload, rules, error) &&
-           take_name(json_object_get(payload, "sub"), claims->subject, "subject (sub)", error) &&
-           take_roles(json_object_get(payload, "roles"), claims, error);
+           check_purpose(payload, rules, error) && take_user(payload, rules, claims, error) &&
+           take_roles(payload, rules, claims, error);
     json_decref(payload);
     return good ? JWT_GOOD : JWT_REFUSED;
 }

@@ -10,8 +10,12 @@
 #include "base/error.h"
 #include "base/limits.h"
 
-/* Names among its `roles`. */
-#define LIMIT_JWT_ROLES 16
+/* Roles of one token, in all its role claims. */
+#define LIMIT_JWT_ROLES 1024
+
+#define JWT_DEFAULT_USER_CLAIM  "sub"
+#define JWT_DEFAULT_ROLE_CLAIMS "roles,realm_access.roles"
+
 /* Clocks differ: a token is taken so long before it begins and after it ends. */
 #define JWT_MARGIN_S 60
 
@@ -22,14 +26,24 @@ struct jwt_rules {
     const char *issuer;   /* iss; NULL: any */
     const char *audience; /* among aud; NULL: the token must have no aud, unless: */
     bool any_audience;
+    /* A dot in a claim's name descends into an object, or is part of a key. NULL: the default. */
+    const char *user_claim;
+    const char *role_claims; /* separated by commas */
 };
 
 struct jwt_claims {
     char subject[LIMIT_ID_BYTES + 1];
-    char roles[LIMIT_JWT_ROLES][LIMIT_ID_BYTES + 1];
+    char role_names[LIMIT_TOKEN_BYTES]; /* each ends with a NUL; see jwt_role */
+    size_t role_bytes;
+    uint32_t role_offsets[LIMIT_JWT_ROLES];
     size_t role_count;
     int64_t end_s; /* the margin included */
 };
+
+static inline const char *jwt_role(const struct jwt_claims *claims, size_t i)
+{
+    return claims->role_names + claims->role_offsets[i];
+}
 
 enum jwt_outcome {
     JWT_GOOD,

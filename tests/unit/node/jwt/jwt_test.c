@@ -84,7 +84,7 @@ static void each_algorithm_is_taken(void **state)
         assert_int_equal(out.outcome, JWT_GOOD);
         assert_string_equal(out.claims.subject, "bob");
         assert_int_equal(out.claims.role_count, 2);
-        assert_string_equal(out.claims.roles[1], "north");
+        assert_string_equal(jwt_role(&out.claims, 1), "north");
         assert_int_equal(out.claims.end_s, 2000000100 + JWT_MARGIN_S);
     }
 }
@@ -162,7 +162,7 @@ static void what_it_says_is_held_against_the_rules(void **state)
         {GOOD ",\"roles\":[7],\"iss\":\"login\",\"aud\":\"stock\"}", "roles"},
         {GOOD ",\"roles\":[\"1\",\"2\",\"3\",\"4\",\"5\",\"6\",\"7\",\"8\",\"9\",\"10\",\"11\","
               "\"12\",\"13\",\"14\",\"15\",\"16\",\"17\"],\"iss\":\"login\",\"aud\":\"stock\"}",
-         "roles"},
+         NULL},
         {"[]", "object"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
@@ -187,6 +187,22 @@ static void an_audience_must_be_configured(void **state)
         assert_int_equal(out.outcome, JWT_REFUSED);
         assert_non_null(strstr(out.error.text, "--jwt-audience"));
         assert_int_equal(judge(0, &any, NULL, payloads[i]).outcome, JWT_GOOD);
+    }
+}
+
+static void the_number_of_roles_is_limited(void **state)
+{
+    (void)state;
+    for (size_t count = LIMIT_JWT_ROLES; count <= LIMIT_JWT_ROLES + 1; count++) {
+        struct buffer payload = {0};
+        buffer_printf(&payload, GOOD ",\"roles\":[");
+        for (size_t i = 0; i < count; i++) {
+            buffer_printf(&payload, "%s\"r\"", i > 0 ? "," : "");
+        }
+        buffer_append(&payload, "]}", 3);
+        assert_int_equal(judge(0, NULL, NULL, (const char *)payload.data).outcome,
+                         count == LIMIT_JWT_ROLES ? JWT_GOOD : JWT_REFUSED);
+        buffer_free(&payload);
     }
 }
 
@@ -261,6 +277,7 @@ int main(void)
         cmocka_unit_test(a_token_can_not_choose_its_algorithm),
         cmocka_unit_test(what_it_says_is_held_against_the_rules),
         cmocka_unit_test(an_audience_must_be_configured),
+        cmocka_unit_test(the_number_of_roles_is_limited),
         cmocka_unit_test(long_tokens_are_not_looked_at),
         cmocka_unit_test(a_single_key_needs_no_id),
         cmocka_unit_test(keys_that_are_none_are_refused),
