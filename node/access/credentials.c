@@ -31,9 +31,6 @@ static void read_certificate(const struct rpc_call *call, struct credential *out
 {
     const char *subject = rpc_call_subject(call);
     bool is_handed_on = rpc_call_metadata(call, METADATA_FORWARDED) != NULL;
-    if (subject == NULL) {
-        return;
-    }
     if (is_handed_on) {
         const char *caller = rpc_call_metadata(call, METADATA_CALLER);
         if (caller != NULL && rpc_call_is_from_node(call)) {
@@ -41,7 +38,8 @@ static void read_certificate(const struct rpc_call *call, struct credential *out
         }
         return;
     }
-    if (rpc_call_metadata(call, METADATA_FOR) == NULL && subject_common_name(subject, out->name)) {
+    if (subject != NULL && rpc_call_metadata(call, METADATA_FOR) == NULL &&
+        subject_common_name(subject, out->name)) {
         out->kind = CREDENTIAL_CERTIFICATE;
         out->text = bytes_of_string(out->name);
     }

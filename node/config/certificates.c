@@ -17,48 +17,74 @@ static void doubt_client_host(const struct certificates *certificates)
 static void doubt_peer_host(const struct certificates *certificates)
 {
     const char *host = certificates->peer_host;
-    if (host[0] != '\0' && strcmp(host, certificates->client_host) != 0) {
-        certificate_doubt_host(certificates->server, host, "other nodes", "--advertise-peer");
+    bool is_checked =
+        !certificates->has_server_cert && strcmp(host, certificates->client_host) == 0;
+    if (host[0] != '\0' && !is_checked) {
+        certificate_doubt_host(certificates->peers.accept, host, "other nodes", "--advertise-peer");
     }
 }
 
-static bool open_contexts(struct certificates *certificates, const struct node_options *options,
-                          struct error *error)
+static bool open_context(struct tls_context **context, const struct tls_config *config,
+                         struct error *error)
 {
-    const bool dials = options->tls >= TLS_STEP_DIAL;
-    struct transport_tls *peers = &certificates->peers;
-    const struct {
-        struct tls_context **context;
-        bool is_wanted;
-        bool is_server;
-        bool is_between_nodes;
-        bool asks; /* for the other end's certificate */
-    } contexts[] = {
-        {&certificates->server, true, true, false, options->needs_client_certs || options->access},
-        {&certificates->client, dials, false, false, true},
-        {&peers->accept, true, true, true, true},
-        {&peers->dial, dials, false, true, true},
+    *context = tls_context_open(config, error);
+    return *context != NULL;
+}
+
+static bool open_peer_port(struct transport_tls *peers, const struct node_options *options,
+                           struct error *error)
+{
+    struct tls_config config = {
+        .is_server = true,
+        .is_between_nodes = true,
+        .certificate = options->node_cert,
+        .key = options->node_key,
+        .authorities = options->tls_ca,
     };
-    for (size_t i = 0; i < sizeof contexts / sizeof *contexts; i++) {
-        const struct tls_config config = {
-            .is_server = contexts[i].is_server,
-            .is_between_nodes = contexts[i].is_between_nodes,
-            .certificate = options->node_cert,
-            .key = options->node_key,
-            .authorities = contexts[i].asks ? options->tls_ca : NULL,
-            /* Clients may say by a token who they are. */
-            .takes_unnamed =
-                contexts[i].context == &certificates->server && !options->needs_client_certs,
-        };
-        if (contexts[i].is_wanted) {
-            *contexts[i].context = tls_context_open(&config, error);
-        }
-        if (contexts[i].is_wanted && *contexts[i].context == NULL) {
-            return false;
-        }
-    }
     peers->is_required = options->tls == TLS_STEP_REQUIRE;
-    return true;
+    if (!open_context(&peers->accept, &config, error)) {
+        return false;
+    }
+    config.is_server = false;
+    return options->tls < TLS_STEP_DIAL || open_context(&peers->dial, &config, error);
+}
+
+static bool open_client_port(struct certificates *certificates, const struct node_options *options,
+                             struct error *error)
+{
+    bool asks = options->needs_client_certs || options->access;
+    certificates->has_server_cert = options->server_cert != NULL;
+    const struct tls_config config = {
+        .is_server = true,
+        .certificate = certificates->has_server_cert ? options->server_cert : options->node_cert,
+        .key = certificates->has_server_cert ? options->server_key : options->node_key,
+        .authorities = asks ? options->tls_ca : NULL,
+        .other_authorities = asks ? options->client_ca : NULL,
+        .takes_unnamed = !options->needs_client_certs, /* they may have a token instead */
+    };
+    return open_context(&certificates->server, &config, error);
+}
+
+/* Followers forward calls to the leader's client port, so they must trust its certificate. */
+static bool open_forwarding(struct certificates *certificates, const struct node_options *options,
+                            struct error *error)
+{
+    const struct tls_config config = {
+        .certificate = options->node_cert,
+        .key = options->node_key,
+        .authorities = options->tls_ca,
+        .other_authorities = options->server_ca,
+    };
+    if (options->tls < TLS_STEP_DIAL) {
+        return true;
+    }
+    return open_context(&certificates->client, &config, error) &&
+           (!certificates->has_server_cert ||
+            tls_context_trusts(certificates->client, certificates->server) ||
+            error_set(error,
+                      "%s is not issued by a CA in --tls-ca or --server-ca, so other nodes could "
+                      "not forward calls to this one: set --server-ca on every node",
+                      options->server_cert));
 }
 
 bool certificates_open(struct certificates *certificates, const struct node_options *options,
@@ -68,10 +94,16 @@ bool certificates_open(struct certificates *certificates, const struct node_opti
     if (options->tls == TLS_STEP_OFF) {
         return true;
     }
-    if (!open_contexts(certificates, options, error)) {
+    if (!open_peer_port(&certificates->peers, options, error) ||
+        !open_client_port(certificates, options, error) ||
+        !open_forwarding(certificates, options, error)) {
         return error_wrap(error, "TLS");
     }
+    certificates->has_client_ca = options->client_ca != NULL;
     certificate_doubt_key(options->node_key);
+    if (certificates->has_server_cert) {
+        certificate_doubt_key(options->server_key);
+    }
     struct address address;
     if (!address_parse(options->advertise_client, ADDRESS_TO_LISTEN, &address, error)) {
         return false;
@@ -98,10 +130,15 @@ void certificates_look(struct certificates *certificates, uint64_t now_ms)
     if (certificates->server == NULL) {
         return;
     }
-    /* Both ports read the same files; what becomes of them is told once, by that which needs all.
-     */
-    (void)tls_context_look(certificates->server, now_ms, &ignored);
-    if (certificate_look(certificates->peers.accept, now_ms, &certificates->warned_day)) {
+    bool is_renewed =
+        certificate_look(certificates->peers.accept, now_ms, &certificates->warned_day);
+    if (certificates->has_server_cert || certificates->has_client_ca) {
+        is_renewed |=
+            certificate_look(certificates->server, now_ms, &certificates->server_warned_day);
+    } else { /* the same files, which have just been reported on */
+        (void)tls_context_look(certificates->server, now_ms, &ignored);
+    }
+    if (is_renewed) {
         doubt_client_host(certificates);
         doubt_peer_host(certificates);
     }

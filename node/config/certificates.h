@@ -17,6 +17,9 @@ struct certificates {
     char client_host[LIMIT_HOST_BYTES + 1]; /* under which clients reach this node, */
     char peer_host[LIMIT_HOST_BYTES + 1];   /* and other nodes; empty: not known yet */
     int64_t warned_day;                     /* of the certificate's end; 0: not yet */
+    int64_t server_warned_day;              /* the same for the client port */
+    bool has_server_cert;                   /* the client port has a certificate of its own, */
+    bool has_client_ca;                     /* and its clients a CA of their own */
 };
 
 /* False: a file is missing, or is none, or does not fit the others. */

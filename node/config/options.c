@@ -153,6 +153,13 @@ static bool take_tls(struct node_options *options, struct told *told, struct err
     options->node_cert = told_copy(told, OPTION_NODE_CERT);
     options->node_key = told_copy(told, OPTION_NODE_KEY);
     options->tls_ca = told_copy(told, OPTION_TLS_CA);
+    options->client_ca = told_copy(told, OPTION_CLIENT_CA);
+    options->server_cert = told_copy(told, OPTION_SERVER_CERT);
+    options->server_key = told_copy(told, OPTION_SERVER_KEY);
+    options->server_ca = told_copy(told, OPTION_SERVER_CA);
+    if ((options->server_cert == NULL) != (options->server_key == NULL)) {
+        return error_set(error, "only one of --server-cert and --server-key is set: set both");
+    }
     options->node_hosts = told_copy(told, OPTION_NODE_HOSTS);
     if (options->node_hosts != NULL && !tls_hosts_check(options->node_hosts, error)) {
         return error_wrap(error, "%s", told->where[OPTION_NODE_HOSTS]);
@@ -431,6 +438,10 @@ void options_free(struct node_options *options)
     free(options->node_cert);
     free(options->node_key);
     free(options->tls_ca);
+    free(options->client_ca);
+    free(options->server_cert);
+    free(options->server_key);
+    free(options->server_ca);
     free(options->node_hosts);
     free(options->advertise_peer);
     free(options->initial_cluster);

@@ -44,6 +44,10 @@ struct node_options {
     char *node_cert; /* NULL only if TLS is off, as the next two */
     char *node_key;
     char *tls_ca;
+    char *client_ca;   /* NULL: tls_ca */
+    char *server_cert; /* of the client port; NULL, as the next: the node's */
+    char *server_key;
+    char *server_ca;         /* NULL: tls_ca alone */
     char *node_hosts;        /* as in tls/hosts.h; NULL: none */
     bool needs_client_certs; /* of clients in TLS */
     bool access;             /* callers are asked who they are */

@@ -16,6 +16,7 @@
 #include <sys/stat.h>
 #include <time.h>
 
+#include "authorities.h"
 #include "base/bytes.h"
 #include "verify.h"
 
@@ -53,7 +54,8 @@ static bool files_look(const struct tls_context *context, struct file_stamps *st
 {
     return file_look(context->certificate, &stamps->certificate, error) &&
            file_look(context->key, &stamps->key, error) &&
-           file_look(context->authorities, &stamps->authorities, error);
+           file_look(context->authorities, &stamps->authorities, error) &&
+           file_look(context->other_authorities, &stamps->other_authorities, error);
 }
 
 static bool stamp_equals(const struct file_stamp *a, const struct file_stamp *b)
@@ -65,7 +67,8 @@ static bool stamp_equals(const struct file_stamp *a, const struct file_stamp *b)
 static bool stamps_equal(const struct file_stamps *a, const struct file_stamps *b)
 {
     return stamp_equals(&a->certificate, &b->certificate) && stamp_equals(&a->key, &b->key) &&
-           stamp_equals(&a->authorities, &b->authorities);
+           stamp_equals(&a->authorities, &b->authorities) &&
+           stamp_equals(&a->other_authorities, &b->other_authorities);
 }
 
 /* ---- OpenSSL's context ---- */
@@ -133,30 +136,33 @@ static bool use_own(SSL_CTX *ssl, const struct tls_context *context, struct erro
     }
     return !context->is_between_nodes || certificate_is_of_node(SSL_CTX_get0_certificate(ssl)) ||
            error_set(error,
-                     "%s: other nodes would refuse it, for it is not a node's certificate, good "
-                     "for servers and clients and with a host: `holdfast cert node HOST` makes one",
+                     "%s: other nodes would refuse it, for it is not a node's certificate, which "
+                     "needs a host and the extended key usages serverAuth and clientAuth: "
+                     "`holdfast cert node HOST` makes one. A certificate for the client port "
+                     "alone belongs in --server-cert",
                      context->certificate);
 }
 
-static bool use_authorities(SSL_CTX *ssl, const struct tls_context *context, struct error *error)
+static bool use_authorities(SSL_CTX *ssl, const struct tls_context *context, struct trust *trust,
+                            struct error *error)
 {
-    char words[300];
     if (context->authorities == NULL) {
         return context->is_server || SSL_CTX_set_default_verify_paths(ssl) == 1 ||
                fail(error, "the CAs that this system trusts can't be read");
     }
-    STACK_OF(X509_NAME) *names = SSL_load_client_CA_file(context->authorities);
-    if (names == NULL || SSL_CTX_load_verify_file(ssl, context->authorities) != 1) {
-        sk_X509_NAME_pop_free(names, X509_NAME_free);
-        snprintf(words, sizeof words, "%.200s: no CA's certificate in PEM", context->authorities);
-        return fail(error, words);
+    trust->authorities = authorities_load(ssl, context->is_server, context->authorities, error);
+    if (trust->authorities == NULL || context->other_authorities == NULL) {
+        return trust->authorities != NULL;
     }
-    if (context->is_server) {
-        SSL_CTX_set_client_CA_list(ssl, names); /* takes them */
-    } else {
-        sk_X509_NAME_pop_free(names, X509_NAME_free);
-    }
-    return true;
+    trust->other_authorities =
+        authorities_load(ssl, context->is_server, context->other_authorities, error);
+    return trust->other_authorities != NULL;
+}
+
+static void trust_free(struct trust *trust)
+{
+    authorities_free(trust->authorities);
+    authorities_free(trust->other_authorities);
 }
 
 /* As ALPN has them, the one that is liked best first (RFC 7301, section 3.1). A client offers the
@@ -228,8 +234,10 @@ static void set_up_client(SSL_CTX *ssl, const struct tls_context *context)
     SSL_CTX_set_verify(ssl, SSL_VERIFY_PEER, verify_certificate);
 }
 
+/* On success the context's trust is replaced, so the caller must use the result. */
 static SSL_CTX *make(struct tls_context *context, struct error *error)
 {
+    struct trust trust = {0};
     ERR_clear_error();
     SSL_CTX *ssl = SSL_CTX_new(context->is_server ? TLS_server_method() : TLS_client_method());
     if (ssl == NULL) {
@@ -247,10 +255,13 @@ static SSL_CTX *make(struct tls_context *context, struct error *error)
     } else {
         set_up_client(ssl, context);
     }
-    if (!use_own(ssl, context, error) || !use_authorities(ssl, context, error)) {
+    if (!use_own(ssl, context, error) || !use_authorities(ssl, context, &trust, error)) {
+        trust_free(&trust);
         SSL_CTX_free(ssl);
         return NULL;
     }
+    trust_free(&context->trust);
+    context->trust = trust;
     return ssl;
 }
 
@@ -267,12 +278,14 @@ struct tls_context *tls_context_open(const struct tls_config *config, struct err
     assert(!config->is_server || config->certificate != NULL);
     assert(!config->is_between_nodes ||
            (config->certificate != NULL && config->authorities != NULL));
+    assert(config->other_authorities == NULL || config->authorities != NULL);
     struct tls_context *context = memory_zalloc(sizeof *context);
     context->is_server = config->is_server;
     context->is_between_nodes = config->is_between_nodes;
     context->certificate = copy_of(config->certificate);
     context->key = copy_of(config->key);
     context->authorities = copy_of(config->authorities);
+    context->other_authorities = copy_of(config->other_authorities);
     context->takes_unnamed = config->takes_unnamed;
     if (files_look(context, &context->used, error)) {
         context->ssl = make(context, error);
@@ -320,22 +333,37 @@ bool tls_context_is_for(const struct tls_context *context, const char *host)
            X509_check_host(certificate, host, 0, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT, NULL) == 1;
 }
 
-bool tls_context_passes_for_node(const struct tls_context *context, const char *authorities)
+/* Returns whether the context's own certificate chains to a CA in the store. */
+static bool is_issued_by(const struct tls_context *context, X509_STORE *store, unsigned long flags)
 {
     X509 *certificate = SSL_CTX_get0_certificate(context->ssl);
     STACK_OF(X509) *between = NULL;
-    X509_STORE *store = X509_STORE_new();
     X509_STORE_CTX *check = X509_STORE_CTX_new();
     assert(certificate != NULL);
     SSL_CTX_get0_chain_certs(context->ssl, &between);
-    bool passes = certificate_is_of_node(certificate) && store != NULL && check != NULL &&
-                  X509_STORE_load_file(store, authorities) == 1 &&
-                  X509_STORE_CTX_init(check, store, certificate, between) == 1 &&
-                  X509_verify_cert(check) == 1;
+    bool is_issued = check != NULL && X509_STORE_CTX_init(check, store, certificate, between) == 1;
+    if (is_issued) {
+        X509_STORE_CTX_set_flags(check, X509_V_FLAG_PARTIAL_CHAIN | flags);
+        is_issued = X509_verify_cert(check) == 1;
+    }
     X509_STORE_CTX_free(check);
+    ERR_clear_error();
+    return is_issued;
+}
+
+bool tls_context_passes_for_node(const struct tls_context *context, const char *authorities)
+{
+    X509_STORE *store = X509_STORE_new();
+    bool passes = certificate_is_of_node(SSL_CTX_get0_certificate(context->ssl)) && store != NULL &&
+                  X509_STORE_load_file(store, authorities) == 1 && is_issued_by(context, store, 0);
     X509_STORE_free(store);
     ERR_clear_error();
     return passes;
+}
+
+bool tls_context_trusts(const struct tls_context *client, const struct tls_context *server)
+{
+    return is_issued_by(server, SSL_CTX_get_cert_store(client->ssl), X509_V_FLAG_NO_CHECK_TIME);
 }
 
 bool tls_context_is_dedicated_node(const struct tls_context *context)
@@ -359,6 +387,8 @@ void tls_context_free(struct tls_context *context)
         free(context->certificate);
         free(context->key);
         free(context->authorities);
+        free(context->other_authorities);
+        trust_free(&context->trust);
         free(context);
     }
 }

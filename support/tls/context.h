@@ -21,6 +21,13 @@ struct file_stamps {
     struct file_stamp certificate;
     struct file_stamp key;
     struct file_stamp authorities;
+    struct file_stamp other_authorities;
+};
+
+/* The certificates of the two files of CAs; NULL if there is no such file. */
+struct trust {
+    STACK_OF(X509) * authorities;
+    STACK_OF(X509) * other_authorities;
 };
 
 struct tls_context {
@@ -30,6 +37,8 @@ struct tls_context {
     char *certificate;
     char *key;
     char *authorities;
+    char *other_authorities;
+    struct trust trust; /* as `ssl` has it */
     bool takes_unnamed;
     struct file_stamps used; /* what was taken last, or refused */
     struct file_stamps seen; /* at the last look */

@@ -1,5 +1,5 @@
 # TLS without sockets: files in, contexts; bytes in, bytes out. For all that accepts or opens connections.
-tls_sources = files('context.c', 'hosts.c', 'session.c', 'verify.c')
+tls_sources = files('authorities.c', 'context.c', 'hosts.c', 'session.c', 'verify.c')
 tls_lib = static_library('tls', tls_sources,
   include_directories: 'include',
   dependencies: [base_dep, openssl, threads])

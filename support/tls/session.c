@@ -15,6 +15,7 @@
 #include <pthread.h>
 #include <stdlib.h>
 
+#include "authorities.h"
 #include "context.h"
 #include "verify.h"
 
@@ -216,6 +217,40 @@ static bool fail(struct tls_session *session, struct error *error)
     return false;
 }
 
+/* What a certificate may be used for. It is stored in the session's ticket, because a resumed
+ * session has no chain to look at. */
+enum { MAY_NAME_CLIENT = 1, MAY_BE_NODE = 2 };
+
+static bool has_two_files(const struct tls_session *session)
+{
+    return session->context->is_server && session->context->other_authorities != NULL;
+}
+
+bool session_note_issuer(struct tls_session *session, X509 *certificate, const X509 *authority)
+{
+    const struct trust *trust = &session->context->trust;
+    if (!has_two_files(session)) {
+        return true;
+    }
+    uint8_t uses = authorities_contain(trust->other_authorities, authority) ? MAY_NAME_CLIENT : 0;
+    if (authorities_contain(trust->authorities, authority) && certificate_is_of_node(certificate)) {
+        uses |= MAY_BE_NODE;
+    }
+    return uses != 0 &&
+           SSL_SESSION_set1_ticket_appdata(SSL_get_session(session->ssl), &uses, sizeof uses) == 1;
+}
+
+static unsigned certificate_uses(const struct tls_session *session)
+{
+    void *uses = NULL;
+    size_t len = 0;
+    if (!has_two_files(session)) {
+        return MAY_NAME_CLIENT | MAY_BE_NODE;
+    }
+    (void)SSL_SESSION_get0_ticket_appdata(SSL_get_session(session->ssl), &uses, &len);
+    return len == 1 ? *(const uint8_t *)uses : 0;
+}
+
 /* True: it goes on, now or when more has come. */
 static bool shake_hands(struct tls_session *session, struct error *error)
 {
@@ -226,8 +261,9 @@ static bool shake_hands(struct tls_session *session, struct error *error)
     session->is_open = true;
     X509 *certificate = SSL_get0_peer_certificate(session->ssl);
     if (certificate != NULL) {
-        session->subject = format_subject(certificate);
-        session->is_node = certificate_is_of_node(certificate);
+        unsigned uses = certificate_uses(session);
+        session->subject = (uses & MAY_NAME_CLIENT) != 0 ? format_subject(certificate) : NULL;
+        session->is_node = (uses & MAY_BE_NODE) != 0 && certificate_is_of_node(certificate);
     }
     return true;
 }
@@ -351,6 +387,11 @@ const char *session_host(const struct tls_session *session)
 bool session_needs_node(const struct tls_session *session)
 {
     return session->context->is_between_nodes;
+}
+
+const char *session_other_authorities(const struct tls_session *session)
+{
+    return session->context->other_authorities;
 }
 
 const char *session_authorities(const struct tls_session *session)

@@ -53,6 +53,19 @@ static void format_day(const ASN1_TIME *time, char *text, size_t size)
     }
 }
 
+static void describe_unknown_issuer(struct error *why, const X509 *certificate,
+                                    const struct tls_session *session)
+{
+    char issuer[NAMES_SHOWN_BYTES];
+    const char *other = session_other_authorities(session);
+    if (X509_NAME_oneline(X509_get_issuer_name(certificate), issuer, sizeof issuer) == NULL) {
+        snprintf(issuer, sizeof issuer, "unreadable");
+    }
+    error_set(why, "its certificate is not of a CA in %s%s%s (its chain ends at the issuer %s)",
+              session_authorities(session), other != NULL ? " or " : "", other != NULL ? other : "",
+              issuer);
+}
+
 static void describe_refusal(struct error *why, int verdict, const X509 *certificate,
                              const struct tls_session *session)
 {
@@ -73,7 +86,7 @@ static void describe_refusal(struct error *why, int verdict, const X509 *certifi
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
     case X509_V_ERR_CERT_SIGNATURE_FAILURE:
-        error_set(why, "its certificate is not of a CA in %s", session_authorities(session));
+        describe_unknown_issuer(why, certificate, session);
         return;
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
@@ -142,6 +155,15 @@ int verify_certificate(int is_good, X509_STORE_CTX *store)
         error_set(session_refusal(session),
                   "its certificate is not a node's: `holdfast cert node HOST` makes one");
         X509_STORE_CTX_set_error(store, X509_V_ERR_INVALID_PURPOSE);
+        return 0;
+    }
+    STACK_OF(X509) *chain = X509_STORE_CTX_get0_chain(store);
+    if (is_own &&
+        !session_note_issuer(session, certificate, sk_X509_value(chain, sk_X509_num(chain) - 1))) {
+        error_set(session_refusal(session),
+                  "its certificate is of the nodes' CA; clients need one of a CA in %s",
+                  session_other_authorities(session));
+        X509_STORE_CTX_set_error(store, X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY);
         return 0;
     }
     return 1;

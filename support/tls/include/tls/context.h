@@ -31,6 +31,9 @@ struct tls_config {
     /* PEM: the CAs that the other end's certificate must be of. NULL: a client believes those that
      * this system trusts, and a server asks for no certificate. */
     const char *authorities;
+    /* PEM, or NULL: further CAs, which do not issue nodes' certificates. If a server has them, only
+     * they name clients, and a certificate of `authorities` counts only as a node's. */
+    const char *other_authorities;
     /* A server asks, and takes who has none. One that is no good is refused all the same. */
     bool takes_unnamed;
 };
@@ -55,6 +58,9 @@ bool tls_context_is_for(const struct tls_context *context, const char *host);
 /* Would nodes that believe these CAs, a file in PEM, take its own certificate for a node's? Only
  * where it has one. */
 bool tls_context_passes_for_node(const struct tls_context *context, const char *authorities);
+/* Returns whether a client with this context would trust the server's certificate, whatever its
+ * host and dates. */
+bool tls_context_trusts(const struct tls_context *client, const struct tls_context *server);
 /* Returns whether its own certificate was made by `holdfast cert node`. It must have one. */
 bool tls_context_is_dedicated_node(const struct tls_context *context);
 /* When its own certificate ends, in seconds since 1970; only where it has one. */

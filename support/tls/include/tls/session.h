@@ -42,7 +42,7 @@ bool tls_session_send(struct tls_session *session, struct bytes plain, struct bu
 void tls_session_end(struct tls_session *session, struct buffer *out);
 
 /* Whom the other end's certificate names, and a CA has confirmed: "CN=orders,O=Shop" (RFC 4514).
- * NULL: it has shown none. Lives as long as the session. */
+ * NULL: it has shown none, or one of a CA that is for nodes only. Lives as long as the session. */
 const char *tls_session_subject(const struct tls_session *session);
 /* The other end has shown a certificate that a node could have: one with the extended key usages
  * serverAuth and clientAuth, and with a host. Many CAs issue those to ordinary clients too, so this
