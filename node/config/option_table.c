@@ -264,6 +264,8 @@ const struct option_row option_table[OPTION_COUNT] = {
     [OPTION_CONFIG] = CONFIG_OPTION_ROW,
 };
 
+_Static_assert(OPTION_COUNT <= OPTIONS_MOST, "struct told has room for every option");
+
 const struct option_list node_option_list = {
     .program = "holdfastd",
     .environment = "HOLDFAST_",
