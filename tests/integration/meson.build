@@ -68,6 +68,8 @@ foreach each : [
     ['stop', 120, 2],
     ['tls', 120, 2],
     ['access', 120, 2],
+    ['node_identity', 240, 2],
+    ['jwt_providers', 60, 1],
     ['limits', 90, 1],
     ['health_watch', 90, 1],
     ['digest', 150, 1],
