@@ -185,6 +185,7 @@ class Reload(harness.TestCase):
         changes("64MiB", "1MiB", snapshot_rate="1MiB")
         changes("info", "error", log_level="error")
         tried |= {"log-file": True, "trace-to": True, "trace-sample": True}  # by the tests below, and test_traces.py
+        tried["node-hosts"] = True  # by test_node_identity.py
         self.assertEqual(set(tried), reloading(HOLDFASTD))
 
     def test_level(self):
