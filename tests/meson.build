@@ -96,4 +96,6 @@ if not sanitized and get_option('optimization') == '2' and cc.get_id() == 'gcc' 
     suite: 'bench',
     depends: [order_path, rpc_cost, door_cost, json_cost, trace_cost],
     timeout: 60)
+elif not sanitized
+  test('instructions', skip, args: ['instruction counts', 'the reference counts are those of gcc -O2 on x86-64'], suite: 'bench')
 endif
