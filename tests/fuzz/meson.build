@@ -80,9 +80,9 @@ if has_fuzzer and not sanitized
     },
     'rocketmq': {
       'suite': 'gateway',
-      'sources': files('../../gateway/queue/broker_url.c', '../../gateway/queue/rocketmq.c', '../../gateway/queue/rocketmq_group.c',
-        '../../gateway/queue/rocketmq_link.c', '../../gateway/queue/rocketmq_message.c', '../../gateway/queue/rocketmq_publish.c',
-        '../../gateway/queue/rocketmq_route.c', '../../gateway/queue/rocketmq_topics.c') + base_parsers,
+      'sources': files('../../gateway/queue/broker_url.c', '../../gateway/queue/rocketmq/rocketmq.c', '../../gateway/queue/rocketmq/rocketmq_group.c',
+        '../../gateway/queue/rocketmq/rocketmq_link.c', '../../gateway/queue/rocketmq/rocketmq_message.c', '../../gateway/queue/rocketmq/rocketmq_publish.c',
+        '../../gateway/queue/rocketmq/rocketmq_route.c', '../../gateway/queue/rocketmq/rocketmq_topics.c') + base_parsers,
       'generated': [],
       'libraries': ['-Wl,--wrap=getaddrinfo,--wrap=freeaddrinfo,--wrap=socket,--wrap=connect,--wrap=send,--wrap=poll,--wrap=read', '-ljansson',
         '-lcrypto', '-lisal', '-lz', '-lm'],
@@ -118,7 +118,8 @@ if has_fuzzer and not sanitized
     '-fno-sanitize-recover=all']
   compile = fuzzed + ['-D_GNU_SOURCE', '-DHOLDFAST_VERSION=""', '-DLLHTTP_STRICT_MODE=1', '-isystem', '/usr/share/include/llhttp', raft_fuzzed_includes]
   foreach folder : ['support/base/include', 'client/include', 'cluster', 'support/daemon/include', 'gateway/queue', 'ledger', 'ledger/include', 'node', 'node/jwt', 'raft', 'raft/include',
-      'raft/transport', 'rpc', 'rpc/include', 'rpc/json', 'storage', 'storage/include', 'tests/lib', 'tests/unit/rpc/json', 'support/tls/include', 'support/trace/include']
+      'raft/transport', 'rpc', 'rpc/include', 'rpc/json', 'storage', 'storage/include', 'tests/lib', 'tests/unit/rpc/json', 'support/tls/include', 'support/trace/include',
+      'gateway/queue/rocketmq', 'gateway']
     compile += '-I' + meson.project_source_root() / folder
   endforeach
   foreach folder : ['proto', 'raft/transport', 'tests/unit/rpc/json']

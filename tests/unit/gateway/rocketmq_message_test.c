@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <zlib.h>
 
-#include "queue/rocketmq_message.h"
+#include "queue/rocketmq/rocketmq_message.h"
 
 static void put(struct buffer *buffer, uint64_t value, int len)
 {

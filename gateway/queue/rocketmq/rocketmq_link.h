@@ -10,7 +10,7 @@
 
 #include <jansson.h>
 
-#include "broker.h"
+#include "queue/broker.h"
 
 /* The protocol's codes of what is asked here, */
 enum rocketmq_code {

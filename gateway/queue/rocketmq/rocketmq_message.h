@@ -4,7 +4,7 @@
 #ifndef GATEWAY_QUEUE_ROCKETMQ_MESSAGE_H
 #define GATEWAY_QUEUE_ROCKETMQ_MESSAGE_H
 
-#include "broker.h"
+#include "queue/broker.h"
 
 struct rocketmq_stored {
     int64_t offset;

@@ -18,7 +18,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "broker_url.h"
+#include "queue/broker_url.h"
 #include "rocketmq_parts.h"
 
 #define PING_S (BROKER_PATIENCE_MS / 1000)

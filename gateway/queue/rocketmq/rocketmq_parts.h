@@ -6,7 +6,7 @@
 
 #include <time.h>
 
-#include "broker_protocol.h"
+#include "queue/broker_protocol.h"
 #include "rocketmq_message.h"
 #include "rocketmq_route.h"
 
