@@ -1,8 +1,8 @@
 /*
  * amqp.c - AMQP 0-9-1, as RabbitMQ speaks it, by librabbitmq: all that the gateway knows of it.
  *
- * One channel for everything: the broker takes what comes on it in order. So a connection that the
- * broker has given up can't publish any more when its messages go to the next one.
+ * One channel for all messages: the broker takes what comes on it in order. So a connection that
+ * the broker has given up can't publish any more when its messages go to the next one.
  *
  * Whatever arrives is taken by take_frame, whoever waits: deliveries line up, confirmations are
  * counted, and everything else that a broker says by itself is the end of the connection.
@@ -10,12 +10,13 @@
 #include <assert.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
 #include "amqp_address.h"
+#include "amqp_declare.h"
 #include "amqp_library.h"
+#include "amqp_reply.h"
 #include "amqp_socket.h"
 #include "base/limits.h"
 #include "broker_protocol.h"
@@ -72,37 +73,6 @@ static char *copy_text(amqp_bytes_t bytes)
     return copy;
 }
 
-static bool fail(struct error *error, const char *what, int status)
-{
-    return error_set(error, "%s: %s", what, amqp_error_string2(status));
-}
-
-/* What the broker says when it ends a channel or a connection. */
-static bool fail_closed(struct error *error, const char *what, const amqp_method_t *method)
-{
-    amqp_bytes_t words = text("the broker has ended the connection");
-    if (method->id == AMQP_CHANNEL_CLOSE_METHOD) {
-        words = ((const amqp_channel_close_t *)method->decoded)->reply_text;
-    } else if (method->id == AMQP_CONNECTION_CLOSE_METHOD) {
-        words = ((const amqp_connection_close_t *)method->decoded)->reply_text;
-    }
-    return error_set(error, "%s: %.*s", what, (int)words.len, (const char *)words.bytes);
-}
-
-static bool check_reply(struct error *error, const char *what, amqp_rpc_reply_t reply)
-{
-    switch (reply.reply_type) {
-    case AMQP_RESPONSE_NORMAL:
-        return true;
-    case AMQP_RESPONSE_LIBRARY_EXCEPTION:
-        return fail(error, what, reply.library_error);
-    case AMQP_RESPONSE_SERVER_EXCEPTION:
-        return fail_closed(error, what, &reply.reply);
-    default:
-        return error_set(error, "%s: no answer", what);
-    }
-}
-
 /* ---- what arrives ---- */
 
 static void free_message(struct broker_message *message)
@@ -122,11 +92,11 @@ static bool take_part(struct amqp *broker, uint8_t type, amqp_frame_t *frame, st
 {
     int status = amqp_simple_wait_frame(broker->connection, frame);
     if (status != AMQP_STATUS_OK) {
-        return fail(error, "a message has broken off", status);
+        return amqp_fail(error, "a message has broken off", status);
     }
     return frame->frame_type == type ||
            (frame->frame_type == AMQP_FRAME_METHOD
-                ? fail_closed(error, "a message has broken off", &frame->payload.method)
+                ? amqp_fail_closed(error, "a message has broken off", &frame->payload.method)
                 : error_set(error, "a message has broken off: frame %d came for %d",
                             frame->frame_type, type));
 }
@@ -223,7 +193,7 @@ static enum broker_outcome take_frame(struct amqp *broker, int timeout_ms, struc
     if (status == AMQP_STATUS_TIMEOUT) {
         return BROKER_NOTHING;
     }
-    bool goes_on = status == AMQP_STATUS_OK || fail(error, "the connection is lost", status);
+    bool goes_on = status == AMQP_STATUS_OK || amqp_fail(error, "the connection is lost", status);
     const amqp_method_t *method = &frame.payload.method;
     if (goes_on && frame.frame_type != AMQP_FRAME_METHOD) {
         goes_on = error_set(error, "frame %d came out of turn", frame.frame_type);
@@ -245,7 +215,7 @@ static enum broker_outcome take_frame(struct amqp *broker, int timeout_ms, struc
             goes_on = error_set(error, "a queue was deleted, or has moved");
             break;
         default:
-            goes_on = fail_closed(error, "the connection is lost", method);
+            goes_on = amqp_fail_closed(error, "the connection is lost", method);
         }
     }
     return goes_on ? BROKER_DONE : BROKER_LOST;
@@ -281,7 +251,7 @@ static bool publish(struct amqp *broker, const struct broker_post *post,
                                     short_text(post->key), must_arrive, false, properties, body);
     buffer_append(&broker->unconfirmed, "\1", 1);
     broker->open_count++;
-    return status == AMQP_STATUS_OK || fail(error, "a message can't be published", status);
+    return status == AMQP_STATUS_OK || amqp_fail(error, "a message can't be published", status);
 }
 
 static bool publish_post(struct broker *connection, const struct broker_post *post,
@@ -371,7 +341,7 @@ static bool acknowledge(struct broker *connection, uint64_t number, struct error
 {
     struct amqp *broker = (struct amqp *)connection;
     int status = amqp_basic_ack(broker->connection, CHANNEL, number, true);
-    return status == AMQP_STATUS_OK || fail(error, "messages can't be acknowledged", status);
+    return status == AMQP_STATUS_OK || amqp_fail(error, "messages can't be acknowledged", status);
 }
 
 static bool stay(struct broker *connection, struct error *error)
@@ -385,7 +355,7 @@ static bool stay(struct broker *connection, struct error *error)
     broker->stayed_at = now.tv_sec;
     const amqp_frame_t heartbeat = {.frame_type = AMQP_FRAME_HEARTBEAT, .channel = 0};
     int status = amqp_send_frame(broker->connection, &heartbeat);
-    return status == AMQP_STATUS_OK || fail(error, "the connection is lost", status);
+    return status == AMQP_STATUS_OK || amqp_fail(error, "the connection is lost", status);
 }
 
 /* ---- open and close ---- */
@@ -403,53 +373,33 @@ static bool connect_to(struct amqp *broker, const struct broker_address *address
                sizeof gone_ms);
     broker->is_connected = true;
     amqp_set_rpc_timeout(broker->connection, &patience);
-    return check_reply(error, "the broker refuses this user",
-                       amqp_login(broker->connection, address->vhost, 0, AMQP_DEFAULT_FRAME_SIZE,
-                                  BROKER_HEARTBEAT_S, AMQP_SASL_METHOD_PLAIN, address->user,
-                                  address->password)) &&
+    return amqp_check_reply(error, "the broker refuses this user",
+                            amqp_login(broker->connection, address->vhost, 0,
+                                       AMQP_DEFAULT_FRAME_SIZE, BROKER_HEARTBEAT_S,
+                                       AMQP_SASL_METHOD_PLAIN, address->user, address->password)) &&
            (amqp_channel_open(broker->connection, CHANNEL),
-            check_reply(error, "no channel", amqp_get_rpc_reply(broker->connection))) &&
+            amqp_check_reply(error, "no channel", amqp_get_rpc_reply(broker->connection))) &&
            (amqp_confirm_select(broker->connection, CHANNEL),
-            check_reply(error, "no confirmations", amqp_get_rpc_reply(broker->connection)));
-}
-
-static bool check_last(struct amqp *broker, const char *what, const char *name, struct error *error)
-{
-    char words[2 * SHORT_TEXT_BYTES];
-    snprintf(words, sizeof words, "%s %s", what, name);
-    return check_reply(error, words, amqp_get_rpc_reply(broker->connection));
-}
-
-static bool make_queue(struct amqp *broker, const char *name, bool in_turn, struct error *error)
-{
-    amqp_table_entry_t one_consumer = {
-        .key = text("x-single-active-consumer"),
-        .value = {.kind = AMQP_FIELD_KIND_BOOLEAN, .value.boolean = true}};
-    const amqp_table_t arguments = {in_turn ? 1 : 0, &one_consumer};
-    const amqp_queue_declare_ok_t *made = amqp_queue_declare(
-        broker->connection, CHANNEL, text(name), false, true, false, false, arguments);
-    broker->was_idle = made != NULL && made->message_count == 0 && made->consumer_count == 0;
-    return check_last(broker, "queue", name, error);
+            amqp_check_reply(error, "no confirmations", amqp_get_rpc_reply(broker->connection)));
 }
 
 static bool consume(struct amqp *broker, const char *queue, struct error *error)
 {
     amqp_basic_consume(broker->connection, CHANNEL, text(queue), amqp_empty_bytes, false, false,
                        false, amqp_empty_table);
-    return check_last(broker, "queue", queue, error);
+    return amqp_check_last(broker->connection, "queue", queue, error);
 }
 
 static bool make_own(struct amqp *broker, const struct broker_use *use, struct error *error)
 {
-    if (use->exchange != NULL) {
-        amqp_exchange_declare(broker->connection, CHANNEL, text(use->exchange), text("topic"),
-                              false, true, false, false, amqp_empty_table);
-        if (!check_last(broker, "exchange", use->exchange, error)) {
-            return false;
-        }
-    }
-    return (use->kept_queue == NULL || make_queue(broker, use->kept_queue, false, error)) &&
-           (use->queue == NULL || make_queue(broker, use->queue, true, error));
+    amqp_connection_state_t connection = broker->connection;
+    bool is_idle;
+    return amqp_declare_begin(connection, error) &&
+           (use->exchange == NULL || amqp_ensure_exchange(connection, use->exchange, error)) &&
+           (use->kept_queue == NULL ||
+            amqp_ensure_queue(connection, use->kept_queue, false, &is_idle, error)) &&
+           (use->queue == NULL ||
+            amqp_ensure_queue(connection, use->queue, true, &broker->was_idle, error));
 }
 
 static bool begin_use(struct amqp *broker, const struct broker_use *use, struct error *error)
@@ -460,11 +410,11 @@ static bool begin_use(struct amqp *broker, const struct broker_use *use, struct 
         const char *exchange = binding->exchange != NULL ? binding->exchange : USUAL_EXCHANGE;
         amqp_queue_bind(broker->connection, CHANNEL, text(use->queue), text(exchange),
                         text(binding->key), amqp_empty_table);
-        good = check_last(broker, "exchange", exchange, error);
+        good = amqp_check_last(broker->connection, "exchange", exchange, error);
     }
     if (good && use->ahead > 0) {
         amqp_basic_qos(broker->connection, CHANNEL, 0, use->ahead, false);
-        good = check_last(broker, "channel", "1", error);
+        good = amqp_check_last(broker->connection, "channel", "1", error);
     }
     good = good && (use->queue == NULL || consume(broker, use->queue, error));
     for (size_t i = 0; good && i < use->queue_count; i++) {
@@ -509,11 +459,28 @@ static bool queue_was_idle(const struct broker *connection)
     return broker->was_idle;
 }
 
+/* Published messages leave no trace, so the evidence is an exchange without bindings. It has the
+ * name of the queue, and is therefore covered by the same permissions. */
+static bool has_published(struct broker *connection, const struct broker_use *use, bool *found,
+                          struct error *error)
+{
+    return amqp_find_exchange(((struct amqp *)connection)->connection, use->queue, found, error);
+}
+
+static bool note_published(struct broker *connection, const struct broker_use *use,
+                           struct error *error)
+{
+    return amqp_ensure_exchange(((struct amqp *)connection)->connection, use->queue, error);
+}
+
 const struct broker_protocol amqp_protocol = {
     .scheme = "amqp",
+    .expires_deliveries = true,
     .parse = amqp_address_parse,
     .open = open_amqp,
     .queue_was_idle = queue_was_idle,
+    .has_published = has_published,
+    .note_published = note_published,
     .close = close_amqp,
     .receive = receive,
     .publish = publish_post,

@@ -77,6 +77,23 @@ bool broker_queue_was_idle(const struct broker *broker)
     return broker->protocol->queue_was_idle(broker);
 }
 
+bool broker_expires_deliveries(const struct broker *broker)
+{
+    return broker->protocol->expires_deliveries;
+}
+
+bool broker_has_published(struct broker *broker, const struct broker_use *use, bool *has_published,
+                          struct error *error)
+{
+    return broker->protocol->has_published(broker, use, has_published, error);
+}
+
+bool broker_note_published(struct broker *broker, const struct broker_use *use, struct error *error)
+{
+    return broker->protocol->note_published == NULL ||
+           broker->protocol->note_published(broker, use, error);
+}
+
 void broker_close(struct broker *broker)
 {
     if (broker != NULL) {

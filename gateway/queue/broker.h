@@ -62,6 +62,10 @@ struct broker_use {
     size_t queue_count;
     const char *kept_queue; /* ours, to publish to: nobody here takes from it. NULL: none */
     uint16_t ahead; /* so many messages of each queue come before one is acknowledged; 0: all */
+    /* Called, perhaps repeatedly, for a topic of the shop that the broker does not let this user
+     * read. The other topics are still read; if all are denied, the connection fails. Optional. */
+    void (*on_denied)(void *context, const char *topic);
+    void *context;
 };
 
 struct broker;
@@ -70,6 +74,19 @@ struct broker *broker_open(const struct broker_address *address, const struct br
                            struct error *error);
 /* When it was opened, its queue had no message, and nobody took from it. */
 bool broker_queue_was_idle(const struct broker *broker);
+/* True if the broker takes back a message that stays unacknowledged for too long, and may drop one
+ * that was redelivered too often. */
+bool broker_expires_deliveries(const struct broker *broker);
+
+/* For a connection that publishes changes. Reports whether any gateway has published here before,
+ * by evidence that outlives the messages of `queue`. */
+bool broker_has_published(struct broker *broker, const struct broker_use *use, bool *has_published,
+                          struct error *error);
+/* Leaves that evidence, if the published changes are not evidence already. If the user may not, the
+ * error is an ERROR_PRECONDITION and the connection is still usable. */
+bool broker_note_published(struct broker *broker, const struct broker_use *use,
+                           struct error *error);
+
 /* What was said before has arrived then, where the connection still stands. NULL is fine. */
 void broker_close(struct broker *broker);
 

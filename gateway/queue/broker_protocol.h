@@ -9,10 +9,16 @@
 
 struct broker_protocol {
     const char *scheme; /* of a URL, without the "s" for TLS */
+    bool expires_deliveries;
     bool (*parse)(struct broker_address *address, const char *url, struct error *error);
     struct broker *(*open)(const struct broker_address *address, const struct broker_use *use,
                            struct error *error);
     bool (*queue_was_idle)(const struct broker *broker);
+    bool (*has_published)(struct broker *broker, const struct broker_use *use, bool *has_published,
+                          struct error *error);
+    /* NULL if there is nothing to do. */
+    bool (*note_published)(struct broker *broker, const struct broker_use *use,
+                           struct error *error);
     void (*close)(struct broker *broker);
     enum broker_outcome (*receive)(struct broker *broker, int timeout_ms,
                                    struct broker_message **out, struct error *error);
@@ -32,6 +38,11 @@ struct broker {
 /* A message's reason for being buried, and where it was, in its headers. */
 #define BURIED_REASON "x-holdfast-reason"
 #define BURIED_KEY    "x-holdfast-routing-key"
+
+/* The error if the user may read none of the shop's topics. Takes the name of one of them. */
+#define ALL_TOPICS_DENIED                                                                          \
+    "the broker denies access to topic %s, and there is no other event topic to read. Grant the "  \
+    "gateway's user read access, or check --events-from"
 
 extern const struct broker_protocol amqp_protocol;
 extern const struct broker_protocol kafka_protocol;

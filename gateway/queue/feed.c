@@ -8,10 +8,13 @@
  *     receive the position -> watch from there -> publish changes -> publish the new position ->
  *     all of that is confirmed -> the old position is acknowledged when the new one has come
  *
- * What can fail: the broker is lost: the old position comes again, to somebody, and with it all
- * that was not confirmed. The cluster does not answer: nothing happens until it does. Changes that
- * are still to be published are no longer kept: the log says so, and it goes on with those that
- * are.
+ * While nothing changes the same position is published again at intervals. The old copy can then be
+ * acknowledged before the broker's consumer timeout or retention removes it.
+ *
+ * If the broker is lost, the old position is redelivered to some gateway, which repeats all that
+ * was not confirmed. If the cluster does not answer, the feed waits. If the position is lost, or
+ * the changes after it are no longer kept, the feed reports a gap and continues with the oldest
+ * change that is kept.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,14 +28,26 @@
 
 #define POSITION_TYPE "position"
 
+/* Intervals at which an unchanged position is renewed: if the broker expires deliveries, and if it
+ * only deletes old messages. */
+#define RENEW_DELIVERY_MS 1000
+#define RENEW_RETAINED_MS 60000
+#define PROBE_MS          5000                     /* see wait_for_position */
+#define MARK_TIMEOUT_MS   (3 * BROKER_PATIENCE_MS) /* for a message of our own to come back */
+
 struct feed {
     struct worker *worker;
+    struct broker_use use;
     struct broker *broker;
     hf_watch *watch;
     char *position;        /* up to where all is published, and confirmed; "": nothing ever was */
     char *awaited;         /* that one or an earlier one, which has not come back yet; NULL: none */
     struct buffer reached; /* what has been published since, but not confirmed: up to here */
     uint64_t published;    /* so many changes */
+    uint64_t stored_ms;    /* when a position was last confirmed */
+    bool is_after_gap;     /* `position` is useless: the watch starts at the oldest change */
+    bool is_served;        /* a node answered the last read of the watch */
+    bool is_announced;     /* "publishing changes" was logged */
     struct news news;
 };
 
@@ -58,49 +73,137 @@ static char *text_of(const struct broker_message *message)
     return (char *)text.data;
 }
 
-/* Waits for the next one, and takes it for the position. `is_marked`: it has that id. */
-static bool take_position(struct feed *feed, const char *id, bool *is_marked, struct error *error)
+/* Remembers a confirmed position, also for later connections. */
+static void set_position(struct feed *feed, const char *position)
 {
+    char *copy = memory_strdup(position);
+    free(feed->position);
+    feed->position = copy;
+    feed->stored_ms = worker_now_ms();
+    feed->is_after_gap = false;
+    buffer_clear(&feed->worker->position);
+    buffer_append(&feed->worker->position, copy, strlen(copy) + 1);
+}
+
+/* Waits until it is this gateway's turn, and takes the oldest message for the position.
+ *
+ * A broker that drops the position tells no consumer. So a waiting gateway sends empty positions as
+ * probes: the active gateway discards them, and one comes back here if the queue is empty. */
+static bool wait_for_position(struct feed *feed, struct error *error)
+{
+    uint64_t probed_ms = worker_now_ms();
     struct broker_message *message;
     enum broker_outcome outcome;
-    do {
-        outcome = broker_receive(feed->broker, BROKER_LOOK_MS, &message, error);
-    } while (outcome == BROKER_NOTHING && !worker_is_ending(feed->worker));
+    while ((outcome = broker_receive(feed->broker, BROKER_LOOK_MS, &message, error)) ==
+           BROKER_NOTHING) {
+        if (worker_is_ending(feed->worker)) {
+            return false;
+        }
+        if (broker_expires_deliveries(feed->broker) && worker_now_ms() - probed_ms >= PROBE_MS) {
+            if (!publish_position(feed, "", "probe", error) ||
+                !worker_confirm(feed->worker, feed->broker, NULL, error)) {
+                return false;
+            }
+            probed_ms = worker_now_ms();
+        }
+    }
     if (outcome == BROKER_DONE) {
-        free(feed->position);
         feed->position = text_of(message);
-        *is_marked = strcmp(message->id, id) == 0;
         broker_message_free(message);
     }
     return outcome == BROKER_DONE;
 }
 
-/* The first that comes is the oldest. There are others where a gateway has died between a position
- * and its acknowledgement, or where several began at the same time.
- *
- * "From now on" holds only if no real position follows it, or what has changed since that one would
- * be passed over. A mark of our own shows where the queue ends. */
-static bool receive_position(struct feed *feed, struct error *error)
+/* Appends a marked copy of the position to the queue and reads up to it. If the position is empty,
+ * the first real one on the way replaces it. *number is that of the mark. */
+static bool read_to_end(struct feed *feed, uint64_t *number, struct error *error)
 {
     struct timespec now;
     clock_gettime(CLOCK_REALTIME, &now);
     char mark[64];
     snprintf(mark, sizeof mark, "mark-%lld.%09ld-%d", (long long)now.tv_sec, now.tv_nsec, getpid());
-    bool is_marked = false;
-    bool goes_on = take_position(feed, mark, &is_marked, error);
-    if (!goes_on || *feed->position != '\0') {
-        return goes_on;
+    if (!publish_position(feed, feed->position, mark, error) ||
+        !worker_confirm(feed->worker, feed->broker, NULL, error)) {
+        return false;
     }
-    goes_on = publish_position(feed, "", mark, error) &&
-              worker_confirm(feed->worker, feed->broker, NULL, error);
-    while (goes_on && *feed->position == '\0' && !is_marked) {
-        goes_on = take_position(feed, mark, &is_marked, error);
+    uint64_t received_ms = worker_now_ms();
+    for (*number = 0; *number == 0;) {
+        struct broker_message *message;
+        enum broker_outcome outcome = broker_receive(feed->broker, BROKER_LOOK_MS, &message, error);
+        if (outcome == BROKER_LOST) {
+            return false;
+        }
+        if (outcome == BROKER_DONE) {
+            if (*feed->position == '\0') {
+                free(feed->position);
+                feed->position = text_of(message);
+            }
+            *number = strcmp(message->id, mark) == 0 ? message->number : 0;
+            received_ms = worker_now_ms();
+            broker_message_free(message);
+        } else if (worker_is_ending(feed->worker) ||
+                   worker_now_ms() - received_ms > MARK_TIMEOUT_MS) {
+            return error_set(error, "a message sent to %s was not delivered", feed->use.queue);
+        }
     }
-    if (goes_on && *feed->position != '\0') {
-        /* It is published again: a broker keeps the last message longest, and that is the mark. */
-        buffer_append(&feed->reached, feed->position, strlen(feed->position) + 1);
+    return true;
+}
+
+/* Consumers of the feed may have to reconcile, so this goes to the log and the metrics. */
+static void report_gap(struct feed *feed, const char *why)
+{
+    log_error("changes are missing", LOG_TEXT("position", feed->position), LOG_TEXT("message", why),
+              LOG_TEXT("next", "publishing continues with the oldest change that is kept"));
+    worker_gap(feed->worker);
+    feed->is_after_gap = true;
+}
+
+/* The queue has no real position: this is the first start, or the position was lost. */
+static bool replace_missing_position(struct feed *feed, struct error *error)
+{
+    const struct buffer *remembered = &feed->worker->position;
+    bool has_published = false;
+    if (remembered->len > 0) {
+        free(feed->position);
+        feed->position = memory_strdup((const char *)remembered->data);
+        log_warning("position restored", LOG_TEXT("position", feed->position),
+                    LOG_TEXT("message", "the broker has lost the position. Publishing continues "
+                                        "from the last one that this gateway stored"));
+        return true;
     }
-    return goes_on;
+    if (!broker_has_published(feed->broker, &feed->use, &has_published, error)) {
+        return false;
+    }
+    if (has_published) {
+        report_gap(feed, "changes were published before, but the broker has lost the position");
+    } else {
+        log_info("no stored position", LOG_TEXT("queue", feed->use.queue),
+                 LOG_TEXT("message", "only changes made from now on are published"));
+    }
+    return true;
+}
+
+/* The oldest message counts; there are others if a gateway died before an acknowledgement. An empty
+ * one means "from now on" only if no real position follows it.
+ *
+ * A fresh copy then replaces everything in the queue. That resets the broker's redelivery count,
+ * and removes later positions whose changes were never confirmed. */
+static bool take_over(struct feed *feed, struct error *error)
+{
+    uint64_t number = 0;
+    if (!wait_for_position(feed, error) ||
+        (*feed->position == '\0' && !read_to_end(feed, &number, error)) ||
+        (*feed->position == '\0' && !replace_missing_position(feed, error))) {
+        return false;
+    }
+    if (*feed->position == '\0') {
+        return true;
+    }
+    if (!read_to_end(feed, &number, error)) {
+        return false;
+    }
+    set_position(feed, feed->position);
+    return broker_acknowledge(feed->broker, number - 1, error);
 }
 
 static bool is_position(const struct broker_message *message, const char *position)
@@ -132,30 +235,23 @@ static bool let_go_of_old(struct feed *feed, struct error *error)
 
 /* ---- changes ---- */
 
-/* The log has to say it: somebody who follows the changes must compare. */
-static void tell_gap(const struct feed *feed, const char *why)
-{
-    log_error("changes are missing", LOG_TEXT("position", feed->position), LOG_TEXT("message", why),
-              LOG_TEXT("next", "it goes on with the oldest change that is kept"));
-}
-
-static bool open_watch(struct feed *feed, bool from_oldest, struct error *error)
+static bool open_watch(struct feed *feed, struct error *error)
 {
     hf_watch_options options = HF_WATCH_OPTIONS;
-    options.position = from_oldest ? NULL : feed->position;
-    options.from_oldest = from_oldest;
+    options.position = feed->is_after_gap ? NULL : feed->position;
+    options.from_oldest = feed->is_after_gap;
     hf_watch_close(feed->watch);
     feed->watch = hf_watch_open(feed->worker->client, &options);
-    if (feed->watch == NULL && !from_oldest) {
-        tell_gap(feed, hf_last_error());
-        return open_watch(feed, true, error);
+    if (feed->watch == NULL && !feed->is_after_gap) {
+        report_gap(feed, hf_last_error());
+        return open_watch(feed, error);
     }
     return feed->watch != NULL || error_set(error, "changes can't be read: %s", hf_last_error());
 }
 
 static bool take_event(struct feed *feed, const hf_event *event, struct error *error)
 {
-    bool is_first = *feed->position == '\0' && feed->reached.len == 0;
+    bool is_first = (*feed->position == '\0' || feed->is_after_gap) && feed->reached.len == 0;
     if (event->change == NULL && (!is_first || *event->position == '\0')) {
         return true;
     }
@@ -176,12 +272,12 @@ static bool begin_anew(struct feed *feed, const hf_event *event, struct error *e
 {
     bool is_useless = event->verdict == HF_OUT_OF_RANGE || event->verdict == HF_INVALID_ARGUMENT;
     if (is_useless) {
-        tell_gap(feed, event->message);
+        report_gap(feed, event->message);
     } else {
         log_warning("changes can't be read", LOG_TEXT("message", event->message));
         worker_pause(feed->worker, BROKER_PAUSE_MAX_MS);
     }
-    return open_watch(feed, is_useless, error);
+    return open_watch(feed, error);
 }
 
 /* Waits for a change, and publishes what has come beside it. */
@@ -192,6 +288,7 @@ static bool publish_changes(struct feed *feed, struct error *error)
     for (int i = 0; i < FEED_BATCH && goes_on && has_more; i++) {
         hf_event *event;
         hf_verdict verdict = hf_watch_next(feed->watch, i == 0 ? BROKER_LOOK_MS : 1, &event);
+        feed->is_served = verdict == HF_OK;
         has_more = verdict == HF_OK && event->op != 0;
         if (verdict == HF_OK) {
             goes_on = take_event(feed, event, error);
@@ -203,22 +300,29 @@ static bool publish_changes(struct feed *feed, struct error *error)
     return goes_on;
 }
 
-/* All that was published so far is so for good. */
+static bool is_renewal_due(const struct feed *feed)
+{
+    const uint64_t interval_ms =
+        broker_expires_deliveries(feed->broker) ? RENEW_DELIVERY_MS : RENEW_RETAINED_MS;
+    return *feed->position != '\0' && !feed->is_after_gap &&
+           worker_now_ms() - feed->stored_ms >= interval_ms;
+}
+
+/* Stores the position that was reached, or renews the last one. */
 static bool keep_position(struct feed *feed, struct error *error)
 {
-    if (feed->reached.len == 0) {
+    if (feed->reached.len == 0 && !is_renewal_due(feed)) {
         return true;
     }
-    const char *reached = (const char *)feed->reached.data;
+    const char *reached = feed->reached.len > 0 ? (const char *)feed->reached.data : feed->position;
     if (!publish_position(feed, reached, reached, error) ||
         !worker_confirm(feed->worker, feed->broker, NULL, error)) {
         return false;
     }
     worker_count(feed->worker, feed->published, 0);
     feed->published = 0;
-    free(feed->position);
-    feed->position = memory_strdup(reached);
-    feed->awaited = feed->awaited != NULL ? feed->awaited : memory_strdup(reached);
+    set_position(feed, reached);
+    feed->awaited = feed->awaited != NULL ? feed->awaited : memory_strdup(feed->position);
     buffer_clear(&feed->reached);
     return true;
 }
@@ -228,34 +332,53 @@ static bool keep_position(struct feed *feed, struct error *error)
 static bool open_broker(struct feed *feed, struct error *error)
 {
     const struct queue_options *options = feed->worker->options;
-    const struct broker_use use = {
+    feed->use = (struct broker_use){
         .exchange = options->exchange, .stream = BROKER_CHANGES, .queue = options->position_queue};
-    feed->broker = broker_open(options->broker, &use, error);
+    feed->broker = broker_open(options->broker, &feed->use, error);
     if (feed->broker == NULL) {
         return false;
     }
     worker_connected(feed->worker);
-    /* Nobody has ever published: from now on. Whoever does the same now adds a second such message,
-     * behind the first. */
+    /* An empty queue gets an empty position, so that one gateway has its turn. */
     return !broker_queue_was_idle(feed->broker) ||
            (publish_position(feed, "", "", error) &&
             worker_confirm(feed->worker, feed->broker, NULL, error));
 }
 
+/* Runs once a real position is stored: from then on an empty queue means that it was lost. */
+static bool announce(struct feed *feed, struct error *error)
+{
+    if (!broker_note_published(feed->broker, &feed->use, error)) {
+        if (error->kind != ERROR_PRECONDITION) {
+            return false;
+        }
+        log_warning("a lost position cannot be detected", LOG_TEXT("message", error->text));
+    }
+    log_info("publishing changes", LOG_TEXT("to", feed->use.exchange),
+             LOG_TEXT("position", feed->position));
+    feed->is_announced = true;
+    return true;
+}
+
+static bool work(struct feed *feed, struct error *error)
+{
+    if (!publish_changes(feed, error) || !keep_position(feed, error) ||
+        !let_go_of_old(feed, error)) {
+        return false;
+    }
+    if (!feed->is_served || *feed->position == '\0' || feed->is_after_gap) {
+        return true;
+    }
+    worker_progress(feed->worker);
+    return feed->is_announced || announce(feed, error);
+}
+
 bool feed_serve(struct worker *worker, struct error *error)
 {
     struct feed feed = {.worker = worker};
-    bool goes_on = open_broker(&feed, error) && receive_position(&feed, error);
-    bool is_told = false;
-    goes_on = goes_on && open_watch(&feed, false, error);
+    bool goes_on = open_broker(&feed, error) && take_over(&feed, error) && open_watch(&feed, error);
     while (goes_on && !worker_is_ending(worker)) {
-        goes_on = publish_changes(&feed, error) && keep_position(&feed, error) &&
-                  let_go_of_old(&feed, error);
-        if (goes_on && !is_told && *feed.position != '\0') {
-            log_info("publishing changes", LOG_TEXT("to", worker->options->exchange),
-                     LOG_TEXT("position", feed.position));
-            is_told = true;
-        }
+        goes_on = work(&feed, error);
     }
     hf_watch_close(feed.watch);
     broker_close(feed.broker);

@@ -9,7 +9,8 @@
  *
  * What can fail: a message can't be read, or the ledger can't take it: it goes to a queue of its
  * own, with the reason. The cluster does not answer: the batch waits, and nothing else is taken.
- * The broker is lost: all of it comes again.
+ * Publishing fails: the batch is kept and retried, because a broker may drop events that are
+ * redelivered too often. The broker is lost: all of it comes again.
  *
  * Two connections: a broker that is short of memory stops reading from who publishes.
  */
@@ -41,6 +42,22 @@ struct intake {
 
 /* ---- the broker ---- */
 
+/* Logs each topic once in the life of the process. */
+static void on_denied(void *context, const char *topic)
+{
+    struct buffer *logged = &((struct worker *)context)->denied_topics;
+    for (size_t at = 0; at < logged->len; at += strlen((const char *)logged->data + at) + 1) {
+        if (strcmp((const char *)logged->data + at, topic) == 0) {
+            return;
+        }
+    }
+    buffer_append(logged, topic, strlen(topic) + 1);
+    log_warning("topic is denied", LOG_TEXT("topic", topic),
+                LOG_TEXT("message", "the broker denies access to this topic, so it is skipped. If "
+                                    "the shop uses it, grant read access; if not, set its event to "
+                                    "`ignore` in --events"));
+}
+
 static bool open_source(struct intake *intake, struct error *error)
 {
     const struct queue_options *options = intake->worker->options;
@@ -49,7 +66,9 @@ static bool open_source(struct intake *intake, struct error *error)
     struct broker_use use = {.queue = options->events_queue,
                              .bindings = bindings,
                              .queues = queues,
-                             .ahead = 2 * EVENT_BATCH};
+                             .ahead = 2 * EVENT_BATCH,
+                             .on_denied = on_denied,
+                             .context = intake->worker};
     for (size_t i = 0; i < options->events.count; i++) {
         const struct event_row *row = &options->events.items[i];
         if (row->queue != NULL) {
@@ -75,6 +94,15 @@ static bool open_target(struct intake *intake, struct error *error)
 
 /* ---- a batch ---- */
 
+static void clear_events(struct intake *intake)
+{
+    for (size_t i = 0; i < intake->event_count; i++) {
+        event_free(&intake->events[i]);
+    }
+    intake->event_count = 0;
+    intake->buried_count = 0;
+}
+
 static void clear_batch(struct intake *intake)
 {
     if (intake->buried_count > 0) {
@@ -82,14 +110,10 @@ static void clear_batch(struct intake *intake)
                     LOG_TEXT("queue", intake->worker->options->buried_queue),
                     LOG_TEXT("message", intake->buried.text));
     }
-    intake->buried_count = 0;
-    for (size_t i = 0; i < intake->event_count; i++) {
-        event_free(&intake->events[i]);
-    }
+    clear_events(intake);
     for (size_t i = 0; i < intake->message_count; i++) {
         broker_message_free(intake->messages[i]);
     }
-    intake->event_count = 0;
     intake->message_count = 0;
     intake->bytes = 0;
 }
@@ -229,6 +253,36 @@ static bool settle(struct intake *intake, size_t first, size_t count, struct err
 
 /* ---- back to the broker ---- */
 
+static bool try_batch(struct intake *intake, struct error *error)
+{
+    return read_events(intake, error) && settle(intake, 0, intake->event_count, error) &&
+           worker_confirm(intake->worker, intake->target, intake->source, error);
+}
+
+/* Retries for as long as the broker accepts new connections. */
+static bool process_batch(struct intake *intake, struct error *error)
+{
+    bool has_failed = false;
+    while (!try_batch(intake, error)) {
+        clear_events(intake);
+        if (worker_is_ending(intake->worker)) {
+            return false;
+        }
+        has_failed = true;
+        worker_back_off(intake->worker, error);
+        broker_close(intake->target);
+        intake->target = NULL;
+        if (worker_is_ending(intake->worker) || !broker_stay(intake->source, error) ||
+            !open_target(intake, error)) {
+            return false;
+        }
+    }
+    if (has_failed) {
+        worker_connected(intake->worker);
+    }
+    return true;
+}
+
 static bool work(struct intake *intake, struct error *error)
 {
     if (!take_messages(intake, error)) {
@@ -237,8 +291,7 @@ static bool work(struct intake *intake, struct error *error)
     if (intake->message_count == 0) {
         return broker_stay(intake->target, error);
     }
-    if (!read_events(intake, error) || !settle(intake, 0, intake->event_count, error) ||
-        !worker_confirm(intake->worker, intake->target, intake->source, error) ||
+    if (!process_batch(intake, error) ||
         !broker_acknowledge(intake->source, intake->messages[intake->message_count - 1]->number,
                             error)) {
         return false;
@@ -260,6 +313,9 @@ bool intake_serve(struct worker *worker, struct error *error)
     while (goes_on && !worker_is_ending(worker)) {
         goes_on = work(intake, error);
         clear_batch(intake);
+        if (goes_on) {
+            worker_progress(worker);
+        }
     }
     broker_close(intake->source);
     broker_close(intake->target);

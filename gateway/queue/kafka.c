@@ -29,6 +29,7 @@
 #include "base/limits.h"
 #include "broker_protocol.h"
 #include "kafka_address.h"
+#include "kafka_login.h"
 #include "kafka_topics.h"
 
 /* A message of so many bytes is taken by every broker; a longer one is buried in part. */
@@ -63,6 +64,9 @@ struct kafka {
     bool is_alone;           /* nobody else may take from the queue */
     bool was_idle;
     bool is_lost;
+    bool is_login_refused;
+    void (*on_denied)(void *context, const char *topic);
+    void *context;
     struct error why;
     struct buffer name;
 };
@@ -97,7 +101,11 @@ static void on_error(rd_kafka_t *handle, int status, const char *why, void *opaq
         }
         kafka->is_lost = true;
         break;
-    case RD_KAFKA_RESP_ERR__AUTHENTICATION:
+    case RD_KAFKA_RESP_ERR__AUTHENTICATION: /* explains the other errors, whichever came first */
+        error_set(&kafka->why, "%s", why);
+        kafka->is_lost = true;
+        kafka->is_login_refused = true;
+        break;
     case RD_KAFKA_RESP_ERR__FATAL:
         lose(kafka, rd_kafka_err2str((rd_kafka_resp_err_t)status), why);
         break;
@@ -213,6 +221,29 @@ static struct broker_message *take(struct kafka *kafka, rd_kafka_message_t *mess
     return &whole->message;
 }
 
+/* With ACLs, Kafka answers alike for a topic that is denied and for one that does not exist. Most
+ * shops have only some of the default event topics, so a denial is an error only for the group's
+ * own topic, which is the first in the list, or if it leaves none of the shop's. */
+static bool take_denial(struct kafka *kafka, const char *topic, struct error *error)
+{
+    int readable = 0;
+    if (strcmp(kafka->topics->elems[0].topic, topic) == 0) {
+        return error_set(error, "Kafka denies access to topic %s. Grant the gateway's user Read",
+                         topic);
+    }
+    for (int i = 1; i < kafka->topics->cnt; i++) {
+        rd_kafka_topic_partition_t *each = &kafka->topics->elems[i];
+        if (strcmp(each->topic, topic) == 0) {
+            each->err = RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED;
+        }
+        readable += each->err == 0;
+    }
+    if (kafka->on_denied != NULL) {
+        kafka->on_denied(kafka->context, topic);
+    }
+    return readable > 0 || error_set(error, ALL_TOPICS_DENIED, topic);
+}
+
 /* A topic that is not there may come yet; who was away for too long is taken back. */
 static bool goes_on_after(rd_kafka_resp_err_t status)
 {
@@ -234,6 +265,9 @@ static enum broker_outcome receive(struct broker *broker, int timeout_ms,
     if (message != NULL && message->err == 0) {
         *out = take(kafka, message);
         outcome = BROKER_DONE;
+    } else if (message != NULL && message->rkt != NULL &&
+               message->err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) {
+        kafka->is_lost |= !take_denial(kafka, rd_kafka_topic_name(message->rkt), &kafka->why);
     } else if (message != NULL && !goes_on_after(message->err)) {
         lose(kafka, "messages can't be read", rd_kafka_message_errstr(message));
     }
@@ -493,6 +527,21 @@ static bool open_producer(struct kafka *kafka, const struct broker_address *addr
     return kafka->producer != NULL && kafka_topics_make(kafka->producer, use, error);
 }
 
+/* Runs before the group begins: a topic that is granted later is read from its beginning, which
+ * must not happen to all of the shop's orders because an ACL was forgotten at the first start. */
+static bool check_access(struct kafka *kafka, struct error *error)
+{
+    for (int i = 0; i < kafka->topics->cnt; i++) {
+        const char *topic = kafka->topics->elems[i].topic;
+        bool is_denied = false;
+        if (!kafka_topic_is_denied(kafka->consumer, topic, &is_denied, error) ||
+            (is_denied && !take_denial(kafka, topic, error))) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool open_consumer(struct kafka *kafka, const struct broker_address *address,
                           const struct broker_use *use, struct error *error)
 {
@@ -522,7 +571,7 @@ static bool open_consumer(struct kafka *kafka, const struct broker_address *addr
                              kafka->topics->elems[i].topic);
         }
     }
-    if (!kafka_topics_make(kafka->consumer, use, error) ||
+    if (!kafka_topics_make(kafka->consumer, use, error) || !check_access(kafka, error) ||
         !kafka_group_begin(kafka->consumer, use, &kafka->was_idle, error)) {
         return false;
     }
@@ -530,20 +579,39 @@ static bool open_consumer(struct kafka *kafka, const struct broker_address *addr
     return status == 0 || error_set(error, "topics can't be read: %s", rd_kafka_err2str(status));
 }
 
+/* A request that fails says only "Broker transport failure". The cause is among the events. */
+static void explain_failure(struct kafka *kafka, struct error *error)
+{
+    if (kafka->producer != NULL) {
+        rd_kafka_poll(kafka->producer, 0);
+    }
+    rd_kafka_message_t *message =
+        kafka->consumer != NULL ? rd_kafka_consumer_poll(kafka->consumer, 0) : NULL;
+    if (message != NULL) {
+        rd_kafka_message_destroy(message);
+    }
+    if (kafka->is_login_refused) {
+        rd_kafka_t *handle = kafka->producer != NULL ? kafka->producer : kafka->consumer;
+        kafka_login_explain(rd_kafka_conf(handle), kafka->why.text, error);
+    } else if (kafka->why.text[0] != '\0') {
+        const struct error failure = *error;
+        error_set(error, "%s (%s)", failure.text, kafka->why.text);
+    }
+}
+
 static struct broker *open_kafka(const struct broker_address *address, const struct broker_use *use,
                                  struct error *error)
 {
     struct kafka *kafka = memory_zalloc(sizeof *kafka);
     kafka->broker.protocol = &kafka_protocol;
+    kafka->on_denied = use->on_denied;
+    kafka->context = use->context;
     bool publishes = use->exchange != NULL || use->kept_queue != NULL;
     if ((!publishes || open_producer(kafka, address, use, error)) &&
         (use->queue == NULL || open_consumer(kafka, address, use, error))) {
         return &kafka->broker;
     }
-    if (kafka->why.text[0] != '\0') {
-        struct error told = *error;
-        error_set(error, "%s (%s)", told.text, kafka->why.text);
-    }
+    explain_failure(kafka, error);
     close_kafka(&kafka->broker);
     return NULL;
 }
@@ -553,11 +621,20 @@ static bool queue_was_idle(const struct broker *broker)
     return ((const struct kafka *)broker)->was_idle;
 }
 
+static bool has_published(struct broker *broker, const struct broker_use *use, bool *found,
+                          struct error *error)
+{
+    struct kafka *kafka = (struct kafka *)broker;
+    kafka_stream_name(&kafka->name, use->exchange, BROKER_CHANGES);
+    return kafka_topic_was_written(kafka->consumer, (const char *)kafka->name.data, found, error);
+}
+
 const struct broker_protocol kafka_protocol = {
     .scheme = "kafka",
     .parse = kafka_address_parse,
     .open = open_kafka,
     .queue_was_idle = queue_was_idle,
+    .has_published = has_published,
     .close = close_kafka,
     .receive = receive,
     .publish = publish,

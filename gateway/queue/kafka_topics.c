@@ -264,7 +264,7 @@ static bool ask_if_begun(rd_kafka_t *consumer, const char *own, bool *has_begun,
     status = status != 0 ? status : asked->elems[0].err;
     *has_begun = asked->elems[0].offset >= 0;
     rd_kafka_topic_partition_list_destroy(asked);
-    return status == 0 || fail(error, "what was read can't be asked", status);
+    return status == 0 || fail(error, "cannot fetch committed offsets from Kafka", status);
 }
 
 /* A partition that was just made has its name a moment before its leader serves it. */
@@ -297,6 +297,31 @@ static bool find_ends(rd_kafka_t *consumer, rd_kafka_topic_partition_list_t *all
     return status == 0 || fail(error, "where to begin can't be asked", status);
 }
 
+/* The group's own topic comes last, because its offset says that the group has begun. It has not if
+ * the user may read none of the shop's topics. */
+static bool commit_start(rd_kafka_t *consumer, const rd_kafka_topic_partition_list_t *all,
+                         const char *own, struct error *error)
+{
+    rd_kafka_resp_err_t status = 0;
+    for (int is_own = 0; is_own <= 1 && status == 0; is_own++) {
+        rd_kafka_topic_partition_list_t *part = rd_kafka_topic_partition_list_new(all->cnt);
+        for (int i = 0; i < all->cnt; i++) {
+            const rd_kafka_topic_partition_t *each = &all->elems[i];
+            if ((strcmp(each->topic, own) == 0) == is_own) {
+                rd_kafka_topic_partition_list_add(part, each->topic, each->partition)->offset =
+                    each->offset;
+            }
+        }
+        status = part->cnt > 0 ? kafka_commit(consumer, part) : 0;
+        if (status != 0) {
+            error_set(error, "cannot commit the first offset of topic %s: %s", part->elems[0].topic,
+                      rd_kafka_err2str(status));
+        }
+        rd_kafka_topic_partition_list_destroy(part);
+    }
+    return status == 0 || is_begun_by_others(status);
+}
+
 /* Another gateway may begin meanwhile, and say that it is ready: ends that were found after that
  * must not count. */
 static bool begin_at_end(rd_kafka_t *consumer, const struct broker_use *use, struct error *error)
@@ -313,11 +338,7 @@ static bool begin_at_end(rd_kafka_t *consumer, const struct broker_use *use, str
                     error_set(error, "not every broker knows topic %s yet", use->queue)) &&
                    find_ends(consumer, all, kafka_queue_is_topic(use), error) &&
                    ask_if_begun(consumer, use->queue, &has_begun, error);
-    if (is_good && !has_begun) {
-        status = kafka_commit(consumer, all);
-        is_good = status == 0 || is_begun_by_others(status) ||
-                  fail(error, "where to begin can't be kept", status);
-    }
+    is_good = is_good && (has_begun || commit_start(consumer, all, use->queue, error));
     rd_kafka_topic_partition_list_destroy(all);
     rd_kafka_topic_partition_list_destroy(topics);
     rd_kafka_metadata_destroy(present);
@@ -330,13 +351,8 @@ static bool check_empty(rd_kafka_t *consumer, const char *topic, bool *is_empty,
     int64_t first = 0;
     int64_t end = 0;
     rd_kafka_resp_err_t status = ask_bounds(consumer, topic, 0, &first, &end);
-    *is_empty = end == 0;
-    return (status == 0 || fail(error, topic, status)) &&
-           (end == 0 || end > first ||
-            error_set(error,
-                      "topic %s has lost its last message: set its cleanup.policy to compact, and "
-                      "delete it, so that it is made anew; changes since then are not published",
-                      topic));
+    *is_empty = end == first;
+    return status == 0 || fail(error, topic, status);
 }
 
 bool kafka_group_begin(rd_kafka_t *consumer, const struct broker_use *use, bool *is_empty,
@@ -346,4 +362,60 @@ bool kafka_group_begin(rd_kafka_t *consumer, const struct broker_use *use, bool 
     return ask_if_begun(consumer, use->queue, &has_begun, error) &&
            (has_begun || begin_at_end(consumer, use, error)) &&
            (!kafka_queue_is_topic(use) || check_empty(consumer, use->queue, is_empty, error));
+}
+
+/* ---- one topic ---- */
+
+/* The caller destroys the metadata, which has exactly this topic. Returns NULL on failure. */
+static const rd_kafka_metadata_t *fetch_metadata(rd_kafka_t *consumer, const char *name,
+                                                 struct error *error)
+{
+    const rd_kafka_metadata_t *metadata = NULL;
+    rd_kafka_topic_t *topic = rd_kafka_topic_new(consumer, name, NULL);
+    rd_kafka_resp_err_t status =
+        topic != NULL ? rd_kafka_metadata(consumer, 0, topic, &metadata, BROKER_PATIENCE_MS)
+                      : rd_kafka_last_error();
+    if (topic != NULL) {
+        rd_kafka_topic_destroy(topic);
+    }
+    if (metadata != NULL && metadata->topic_cnt == 1) {
+        return metadata;
+    }
+    if (metadata != NULL) {
+        rd_kafka_metadata_destroy(metadata);
+        status = RD_KAFKA_RESP_ERR__BAD_MSG;
+    }
+    error_set(error, "cannot fetch the metadata of topic %s: %s", name, rd_kafka_err2str(status));
+    return NULL;
+}
+
+bool kafka_topic_is_denied(rd_kafka_t *consumer, const char *topic, bool *is_denied,
+                           struct error *error)
+{
+    const rd_kafka_metadata_t *metadata = fetch_metadata(consumer, topic, error);
+    if (metadata == NULL) {
+        return false;
+    }
+    *is_denied = metadata->topics[0].err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED;
+    rd_kafka_metadata_destroy(metadata);
+    return true;
+}
+
+bool kafka_topic_was_written(rd_kafka_t *consumer, const char *topic, bool *was_written,
+                             struct error *error)
+{
+    const rd_kafka_metadata_t *metadata = fetch_metadata(consumer, topic, error);
+    if (metadata == NULL) {
+        return false;
+    }
+    const rd_kafka_metadata_topic_t *found = &metadata->topics[0];
+    rd_kafka_resp_err_t status = found->err;
+    int64_t first = 0;
+    int64_t end = 0;
+    for (int i = 0; i < found->partition_cnt && status == 0 && end == 0; i++) {
+        status = ask_bounds(consumer, topic, found->partitions[i].id, &first, &end);
+    }
+    *was_written = end > 0;
+    rd_kafka_metadata_destroy(metadata);
+    return status == 0 || fail(error, topic, status);
 }

@@ -22,13 +22,20 @@ bool kafka_topics_make(rd_kafka_t *handle, const struct broker_use *use, struct 
 /* The topics that the group reads, its own among them. */
 rd_kafka_topic_partition_list_t *kafka_topics_read(const struct broker_use *use);
 
+/* *is_denied: the user may not even describe the topic, whether or not it exists. */
+bool kafka_topic_is_denied(rd_kafka_t *consumer, const char *topic, bool *is_denied,
+                           struct error *error);
+/* *was_written: the topic has, or once had, a message. */
+bool kafka_topic_was_written(rd_kafka_t *consumer, const char *topic, bool *was_written,
+                             struct error *error);
+
 /* Waits BROKER_PATIENCE_MS at most for the answer. */
 rd_kafka_resp_err_t kafka_commit(rd_kafka_t *consumer,
                                  const rd_kafka_topic_partition_list_t *offsets);
 
 /* A group that has never been begins where the topics end now: the shop's old orders are not done a
  * second time. Topics that come later are read from their beginning. *is_empty: the group's own
- * topic never had a message. */
+ * topic has no message. */
 bool kafka_group_begin(rd_kafka_t *consumer, const struct broker_use *use, bool *is_empty,
                        struct error *error);
 

@@ -1,15 +1,19 @@
 /*
  * queues.c - runs the two threads. One that loses the broker connects again, for ever, with longer
- * and longer pauses. The log says once that they wait for it, and once that it is back.
+ * and longer pauses. The log says when they begin to wait for it, repeats the current reason
+ * now and then, and says when it is back.
  */
 #include "queues.h"
 
 #include <assert.h>
 #include <stdlib.h>
+#include <time.h>
 
 #include "base/limits.h"
 #include "daemon/log.h"
 #include "worker.h"
+
+#define REMINDER_MS 30000 /* between two log lines about a failure that lasts */
 
 enum { INTAKE, FEED, WORKERS };
 
@@ -36,11 +40,45 @@ static bool all_are_connected(const struct queues *queues)
     return all;
 }
 
+uint64_t worker_now_ms(void)
+{
+    return uv_hrtime() / 1000000;
+}
+
+/* A worker that connects and fails again and again is not stable in between. */
+static bool is_stable(const struct worker *worker)
+{
+    return worker->is_connected &&
+           (!worker->is_recovering || worker_now_ms() - worker->connected_ms >= BROKER_PATIENCE_MS);
+}
+
+static bool is_working(const struct worker *worker)
+{
+    return worker->progress_ms != 0 && worker_now_ms() - worker->progress_ms < BROKER_PATIENCE_MS;
+}
+
+void worker_progress(struct worker *worker)
+{
+    uv_mutex_lock(&worker->queues->lock);
+    if (is_stable(worker)) {
+        worker->progress_ms = worker_now_ms();
+    }
+    uv_mutex_unlock(&worker->queues->lock);
+}
+
+void worker_gap(struct worker *worker)
+{
+    uv_mutex_lock(&worker->queues->lock);
+    worker->gap_s = (uint64_t)time(NULL);
+    uv_mutex_unlock(&worker->queues->lock);
+}
+
 void worker_connected(struct worker *worker)
 {
     struct queues *queues = worker->queues;
     uv_mutex_lock(&queues->lock);
     worker->is_connected = true;
+    worker->connected_ms = worker_now_ms();
     if (queues->told_lost && all_are_connected(queues)) {
         log_info("broker is back", LOG_TEXT("broker", worker->options->broker->text));
         queues->told_lost = false;
@@ -51,6 +89,7 @@ void worker_connected(struct worker *worker)
 void worker_count(struct worker *worker, uint64_t done, uint64_t unreadable)
 {
     uv_mutex_lock(&worker->queues->lock);
+    worker->is_recovering &= done == 0;
     worker->counts.done += done;
     worker->counts.unreadable += unreadable;
     uv_mutex_unlock(&worker->queues->lock);
@@ -89,35 +128,47 @@ bool worker_confirm(struct worker *worker, struct broker *broker, struct broker 
     return outcome == BROKER_DONE;
 }
 
-/* ---- threads ---- */
-
-/* Says whether it had its connections. */
-static bool take_loss(struct worker *worker, const struct error *error)
+void worker_back_off(struct worker *worker, const struct error *error)
 {
     struct queues *queues = worker->queues;
+    const char *broker = worker->options->broker->text;
+    const uint64_t now_ms = worker_now_ms();
     uv_mutex_lock(&queues->lock);
-    bool was_connected = worker->is_connected;
+    if (is_stable(worker) || !worker->is_recovering) {
+        worker->pause_ms = BROKER_PAUSE_MIN_MS;
+        worker->logged_ms = now_ms;
+    }
     worker->is_connected = false;
+    worker->is_recovering = true;
+    worker->progress_ms = 0;
     if (!queues->told_lost) {
-        log_warning("waiting for the broker", LOG_TEXT("broker", worker->options->broker->text),
+        log_warning("waiting for the broker", LOG_TEXT("broker", broker),
                     LOG_TEXT("message", error->text));
         queues->told_lost = true;
+        worker->logged_ms = now_ms;
+    } else if (now_ms - worker->logged_ms >= REMINDER_MS) {
+        log_warning("still waiting for the broker", LOG_TEXT("broker", broker),
+                    LOG_TEXT("message", error->text));
+        worker->logged_ms = now_ms;
     }
     uv_mutex_unlock(&queues->lock);
-    return was_connected;
+    worker_pause(worker, worker->pause_ms);
+    worker->pause_ms =
+        worker->pause_ms * 2 < BROKER_PAUSE_MAX_MS ? worker->pause_ms * 2 : BROKER_PAUSE_MAX_MS;
 }
+
+/* ---- threads ---- */
 
 static void run(void *context)
 {
     struct worker *worker = context;
     struct queues *queues = worker->queues;
-    uint64_t pause_ms = BROKER_PAUSE_MIN_MS;
     struct error error;
     while (!worker->serve(worker, &error)) {
-        pause_ms = take_loss(worker, &error) ? BROKER_PAUSE_MIN_MS : pause_ms;
-        worker_pause(worker, pause_ms);
-        pause_ms = pause_ms * 2 < BROKER_PAUSE_MAX_MS ? pause_ms * 2 : BROKER_PAUSE_MAX_MS;
+        worker_back_off(worker, &error);
     }
+    buffer_free(&worker->position);
+    buffer_free(&worker->denied_topics);
     uv_mutex_lock(&queues->lock);
     if (--queues->running == 0) {
         uv_async_send(&queues->done);
@@ -174,12 +225,24 @@ void queues_tell(struct queues *queues, struct metrics_text *text)
 {
     uv_mutex_lock(&queues->lock);
     bool is_connected = all_are_connected(queues);
+    const bool is_consuming = is_working(&queues->workers[INTAKE]);
+    const bool is_publishing = is_working(&queues->workers[FEED]);
+    const uint64_t gap_s = queues->workers[FEED].gap_s;
     const struct worker_counts events = queues->workers[INTAKE].counts;
     const struct worker_counts changes = queues->workers[FEED].counts;
     uv_mutex_unlock(&queues->lock);
     metric_gauge(text, "holdfast_gateway_broker_connected",
                  "1: events are taken, and changes are published if no other gateway does.",
                  is_connected);
+    metric_gauge(text, "holdfast_gateway_consuming",
+                 "1 if this gateway is processing the shop's events or is ready to.", is_consuming);
+    metric_gauge(text, "holdfast_gateway_publishing",
+                 "1 if this gateway is publishing changes. One gateway does so at a time.",
+                 is_publishing);
+    metric_gauge(text, "holdfast_gateway_last_gap_timestamp_seconds",
+                 "When this gateway last found that changes may be missing from the feed; 0 if "
+                 "never.",
+                 gap_s);
     metric_counter(text, "holdfast_gateway_events_total", "Events that were taken and dealt with.",
                    events.done);
     metric_counter(text, "holdfast_gateway_unreadable_events_total",

@@ -204,6 +204,8 @@ static bool open_read(struct rocketmq *mq, const struct broker_use *use, struct 
     mq->group = rocketmq_name(use->queue);
     mq->is_alone = use->binding_count == 0 && use->queue_count == 0;
     const size_t own = rocketmq_add_topic(mq, use->queue, true);
+    mq->group_topic = own;
+    mq->topics[own].is_readable = true;
     if (!rocketmq_find_own_topic(mq, own, error)) {
         return false;
     }
@@ -230,6 +232,8 @@ static struct broker *open_rocketmq(const struct broker_address *address,
     struct rocketmq *mq = memory_zalloc(sizeof *mq);
     mq->broker.protocol = &rocketmq_protocol;
     mq->address = address;
+    mq->on_denied = use->on_denied;
+    mq->context = use->context;
     if (find_names(mq, error) && open_written(mq, use, error) &&
         (use->queue == NULL || open_read(mq, use, error))) {
         return &mq->broker;
@@ -241,6 +245,13 @@ static struct broker *open_rocketmq(const struct broker_address *address,
 static bool queue_was_idle(const struct broker *broker)
 {
     return ((const struct rocketmq *)broker)->was_idle;
+}
+
+static bool has_published(struct broker *broker, const struct broker_use *use, bool *found,
+                          struct error *error)
+{
+    (void)use;
+    return rocketmq_has_published((struct rocketmq *)broker, found, error);
 }
 
 /* Of the name servers. */
@@ -256,6 +267,7 @@ const struct broker_protocol rocketmq_protocol = {
     .parse = parse,
     .open = open_rocketmq,
     .queue_was_idle = queue_was_idle,
+    .has_published = has_published,
     .close = close_rocketmq,
     .receive = rocketmq_receive,
     .publish = rocketmq_publish,

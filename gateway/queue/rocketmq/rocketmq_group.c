@@ -106,18 +106,13 @@ bool rocketmq_take_pulled(struct rocketmq *mq, size_t source, const struct rocke
 
 /* ---- the group ---- */
 
-/* For the caller to free. */
+/* For the caller to free. It lists only the group's own topic: with ACLs a broker refuses the whole
+ * heartbeat if one topic is denied, and every pull carries its subscription anyway. */
 static char *write_heartbeat(const struct rocketmq *mq)
 {
-    json_t *subscriptions = json_array();
-    for (size_t i = 0; i < mq->topic_count; i++) {
-        if (mq->topics[i].is_read) {
-            json_array_append_new(subscriptions,
-                                  json_pack("{s:s, s:s, s:[], s:[], s:i, s:s}", "topic",
-                                            mq->topics[i].name, "subString", "*", "tagsSet",
-                                            "codeSet", "subVersion", 1, "expressionType", "TAG"));
-        }
-    }
+    json_t *subscriptions =
+        json_pack("[{s:s, s:s, s:[], s:[], s:i, s:s}]", "topic", mq->topics[mq->group_topic].name,
+                  "subString", "*", "tagsSet", "codeSet", "subVersion", 1, "expressionType", "TAG");
     json_t *beat = json_pack(
         "{s:s, s:[{s:s}], s:[{s:s, s:s, s:s, s:s, s:o, s:b}]}", "clientID", mq->client,
         "producerDataSet", "groupName", "holdfast", "consumerDataSet", "groupName", mq->group,

@@ -294,7 +294,8 @@ bool rocketmq_link_ask(struct rocketmq_link *link, enum rocketmq_code code, json
     if (outcome == BROKER_NOTHING) {
         return error_set(error, "%s does not answer", link->server);
     }
-    if (outcome == BROKER_DONE && answer->code != ROCKETMQ_DONE && answer->code != (int)expected) {
+    if (outcome == BROKER_DONE && expected != ROCKETMQ_ANY_ANSWER &&
+        answer->code != ROCKETMQ_DONE && answer->code != (int)expected) {
         error_set(error, "%s: %s (code %d)", link->server, answer->remark, answer->code);
         rocketmq_frame_free(answer);
         return false;

@@ -30,8 +30,10 @@ enum rocketmq_code {
 
 /* and of the answers. */
 enum rocketmq_answer {
+    ROCKETMQ_ANY_ANSWER = -1, /* only as `expected` of rocketmq_link_ask */
     ROCKETMQ_DONE = 0,
     ROCKETMQ_NO_COPY = 11, /* stored; there is no second broker that would have it, too */
+    ROCKETMQ_NO_PERMISSION = 16,
     ROCKETMQ_NO_TOPIC = 17,
     ROCKETMQ_NO_MESSAGE = 19,
     ROCKETMQ_AGAIN = 20,

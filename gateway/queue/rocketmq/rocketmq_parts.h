@@ -44,6 +44,7 @@ struct topic {
     char *name;
     char *key; /* as broker.h knows it */
     bool is_read;
+    bool is_readable;    /* the user is known to have access */
     bool tells_of_start; /* it has no message before there is a position */
 };
 
@@ -71,7 +72,10 @@ struct rocketmq {
     size_t source_count;
     struct outlet *outlets;
     size_t outlet_count;
-    char *group; /* NULL: nothing is taken */
+    char *group;        /* NULL: nothing is taken */
+    size_t group_topic; /* the group's own, in `topics` */
+    void (*on_denied)(void *context, const char *topic);
+    void *context;
     char client[40];
     bool is_alone; /* one topic with one queue */
     bool was_idle;
@@ -99,6 +103,8 @@ bool rocketmq_set_offset(struct rocketmq *mq, const struct source *source, int64
 /* How many messages one of our topics ever had, on the brokers that run. */
 bool rocketmq_count_messages(struct rocketmq *mq, size_t topic, int64_t *count,
                              struct error *error);
+/* *has_published: the topic of changes has, or once had, a message. */
+bool rocketmq_has_published(struct rocketmq *mq, bool *has_published, struct error *error);
 /* One to publish to, once: it is made if it is not there. */
 bool rocketmq_find_own_topic(struct rocketmq *mq, size_t topic, struct error *error);
 /* Of all that are read: queues that are new become sources. */

@@ -156,9 +156,7 @@ static bool take_route(struct rocketmq *mq, size_t topic, const struct rocketmq_
     return true;
 }
 
-/* A topic of one broker is not there for the name server while that broker is away. Made anew on
- * another one it would be empty, as if nothing had ever been published. */
-static bool check_is_first_start(struct rocketmq *mq, size_t topic, struct error *error)
+bool rocketmq_has_published(struct rocketmq *mq, bool *has_published, struct error *error)
 {
     int64_t published = 0;
     for (size_t i = 0; i < mq->topic_count && published == 0; i++) {
@@ -166,11 +164,23 @@ static bool check_is_first_start(struct rocketmq *mq, size_t topic, struct error
             return false;
         }
     }
-    return published == 0 ||
+    *has_published = published > 0;
+    return true;
+}
+
+/* A topic of one broker is not there for the name server while that broker is away. Made anew on
+ * another one it would be empty, as if nothing had ever been published. */
+static bool check_is_first_start(struct rocketmq *mq, size_t topic, struct error *error)
+{
+    bool has_published = false;
+    if (!rocketmq_has_published(mq, &has_published, error)) {
+        return false;
+    }
+    return !has_published ||
            error_set(error,
                      "no broker that runs has topic %s, though changes were published: start its "
                      "broker. If that is gone for good, make the topic with one queue on one "
-                     "broker; changes since then are not published",
+                     "broker; the gateway then reports a gap",
                      mq->topics[topic].name);
 }
 
@@ -195,15 +205,51 @@ bool rocketmq_find_own_topic(struct rocketmq *mq, size_t topic, struct error *er
                        error_set(error, "topic %s has no queue to write to: see its perm", name));
 }
 
+/* Name servers list every topic, so only a broker knows whether this user may read one. The ACLs of
+ * RocketMQ 4 deny with a general error that names their exception. */
+static bool check_access(struct rocketmq *mq, struct topic *topic, const char *server_name,
+                         struct error *error)
+{
+    struct rocketmq_frame answer;
+    const size_t server = find_server(mq, server_name, error);
+    if (server == SIZE_MAX ||
+        !rocketmq_link_ask(mq->servers[server].talk, ROCKETMQ_GET_OFFSET,
+                           json_pack("{s:s, s:s, s:s}", "topic", topic->name, "queueId", "0",
+                                     "consumerGroup", mq->group),
+                           nothing, ROCKETMQ_ANY_ANSWER, &answer, error)) {
+        return false;
+    }
+    topic->is_readable =
+        answer.code != ROCKETMQ_NO_PERMISSION && strstr(answer.remark, "AclException") == NULL;
+    rocketmq_frame_free(&answer);
+    if (!topic->is_readable && mq->on_denied != NULL) {
+        mq->on_denied(mq->context, topic->name);
+    }
+    return true;
+}
+
 /* A topic gets more queues, comes to more brokers, and one of its brokers may have been away. */
 bool rocketmq_look_for_topics(struct rocketmq *mq, struct error *error)
 {
     bool is_good = true;
+    const char *denied = NULL;
+    size_t others = 0; /* of the shop's topics: readable, or not there yet */
     for (size_t i = 0; i < mq->topic_count && is_good && !mq->is_alone; i++) {
+        struct topic *topic = &mq->topics[i];
         struct rocketmq_route route;
-        is_good = rocketmq_route_find(mq->names, mq->topics[i].name, &route, error) &&
-                  take_route(mq, i, &route, false, error);
+        if (!topic->is_read) {
+            continue;
+        }
+        is_good = rocketmq_route_find(mq->names, topic->name, &route, error) &&
+                  (route.count == 0 || topic->is_readable ||
+                   check_access(mq, topic, route.items[0].server, error)) &&
+                  (!topic->is_readable || take_route(mq, i, &route, false, error));
+        if (route.count > 0 && !topic->is_readable) {
+            denied = topic->name;
+        } else {
+            others += i != mq->group_topic;
+        }
         rocketmq_route_free(&route);
     }
-    return is_good;
+    return is_good && (denied == NULL || others > 0 || error_set(error, ALL_TOPICS_DENIED, denied));
 }
