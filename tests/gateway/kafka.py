@@ -2,37 +2,36 @@
 
 import itertools
 import json
+import pathlib
 import signal
-import subprocess
 import threading
 
 import gateways  # noqa: F401 - first: it finds the integration tests' modules
 import cluster
-from harness import SOURCES, WORK, seconds, spawn, wait_until
+import kafka_admin
+from broker_install import CACHE, Missing, install
+from certificates import Certificates
+from harness import WORK, seconds, spawn, wait_until
 
 try:
-    import confluent_kafka
+    import confluent_kafka.admin
 except ImportError:
     confluent_kafka = None
 
-JARS = SOURCES / "build" / "deps" / "kafka"
+JARS = CACHE / "kafka4"
 USER, PASSWORD = "shop", "s3cret"
+LIMITED_USER = "limited"  # may do only what an ACL allows
 # Java spends most of a test on its start: it compiles quickly rather than well, and does not check the classes of these jars.
 JAVA = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"]
 LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required"
-
-
-class Missing(Exception):
-    """There is no Kafka here, and why."""
+SCRAM_LOGIN = "org.apache.kafka.common.security.scram.ScramLoginModule required;"
 
 
 def unpack():
     """Fetched once for all tests."""
     if confluent_kafka is None:
         raise Missing("Python's confluent_kafka is missing: apt-get install python3-confluent-kafka")
-    run = subprocess.run([SOURCES / "packaging" / "kafka", JARS], capture_output=True, text=True, timeout=seconds(180), check=False)
-    if run.returncode != 0:
-        raise Missing(f"Kafka can't be had: {run.stderr.strip().splitlines()[-1]}")
+    install("kafka", JARS)
 
 
 class Lost(Exception):
@@ -81,6 +80,11 @@ class Place:
     def open_shop(self, *keys):
         return Shop(self, *keys)
 
+    def delete_position(self):
+        admin, topic = confluent_kafka.admin.AdminClient(self.settings), f"{self.own}.position"
+        admin.delete_topics([topic])[topic].result(seconds(20))
+        wait_until(lambda: topic not in admin.list_topics(timeout=seconds(5)).topics, f"{topic} is still there")
+
     def keep(self, _name, _key):
         """Topics keep everything for who listens later."""
 
@@ -96,19 +100,29 @@ class Broker:
         self._numbers = itertools.count(1)
         self._log = (self.directory / "log").open("ab")
         self.process = None
-        controller = cluster.new_address()
+        controller, self.admin_address, self.tls_address = (cluster.new_address() for _ in range(3))
+        self.certificates = Certificates()
+        pair = (pathlib.Path(self.certificates.path(f"{cluster.HOST}.{kind}")).read_text() for kind in ("key", "crt"))
+        (self.directory / "server.pem").write_text("".join(pair))
+        listeners = f"SHOP://{self.address},TLS://{self.tls_address},ADMIN://{self.admin_address}"
         settings = {
             "process.roles": "broker,controller",
             "node.id": 1,
             "controller.quorum.voters": f"1@{controller}",
             "controller.listener.names": "CONTROLLER",
-            "listeners": f"SHOP://{self.address},CONTROLLER://{controller}",
-            "advertised.listeners": f"SHOP://{self.address}",
-            "inter.broker.listener.name": "SHOP",
-            "listener.security.protocol.map": "SHOP:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
-            "sasl.enabled.mechanisms": "PLAIN",
-            "sasl.mechanism.inter.broker.protocol": "PLAIN",
-            "listener.name.shop.plain.sasl.jaas.config": f'{LOGIN} username="{USER}" password="{PASSWORD}" user_{USER}="{PASSWORD}";',
+            "listeners": f"{listeners},CONTROLLER://{controller}",
+            "advertised.listeners": listeners,
+            "inter.broker.listener.name": "ADMIN",
+            "listener.security.protocol.map": "SHOP:SASL_PLAINTEXT,TLS:SASL_SSL,ADMIN:PLAINTEXT,CONTROLLER:PLAINTEXT",
+            "listener.name.shop.sasl.enabled.mechanisms": "PLAIN,SCRAM-SHA-512",
+            "listener.name.shop.plain.sasl.jaas.config": f'{LOGIN} user_{USER}="{PASSWORD}" user_{LIMITED_USER}="{PASSWORD}";',
+            "listener.name.shop.scram-sha-512.sasl.jaas.config": SCRAM_LOGIN,
+            "listener.name.tls.sasl.enabled.mechanisms": "SCRAM-SHA-256",
+            "listener.name.tls.scram-sha-256.sasl.jaas.config": SCRAM_LOGIN,
+            "ssl.keystore.type": "PEM",
+            "ssl.keystore.location": self.directory / "server.pem",
+            "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "super.users": f"User:{USER};User:ANONYMOUS",
             "log.dirs": self.directory / "data",
             "num.partitions": 3,
             "offsets.topic.replication.factor": 1,
@@ -154,6 +168,15 @@ class Broker:
         place.settings = self.settings()
         Shop(place).send("OrderCreated", "from before the first gateway")
         return place
+
+    def allow(self, kind, name, *operations):
+        """Adds ACLs for LIMITED_USER."""
+        kafka_admin.allow(self.admin_address, LIMITED_USER, kind, name, *operations)
+
+    def wait_visible(self, topic):
+        """Waits until the ACL for this topic, and with it all earlier ones, are in force."""
+        client = confluent_kafka.Producer({**self.settings(), "sasl.username": LIMITED_USER})
+        wait_until(lambda: topic in client.list_topics(timeout=seconds(5)).topics, f"{topic} is not visible")
 
     def kill(self):
         self.process.kill()

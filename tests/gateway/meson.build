@@ -16,8 +16,12 @@ endif
 # What there is to call, for tests of all of it.
 list_calls = executable('list-calls', 'list_calls.c', dependencies: [gateway_dep, rpc_json_dep], build_by_default: true)
 
+# These install and start a real broker. They run only at the full level, one at a time.
+real_brokers = ['kafka', 'queues', 'rabbitmq4', 'rocketmq']
+
 # name, seconds
 foreach each : [
+    ['broker_options', 10],
     ['door', 120],
     ['go_client', 120],
     ['goods_service', 30],
@@ -29,6 +33,7 @@ foreach each : [
     ['moving_in', 60],
     ['no_cluster', 60],
     ['product_service', 30],
+    ['rabbitmq4', 300],
     ['rocketmq', 300],
     ['rocketmq_brokers', 240],
     ['shelf_service', 30],
@@ -41,7 +46,9 @@ foreach each : [
   endif
   test('gateway_' + each[0], python,
     args: files('test_' + each[0] + '.py'),
-    suite: ['gateway', 'integration'] + ('gateway_' + each[0] in left_to_sanitizers ? ['left-to-sanitizers'] : []),
+    suite: ['gateway', 'integration'] + ('gateway_' + each[0] in left_to_sanitizers ? ['left-to-sanitizers'] : [])
+      + (each[0] in real_brokers ? ['full'] : []),
+    is_parallel: each[0] not in real_brokers,
     env: integration_environment,
     depends: [gateway, list_calls, holdfastd, holdfast, integration_stubs, gateway_stubs],
     timeout: each[1])

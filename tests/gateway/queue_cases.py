@@ -1,11 +1,13 @@
 """What a gateway does with a message broker, whichever it is: the shop's events become commands, and what comes of them, and every other change, is
-published. test_queues.py, test_kafka.py and test_rocketmq.py run these cases, each with a broker that it has started.
+published. test_queues.py, test_rabbitmq4.py, test_kafka.py and test_rocketmq.py run these cases, each with a broker that it has started.
 
 A broker gives places, each as good as a broker of its own: `url`, `options` for the gateway, and `open_shop(*keys)`.
 """
 
 import json
 import re
+import time
+import unittest
 import urllib.request
 import uuid
 
@@ -13,6 +15,7 @@ import gateways  # first: it finds grpcio and the stubs
 import harness
 import inventory_service_pb2 as stocks
 import inventory_service_pb2_grpc
+from broker_install import Missing
 from cluster import adjust_stock, set_stock
 from harness import wait_until
 
@@ -22,6 +25,23 @@ def by_id(heard):
     return sorted(heard, key=lambda each: each[1]["id"])
 
 
+def start_broker(kind):
+    """For setUpModule."""
+    try:
+        QueueCase.broker = kind()
+    except Missing as why:
+        harness.skip_program(why)
+    unittest.addModuleCleanup(QueueCase.broker.stop)
+    QueueCase.broker.start()
+    QueueCase.broker.wait_ready()
+
+
+def read_metrics(gateway):
+    with urllib.request.urlopen(f"http://{gateway.address}/metrics", timeout=harness.seconds(5)) as answer:
+        lines = [line.rsplit(" ", 1) for line in answer.read().decode().splitlines() if not line.startswith("#")]
+    return {name: float(value) for name, value in lines}
+
+
 class QueueCase(gateways.TestCase):
     """Each test has a broker for itself, as far as it can see."""
 
@@ -29,8 +49,6 @@ class QueueCase(gateways.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        if cls.broker is None:
-            raise cls.skipTest(cls, "these are cases for others")
         cls.cluster = cls.open_class_cluster(1)
         cls.ledger = cls.cluster.leader().stubs.ledger
 
@@ -59,6 +77,16 @@ class QueueCase(gateways.TestCase):
         product = self.new_product()
         self.ledger.SetStock(set_stock(str(product), on_hand))
         return product
+
+    def wait_for_failure(self, gateway):
+        """Returns the reason that the gateway logs."""
+        return wait_until(lambda: gateway.log_events("waiting for the broker"), f"no failure in {gateway.log_path}", 30)[0]["message"]
+
+    def wait_for_metrics(self, gateway, **values):
+        """The names are those after holdfast_gateway_."""
+        expected = {f"holdfast_gateway_{name}": value for name, value in values.items()}
+        gateway.wait_ready()
+        wait_until(lambda: expected.items() <= read_metrics(gateway).items(), f"the metrics lack {expected}: see {gateway.log_path}", 30)
 
     def wait_for_stock(self, product, *expected):
         wait_until(lambda: self.stock_of(product) == expected, lambda: f"{expected} of {product}: {self.stock_of(product)}")
@@ -104,13 +132,14 @@ class Events(QueueCase):
         inventory_service_pb2_grpc.InventoryServiceStub(gateway.channel).InvDetail(stocks.GoodsInvInfo(goodsId=product))
 
         def figures():
-            with urllib.request.urlopen(f"http://{gateway.address}/metrics", timeout=harness.seconds(5)) as answer:
-                lines = [line.rsplit(" ", 1) for line in answer.read().decode().splitlines() if not line.startswith("#")]
-            return {name: float(value) for name, value in lines}
+            return read_metrics(gateway)
 
         expected = {
             "holdfast_gateway_cluster_answers": 1,
             "holdfast_gateway_broker_connected": 1,
+            "holdfast_gateway_consuming": 1,
+            "holdfast_gateway_publishing": 1,
+            "holdfast_gateway_last_gap_timestamp_seconds": 0,
             "holdfast_gateway_events_total": 2,
             "holdfast_gateway_unreadable_events_total": 1,
             "holdfast_gateway_published_changes_total": 2,
@@ -287,6 +316,7 @@ class Faults(QueueCase):
         for number in range(1, 6):  # nobody hears of it yet
             self.ledger.AdjustStock(adjust_stock(str(product), 1, f"away-{number}"))
         wait_until(lambda: gateway.log_events("waiting for the broker"), "it has not seen it")
+        self.wait_for_metrics(gateway, consuming=0, publishing=0)
         self.broker.start()
         self.broker.wait_ready()
         shop = self.open_shop("*", "change.#")
@@ -334,3 +364,27 @@ class Changes(QueueCase):
         for of_one in levels.values():
             self.assertEqual(of_one, list(reversed(range(kills * each))))
         self.assertEqual(sum(len(gateway.log_events("publishing changes")) for gateway in several), kills + 1)
+
+
+class LostPosition(QueueCase):
+    """For places with delete_position()."""
+
+    def test_is_reported_as_a_gap(self):
+        product = self.new_stock(10)
+        first = self.start_gateway()
+        shop = self.open_shop("change.#")
+        self.ledger.AdjustStock(adjust_stock(str(product), 1, "published"))
+        shop.hear()
+        first.stop()
+        self.assertEqual(first.log_events("changes are missing"), [])
+        self.place.delete_position()
+        self.ledger.AdjustStock(adjust_stock(str(product), 1, "missed"))
+        began = int(time.time())
+        second = self.start_gateway()
+        [gap] = second.log_events("changes are missing")
+        self.assertIn("lost the position", gap["message"])
+        self.assertGreaterEqual(read_metrics(second)["holdfast_gateway_last_gap_timestamp_seconds"], began)
+        while shop.hear()[0][1]["data"]["on_hand_after"] != 12:  # the ledger still has it
+            pass
+        second.stop()
+        self.assertEqual(self.start_gateway().log_events("changes are missing"), [])

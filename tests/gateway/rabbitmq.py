@@ -1,43 +1,57 @@
-"""RabbitMQ as a process of a test's own, from Debian's packages (packaging/rabbitmq), and a shop that talks to it through Python's pika."""
+"""RabbitMQ as a process of a test's own, and a shop that talks to it through Python's pika.
+
+RabbitMQ 3 comes from Debian (packaging/rabbitmq), RabbitMQ 4 from conda-forge (packaging/rabbitmq4).
+"""
 
 import contextlib
 import json
 import os
 import signal
 import socket
-import subprocess
 import threading
 import time
 import urllib.parse
 
 import gateways  # first: it finds the integration tests' modules
 import cluster
+from broker_install import CACHE, Missing, install
 from certificates import Certificates
-from harness import SOURCES, WORK, seconds, spawn, wait_until
+from harness import WORK, seconds, spawn, wait_until
 
 try:
     import pika
 except ImportError:
     pika = None
 
-FILES = SOURCES / "build" / "deps" / "rabbitmq"
 USER, PASSWORD = "shop", "s3cret:/@word"
 NODE = "holdfast@localhost"  # told to Erlang, too: else RabbitMQ wants a port that nobody uses on any address
 AT_ONCE = 100  # messages that are acknowledged together
 VHOSTS = 20  # each test takes one, and has a broker for itself
+LIMITED_USER = "limited"  # may read and write, but not configure
+# Virtual hosts with quorum queues by default, a consumer timeout of 2 s instead of 30 minutes, and a delivery limit below RabbitMQ 4's 20.
+IMPATIENT_VHOSTS = ("impatient0", "impatient1")
+IMPATIENT_DELIVERY_LIMIT = 2
 
 
-class Missing(Exception):
-    """There is no RabbitMQ here, and why."""
-
-
-def unpack():
-    """Fetched once for all tests."""
+def unpack(version):
+    """Returns Erlang's directory and the broker's program."""
     if pika is None:
         raise Missing("Python's pika is missing: apt-get install python3-pika")
-    run = subprocess.run([SOURCES / "packaging" / "rabbitmq", FILES], capture_output=True, text=True, timeout=seconds(120), check=False)
-    if run.returncode != 0:
-        raise Missing(f"RabbitMQ can't be had: {run.stderr.strip().splitlines()[-1]}")
+    if version == 4:
+        files = CACHE / "rabbitmq4"
+        install("rabbitmq4", files)
+        return files / "lib/erlang", files / "lib/rabbitmq/sbin/rabbitmq-server"
+    files = CACHE / "rabbitmq"
+    install("rabbitmq", files)
+    return files / "usr/lib/erlang", next((files / "usr/lib/rabbitmq/lib").glob("rabbitmq_server-*")) / "sbin/rabbitmq-server"
+
+
+def hold_until_timeout(url, queue):
+    """Consumes without acknowledging until the broker closes the channel."""
+    shop = Shop(url)
+    shop.channel.basic_consume(queue, lambda *_: None)
+    wait_until(lambda: shop.connection.process_data_events() or shop.channel.is_closed, "the broker has no consumer timeout", 20)
+    shop.close()
 
 
 class Listener:
@@ -90,10 +104,14 @@ class Place:
 
     def __init__(self, broker, vhost):
         self.vhost = vhost
-        self.url = broker.url(vhost)
+        self.url = self._shop_url = broker.url(vhost)
 
     def open_shop(self, *keys):
-        return Shop(self.url, *keys)
+        return Shop(self._shop_url, *keys)
+
+    def delete_position(self):
+        with contextlib.closing(self.open_shop()) as shop:
+            shop.channel.queue_delete("holdfast.position")
 
     def keep(self, name, key):
         """What is published under this key waits for who listens later."""
@@ -104,8 +122,10 @@ class Place:
 
 
 class Broker:
-    def __init__(self, vhosts=VHOSTS, memory="400MB"):
-        unpack()
+    def __init__(self, vhosts=VHOSTS, memory="400MB", version=3):
+        self._erlang, self._program = unpack(version)
+        self._impatient = list(IMPATIENT_VHOSTS if version == 4 else ())
+        self._impatient_left = iter(self._impatient)
         self.memory = memory
         self.directory = WORK.new("rabbitmq")
         self.address = cluster.new_address()
@@ -120,19 +140,24 @@ class Broker:
         with socket.create_server(("127.0.0.1", 0)) as names:
             self._names_port = names.getsockname()[1]
             start = f'exec 3<&{names.fileno()}; LISTEN_FDS=1 LISTEN_PID=$$ exec "$0" -systemd -port {self._names_port}'
-            epmd = next((FILES / "usr/lib/erlang").glob("erts-*")) / "bin" / "epmd"
+            epmd = next(self._erlang.glob("erts-*")) / "bin" / "epmd"
             self._epmd = spawn(["bash", "-c", start, epmd], pass_fds=(names.fileno(),), stdout=self._log, stderr=self._log)
 
     def _environment(self):
         host, port = self.address.split(":")
         at = self.directory
         permission = {"user": USER, "configure": ".*", "write": ".*", "read": ".*"}
+        permissions = (permission, {**permission, "user": LIMITED_USER, "configure": "^$"})
+        limits = {"consumer-timeout": 2000, "delivery-limit": IMPATIENT_DELIVERY_LIMIT}
+        policy = {"name": "impatient", "pattern": "^(holdfast|control)", "apply-to": "queues", "definition": limits}
         (at / "definitions.json").write_text(
             json.dumps(
                 {
-                    "users": [{"name": USER, "password": PASSWORD, "tags": ""}],
-                    "vhosts": [{"name": name} for name in self._names],
-                    "permissions": [{**permission, "vhost": name} for name in self._names],
+                    "users": [{"name": name, "password": PASSWORD, "tags": ""} for name in (USER, LIMITED_USER)],
+                    "vhosts": [{"name": name} for name in self._names]
+                    + [{"name": name, "metadata": {"default_queue_type": "quorum"}} for name in self._impatient],
+                    "permissions": [{**each, "vhost": name} for name in self._names + self._impatient for each in permissions],
+                    "policies": [{**policy, "vhost": name} for name in self._impatient],
                 }
             )
         )
@@ -140,6 +165,7 @@ class Broker:
             "load_definitions": at / "definitions.json",
             "vm_memory_high_watermark.absolute": self.memory,
             "disk_free_limit.absolute": "10MB",
+            "raft.wal_max_size_bytes": 32 << 20,  # quorum queues keep that much in memory
             "listeners.ssl.1": self.tls_address,
             "ssl_options.cacertfile": self.certificates.path("ca.crt"),
             "ssl_options.certfile": self.certificates.path(f"{cluster.HOST}.crt"),
@@ -150,7 +176,7 @@ class Broker:
         (at / "rabbitmq.conf").write_text("".join(f"{name} = {value}\n" for name, value in settings.items()))
         (at / "plugins").write_text("[].")
         return {
-            "PATH": f"{FILES}/usr/lib/erlang/bin:{os.environ['PATH']}",
+            "PATH": f"{self._erlang}/bin:{os.environ['PATH']}",
             "HOME": str(at),
             "ERL_CRASH_DUMP": f"{at}/erl_crash.dump",
             "ERL_EPMD_PORT": str(self._names_port),
@@ -166,12 +192,11 @@ class Broker:
             "RABBITMQ_NODE_IP_ADDRESS": host,
             "RABBITMQ_NODE_PORT": port,
             "RABBITMQ_PID_FILE": f"{at}/pid",
-            "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": f"+S 2:2 +sbwt none +sbwtdcpu none +sbwtdio none -sname {NODE}",
+            "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": f"+S 2:2 +sbwt none +sbwtdcpu none +sbwtdio none -sname {NODE} -rabbit channel_tick_interval 250",
         }
 
     def start(self):
-        program = next((FILES / "usr/lib/rabbitmq/lib").glob("rabbitmq_server-*")) / "sbin" / "rabbitmq-server"
-        self.process = spawn([program, "-noinput"], cwd=self.directory, env=self._environment(), stdout=self._log, stderr=self._log)
+        self.process = spawn([self._program, "-noinput"], cwd=self.directory, env=self._environment(), stdout=self._log, stderr=self._log)
 
     def answers(self, vhost="v0"):
         assert self.process.poll() is None, f"RabbitMQ has ended: see {self.directory}/log"
@@ -187,9 +212,12 @@ class Broker:
     def new_place(self):
         return Place(self, next(self._vhosts))
 
-    def url(self, vhost, tls=False):
+    def impatient_place(self):
+        return Place(self, next(self._impatient_left))
+
+    def url(self, vhost, tls=False, user=USER):
         scheme, address = ("amqps", self.tls_address) if tls else ("amqp", self.address)
-        return f"{scheme}://{USER}:{urllib.parse.quote(PASSWORD, safe='')}@{address}/{vhost}"
+        return f"{scheme}://{user}:{urllib.parse.quote(PASSWORD, safe='')}@{address}/{vhost}"
 
     def kill(self):
         """SIGKILL: it may forget queues that were made in the last two seconds."""

@@ -15,10 +15,11 @@ import threading
 
 import gateways  # noqa: F401 - first: it finds the integration tests' modules
 import cluster
+from broker_install import CACHE, Missing, install
 from harness import SOURCES, WORK, seconds, spawn, wait_until
 from kafka import JAVA, fits
 
-JARS = SOURCES / "build" / "deps" / "rocketmq"
+JARS = CACHE / "rocketmq"
 OPENED = ("java.base/sun.nio.ch", "java.base/java.nio", "java.base/jdk.internal.ref")
 # Instead of some dozen files, into which it would write much.
 LOGGING = """<configuration>
@@ -32,17 +33,6 @@ LOGGING = """<configuration>
 AT_ONCE = 1000  # events in a batch
 
 CLONE_NEWNET, SIOCSIFFLAGS, IFF_UP = 0x40000000, 0x8914, 1  # <sched.h>, <linux/sockios.h>, <net/if.h>
-
-
-class Missing(Exception):
-    """There is no RocketMQ here, and why."""
-
-
-def unpack():
-    """Fetched once for all tests."""
-    run = subprocess.run([SOURCES / "packaging" / "rocketmq", JARS], capture_output=True, text=True, timeout=seconds(180), check=False)
-    if run.returncode != 0:
-        raise Missing(f"RocketMQ can't be had: {run.stderr.strip().splitlines()[-1]}")
 
 
 def enter_own_network():
@@ -152,7 +142,7 @@ class Place:
 
 class Broker:
     def __init__(self):
-        unpack()
+        install("rocketmq", JARS)
         enter_own_network()
         self.directory = WORK.new("rocketmq")
         # A broker takes the port two below its own, too, for those who publish in a hurry: that is the first one here.

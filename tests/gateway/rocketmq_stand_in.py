@@ -14,7 +14,7 @@ import cluster
 
 PULL, GET_OFFSET, SET_OFFSET, MAKE_TOPIC, GET_END, GET_BEGIN, HEARTBEAT, GET_MEMBERS = 11, 14, 15, 17, 30, 31, 34, 38
 GET_ROUTE, GET_CLUSTER, SEND_BATCH = 105, 106, 320
-NO_TOPIC, NO_OFFSET = 17, 22
+NO_PERMISSION, NO_TOPIC, NO_OFFSET = 16, 17, 22
 AT_ONCE = 32  # messages in the answer to a pull
 
 Message = collections.namedtuple("Message", "body properties flags", defaults=(b"", 0))
@@ -81,6 +81,7 @@ class Broker(Server):
         self.members = {}  # connection -> (group, id)
         self.strangers = []  # are told as members of every group
         self.deaf = set()  # connections on which nothing is answered
+        self.allows = lambda _topic: True  # the ACL
         self.pulls = []  # that wait for a message
         super().__init__(lock)
 
@@ -123,6 +124,12 @@ class Broker(Server):
         queue = (fields.get("topic"), int(fields.get("queueId", 0)))
         told = {}
         if connection in self.deaf:
+            return
+        topics = [fields["topic"]] if "topic" in fields else []
+        if code == HEARTBEAT:
+            topics = [each["topic"] for consumer in json.loads(body).get("consumerDataSet", ()) for each in consumer["subscriptionDataSet"]]
+        if not all(map(self.allows, topics)):
+            answer(connection, request, NO_PERMISSION)
             return
         if code == PULL:
             self.pulls.append((connection, request, queue, int(fields["queueOffset"])))

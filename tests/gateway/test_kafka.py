@@ -1,24 +1,17 @@
 #!/usr/bin/python3
-"""A gateway and Kafka: the cases of every broker, and what only this one has."""
+"""A gateway and Kafka 4: the cases of every broker, and what only this one has."""
 
 import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 import harness
 import kafka
+import kafka_admin
 import queue_cases
 from harness import wait_until
+from kafka_admin import CREATE, DESCRIBE, GROUP, READ, TOPIC, WRITE
 
 
 def setUpModule():
-    try:
-        queue_cases.QueueCase.broker = kafka.Broker()
-    except kafka.Missing as why:
-        harness.skip_program(why)
-    queue_cases.QueueCase.broker.start()
-    queue_cases.QueueCase.broker.wait_ready()
-
-
-def tearDownModule():
-    queue_cases.QueueCase.broker.stop()
+    queue_cases.start_broker(kafka.Broker)
 
 
 class Events(queue_cases.Events):
@@ -36,6 +29,7 @@ class Events(queue_cases.Events):
             shop.send("", event, topic=name)
         gateway.start()
         self.wait_for_stock(product, 9, 1)
+        self.assertNotIn("order_timeout", shop.producer.list_topics(timeout=harness.seconds(5)).topics)  # asking for it creates nothing
 
 
 class Faults(queue_cases.Faults):
@@ -44,6 +38,92 @@ class Faults(queue_cases.Faults):
 
 class Changes(queue_cases.Changes):
     """As they are."""
+
+
+class LostPosition(queue_cases.LostPosition):
+    """Unchanged."""
+
+
+class Access(queue_cases.QueueCase):
+    def limit_user(self):
+        """The gateway's user gets the ACLs for its own topics and groups that the manual lists."""
+        self.broker.allow(TOPIC, f"{self.place.own}.*", READ, WRITE, CREATE)
+        self.broker.allow(GROUP, f"{self.place.own}.*", READ)
+        self.place.url = self.place.url.replace(kafka.USER, kafka.LIMITED_USER, 1)
+
+    def order_one(self, product, name, topic=None):
+        order = {"order_id": f"{self.order}-{name}", "items": [{"sku_id": product, "quantity": 1}]}
+        self.open_shop().send("OrderCreated", order, topic=topic)
+
+    def test_acls_for_only_the_topics_that_the_shop_has(self):
+        product = self.new_stock(10)
+        self.order_one(product, "old", "OrderCreated")
+        self.limit_user()
+        self.broker.allow(TOPIC, "OrderCreated", READ)
+        self.broker.wait_visible("OrderCreated")
+        self.place.options = ("--publish-to", self.place.own)
+        gateway = self.start_gateway()
+        self.order_one(product, "new", "OrderCreated")
+        self.assertEqual([told["data"]["order_id"] for _, told in self.open_shop("*").hear()], [f"{self.order}-new"])
+        self.wait_for_metrics(gateway, consuming=1, publishing=1, events_total=1)
+        denied = [each["topic"] for each in gateway.log_events("topic is denied")]
+        self.assertEqual(sorted(denied), ["OrderCanceled", "OrderClosed", "inventory_lock", "inventory_release", "order_reback", "order_timeout"])
+        self.assertEqual(gateway.log_events("waiting for the broker"), [])
+
+    def check_waits_for_read_access(self):
+        """Orders from before the grant are the shop's own, as at any first start."""
+        product = self.new_stock(10)
+        self.order_one(product, "old")
+        gateway = self.new_gateway()
+        gateway.start()
+        self.assertIn(self.place.events, self.wait_for_failure(gateway))
+        self.wait_for_metrics(gateway, consuming=0, publishing=1)
+        self.broker.allow(TOPIC, self.place.events, READ)
+        wait_until(lambda: gateway.log_events("ready for events"), "the gateway still waits", 30)
+        self.order_one(product, "new")
+        self.wait_for_metrics(gateway, consuming=1, events_total=1, unreadable_events_total=0)
+        self.assertEqual(self.stock_of(product), (9, 0))
+
+    def test_the_only_event_topic_is_denied(self):
+        self.limit_user()
+        self.open_shop().send("", "", topic=f"{self.place.own}.probe")
+        self.broker.wait_visible(f"{self.place.own}.probe")
+        self.check_waits_for_read_access()
+
+    def test_the_only_event_topic_may_only_be_described(self):
+        self.limit_user()
+        self.broker.allow(TOPIC, self.place.events, DESCRIBE)
+        self.broker.wait_visible(self.place.events)
+        self.check_waits_for_read_access()
+
+    def test_login_failures_are_told_apart(self):
+        """All gateways start together, because each needs ten seconds to give up."""
+        for digest in ("sha256", "sha512"):
+            kafka_admin.add_scram_user(self.broker.admin_address, kafka.USER, kafka.PASSWORD, digest)
+
+        def start(password, server, mechanism, *options):
+            self.place.url = f"{'kafkas' if options else 'kafka'}://{kafka.USER}:{password}@{server}/?sasl.mechanism={mechanism}"
+            gateway = self.new_gateway(*options)
+            gateway.start()
+            return gateway
+
+        plain, tls = self.broker.address, self.broker.tls_address
+        correct = [
+            start(kafka.PASSWORD, plain, "SCRAM-SHA-512"),
+            start(kafka.PASSWORD, tls, "SCRAM-SHA-256", "--broker-ca", self.broker.certificates.path("ca.crt")),
+        ]
+        wrong = [start("mistyped", plain, mechanism) for mechanism in ("SCRAM-SHA-512", "PLAIN")]
+        for gateway in wrong:
+            self.assertIn("Kafka refused the login: check the user name, password", self.wait_for_failure(gateway))
+            self.assertNotIn("mistyped", gateway.log_path.read_text())
+        version, number = kafka.confluent_kafka.libversion()  # the same library as the gateway's
+        for gateway in correct:
+            if number < 0x02060100:
+                self.assertIn(f"password are correct, but librdkafka {version} cannot log in", self.wait_for_failure(gateway))
+            else:
+                self.wait_for_metrics(gateway, consuming=1)
+        for gateway in correct + wrong:  # each would take another ten seconds to stop
+            gateway.kill()
 
 
 if __name__ == "__main__":

@@ -1,10 +1,7 @@
 #!/usr/bin/python3
-"""A gateway and RabbitMQ: the cases of every broker, and what only this one has."""
+"""A gateway and Debian's RabbitMQ: the cases of every broker, and what only this one has."""
 
-import subprocess
-
-import gateways  # first: it finds grpcio and the stubs
-import cluster
+import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 import harness
 import queue_cases
 import rabbitmq
@@ -12,16 +9,7 @@ from harness import WORK, wait_until
 
 
 def setUpModule():
-    try:
-        queue_cases.QueueCase.broker = rabbitmq.Broker()
-    except rabbitmq.Missing as why:
-        harness.skip_program(why)
-    queue_cases.QueueCase.broker.start()
-    queue_cases.QueueCase.broker.wait_ready()
-
-
-def tearDownModule():
-    queue_cases.QueueCase.broker.stop()
+    queue_cases.start_broker(rabbitmq.Broker)
 
 
 class Events(queue_cases.Events):
@@ -34,6 +22,7 @@ class Events(queue_cases.Events):
         shop.send("OrderCreated", {"order_id": "next", "items": [{"sku_id": product, "quantity": 1}]})
         self.assertEqual([told["data"]["order_id"] for _, told in shop.hear(1)], ["next"])
         _, properties, _ = shop.take("holdfast.unreadable")
+        properties.headers.pop("x-delivery-count", None)  # added by the quorum queue
         self.assertEqual(sorted(properties.headers), ["x-holdfast-reason", "x-holdfast-routing-key"])
 
     def test_own_rows(self):
@@ -101,27 +90,6 @@ class Changes(queue_cases.Changes):
         self.assertIn("cluster", told["message"])
         while shop.hear()[0][0] != f"change.SET.{product}":
             pass
-
-
-class Options(harness.TestCase):
-    def refused(self, *options):
-        command = [gateways.PROGRAM, "--address", cluster.new_address(), "--endpoints", cluster.new_address(), *map(str, options)]
-        run = subprocess.run(command, capture_output=True, text=True, timeout=harness.seconds(10), check=False)
-        self.assertEqual(run.returncode, 2, run.stderr)
-        return run.stderr
-
-    def test_wrong(self):
-        for url in ("http://ann:secret@host", "amqp://ann:secret@host:port", "ann:secret@host"):
-            words = self.refused("--broker-url", url)
-            self.assertIn("--broker-url", words)
-            self.assertNotIn("secret", words)
-        self.assertIn("xml", self.refused("--publish-format", "xml"))
-        rows = WORK.new("rows") / "events.conf"
-        for line, word in (("OrderPaid = buy", "'buy' is none of sell, hold"), ("OrderPaid = deduct ordre=x", "ordre"), ("OrderPaid", "name = value")):
-            rows.write_text(f"# ours\n{line}\n")
-            words = self.refused("--events", rows)
-            self.assertIn(word, words)
-            self.assertIn("events.conf:2", words)
 
 
 if __name__ == "__main__":

@@ -9,16 +9,7 @@ from harness import wait_until
 
 
 def setUpModule():
-    try:
-        queue_cases.QueueCase.broker = rocketmq.Broker()
-    except rocketmq.Missing as why:
-        harness.skip_program(why)
-    queue_cases.QueueCase.broker.start()
-    queue_cases.QueueCase.broker.wait_ready()
-
-
-def tearDownModule():
-    queue_cases.QueueCase.broker.stop()
+    queue_cases.start_broker(rocketmq.Broker)
 
 
 class Events(queue_cases.Events):

@@ -70,6 +70,26 @@ class Brokers(queue_cases.QueueCase):
         self.second.put(ORDERS, self.created("new broker"))
         self.wait_for_stock(self.product, 97, 0)
 
+    def test_acls_for_only_the_topics_that_the_shop_has(self):
+        """Of the other default topics, one belongs to somebody else and the rest do not exist."""
+        self.first.make(ORDERS)
+        self.first.make("OrderClosed")
+        for broker in self.names.brokers:
+            broker.allows = lambda topic: topic == ORDERS or topic.startswith("holdfast-")
+        gateway = self.start_gateway()
+        self.first.put(ORDERS, self.created("allowed"))
+        self.wait_for_stock(self.product, 99, 0)
+        self.assertEqual([each["topic"] for each in gateway.log_events("topic is denied")], ["OrderClosed"])
+
+    def test_the_only_event_topic_is_denied(self):
+        self.first.make("orders")
+        self.first.allows = lambda topic: topic != "orders"
+        self.place.options = ("--events-from", "orders")
+        gateway = self.new_gateway()
+        gateway.start()
+        self.assert_waits(gateway, "denies access to topic orders")
+        self.wait_for_metrics(gateway, consuming=0, publishing=1)
+
     def test_one_connection_makes_each_topic(self):
         """Another one could find it half made, and would then send a SKU's changes to another queue than the next connection does."""
         self.first.make(ORDERS)
