@@ -34,6 +34,11 @@ tests:
       - {series: 'holdfast_loop_cpu_seconds_total{job="holdfast", instance="a"}', values: "0+28x360"}
       - {series: 'holdfast_gateway_cluster_answers{job="holdfast-gateway", instance="g"}', values: "1x360"}
       - {series: 'holdfast_gateway_broker_connected{job="holdfast-gateway", instance="g"}', values: "1x360"}
+      - {series: 'holdfast_gateway_consuming{job="holdfast-gateway", instance="g"}', values: "1x360"}
+      - {series: 'holdfast_gateway_publishing{job="holdfast-gateway", instance="g"}', values: "1x360"}
+      - {series: 'holdfast_gateway_publishing{job="holdfast-gateway", instance="standby"}', values: "0x360"}
+      - {series: 'holdfast_gateway_last_gap_timestamp_seconds{job="holdfast-gateway", instance="g"}', values: "60x360"}
+      - {series: 'holdfast_gateway_last_gap_timestamp_seconds{job="holdfast-gateway", instance="standby"}', values: "0x360"}
       - {series: 'holdfast_gateway_unreadable_events_total{job="holdfast-gateway", instance="g"}', values: "3x360"}
     promql_expr_test:
       - expr: 'count(ALERTS) or vector(0)'
@@ -98,6 +103,9 @@ tests:
       - {series: 'up{job="holdfast-gateway", instance="g"}', values: "0x120"}
       - {series: 'holdfast_gateway_cluster_answers{job="holdfast-gateway", instance="g"}', values: "0x120"}
       - {series: 'holdfast_gateway_broker_connected{job="holdfast-gateway", instance="g"}', values: "0x120"}
+      - {series: 'holdfast_gateway_consuming{job="holdfast-gateway", instance="g"}', values: "0x120"}
+      - {series: 'holdfast_gateway_publishing{job="holdfast-gateway", instance="g"}', values: "0x120"}
+      - {series: 'holdfast_gateway_last_gap_timestamp_seconds{job="holdfast-gateway", instance="g"}', values: "0x100 6000x20"}
       - {series: 'holdfast_gateway_unreadable_events_total{job="holdfast-gateway", instance="g"}', values: "0+1x120"}
     promql_expr_test:
       - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing"})'
@@ -126,4 +134,7 @@ tests:
           - {labels: '{alertname="HoldfastGatewayDown", instance="g"}', value: 1}
           - {labels: '{alertname="HoldfastGatewayCutOff", instance="g"}', value: 1}
           - {labels: '{alertname="HoldfastGatewayWithoutBroker", instance="g"}', value: 1}
+          - {labels: '{alertname="HoldfastGatewayNotConsuming", instance="g"}', value: 1}
+          - {labels: '{alertname="HoldfastChangesNotPublished"}', value: 1}
+          - {labels: '{alertname="HoldfastChangeFeedGap", instance="g"}', value: 1}
           - {labels: '{alertname="HoldfastUnreadableEvents"}', value: 1}

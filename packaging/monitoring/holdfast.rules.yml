@@ -191,6 +191,30 @@ groups:
           summary: "the gateway {{ $labels.instance }} has lost the message broker"
           description: "The shop's events wait there, and changes are published when it is back."
 
+      - alert: HoldfastGatewayNotConsuming
+        expr: holdfast_gateway_consuming == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "the gateway {{ $labels.instance }} is not processing the shop's events"
+          description: "Orders wait in the broker unless another gateway takes them. The gateway's log has the cause."
+
+      - alert: HoldfastChangesNotPublished
+        # One gateway publishes at a time. The others report 0.
+        expr: max by (job) (holdfast_gateway_publishing) == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "no gateway is publishing stock changes"
+          description: "Consumers of the change feed have stale stock levels. The gateways' logs have the cause."
+
+      - alert: HoldfastChangeFeedGap
+        expr: holdfast_gateway_last_gap_timestamp_seconds > 0 and time() - holdfast_gateway_last_gap_timestamp_seconds < 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "the gateway {{ $labels.instance }} found a gap in the change feed"
+          description: "It continued with the oldest change that the ledger keeps. Consumers should reload their stock levels."
+
       - alert: HoldfastUnreadableEvents
         expr: sum by (job) (increase(holdfast_gateway_unreadable_events_total[1h])) > 0
         labels: {severity: warning}
