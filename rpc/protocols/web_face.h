@@ -46,11 +46,11 @@ void web_add_common(struct answer_fields *head, struct call_registry *registry);
 void web_add_challenge(struct answer_fields *head);
 void web_add_length(struct answer_fields *head, size_t bytes);
 
-/* The HTTP status for a request that is too large; 0: that of its status, as Connect has it. Who
- * knows HTTP alone takes that for a reason to send it again. */
+/* The HTTP status for a request that is too large: 413, because 429 invites a retry. The Connect
+ * protocol prescribes the status that belongs to the code, for which this returns 0. */
 static inline int web_status_of_large(const struct rpc_call *call)
 {
-    return call->form->is_common ? 413 : 0;
+    return call->form->is_connect ? 0 : 413;
 }
 
 /* For a reply that leaves for sure: one whose request was a stream becomes a stream, and trailers
