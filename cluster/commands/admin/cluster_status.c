@@ -178,6 +178,36 @@ static void tell_strangers(const struct nodes *nodes)
     }
 }
 
+/* Usually the sign of a node that was added and never promoted. */
+static void warn_of_even_voters(const struct nodes *nodes)
+{
+    const hf_status *authority = nodes_authority(nodes);
+    size_t voters = 0;
+    uint64_t standby = 0;
+    for (size_t i = 0; i < authority->member_count; i++) {
+        if (authority->members[i].role == HF_ROLE_VOTER) {
+            voters++;
+        } else {
+            standby = authority->members[i].node_id;
+        }
+    }
+    if (is_outsider(authority) || voters == 0 || voters % 2 != 0) {
+        return;
+    }
+    if (voters == 2) {
+        fprintf(stderr, "warning: the cluster has 2 voters and stops if either fails. ");
+    } else {
+        fprintf(stderr,
+                "warning: the cluster has %zu voters, which tolerate no more failures than %zu. ",
+                voters, voters - 1);
+    }
+    if (standby != 0) {
+        fprintf(stderr, "Promote a standby: holdfast cluster promote %" PRIu64 "\n", standby);
+    } else {
+        fprintf(stderr, "Add a node and promote it.\n");
+    }
+}
+
 static void suggest_upgrade(const struct nodes *nodes)
 {
     const hf_status *leader = nodes_leader(nodes);
@@ -204,6 +234,7 @@ static void print_status(struct verb *verb, const struct endpoints *endpoints,
     if (any) {
         tell_read_only(nodes);
         tell_strangers(nodes);
+        warn_of_even_voters(nodes);
         suggest_upgrade(nodes);
         verb->exit_code = verb->exit_code == EXIT_CODE_UNREACHED ? EXIT_CODE_DONE : verb->exit_code;
     } else if (verb->exit_code == EXIT_CODE_UNREACHED) {

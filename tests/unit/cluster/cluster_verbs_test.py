@@ -164,6 +164,11 @@ class Cluster(unittest.TestCase):
             self.assertEqual(result.returncode, 3)
             self.assertIn(word, result.stderr)
 
+    def test_status_warns_of_an_even_number_of_voters(self):
+        for members, words in (("1,3", b"has 2 voters and stops if either fails"), ("1,3,4,17", b"has 4 voters")):
+            self.assertIn(words, self.run_on("status", 1, form="table", STAND_IN_MEMBERS=members).stderr)
+        self.assertNotIn(b"voters", self.run_on("status", 102, form="table").stderr)  # three, and a standby
+
     def test_status_suggests_the_upgrade(self):
         """When the leader has heard from every member that it knows a newer version."""
         word = b"every member is ready for ledger version 2 (it is 1 now): holdfast cluster upgrade\n"
