@@ -132,6 +132,7 @@ static void go_on(struct door *door, const struct visitor *visitor, struct rpc_c
 {
     if (visitor->status != RPC_OK) {
         note(door, call, what, visitor->status, visitor->why.text);
+        rpc_call_set_not_overload(call);
         rpc_call_fail(call, visitor->status, "%s", visitor->why.text);
     } else if (message != NULL) {
         door->config.enter(door->config.context, call, visitor->client, *message);

@@ -148,6 +148,7 @@ static void deliver(struct job *job)
         if (job->status == RPC_PERMISSION_DENIED || job->status == RPC_UNAUTHENTICATED) {
             jobs->owner.refused(jobs->owner.context, job->call, job->status, job->words.text);
         }
+        rpc_call_set_not_overload(job->call); /* the nodes count their own refusals */
         rpc_call_fail(job->call, job->status, "%s", job->words.text);
     }
     buffer_free(&job->reply);

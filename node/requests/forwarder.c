@@ -148,6 +148,7 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
         if (pause_ms > 0) {
             rpc_call_set_pause(call, pause_ms);
         }
+        rpc_call_set_not_overload(call); /* the leader counts its own refusals */
         rpc_call_fail(call, outcome->status, "%s", outcome->message);
     }
     free(forwarded);

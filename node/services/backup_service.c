@@ -244,6 +244,7 @@ void backup_service_read(void *context, struct rpc_call *call, struct bytes mess
         return;
     }
     if (node->backup.waiting != NULL) {
+        rpc_call_set_not_overload(call);
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "a part of the backup is on its way already");
         return;
     }

@@ -136,6 +136,7 @@ static void take_commands(struct node *node, struct rpc_call *call, struct bytes
         pending_call_propose(node, call, &admitted, shape);
     } else if (counting.wait_ms > 0) {
         rpc_call_set_pause(call, counting.wait_ms);
+        rpc_call_set_not_overload(call);
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s", error.text);
     } else if (judgement.status != RPC_OK) {
         access_refuse(node, call, judgement.status, &error);

@@ -27,7 +27,14 @@ tests:
       - {series: 'holdfast_stock_changes_total{job="holdfast", instance="a", kind="RESERVE"}', values: "0+100x360"}
       - {series: 'holdfast_history_waits{job="holdfast", instance="a"}', values: "0x360"}
       - {series: 'holdfast_read_only{job="holdfast", instance="a"}', values: "0x100 1x59 0x200"}
-      - {series: 'holdfast_calls_refused_total{job="holdfast", instance="a"}', values: "5x360"}
+      # A caller is at its own rate limit.
+      - {series: 'holdfast_calls_refused_total{job="holdfast", instance="a"}', values: "0+100x360"}
+      - {series: 'holdfast_call_duration_seconds_count{job="holdfast", instance="a", method="holdfast.v1.Ledger/Execute", status="RESOURCE_EXHAUSTED"}', values: "0+100x360"}
+      - {series: 'holdfast_calls_overloaded_total{job="holdfast", instance="a"}', values: "5x360"}
+      - {series: 'holdfast_member_voter{job="holdfast", instance="a", member="1"}', values: "1x360"}
+      - {series: 'holdfast_member_voter{job="holdfast", instance="a", member="2"}', values: "1x360"}
+      - {series: 'holdfast_member_voter{job="holdfast", instance="a", member="3"}', values: "1x360"}
+      - {series: 'holdfast_member_voter{job="holdfast", instance="a", member="4"}', values: "0x360"}
       - {series: 'holdfast_call_duration_seconds_count{job="holdfast", instance="a", method="holdfast.v1.Ledger/Reserve", status="OK", verdict="OK"}', values: "0+100x360"}
       - {series: 'holdfast_call_duration_seconds_bucket{job="holdfast", instance="a", method="holdfast.v1.Ledger/Reserve", status="OK", verdict="OK", le="0.5"}', values: "0+100x360"}
       - {series: 'holdfast_call_duration_seconds_bucket{job="holdfast", instance="a", method="holdfast.v1.Ledger/Reserve", status="OK", verdict="OK", le="+Inf"}', values: "0+100x360"}
@@ -69,6 +76,17 @@ tests:
       - {expr: "count(ALERTS) or vector(0)", eval_time: 55m, exp_samples: [{labels: "{}", value: 0}]}
       - {expr: "count(ALERTS) or vector(0)", eval_time: 65m, exp_samples: [{labels: "{}", value: 1}]}
 
+  - name: a standby that was never promoted
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_raft_leader{job="holdfast", instance="a"}', values: "1x40"}
+      - {series: 'holdfast_member_voter{job="holdfast", instance="a", member="1"}', values: "1x40"}
+      - {series: 'holdfast_member_voter{job="holdfast", instance="a", member="2"}', values: "1x40"}
+      - {series: 'holdfast_member_voter{job="holdfast", instance="a", member="4"}', values: "0x40"}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing"}) or vector(0)', eval_time: 25m, exp_samples: [{labels: "{}", value: 0}]}
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="HoldfastEvenVoters"})', eval_time: 35m, exp_samples: [{labels: "{}", value: 1}]}
+
   - name: everything else
     interval: 1m
     input_series:
@@ -94,8 +112,8 @@ tests:
       - {series: 'holdfast_history_waits{job="holdfast", instance="a"}', values: "1x120"}
       - {series: 'holdfast_read_only{job="holdfast", instance="a"}', values: "1x120"}
       - {series: 'holdfast_read_only{job="holdfast", instance="b"}', values: "1x120"}
-      - {series: 'holdfast_calls_refused_total{job="holdfast", instance="a"}', values: "0+1x120"}
-      - {series: 'holdfast_call_duration_seconds_count{job="holdfast", instance="b", method="holdfast.v1.Ledger/Reserve", status="RESOURCE_EXHAUSTED"}', values: "0+1x120"}
+      - {series: 'holdfast_calls_overloaded_total{job="holdfast", instance="a"}', values: "0+1x120"}
+      - {series: 'holdfast_calls_overloaded_total{job="holdfast", instance="b"}', values: "0+1x120"}
       - {series: 'holdfast_call_duration_seconds_bucket{job="holdfast", instance="a", method="holdfast.v1.Ledger/Reserve", status="OK", verdict="OK", le="0.5"}', values: "0+97x120"}
       - {series: 'holdfast_call_duration_seconds_bucket{job="holdfast", instance="a", method="holdfast.v1.Ledger/Reserve", status="OK", verdict="OK", le="1"}', values: "0+100x120"}
       - {series: 'holdfast_call_duration_seconds_bucket{job="holdfast", instance="a", method="holdfast.v1.Ledger/Reserve", status="OK", verdict="OK", le="+Inf"}', values: "0+100x120"}

@@ -53,6 +53,16 @@ groups:
           summary: "node {{ $labels.member }} is {{ $value }} entries behind"
           description: "Its disk or network is too slow, or it is down. Until it has caught up, it is no help when another node is lost."
 
+      - alert: HoldfastEvenVoters
+        # As the leader sees it. The delay leaves time to replace a node.
+        expr: >-
+          sum by (job) (holdfast_member_voter and on (job, instance) holdfast_raft_leader == 1) % 2 == 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "the cluster has an even number of voters"
+          description: "Two voters tolerate no failure, and four only one. Promote a standby with holdfast cluster promote."
+
       # ---- disks ----
       - alert: HoldfastRefusesCommands
         expr: holdfast_refuses_commands == 1
@@ -146,9 +156,7 @@ groups:
 
       # ---- load ----
       - alert: HoldfastOverloaded
-        expr: >-
-          sum by (job, instance) (rate(holdfast_call_duration_seconds_count{status="RESOURCE_EXHAUSTED"}[5m])) > 0
-          or rate(holdfast_calls_refused_total[5m]) > 0
+        expr: rate(holdfast_calls_overloaded_total[5m]) > 0
         for: 5m
         labels: {severity: critical}
         annotations:

@@ -135,6 +135,7 @@ void http1_server_refuse_call(struct http1_server_session *session)
     struct answer_fields head;
     const char *body = web_fill_exhausted(&head, registry);
     registry->stats.calls_refused++;
+    registry->stats.calls_overloaded++;
     http1_server_answer(&session->base, 0, &head, false);
     if (session->parser.method != HTTP_HEAD) {
         buffer_append_bytes(&session->said, bytes_of_string(body));

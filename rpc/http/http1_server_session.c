@@ -45,6 +45,7 @@ static int refuse(struct http1_server_session *session, enum rpc_status status, 
         struct call_refusal why;
         call_refuse(&why, status, "%s%s", words, detail);
         why.http_status = http_status;
+        rpc_call_set_not_overload(session->call); /* the request itself is at fault */
         call_refuse_request(session->call, &why);
     } else if (session->answer == HTTP1_NO_ANSWER) {
         http1_server_refuse_call(session);

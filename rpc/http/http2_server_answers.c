@@ -155,6 +155,7 @@ void http2_server_refuse_call(struct http2_server_session *session, int32_t stre
     struct call_registry *registry = session->base.registry;
     struct answer_fields head;
     registry->stats.calls_refused++;
+    registry->stats.calls_overloaded++;
     if (session->refused_is_grpc) {
         struct buffer space = {0};
         grpc_fill_failure(&head, registry, RPC_RESOURCE_EXHAUSTED, CALLS_EXHAUSTED, NULL, &space);

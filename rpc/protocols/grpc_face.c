@@ -34,6 +34,7 @@ bool grpc_take_message(struct rpc_call *call, struct bytes data, struct call_ref
     case GRPC_MESSAGE_BAD_FLAG:
         return call_refuse(why, RPC_INTERNAL, "the message's first byte is neither 0 nor 1");
     case GRPC_MESSAGE_TOO_LARGE:
+        rpc_call_set_not_overload(call);
         return call_refuse(why, RPC_RESOURCE_EXHAUSTED,
                            "the message has %u bytes, the limit is %zu",
                            call->message.announced_bytes, limit);

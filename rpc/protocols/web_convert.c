@@ -79,6 +79,7 @@ static bool take_message(struct rpc_call *call, struct buffer *message, struct c
         call_refuse(why, RPC_RESOURCE_EXHAUSTED, "the message has %zu bytes, the limit is %zu",
                     body->len, limit);
         why->http_status = web_status_of_large(call);
+        rpc_call_set_not_overload(call);
         return false;
     }
     return call_hold(call, body->len) ||

@@ -46,6 +46,7 @@ static bool take(struct rpc_call *call, struct bytes data, struct call_refusal *
         call_refuse(why, RPC_RESOURCE_EXHAUSTED,
                     "the request has more than %zu bytes, which is the limit", limit);
         why->http_status = web_status_of_large(call);
+        rpc_call_set_not_overload(call);
         return false;
     }
     if (!call_hold_request(call, data.len)) {

@@ -53,9 +53,10 @@ struct rpc_call {
     enum call_state state;
     bool in_handler; /* the handler has not returned: the message must stay */
     bool released_in_handler;
-    bool is_stream;    /* it counts as one, and not as a call */
-    bool is_told;      /* how it has ended */
-    size_t held_bytes; /* its part of the registry's total */
+    bool is_stream;       /* it counts as one, and not as a call */
+    bool is_told;         /* how it has ended */
+    bool is_not_overload; /* see rpc_call_set_not_overload */
+    size_t held_bytes;    /* its part of the registry's total */
     struct deadline_entry
         deadline;         /* while RECEIVING it also sees to it that the request goes on */
     uint64_t deadline_ms; /* UINT64_MAX: none */

@@ -265,6 +265,11 @@ void rpc_call_set_pause(struct rpc_call *call, uint64_t pause_ms)
     }
 }
 
+void rpc_call_set_not_overload(struct rpc_call *call)
+{
+    call->is_not_overload = true;
+}
+
 void rpc_call_set_http_status(struct rpc_call *call, int http_status)
 {
     assert(call->state == CALL_HANDLED && http_status >= 200 && http_status < 600);
@@ -354,6 +359,8 @@ void rpc_call_fail(struct rpc_call *call, enum rpc_status status, const char *fo
         call_end(call);
         return;
     }
+    call->registry->stats.calls_overloaded +=
+        status == RPC_RESOURCE_EXHAUSTED && !call->is_not_overload;
     call_tell_outcome(call, status, bytes_of(NULL, 0));
     char text[LIMIT_STATUS_MESSAGE_BYTES + 2];
     va_list arguments;

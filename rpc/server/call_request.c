@@ -51,6 +51,8 @@ void call_refuse_request(struct rpc_call *call, const struct call_refusal *why)
     why = without_telling(call, why, &instead);
     if (why->status == RPC_RESOURCE_EXHAUSTED) {
         call->registry->stats.calls_refused++;
+        call->registry->stats.calls_overloaded +=
+            !call->is_not_overload && !call->headers.too_large;
     }
     if (call->stream != NULL) { /* it is answered already, and takes messages meanwhile */
         call_intake_close(call);
@@ -181,6 +183,7 @@ static bool check_headers(struct rpc_call *call, struct call_refusal *why)
         return false;
     }
     if (call->session->reply_bytes > call->registry->limits.send_bytes_per_connection) {
+        rpc_call_set_not_overload(call);
         return call_refuse(why, RPC_RESOURCE_EXHAUSTED,
                            "too many bytes of earlier replies wait to be taken on this connection");
     }
@@ -294,6 +297,7 @@ static bool is_counted_in(struct rpc_call *call)
         registry->count_in(registry->notice_context, call, method, &denial)) {
         return true;
     }
+    rpc_call_set_not_overload(call);
     turn_away(call, &denial);
     return false;
 }

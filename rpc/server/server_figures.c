@@ -24,6 +24,10 @@ void call_registry_tell(const struct call_registry *registry, struct metrics_tex
     metric_counter(text, "holdfast_calls_refused_total",
                    "Calls that were refused before anybody looked at them, for want of room.",
                    stats->calls_refused);
+    metric_counter(text, "holdfast_calls_overloaded_total",
+                   "Calls rejected for lack of capacity. Excludes callers' own limits and "
+                   "oversized requests.",
+                   stats->calls_overloaded);
     metric_gauge(text, "holdfast_streams", "Calls that are answered with many messages.",
                  stats->streams);
 }

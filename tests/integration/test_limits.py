@@ -200,6 +200,8 @@ class OfUsers(AccessCase):
             second.AdjustStock(adjust_stock("CUP", 1, new_id()), timeout=seconds(10))
         self.assertEqual(refused.exception.code(), grpc.StatusCode.RESOURCE_EXHAUSTED)
         self.assertGreater(int(dict(refused.exception.trailing_metadata())["grpc-retry-pushback-ms"]), 100000)
+        for node in self.cluster.nodes:  # it is the user's limit, so no node is overloaded
+            self.assertIn("\nholdfast_calls_overloaded_total 0\n", ask_http(node.client_address, "/metrics", self.admin)[2])
 
     def test_a_limit_is_for_a_method_that_there_is(self):
         request = ledger_pb2.SetUserRequest(user="x", limits=[ledger_pb2.CallLimit(method="Steal", per_second=1)], request_id=new_id())

@@ -1,11 +1,13 @@
 #!/usr/bin/python3
 """/metrics, and what we ship for Prometheus and Grafana: read by Debian's Prometheus, held against real nodes with real faults."""
 
+import http.client
 import json
 import re
 import urllib.request
 
 import harness  # first: it finds grpcio and the stubs
+import grpc
 from holdfast.v1 import cluster_pb2, ledger_pb2
 
 from cluster import reserve, set_stock
@@ -74,6 +76,40 @@ class Page(harness.TestCase):
         }
         found = samples(read_page(follower))
         self.assertEqual({name: found[name] - before.get(name, 0) for name in expected}, expected)
+
+    def test_only_lack_of_capacity_is_overload(self):
+        """HoldfastOverloaded goes by this counter. Neither a caller's rate limit nor an oversized request moves it."""
+        cluster = self.new_cluster(1)
+        cluster.flags = ("--call-rate", "1")
+        cluster.start()
+        [node] = cluster.nodes
+
+        def is_refused():
+            try:
+                self.call(node, "SetStock", set_stock("tea", 1, request_id="limited"))
+            except grpc.RpcError as error:
+                return error.code() == grpc.StatusCode.RESOURCE_EXHAUSTED
+            return False
+
+        wait_until(is_refused, "the caller has no limit")
+        self.assertEqual(samples(read_page(node))["holdfast_calls_overloaded_total"], 0)
+
+        node = self.cluster.followers()[0]
+        with self.assertRaises(grpc.RpcError) as refused:
+            self.call(node, "SetStock", set_stock("x" * (5 << 20), 1, request_id="large"))
+        self.assertEqual(refused.exception.code(), grpc.StatusCode.RESOURCE_EXHAUSTED)
+        connection = http.client.HTTPConnection(node.client_address, timeout=seconds(10))
+        self.addCleanup(connection.close)
+        connection.request("POST", "/holdfast.v1.Ledger/SetStock", headers={"Content-Type": "application/json", "Content-Length": str(5 << 20)})
+        self.assertEqual(connection.getresponse().status, 413)
+        self.assertEqual(samples(read_page(node))["holdfast_calls_overloaded_total"], 0)
+
+        cluster = self.new_cluster(1)
+        [node] = cluster.nodes
+        node.told += ["--disk-reserve", HUGE]
+        cluster.start()
+        wait_until(is_refused, "a full disk takes commands")
+        self.assertEqual(samples(read_page(node))["holdfast_calls_overloaded_total"], 1)
 
     def test_it_says_what_status_says(self):
         self.leader.stubs.cluster.Verify(cluster_pb2.VerifyRequest(), timeout=seconds(60))

@@ -225,6 +225,7 @@ struct rpc_server_stats {
     size_t stream_bytes;          /* now: what waits for their readers */
     uint64_t calls_total;         /* handed to a handler */
     uint64_t calls_refused;       /* RESOURCE_EXHAUSTED from us */
+    uint64_t calls_overloaded;    /* RESOURCE_EXHAUSTED, also by handlers, for lack of capacity */
     uint64_t connections_total;   /* accepted */
     uint64_t connections_refused; /* over the limit */
     uint64_t connections_dropped; /* cut by us: protocol broken, silent, or too slow */
@@ -309,6 +310,9 @@ void rpc_call_set_metadata(struct rpc_call *call, const char *name, const char *
 /* With RESOURCE_EXHAUSTED, which is to follow: after so long the same may be taken. Said as the
  * caller's protocol has it (RPC_RETRY_PUSHBACK, Retry-After). 0: soon, and nobody can tell when. */
 void rpc_call_set_pause(struct rpc_call *call, uint64_t pause_ms);
+/* Declares that a RESOURCE_EXHAUSTED for this call does not mean that this server is overloaded:
+ * the caller exceeded a limit of its own, or another server refused. */
+void rpc_call_set_not_overload(struct rpc_call *call);
 
 /* As rpc_call_set_metadata, for what is known at the end: it goes with the status. */
 void rpc_call_set_trailer(struct rpc_call *call, const char *name, const char *value);

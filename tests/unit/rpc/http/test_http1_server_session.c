@@ -288,13 +288,15 @@ static void what_exceeds_the_limits_is_refused(void **state)
     assert_refused(&(struct rpc_server_limits){.header_bytes = 1000}, headers, "{}", "431");
     snprintf(headers, sizeof headers, JSON "A: 1\r\nB: 2\r\nC: 3\r\nD: 4\r\n");
     assert_refused(&(struct rpc_server_limits){.headers = 6}, headers, "{}", "431");
-    assert_refused(&(struct rpc_server_limits){.message_bytes = 1000}, JSON, value, "429");
+    assert_refused(&(struct rpc_server_limits){.message_bytes = 1000}, JSON, value, "413");
+    assert_refused(&(struct rpc_server_limits){.message_bytes = 1000},
+                   JSON "Connect-Protocol-Version: 1\r\n", value, "429");
     /* Without a length it is found as it comes. */
     char chunk[3000];
     snprintf(chunk, sizeof chunk, "%zx\r\n%s\r\n", strlen(value), value);
     struct web_fixture *fixture = web_open(&(struct rpc_server_limits){.message_bytes = 1000});
     web_ask(fixture, "POST /test.Web/Get", JSON "Transfer-Encoding: chunked\r\n", "");
-    assert_int_equal(strncmp(web_talk(fixture, chunk), "HTTP/1.1 429 ", 13), 0);
+    assert_int_equal(strncmp(web_talk(fixture, chunk), "HTTP/1.1 413 ", 13), 0);
     assert_true(server_session_is_finished(fixture->session));
     web_close(fixture);
     /* So is what chunks have beside their data. */
@@ -333,6 +335,7 @@ static void calls_over_the_total_are_refused(void **state)
                    EXHAUSTED);
     assert_no_room(fixture, "no HTTP\r\n\r\n", EXHAUSTED);
     assert_int_equal(fixture->registry->stats.calls_refused, 4);
+    assert_int_equal(fixture->registry->stats.calls_overloaded, 4);
     web_close(fixture);
 }
 
