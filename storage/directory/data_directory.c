@@ -528,6 +528,27 @@ bool data_directory_forget_lineage(struct data_directory *directory, uint64_t ge
     return store_record(directory, &next, error);
 }
 
+bool data_directory_repair_manifest(struct data_directory *directory, uint64_t damaged_slot,
+                                    struct error *error)
+{
+    const struct file_system *files = &directory->files;
+    pthread_mutex_lock(directory->mutex);
+    bool repaired =
+        !directory->failed ||
+        error_set(error, "%s: the manifest failed before and takes no more: stop the node",
+                  directory->path);
+    manifest_encode(&directory->manifest, &directory->slot);
+    for (uint64_t i = 0; repaired && i < 2; i++) {
+        repaired =
+            files->write(directory->manifest_file, (damaged_slot + i) % 2 * MANIFEST_SLOT_BYTES,
+                         directory->slot.data, MANIFEST_SLOT_BYTES, error) &&
+            files->sync(directory->manifest_file, error);
+    }
+    directory->failed = !repaired;
+    pthread_mutex_unlock(directory->mutex);
+    return repaired;
+}
+
 static bool count_name(void *context, const char *name)
 {
     size_t *count = context;
@@ -549,21 +570,35 @@ static bool settle_staging(const struct data_directory *directory, struct error 
                      : error_set(error, "%s holds no state to install", path);
 }
 
-bool data_directory_install(struct data_directory *directory, const struct snapshot *snapshot,
-                            const struct lineage *lineage, struct error *error)
+/* Stores `next`, from next_record, with the staged state as its generation. */
+static bool store_staged(struct data_directory *directory, struct manifest *next,
+                         const struct lineage *lineage, struct error *error)
 {
-    struct manifest next = next_record(directory);
-    assert(snapshot->index > next.snapshot.index); /* else there is nothing to install */
     if (!directory->failed && !settle_staging(directory, error)) {
         directory->failed = true;
         pthread_mutex_unlock(directory->mutex);
         return false;
     }
+    next->lineage = *lineage;
+    next->state_generation++;
+    return store_record(directory, next, error);
+}
+
+bool data_directory_install(struct data_directory *directory, const struct snapshot *snapshot,
+                            const struct lineage *lineage, struct error *error)
+{
+    struct manifest next = next_record(directory);
+    assert(snapshot->index > next.snapshot.index); /* else there is nothing to install */
     next.snapshot = *snapshot;
-    next.lineage = *lineage;
-    next.state_generation++;
     next.log_begun = false;
-    return store_record(directory, &next, error);
+    return store_staged(directory, &next, lineage, error);
+}
+
+bool data_directory_replace_state(struct data_directory *directory, const struct lineage *lineage,
+                                  struct error *error)
+{
+    struct manifest next = next_record(directory);
+    return store_staged(directory, &next, lineage, error);
 }
 
 bool data_directory_remove_old(struct data_directory *directory, struct error *error)

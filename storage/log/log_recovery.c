@@ -81,8 +81,8 @@ static bool check_numbers(const struct log_store_options *options,
     for (size_t i = 0; i < segments->count; i++, expected++) {
         if (segments->numbers[i] != expected) {
             char *path = log_segment_path(options->directory, expected);
-            error_set(error, "%s is missing, though the log has later segments: %s", path,
-                      WAY_BACK);
+            error_refuse(error, ERROR_DAMAGED,
+                         "%s is missing, though the log has later segments: %s", path, WAY_BACK);
             free(path);
             return false;
         }
@@ -118,18 +118,19 @@ static bool read_segment(const struct log_store_options *options, const char *pa
 
 static bool refuse(struct error *error, const char *path, uint64_t offset, const char *what)
 {
-    return error_set(error, "%s is damaged at offset %" PRIu64 ": %s; %s", path, offset, what,
-                     WAY_BACK);
+    return error_refuse(error, ERROR_DAMAGED, "%s is damaged at offset %" PRIu64 ": %s; %s", path,
+                        offset, what, WAY_BACK);
 }
 
 static bool refuse_followed(const struct recovery *recovery, const char *path, uint64_t offset,
                             struct error *error)
 {
     char *end_path = log_segment_path(recovery->options->directory, recovery->end.segment);
-    error_set(error,
-              "%s is damaged at offset %" PRIu64
-              ": no valid batch stands there, yet the log goes on in %s at offset %" PRIu64 "; %s",
-              end_path, recovery->end.offset, path, offset, WAY_BACK);
+    error_refuse(error, ERROR_DAMAGED,
+                 "%s is damaged at offset %" PRIu64
+                 ": no valid batch stands there, yet the log goes on in %s at offset %" PRIu64
+                 "; %s",
+                 end_path, recovery->end.offset, path, offset, WAY_BACK);
     free(end_path);
     return false;
 }
@@ -584,4 +585,82 @@ bool log_recover(const struct log_store_options *options, log_store_visit visit,
                  settle(&recovery, &segments, replaced, dropped, error);
     free(segments.numbers);
     return found;
+}
+
+/* ---- damage that the snapshot covers ---- */
+
+/* Does the segment's first batch begin at the entry after the snapshot, or before? Then it has
+ * replaced whatever earlier segments hold from there on, and the snapshot covers the rest. */
+static bool makes_earlier_obsolete(const struct log_store_options *options, uint64_t segment,
+                                   bool *obsolete, struct error *error)
+{
+    const struct file_system *files = options->files;
+    uint8_t bytes[LOG_BATCH_HEADER_BYTES];
+    struct log_batch_header header;
+    size_t got = 0;
+    char *path = log_segment_path(options->directory, segment);
+    struct file *file = files->open(files->context, path, false, error);
+    free(path);
+    if (file == NULL) {
+        return false;
+    }
+    bool read = files->read(file, 0, bytes, sizeof bytes, &got, error);
+    files->close(file);
+    *obsolete = read && got == sizeof bytes &&
+                log_batch_read_header(bytes_of(bytes, got), &header) == LOG_BATCH_VALID &&
+                header.first_index <= options->snapshot_index + 1;
+    return read;
+}
+
+/* Would these segments alone open as a log that follows the snapshot? Changes nothing. */
+static bool is_sound_log(const struct log_store_options *options,
+                         const struct log_segments *segments, struct error *error)
+{
+    struct log_recovered recovered = {.tail = {.next_number = 1}};
+    struct recovery recovery = {.options = options, .out = &recovered};
+    bool replaced;
+    bool is_sound = check_numbers(options, segments, error) &&
+                    recover_segments(&recovery, segments, error) &&
+                    hold_against_snapshot(&recovery, segments, &replaced, error);
+    log_index_free(&recovered.index);
+    return is_sound;
+}
+
+static bool trim_before(const struct log_store_options *options,
+                        const struct log_segments *segments, size_t first_kept, bool *trimmed,
+                        struct error *error)
+{
+    const struct log_segments kept = {.numbers = segments->numbers + first_kept,
+                                      .count = segments->count - first_kept};
+    if (!is_sound_log(options, &kept, error)) {
+        return error->kind == ERROR_DAMAGED;
+    }
+    for (size_t i = 0; i < first_kept; i++) { /* one by one: the damage may be a missing file */
+        if (!log_segments_remove(options->files, options->directory, segments->numbers[i],
+                                 segments->numbers[i], error)) {
+            return false;
+        }
+    }
+    *trimmed = true;
+    return true;
+}
+
+bool log_store_trim_damaged(const struct log_store_options *options, bool *trimmed,
+                            struct error *error)
+{
+    *trimmed = false;
+    /* A log that has not begun may be a leftover from before a snapshot install. */
+    if (!options->begun || options->snapshot_index == 0) {
+        return true;
+    }
+    struct log_segments segments = {0};
+    bool ok = log_segments_list(options->files, options->directory, &segments, error);
+    bool found = false;
+    size_t first_kept = segments.count;
+    while (ok && !found && first_kept > 1) {
+        ok = makes_earlier_obsolete(options, segments.numbers[--first_kept], &found, error);
+    }
+    ok = ok && (!found || trim_before(options, &segments, first_kept, trimmed, error));
+    free(segments.numbers);
+    return ok;
 }

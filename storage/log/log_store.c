@@ -53,11 +53,13 @@ struct log_store {
 
     pthread_mutex_t lock; /* guards index */
     struct log_index index;
+    struct log_damage damage; /* under the same lock */
 
-    pthread_mutex_t removal; /* one trim or reset at a time; taken before `lock` */
-    uint64_t first_segment;  /* that there is; tail.segment + 1 when there is none */
+    pthread_mutex_t removal;        /* one trim or reset at a time; taken before `lock` */
+    _Atomic uint64_t first_segment; /* that there is; tail.segment + 1 when there is none */
 
     atomic_bool failed;
+    _Atomic uint64_t sealed_segment; /* 0: none */
     _Atomic uint64_t first_index;
     _Atomic uint64_t last_index;
     _Atomic uint64_t disk_bytes;
@@ -248,7 +250,8 @@ bool log_store_append(struct log_store *store, const struct log_record *records,
     while (count > 0) {
         size_t taken = encode_batch(&store->batch, records, count);
         size_t length = log_batch_length(&store->batch);
-        if ((store->file == NULL || store->file_bytes - store->tail.offset < length) &&
+        if ((store->file == NULL || store->file_bytes - store->tail.offset < length ||
+             store->tail.segment == atomic_load(&store->sealed_segment)) &&
             !roll_segment(store, length, error)) {
             return fail(store);
         }
@@ -332,10 +335,14 @@ static bool read_batch(struct reading *reading, const struct log_place *place, u
             log_batch_read(bytes_of(memory, got), place->offset, header);
         if (finding != LOG_BATCH_VALID || header->crc != place->crc ||
             header->first_index != place->first_index || header->count < place->count) {
-            read = error_set(error,
-                             "%s is damaged at offset %u: the batch with entry %" PRIu64
-                             " does not read as it was written; " ADVICE_NODE_LOST,
-                             path, place->offset, place->first_index);
+            pthread_mutex_lock(&reading->store->lock);
+            reading->store->damage =
+                (struct log_damage){place->segment, place->first_index + place->count - 1};
+            pthread_mutex_unlock(&reading->store->lock);
+            read = error_refuse(error, ERROR_DAMAGED,
+                                "%s is damaged at offset %u: the batch with entry %" PRIu64
+                                " does not read as it was written; " ADVICE_NODE_LOST,
+                                path, place->offset, place->first_index);
         }
     }
     free(path);
@@ -507,6 +514,42 @@ bool log_store_reset(struct log_store *store, uint64_t index, struct error *erro
     atomic_store(&store->disk_bytes, 0);
     pthread_mutex_unlock(&store->removal);
     return reset || fail(store);
+}
+
+/* ---- damaged segments ---- */
+
+void log_store_seal(struct log_store *store, uint64_t segment)
+{
+    atomic_store(&store->sealed_segment, segment);
+}
+
+bool log_store_locate_segment(struct log_store *store, uint64_t segment, uint64_t *next_index)
+{
+    const struct log_index *index = &store->index;
+    pthread_mutex_lock(&store->lock);
+    size_t low = 0;
+    size_t high = index->count;
+    while (low < high) { /* the first place in a later segment */
+        size_t middle = low + (high - low) / 2;
+        if (index->places[middle].segment <= segment) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    *next_index = low < index->count ? index->places[low].first_index : 0;
+    bool found = index->count > 0 && segment >= atomic_load(&store->first_segment) &&
+                 segment <= index->places[index->count - 1].segment;
+    pthread_mutex_unlock(&store->lock);
+    return found;
+}
+
+struct log_damage log_store_damage(struct log_store *store)
+{
+    pthread_mutex_lock(&store->lock);
+    struct log_damage damage = store->damage;
+    pthread_mutex_unlock(&store->lock);
+    return damage;
 }
 
 /* ---- looking ---- */

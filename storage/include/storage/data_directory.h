@@ -86,6 +86,11 @@ bool data_directory_begin_log(struct data_directory *directory, struct error *er
 bool data_directory_forget_lineage(struct data_directory *directory, uint64_t generation,
                                    struct error *error);
 
+/* Writes the current record to both slots again, the damaged one (0 or 1) first, so that a crash
+ * cannot break both. The record in memory is the newest there is, so no vote is lost. */
+bool data_directory_repair_manifest(struct data_directory *directory, uint64_t damaged_slot,
+                                    struct error *error);
+
 /* ---- notes ---- */
 
 /* A note is a small checksummed file, DIR/<name>, that the node can do without: earlier releases
@@ -113,6 +118,10 @@ const char *data_directory_staging_path(const struct data_directory *directory);
  * database open closes it before remove_old. */
 bool data_directory_install(struct data_directory *directory, const struct snapshot *snapshot,
                             const struct lineage *lineage, struct error *error);
+/* The switch of a repair: the staging path becomes the state, and nothing else changes. The staged
+ * state must stand at the snapshot or after it, at an entry that the log holds. Then remove_old. */
+bool data_directory_replace_state(struct data_directory *directory, const struct lineage *lineage,
+                                  struct error *error);
 /* Removes the generations before this one. It may take long: a state's files are large. */
 bool data_directory_remove_old(struct data_directory *directory, struct error *error);
 

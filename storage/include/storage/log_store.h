@@ -107,6 +107,25 @@ bool log_store_next_segment(struct log_store *store, uint64_t from,
 /* The caller frees it. */
 char *log_store_segment_path(const struct log_store *store, uint64_t number);
 
+/* ---- damaged segments ---- */
+
+/* For a log that log_store_open has refused with ERROR_DAMAGED. If the damage lies only in segments
+ * that the snapshot covers, removes those, and the log can be opened. Otherwise *trimmed is false
+ * and nothing has changed. Returns false if the disk fails. */
+bool log_store_trim_damaged(const struct log_store_options *options, bool *trimmed,
+                            struct error *error);
+/* Appends no more to this segment, so that a trim can remove it after the next append. */
+void log_store_seal(struct log_store *store, uint64_t segment);
+/* Returns false if the log does not have this segment. Otherwise *next_index is the first entry in
+ * a later segment, or 0 if there is none yet. */
+bool log_store_locate_segment(struct log_store *store, uint64_t segment, uint64_t *next_index);
+/* The batch that made the latest log_store_read fail with ERROR_DAMAGED. */
+struct log_damage {
+    uint64_t segment;
+    uint64_t last_index;
+};
+struct log_damage log_store_damage(struct log_store *store);
+
 uint64_t log_store_first_index(const struct log_store *store); /* or of what comes next */
 uint64_t log_store_last_index(const struct log_store *store);  /* empty: first index - 1 */
 uint64_t log_store_disk_bytes(const struct log_store *store);
