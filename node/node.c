@@ -50,6 +50,15 @@ void node_must(const char *event, bool ok, const struct error *error)
     }
 }
 
+bool node_has_read(struct node *node, bool ok, const struct error *error)
+{
+    if (!ok) {
+        damage_or_fail(&node->core, DAMAGE_BY_USE, error);
+        node_must("state", !node->core.failed, &node->core.failure);
+    }
+    return ok;
+}
+
 void node_describe_leader(const struct node *node, char *text, size_t size)
 {
     const char *address = forwarder_leader(node->forwarder);
@@ -57,6 +66,10 @@ void node_describe_leader(const struct node *node, char *text, size_t size)
         snprintf(text, size, "this node is stopping; nothing was executed");
     } else if (peers_describe_outsider(node, text, size)) {
         /* said */
+    } else if (!core_has_usable_state(&node->core)) {
+        snprintf(
+            text, size,
+            "the state of this node is being repaired; nothing was executed, try another node");
     } else if (address != NULL) {
         snprintf(text, size, "leadership has moved to %s; nothing was executed, try again",
                  address);

@@ -115,6 +115,9 @@ void node_stop(struct node *node, void (*stopped)(void *context), void *context)
 
 /* What the core has met can't be survived: ends the process. `event` is the log line's. */
 void node_must(const char *event, bool ok, const struct error *error);
+/* Returns `ok`, the result of a read of the state. If it failed on damage the core halts, and the
+ * caller must do without; any other failure ends the process. */
+bool node_has_read(struct node *node, bool ok, const struct error *error);
 
 /* ---- for the services ---- */
 

@@ -34,7 +34,7 @@ static uint64_t may_apply_up_to(const struct replica *replica)
 bool replica_has_more_to_apply(const struct replica *replica)
 {
     /* Rule 12: during an install the state belongs to nobody. */
-    return !replica->install.under_way && replica->applying == NULL &&
+    return !replica->install.under_way && replica->applying == NULL && !replica->is_halted &&
            replica->applied_index < may_apply_up_to(replica);
 }
 

@@ -56,3 +56,16 @@ bool replica_bootstrap_entry(const struct replica_member *members, size_t count,
     }
     return encoded;
 }
+
+size_t replica_count_members(struct bytes configuration)
+{
+    struct raft_configuration decoded;
+    struct error ignored;
+    if (!configuration_is_sound(configuration, &ignored) ||
+        !configuration_decode(configuration, &decoded, &ignored)) {
+        return 0;
+    }
+    size_t count = decoded.n;
+    raft_configuration_close(&decoded);
+    return count;
+}

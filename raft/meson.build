@@ -1,7 +1,7 @@
 # Replication: libraft's core behind the rules of docs/internals/replication.md. Knows neither the ledger nor a disk; transport/ alone knows libuv.
 raft_core_sources = files(
   'apply.c', 'bootstrap.c', 'configuration.c', 'entry.c', 'feed.c',
-  'filter_append.c', 'filter_shape.c', 'filter_term.c', 'filter_vote.c', 'freshness.c',
+  'filter_append.c', 'filter_shape.c', 'filter_term.c', 'filter_vote.c', 'freshness.c', 'halt.c',
   'limits.c', 'membership.c', 'message.c', 'read_index.c', 'receive.c', 'replica.c', 'send.c', 'snapshot.c', 'start.c',
   'tail.c', 'transfer.c', 'vote.c')
 raft_lib = static_library('replication', raft_core_sources,

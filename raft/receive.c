@@ -272,12 +272,12 @@ bool replica_receive_message(struct replica *replica, uint64_t peer_id,
     case PEER_APPEND_ENTRIES:
         return receive_append_entries(replica, peer_id, message, error);
     case PEER_REQUEST_VOTE:
-        return receive_request_vote(replica, peer_id, message, error);
+        return replica->abstains || receive_request_vote(replica, peer_id, message, error);
     case PEER_REQUEST_VOTE_RESULT:
     case PEER_APPEND_ENTRIES_RESULT:
         return receive_reply(replica, peer, message, error);
     case PEER_TIMEOUT_NOW:
-        return receive_timeout_now(replica, peer_id, message, error);
+        return replica->is_halted || receive_timeout_now(replica, peer_id, message, error);
     case PEER_INSTALL_SNAPSHOT:
         replica_receive_snapshot(replica, peer_id, message);
         return true;

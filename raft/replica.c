@@ -79,6 +79,7 @@ bool replica_start(struct replica *replica, const struct replica_disk *disk, uin
         return false;
     }
     replica->started = true;
+    replica->leaderless_ms = now_ms;
     return replica_turn_end(replica, replica_start_from(replica, disk, error), error);
 }
 
@@ -155,8 +156,15 @@ bool replica_log_written(struct replica *replica, uint64_t generation, uint64_t 
 
 static bool tick(struct replica *replica, struct error *error)
 {
+    if (replica->state == REPLICA_LEADER) {
+        replica->leaderless_ms = replica->now_ms;
+    }
     if (replica->now_ms < replica->timer_ms && !PLANTED(EARLY_TIMEOUT)) {
         return true; /* rule 14: never early */
+    }
+    if (replica_postpones_campaign(replica)) {
+        replica->timer_ms = replica->now_ms + replica->heartbeat_ms;
+        return true;
     }
     struct raft_event event = {.type = RAFT_TIMEOUT};
     replica->last_timeout_ms = replica->now_ms;
@@ -201,6 +209,7 @@ static size_t inflight_entries(const struct replica *replica)
 bool replica_can_submit(const struct replica *replica)
 {
     return replica->started && !replica->broken && replica->state == REPLICA_LEADER &&
+           (!replica->is_halted || PLANTED(HALTED_TAKES_COMMANDS)) &&
            replica->barrier_term == replica->term &&
            (replica->transfer.to == 0 || PLANTED(SUBMIT_WHILE_TRANSFERRING)) &&
            inflight_entries(replica) < replica->limits.inflight_entries &&
@@ -247,7 +256,7 @@ bool replica_submit(struct replica *replica, struct entry *entry, uint64_t now_m
 bool replica_barrier_is_applied(const struct replica *replica)
 {
     return replica->state == REPLICA_LEADER && replica->barrier_term == replica->term &&
-           replica->applied_index >= replica->barrier_index;
+           !replica->is_halted && replica->applied_index >= replica->barrier_index;
 }
 
 void replica_status_get(const struct replica *replica, struct replica_status *status)
@@ -261,6 +270,7 @@ void replica_status_get(const struct replica *replica, struct replica_status *st
         .last_index = replica->last_index,
         .durable_index = replica->durable_index,
         .snapshot_index = replica->snapshot.index,
+        .snapshot_term = replica->snapshot.term,
         .first_index = replica->first_index,
         .installing = replica->install.under_way,
         .transferring_to = replica->transfer.to,

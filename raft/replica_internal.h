@@ -10,6 +10,7 @@
  *   membership.c  changes of members (rule 11)
  *   snapshot.c  snapshots, taken, sent and installed (rule 12)
  *   transfer.c  handing over the leadership (rule 13)
+ *   halt.c      a replica whose owner cannot apply
  *   read_index.c  reads without a write to the log
  *   freshness.c   how old the state is
  *   apply.c     committed and durable entries to the owner (rule 9)
@@ -97,8 +98,9 @@ struct replica_install {
 
 /* A hand-over (transfer.c). */
 struct replica_transfer {
-    uint64_t to; /* 0: none */
-    bool begun;  /* libraft has been told */
+    uint64_t to;        /* 0: none */
+    bool begun;         /* libraft has been told */
+    bool is_abdication; /* it does not wait for entries to be applied */
     uint64_t deadline_ms;
 };
 
@@ -172,6 +174,12 @@ struct replica {
     uint64_t own_first_index; /* the first entry of this leadership */
     size_t inflight_bytes;    /* of its entries that are not applied */
     struct replica_transfer transfer;
+
+    /* halt.c */
+    bool is_halted;
+    bool abstains;            /* it neither votes nor campaigns */
+    uint64_t leaderless_ms;   /* when it started, or last led */
+    uint64_t discarded_index; /* replica_discard_entries */
 
     uint64_t timer_ms;
     uint64_t last_timeout_ms;
@@ -258,6 +266,8 @@ size_t replica_entries_get(struct replica *replica, uint64_t first, size_t max_c
                            size_t max_bytes, struct entry **out, struct error *error);
 
 /* snapshot.c */
+/* The term of an entry of the log. */
+bool replica_term_of(struct replica *replica, uint64_t index, uint64_t *term, struct error *error);
 void replica_settle_configuration(struct replica *replica, struct entry *configuration);
 void replica_set_snapshot(struct replica *replica, uint64_t index, uint64_t term,
                           struct entry *configuration);
@@ -271,6 +281,12 @@ bool replica_take_snapshot(struct replica *replica, const struct raft_update *up
 /* Asks the owner, once the log has nothing left to write. */
 void replica_install_when_quiet(struct replica *replica);
 void replica_snapshots_close(struct replica *replica);
+
+/* halt.c */
+/* Must this TIMEOUT be kept from libraft, which would campaign? */
+bool replica_postpones_campaign(const struct replica *replica);
+/* The owner has a usable state again. */
+void replica_end_halt(struct replica *replica);
 
 /* transfer.c */
 /* What a hand-over waits for may have come, or the time for it may be over. */

@@ -139,8 +139,11 @@ static bool send_append_entries(struct replica *replica, uint64_t peer_id,
                                         wanted < limits->append_entries ? wanted
                                                                         : limits->append_entries,
                                         limits->append_bytes, entries, error);
-            if (count == 0) {
+            if (count == 0 && error->kind != ERROR_DAMAGED) {
                 return false;
+            }
+            if (count == 0) {
+                end = prev_index; /* only a heartbeat, until the owner has trimmed the damage */
             }
         }
         struct peer_message message = {

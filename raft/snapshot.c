@@ -111,7 +111,7 @@ bool replica_can_snapshot(const struct replica *replica)
            replica->raft_commit_index >= replica->applied_index;
 }
 
-static bool term_of(struct replica *replica, uint64_t index, uint64_t *term, struct error *error)
+bool replica_term_of(struct replica *replica, uint64_t index, uint64_t *term, struct error *error)
 {
     struct entry *entry;
     if (replica_entries_get(replica, index, 1, 1, &entry, error) == 0) {
@@ -128,7 +128,7 @@ bool replica_snapshot_at(struct replica *replica, uint64_t index, struct replica
     assert(replica_can_snapshot(replica) && !replica->in_turn);
     assert(index > replica->snapshot.index && index <= replica->applied_index);
     uint64_t term;
-    if (!term_of(replica, index, &term, error)) {
+    if (!replica_term_of(replica, index, &term, error)) {
         replica->broken = true;
         replica->failure = *error;
         return false;
@@ -143,6 +143,10 @@ static bool feed_snapshot(struct replica *replica, const struct replica_snapshot
     size_t place = settled_at(replica, snapshot->index);
     struct entry *configuration = replica->settled[place];
     uint64_t kept = replica->limits.trailing_entries;
+    if (snapshot->index > replica->discarded_index && replica->discarded_index != 0 &&
+        snapshot->index - replica->discarded_index < kept) {
+        kept = snapshot->index - replica->discarded_index;
+    }
     struct raft_event event = {
         .type = RAFT_SNAPSHOT,
         .snapshot = {.metadata = {.index = snapshot->index,
@@ -394,6 +398,7 @@ static void stand_at_snapshot(struct replica *replica)
     const struct peer_message *offer = &replica->offer;
     struct entry *configuration = offer->install_snapshot.configuration;
     uint64_t index = offer->install_snapshot.index;
+    replica_end_halt(replica);
     replica->durable_index = index;
     replica->commit_index = index;
     replica->applied_index = index;

@@ -52,9 +52,11 @@ static uint64_t best_voter(const struct replica *replica)
     return best;
 }
 
-static bool may_hand_over(const struct replica *replica, uint64_t to, struct error *why)
+static bool may_hand_over(const struct replica *replica, uint64_t to, bool is_abdication,
+                          struct error *why)
 {
-    if (replica->state != REPLICA_LEADER || !replica_barrier_is_applied(replica)) {
+    if (replica->state != REPLICA_LEADER ||
+        !(is_abdication || replica_barrier_is_applied(replica))) {
         return error_set(why, "this node does not lead, or not for long enough yet");
     }
     if (replica->transfer.to != 0) {
@@ -84,8 +86,8 @@ static bool may_hand_over(const struct replica *replica, uint64_t to, struct err
     return true;
 }
 
-bool replica_transfer_leadership(struct replica *replica, uint64_t to, uint64_t now_ms,
-                                 bool *accepted, struct error *why, struct error *error)
+static bool begin_transfer(struct replica *replica, uint64_t to, bool is_abdication,
+                           uint64_t now_ms, bool *accepted, struct error *why, struct error *error)
 {
     *accepted = false;
     if (!replica_turn_begin(replica, now_ms, error)) {
@@ -94,14 +96,27 @@ bool replica_transfer_leadership(struct replica *replica, uint64_t to, uint64_t 
     if (to == 0 && replica->state == REPLICA_LEADER) {
         to = best_voter(replica);
     }
-    *accepted = may_hand_over(replica, to, why);
+    *accepted = may_hand_over(replica, to, is_abdication, why);
     if (*accepted) {
         replica->transfer = (struct replica_transfer){
             .to = to,
+            .is_abdication = is_abdication,
             .deadline_ms = replica->now_ms + WAIT_TIMEOUTS * (uint64_t)replica->election_timeout_ms,
         };
     }
     return replica_turn_end(replica, true, error);
+}
+
+bool replica_transfer_leadership(struct replica *replica, uint64_t to, uint64_t now_ms,
+                                 bool *accepted, struct error *why, struct error *error)
+{
+    return begin_transfer(replica, to, false, now_ms, accepted, why, error);
+}
+
+bool replica_abdicate(struct replica *replica, uint64_t to, uint64_t now_ms, bool *accepted,
+                      struct error *why, struct error *error)
+{
+    return begin_transfer(replica, to, true, now_ms, accepted, why, error);
 }
 
 static bool is_ready(const struct replica *replica)
@@ -109,7 +124,9 @@ static bool is_ready(const struct replica *replica)
     if (PLANTED(TRANSFER_UNREADY)) {
         return true;
     }
-    return replica->applied_index == replica->last_index &&
+    uint64_t reached =
+        replica->transfer.is_abdication ? replica->durable_index : replica->applied_index;
+    return reached == replica->last_index &&
            replica_match_index(replica, replica->transfer.to) == replica->last_index;
 }
 

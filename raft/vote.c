@@ -39,9 +39,11 @@ void replica_lend_vote(struct replica *replica, const struct raft_event *event,
                        struct replica_lent_vote *lent)
 {
     struct raft *raft = &replica->raft;
-    lent->is_lent =
-        event->type == RAFT_RECEIVE && event->receive.message->type == RAFT_REQUEST_VOTE &&
-        raft_state(raft) == RAFT_FOLLOWER && !has_vote(replica) && !PLANTED(NO_VOTE_LENT);
+    /* A halted voter becomes a candidate late, so it too must forget a silent leader here. */
+    lent->is_lent = event->type == RAFT_RECEIVE &&
+                    event->receive.message->type == RAFT_REQUEST_VOTE &&
+                    raft_state(raft) == RAFT_FOLLOWER &&
+                    (!has_vote(replica) || replica->is_halted) && !PLANTED(NO_VOTE_LENT);
     if (!lent->is_lent) {
         return;
     }

@@ -232,8 +232,8 @@ static enum callers_answer look_up(const struct callers *callers, enum credentia
         return CALLER_FOUND;
     }
     if (users->is_busy(users->context)) {
-        error_set(why, "this node is in the midst of a large command, and can't look up who calls: "
-                       "nothing was executed, try again");
+        error_set(why, "this node is applying a large command or repairing its state, and cannot "
+                       "look up the caller; nothing was executed, try again");
         return CALLER_LATER;
     }
     if (is_token) {
@@ -274,7 +274,14 @@ enum callers_answer callers_find(struct callers *callers, const struct credentia
         *found = known->caller;
         return CALLER_FOUND;
     }
+    const struct users *users = &callers->config.users;
+    bool was_busy = users->is_busy(users->context);
     enum callers_answer answer = look_up(callers, kind, text, now_s, &caller, why);
+    if (!was_busy && users->is_busy(users->context)) { /* a read has failed: roles may be missing */
+        caller_let_go(caller);
+        error_set(why, "this node cannot read its state; nothing was executed, try another node");
+        return CALLER_LATER;
+    }
     if (answer != CALLER_FOUND) {
         return answer;
     }

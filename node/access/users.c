@@ -1,6 +1,6 @@
 /*
  * users.c - the ledger's users, as callers.h asks for them: from this node's state as it is now. A
- * state that can't be read ends the process.
+ * read that fails on damage halts the core, and is_busy is true from then on.
  */
 #include "access.h"
 #include "node.h"
@@ -39,12 +39,15 @@ static bool grant(void *context, struct bytes name, struct caller *to)
 {
     struct user_record user;
     struct ledger_grant grants[LIMIT_GRANTS] = {0};
-    struct error error;
+    struct error error = {.text = "a user's grants cannot be decoded"};
     bool found;
-    node_must("state",
-              ledger_get_user(node_of(context)->core.applier.ledger, name, &user, &found, &error) &&
-                  (!found || ledger_grants_read(&user.grants, grants)),
-              &error);
+    if (!node_has_read(
+            context,
+            ledger_get_user(node_of(context)->core.applier.ledger, name, &user, &found, &error) &&
+                (!found || ledger_grants_read(&user.grants, grants)),
+            &error)) {
+        return false;
+    }
     for (uint32_t i = 0; found && i < user.grants.count; i++) {
         caller_grant(to, role_of(grants[i].role), grants[i].sku_prefix, grants[i].warehouse);
     }
@@ -66,10 +69,10 @@ static bool find(void *context, const char *text, char name[LIMIT_ID_BYTES + 1],
     struct error error;
     bool found;
     struct bytes hash = bytes_of_string(text);
-    node_must("state",
-              ledger_get_token_user(node->core.applier.ledger, hash, &user, &found, &error),
-              &error);
-    if (!found) {
+    if (!node_has_read(
+            context, ledger_get_token_user(node->core.applier.ledger, hash, &user, &found, &error),
+            &error) ||
+        !found) {
         return false;
     }
     memcpy(name, user.name.data, user.name.len);

@@ -10,6 +10,7 @@
 #include <inttypes.h>
 #include <stddef.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/limits.h"
 #include "base/planted.h"
@@ -22,9 +23,8 @@
 
 /* ---- open and close ---- */
 
-static void learn_node(void *context, uint64_t node_id, uint64_t incarnation)
+void applier_add_node(struct applier *applier, uint64_t node_id, uint64_t incarnation)
 {
-    struct applier *applier = context;
     if (applier->node_count == applier->node_capacity) {
         applier->node_capacity = applier->node_capacity * 2 + 8;
         applier->nodes =
@@ -33,11 +33,26 @@ static void learn_node(void *context, uint64_t node_id, uint64_t incarnation)
     applier->nodes[applier->node_count++] = (struct registered_node){node_id, incarnation};
 }
 
+static void learn_node(void *context, uint64_t node_id, uint64_t incarnation)
+{
+    applier_add_node(context, node_id, incarnation);
+}
+
+/* The old list stays if the state cannot be read: a halted node still votes by it. */
 static bool learn_nodes(struct applier *applier, struct error *error)
 {
-    applier->node_count = 0;
+    size_t old_count = applier->node_count;
+    if (!ledger_list_nodes(applier->ledger, learn_node, applier, error)) {
+        applier->node_count = old_count;
+        return false;
+    }
+    applier->node_count -= old_count;
+    if (old_count > 0) {
+        memmove(applier->nodes, applier->nodes + old_count,
+                applier->node_count * sizeof *applier->nodes);
+    }
     applier->nodes_seen = ledger_nodes_registered(applier->ledger);
-    return ledger_list_nodes(applier->ledger, learn_node, applier, error);
+    return true;
 }
 
 uint64_t applier_incarnation(const struct applier *applier, uint64_t node_id)
@@ -88,6 +103,17 @@ bool applier_open(struct applier *applier, uint16_t version_known, struct error 
     return true;
 }
 
+void applier_open_halted(struct applier *applier, uint16_t version_known, uint64_t applied_index)
+{
+    struct error ignored; /* nothing was applied, so nothing is lost */
+    uint32_t entry_lines = applier->entry_lines;
+    (void)applier_close(applier, &ignored);
+    applier->entry_lines = entry_lines;
+    applier->version_known = version_known;
+    applier->facts.applied_index = applied_index;
+    applier->is_halted = true;
+}
+
 void applier_start(struct applier *applier, const struct applier_env *env, uint32_t light_lines)
 {
     applier->env = *env;
@@ -100,7 +126,8 @@ bool applier_close(struct applier *applier, struct error *error)
     assert(applier->entry == NULL);
     ledger_close(applier->ledger);
     if (applier->state.ops != NULL) {
-        flushed = applier->state.ops->close(applier->state.state, error);
+        /* A halted state is going to be replaced, and the log has what it could not flush. */
+        flushed = applier->state.ops->close(applier->state.state, error) || applier->is_halted;
     }
     results_free(&applier->results);
     free(applier->nodes);
@@ -122,6 +149,10 @@ bool applier_replace(struct applier *applier, const struct state_store *state,
     ledger_close(old_ledger);
     *old_state = applier->state;
     applier->state = *state;
+    applier->is_halted = false;
+    if (applier->facts.applied_index > applier->readable_index && !PLANTED(REPAIR_SERVES_EARLY)) {
+        applier->readable_index = applier->facts.applied_index;
+    }
     learn_facts(applier);
     return true;
 }
@@ -217,7 +248,7 @@ static enum replica_apply begin_in_pool(struct applier *applier, struct entry *e
     applier->work = (struct pool_work){apply_in_pool, apply_in_pool_done};
     applier->entry = entry_reference(entry);
     applier->is_committed = false;
-    applier->error.text[0] = '\0';
+    applier->error = (struct error){0};
     applier->reads_had_turn = false;
     applier->heavy_expected -= applier->heavy_expected > 0;
     if (applier->env.start_work(applier->env.context, &applier->work, error)) {
@@ -294,7 +325,17 @@ void applier_end_turn(struct applier *applier)
     applier->reads_had_turn = true;
 }
 
-bool applier_is_busy(const struct applier *applier)
+bool applier_is_applying(const struct applier *applier)
 {
     return applier->entry != NULL;
+}
+
+bool applier_is_usable(const struct applier *applier)
+{
+    return !applier->is_halted && applier->facts.applied_index >= applier->readable_index;
+}
+
+bool applier_is_busy(const struct applier *applier)
+{
+    return applier_is_applying(applier) || !applier_is_usable(applier);
 }

@@ -17,7 +17,8 @@
  * ten thousand. So the ledger counts while it applies, and gives up beyond LIMIT_LIGHT_LINES; the
  * changes are dropped, and the entry begins anew in the pool.
  *
- * Threads: the loop's. Errors: REPLICA_APPLY_FAILED, or env.failed: the process must stop.
+ * Threads: the loop's. Errors: REPLICA_APPLY_FAILED, or env.failed: the state is unusable from then
+ * on.
  */
 #ifndef NODE_CORE_APPLIER_H
 #define NODE_CORE_APPLIER_H
@@ -80,8 +81,9 @@ struct applier {
     struct registered_node *nodes; /* all whose incarnation is in the state */
     size_t node_count;
     size_t node_capacity;
-    uint64_t nodes_seen; /* of ledger_nodes_registered */
-    bool is_halted;      /* see core_is_halted */
+    uint64_t nodes_seen;     /* of ledger_nodes_registered */
+    uint64_t readable_index; /* a replacement is not read before it has applied this much */
+    bool is_halted;          /* see core_is_halted */
 
     struct applier_env env;
     uint32_t light_lines;
@@ -99,6 +101,9 @@ struct applier {
 
 /* Opens the ledger in `state`, which was set; the version is the newest that this program knows. */
 bool applier_open(struct applier *applier, uint16_t version_known, struct error *error);
+/* The state cannot be opened: closes what is open of it, and halts. The facts are unknown (0),
+ * except for the index that the state is known to have reached. */
+void applier_open_halted(struct applier *applier, uint16_t version_known, uint64_t applied_index);
 /* From here on entries may come. light_lines 0: LIMIT_LIGHT_LINES. */
 void applier_start(struct applier *applier, const struct applier_env *env, uint32_t light_lines);
 /* Closes the ledger, and the state if it is open. False: that could not be flushed. Nothing may be
@@ -110,13 +115,21 @@ enum replica_apply applier_apply(struct applier *applier, struct entry *entry, s
 /* The end of a turn of the loop: the next one has time for more entries. */
 void applier_end_turn(struct applier *applier);
 /* An entry is under way in the pool. */
+bool applier_is_applying(const struct applier *applier);
+/* False while the state is halted, and until its replacement has applied as much as it had: reads
+ * must never go back in time. */
+bool applier_is_usable(const struct applier *applier);
+/* The ledger must not be read now, for either of those reasons. */
 bool applier_is_busy(const struct applier *applier);
 
 /* As which the node is registered in the state; 0: it is not. */
 uint64_t applier_incarnation(const struct applier *applier, uint64_t node_id);
 
-/* Goes on with this state, which it takes over; gives the one before, still open. False: the new
- * one can't be read, and nothing has changed. */
+/* Adds a registration that is known although the state cannot be read. */
+void applier_add_node(struct applier *applier, uint64_t node_id, uint64_t incarnation);
+
+/* Goes on with this state, which it takes over, and ends a halt; gives the one before, still open
+ * if it was. False: the new one can't be read, and nothing has changed. */
 bool applier_replace(struct applier *applier, const struct state_store *state,
                      struct state_store *old_state, struct error *error);
 

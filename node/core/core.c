@@ -18,6 +18,7 @@
 #include <string.h>
 
 #include "base/planted.h"
+#include "core/membership/incarnations.h"
 #include "core/membership/members.h"
 #include "core/membership/upgrade.h"
 #include "core/time/timekeeping.h"
@@ -87,6 +88,11 @@ bool core_is_halted(const struct core *core)
     return core->applier.is_halted;
 }
 
+bool core_has_usable_state(const struct core *core)
+{
+    return applier_is_usable(&core->applier);
+}
+
 uint64_t core_applied_index(const struct core *core)
 {
     return core->applier.facts.applied_index;
@@ -118,6 +124,9 @@ bool core_leads_by_latest(const struct core *core)
 
 bool core_can_serve(const struct core *core)
 {
+    if (!core_has_usable_state(core)) {
+        return false;
+    }
     if (!core_leads(core)) {
         return hears_leader(core) && core->clock.heard_ms != 0;
     }
@@ -170,6 +179,21 @@ void core_begin_digests(struct core *core)
     digests_set_lineage(core->digests, &lineage);
 }
 
+void core_halt(struct core *core)
+{
+    if (!core_is_halted(core)) {
+        core->applier.is_halted = true;
+        replica_halt(core->replica, true);
+    }
+}
+
+void core_fail_waiting(struct core *core)
+{
+    proposer_abandon(core->proposer);
+    core->registered_count = 0; /* registrations were among the proposals */
+    reads_abandon(core->reads);
+}
+
 bool core_replace_state(struct core *core, const struct state_store *state,
                         struct state_store *old_state, struct error *error)
 {
@@ -178,7 +202,9 @@ bool core_replace_state(struct core *core, const struct state_store *state,
     }
     core_begin_digests(core);
     damage_clear(core, DAMAGE_STATE);
-    registrations_free(&core->logged); /* the log that they stood in is gone */
+    if (core_is_working(core) && !incarnations_store_current(core, error)) {
+        core_fail(core, error);
+    }
     return true;
 }
 
@@ -217,7 +243,9 @@ bool core_receive(struct core *core, uint64_t peer_id, struct peer_message *mess
         contacts_note_disk(&core->contacts, peer_id, message->append_entries_result.capacity);
     }
     if (message->type == PEER_CHECKPOINT_ASK || message->type == PEER_CHECKPOINT_PART) {
-        if (core_is_working(core) && message->type == PEER_CHECKPOINT_ASK) {
+        if (core_is_working(core) && repair_receive(core, peer_id, message)) {
+            /* it was no request for a checkpoint's files */
+        } else if (core_is_working(core) && message->type == PEER_CHECKPOINT_ASK) {
             snapshots_answer(core->snapshots, peer_id, message);
         } else if (core_is_working(core)) {
             fetching_part(core->fetching, peer_id, message);
@@ -277,6 +305,7 @@ bool core_upkeep(struct core *core, struct error *error)
 {
     reads_sweep(core->reads, core_now_ms(core));
     if (core_is_working(core)) {
+        repair_upkeep(core);
         snapshots_upkeep(core->snapshots);
         backups_upkeep(core->backups);
         fetching_upkeep(core->fetching);
@@ -313,9 +342,10 @@ static bool answer_reads(struct core *core, struct error *error)
     }
     do {
         if (!reads_answer(core->reads, core_applied_index(core), &answered, error)) {
-            return false;
+            damage_or_fail(core, DAMAGE_BY_USE, error);
+            return core_checked(core, true, error);
         }
-    } while (answered &&
+    } while (answered && !core_is_halted(core) &&
              core->env.turn_us(core->env.context) - begun_us < UINT64_C(1000) * TURN_ANSWER_MS);
     return true;
 }
@@ -324,6 +354,9 @@ bool core_end_turn(struct core *core, struct error *error)
 {
     bool ended = core_checked(core, replica_tick(core->replica, core_now_ms(core), error), error) &&
                  answer_reads(core, error) && flush(core, error);
+    if (ended && core_is_halted(core) && !PLANTED(HALTED_TAKES_COMMANDS)) {
+        core_fail_waiting(core);
+    }
     applier_end_turn(&core->applier);
     return ended;
 }
@@ -343,7 +376,7 @@ bool core_read(struct core *core, struct state_read *read)
 {
     uint64_t round;
     if ((read->consistency != READ_STALE && core->removed_index != 0) ||
-        !reads_add(core->reads, read)) {
+        !core_has_usable_state(core) || !reads_add(core->reads, read)) {
         return false;
     }
     /* A follower may have what the read waits for, and not know yet that it is committed: its
@@ -357,7 +390,7 @@ bool core_read(struct core *core, struct state_read *read)
 
 bool core_propose(struct core *core, struct proposal *proposal)
 {
-    return core_leads(core) &&
+    return core_leads(core) && (core_has_usable_state(core) || PLANTED(HALTED_TAKES_COMMANDS)) &&
            (!disk_watch_is_low(core->disk_watch) || PLANTED(LOW_DISK_IGNORED)) &&
            proposer_add(core->proposer, proposal);
 }

@@ -27,6 +27,7 @@
 #include "core/membership/contacts.h"
 #include "core/membership/registrations.h"
 #include "core/repair/damage.h"
+#include "core/repair/repair.h"
 #include "core/snapshot/backups.h"
 #include "core/snapshot/fetching.h"
 #include "core/snapshot/snapshots.h"
@@ -167,6 +168,7 @@ struct core {
     struct digests *digests;
     uint64_t state_generation; /* of the manifest: that whose digests are noted */
     struct damages damages;
+    struct repair repair;
     struct ledger_clock clock;
     struct wall_clocks wall_clocks;
     bool clock_warned; /* something is wrong with it, and was said: */
@@ -277,6 +279,8 @@ bool core_leads(const struct core *core);
 /* The state is damaged and cannot be used: nothing is applied or read until it is replaced. It may
  * not even be open; applier.state.ops and applier.ledger are NULL then. */
 bool core_is_halted(const struct core *core);
+/* Not halted, and not catching up after a repair. Otherwise the node takes no reads or commands. */
+bool core_has_usable_state(const struct core *core);
 uint64_t core_applied_index(const struct core *core);
 /* Leads, or knows who does: a linearizable read may be taken. */
 bool core_knows_leader(const struct core *core);
@@ -320,6 +324,10 @@ void core_work_ended(struct core *core);
 void core_snapshot_of(const struct replica_snapshot *from, struct snapshot *to);
 /* The digests of another state: as its lineage is known, none noted. */
 void core_begin_digests(struct core *core);
+/* Stops applying, reading and proposing until the state is replaced. May be called from callbacks:
+ * what waits for the state is failed at the end of the turn, by core_fail_waiting. */
+void core_halt(struct core *core);
+void core_fail_waiting(struct core *core);
 /* This state from now on; the one before is still open, and the caller's. False: it can't be read,
  * and nothing has changed. */
 bool core_replace_state(struct core *core, const struct state_store *state,

@@ -199,7 +199,7 @@ void disk_watch_upkeep(struct disk_watch *watch)
     if (!watch->is_asked && (!watch->is_known || now - watch->asked_ms >= DISK_LOOK_MS)) {
         /* While an entry is under way there the next commit will tell. */
         if (!applier_is_busy(&core->applier) && !state->ops->check(state->state, &error)) {
-            core_fail(core, &error);
+            damage_or_fail(core, DAMAGE_BY_USE, &error);
             return;
         }
         watch->work = (struct pool_work){look, look_done};

@@ -11,6 +11,7 @@
 
 #include "base/planted.h"
 #include "core/membership/found.h"
+#include "core/membership/incarnations.h"
 #include "part_envs.h"
 #include "replica_env.h"
 #include "state_audit.h"
@@ -130,6 +131,13 @@ bool core_start(struct core *core, struct error *error)
         return false;
     }
     const struct snapshot *snapshot = &core->found->snapshot;
+    bool knows_incarnations;
+    if (!incarnations_start(core, snapshot->index, &knows_incarnations, error)) {
+        return false;
+    }
+    if (core_is_halted(core)) {
+        replica_halt(core->replica, knows_incarnations || PLANTED(VOTES_WITHOUT_INCARNATIONS));
+    }
     const struct replica_disk disk = {
         .snapshot =
             {
@@ -145,6 +153,9 @@ bool core_start(struct core *core, struct error *error)
         .applied_index = core_applied_index(core),
     };
     bool started = replica_start(core->replica, &disk, core_now_ms(core), error);
+    if (started) {
+        damage_start(core, &core->found->state_error);
+    }
     core_found_free(core->found);
     core->found = NULL;
     return core_checked(core, started, error);

@@ -113,7 +113,7 @@ static void applier_applied_late(void *context)
 
 static void applier_failed(void *context, const struct error *error)
 {
-    core_fail(context, error);
+    damage_or_fail(context, DAMAGE_BY_USE, error);
 }
 
 struct applier_env core_applier_env(struct core *core)

@@ -52,6 +52,9 @@ static size_t replica_read_log(void *context, uint64_t first_index, size_t max_c
                                     (enum entry_type)records[i].type, records[i].data);
     }
     buffer_free(&memory);
+    if (count == 0 && error->kind == ERROR_DAMAGED && !damage_report_log_read(core, error)) {
+        error->kind = ERROR_OTHER;
+    }
     return count;
 }
 
@@ -101,7 +104,13 @@ static enum replica_apply replica_apply(void *context, struct entry *entry, stru
         return outcome;
     }
     proposer_committed(core->proposer, entry);
-    return applier_apply(&core->applier, entry, error);
+    enum replica_apply outcome = applier_apply(&core->applier, entry, error);
+    if (outcome != REPLICA_APPLY_FAILED || error->kind != ERROR_DAMAGED) {
+        return outcome;
+    }
+    damage_or_fail(core, DAMAGE_BY_USE, error);
+    return core_is_halted(core) || PLANTED(HALTED_APPLIES) ? REPLICA_APPLY_LATER
+                                                           : REPLICA_APPLY_FAILED;
 }
 
 static void replica_make_barrier(void *context, uint64_t term, struct buffer *out)
@@ -109,9 +118,10 @@ static void replica_make_barrier(void *context, uint64_t term, struct buffer *ou
     struct core *core = context;
     (void)term;
     struct ledger_stamp stamp = core_stamp_lead(core);
+    unsigned version = core->applier.facts.version; /* 0 without a state; 1 is always valid */
     const struct ledger_entry_header header = {
         .format = LEDGER_ENTRY_FORMAT,
-        .ledger_version = (uint16_t)core->applier.facts.version,
+        .ledger_version = (uint16_t)(version != 0 ? version : 1),
         .time_ms = stamp.time_ms,
         .outage_credit_ms = PLANTED(CREDIT_LOST) ? 0 : stamp.credit_ms,
     };

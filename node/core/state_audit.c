@@ -134,6 +134,9 @@ bool audit_start(struct audit *audit, struct core *core, enum audit_refusal *why
         return error_set(error, "this node is stopping");
     }
     *why = AUDIT_BUSY;
+    if (core_is_halted(core)) {
+        return error_set(error, "the state of this node is damaged; verify it after the repair");
+    }
     if (core->is_auditing || core->waiting_audit != NULL) {
         return error_set(error, "another audit is running on this node");
     }

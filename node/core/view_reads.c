@@ -33,7 +33,7 @@ static void read_run_done(struct pool_work *work)
     core->applier.state.ops->view_close(read->view);
     forget(core, read);
     if (!read->ok && read->error.kind != ERROR_ARGUMENT && !atomic_load(&read->stop)) {
-        core_fail(core, &read->error);
+        damage_or_fail(core, DAMAGE_BY_USE, &read->error);
     }
     read->ended(read);
     core_work_ended(core); /* which may close the core */

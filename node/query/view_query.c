@@ -3,7 +3,7 @@
  *
  * Possible failures, each answered: RESOURCE_EXHAUSTED (as many as may run already),
  * INVALID_ARGUMENT (what only the ledger can judge), CANCELLED (nobody waits any more: it ends
- * soon), UNAVAILABLE (the node stops). A state that can't be read ends the process.
+ * soon), UNAVAILABLE (the node stops). A damaged state halts the core (UNAVAILABLE).
  */
 #include "view_query.h"
 
@@ -83,6 +83,9 @@ static void ended(struct view_read *read)
         rpc_call_fail(running->call, RPC_CANCELLED, "cancelled before it was done");
     } else if (read->error.kind == ERROR_ARGUMENT) {
         rpc_call_fail(running->call, RPC_INVALID_ARGUMENT, "%s", read->error.text);
+    } else if (read->error.kind == ERROR_DAMAGED) {
+        rpc_call_fail(running->call, RPC_UNAVAILABLE,
+                      "this node cannot read its state; try another node");
     } else {
         rpc_call_fail(running->call, RPC_UNAVAILABLE, "this node is stopping: ask another one");
     }

@@ -78,6 +78,10 @@ static bool open_old(struct recovery *recovery, struct error *error)
         return false;
     }
     const struct core_found *found = recovery->old.found;
+    if (core_is_halted(&recovery->old)) {
+        *error = found->state_error;
+        return false;
+    }
     recovery->last_index = log_store_last_index(recovery->old.log);
     recovery->last_term =
         found->count > 0 ? found->entries[found->count - 1]->term : found->snapshot.term;

@@ -46,7 +46,7 @@ struct account {
 };
 
 struct call_limits {
-    const struct node *node;
+    struct node *node;
     struct ledger_limit of_address;      /* nothing but 0: there is none */
     size_t methods[LEDGER_CLIENT_KINDS]; /* by kind of command */
     struct account accounts[SETS][WAYS];
@@ -161,16 +161,19 @@ static void learn_limits(const struct call_limits *limits, struct account *accou
     const struct applier *applier = &limits->node->core.applier;
     struct ledger_limit own[LIMIT_CALL_LIMITS] = {0};
     struct user_record user;
-    struct error error;
+    struct error error = {.text = "a user's limits cannot be decoded"};
     bool found;
     if ((account->is_known && account->changes == applier->facts.users_changed) ||
         applier_is_busy(applier)) {
         return;
     }
-    node_must("state",
-              ledger_get_user(applier->ledger, bytes_of_string(name), &user, &found, &error) &&
-                  (!found || ledger_limits_read(&user.limits, own)),
-              &error);
+    if (!node_has_read(
+            limits->node,
+            ledger_get_user(applier->ledger, bytes_of_string(name), &user, &found, &error) &&
+                (!found || ledger_limits_read(&user.limits, own)),
+            &error)) {
+        return;
+    }
     account->is_known = true;
     account->changes = applier->facts.users_changed;
     set_limits(limits, account, own, found ? user.limits.count : 0);
@@ -343,7 +346,7 @@ void call_batch_take(const struct call_batch *batch)
 
 /* ---- start ---- */
 
-struct call_limits *call_limits_new(const struct node *node)
+struct call_limits *call_limits_new(struct node *node)
 {
     const struct node_options *options = node->options;
     if (!access_is_on(&node->access) && options->call_rate == 0 && options->calls_at_once == 0) {

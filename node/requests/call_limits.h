@@ -23,7 +23,7 @@ struct node;
 struct call_limits;
 
 /* When the node's options and service stand. NULL: nobody has limits here, nor can have any. */
-struct call_limits *call_limits_new(const struct node *node);
+struct call_limits *call_limits_new(struct node *node);
 void call_limits_free(struct call_limits *limits); /* NULL is fine */
 
 /* rpc_server_config.count_in and .count_out. */

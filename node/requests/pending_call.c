@@ -5,7 +5,7 @@
  * Possible failures, each answered: RESOURCE_EXHAUSTED (queue full, disk low), UNAVAILABLE (surely
  * not executed), UNKNOWN (outcome unknown), DEADLINE_EXCEEDED (an index that a read waits for has
  * not come), CANCELLED, INVALID_ARGUMENT (a page token that only the ledger can judge). A state
- * that can't be read ends the process.
+ * that can't be read halts the core or ends the process (core/repair/damage.h).
  */
 #include "pending_call.h"
 
@@ -27,6 +27,16 @@ static void fail_not_executed(const struct node *node, struct rpc_call *call)
     char words[256];
     node_describe_leader(node, words, sizeof words);
     rpc_call_fail(call, RPC_UNAVAILABLE, "%s", words);
+}
+
+/* The core has not taken the command or read. */
+static void refuse_untaken(const struct node *node, struct rpc_call *call)
+{
+    if (core_has_usable_state(&node->core)) {
+        refuse_full(call);
+    } else {
+        fail_not_executed(node, call);
+    }
 }
 
 static void fail_cancelled(struct rpc_call *call)
@@ -97,7 +107,9 @@ static void command_failed(struct proposal *proposal, enum proposal_failure fail
         rpc_call_fail(pending->call, RPC_UNKNOWN,
                       "%s after the command was proposed: its outcome is unknown; "
                       "send it again only under the same order id or request id",
-                      pending->node->closing > 0 ? "this node stopped" : "leadership was lost");
+                      pending->node->closing > 0         ? "this node stopped"
+                      : core_leads(&pending->node->core) ? "the leader's state was found damaged"
+                                                         : "leadership was lost");
         break;
     case PROPOSAL_CANCELLED:
         fail_cancelled(pending->call);
@@ -166,7 +178,7 @@ void pending_call_propose(struct node *node, struct rpc_call *call, struct admit
         rpc_call_set_cancelled(call, command_cancelled, pending);
         return;
     }
-    refuse_full(call);
+    refuse_untaken(node, call);
     buffer_free(&pending->proposal.data);
     pending_command_free(pending);
 }
@@ -232,7 +244,7 @@ void pending_call_wait_for_latest(struct node *node, struct rpc_call *call, stru
         rpc_call_set_cancelled(call, early_cancelled, early);
         return;
     }
-    refuse_full(call);
+    refuse_untaken(node, call);
     early_command_free(early);
 }
 
@@ -328,7 +340,9 @@ static bool read_answer(struct state_read *read, struct error *error)
         rpc_call_fail(pending->call, RPC_INVALID_ARGUMENT, "%s", error->text);
         break;
     case QUERY_FAILED:
-        break; /* the process ends */
+        rpc_call_fail(pending->call, RPC_UNAVAILABLE,
+                      "this node cannot read its state; try another node");
+        break;
     }
     pending_read_free(pending);
     return outcome != QUERY_FAILED;
@@ -402,7 +416,7 @@ void pending_call_read(struct node *node, struct rpc_call *call, const struct qu
         rpc_call_set_cancelled(call, read_cancelled, pending);
         return;
     }
-    refuse_full(call);
+    refuse_untaken(node, call);
     pending_read_free(pending);
 }
 

@@ -1,6 +1,6 @@
 /*
  * read_only.c - who wants it stands in the state, which is read when somebody asks: while it is on
- * there is little else to do. What can fail is that read, and then the process ends.
+ * there is little else to do. What can fail is that read, see node_has_read.
  */
 #include "read_only.h"
 
@@ -27,7 +27,7 @@ static void tell_who(const struct settings_record *record, struct error *why)
               reason.len > 0 ? ")" : "");
 }
 
-bool read_only_is_on(const struct node *node, struct error *why)
+bool read_only_is_on(struct node *node, struct error *why)
 {
     const struct applier *applier = &node->core.applier;
     struct settings_record record;
@@ -35,11 +35,11 @@ bool read_only_is_on(const struct node *node, struct error *why)
     if (!applier->facts.is_read_only) {
         return false;
     }
-    if (applier_is_busy(applier)) { /* and the state can't be read */
+    if (applier_is_busy(applier) || /* and the state can't be read */
+        !node_has_read(node, ledger_get_settings(applier->ledger, &record, &error), &error)) {
         error_set(why, "the ledger is read-only; it ends with " HOW_IT_ENDS);
         return true;
     }
-    node_must("state", ledger_get_settings(applier->ledger, &record, &error), &error);
     tell_who(&record, why);
     return true;
 }

@@ -13,6 +13,6 @@
 struct node;
 
 /* True: it is on, and `why` says since when, who has switched it on, and how it ends. */
-bool read_only_is_on(const struct node *node, struct error *why);
+bool read_only_is_on(struct node *node, struct error *why);
 
 #endif

@@ -180,6 +180,8 @@ void ledger_service_read(void *context, struct rpc_call *call, struct bytes mess
     }
     if (!query_check(query, &node->arena, message, &freshness, &error)) {
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
+    } else if (!core_has_usable_state(&node->core) && !core_leads(&node->core)) {
+        pass_on(node, call, message, true);
     } else if (freshness.consistency == READ_STALE) {
         pending_call_read(node, call, query, &freshness, message);
     } else if (!core_knows_leader(&node->core)) {

@@ -209,12 +209,13 @@ static void tell_state(const struct node *node, struct metrics_text *text)
     metric_gauge(text, "holdfast_clock_wrong",
                  "1: something is wrong with this node's clock; Status says what.",
                  clock_warning[0] != '\0');
-    /* env_open_state has opened it as one. */
+    /* env_open_state has opened it as one; NULL if it was too damaged for that. */
+    const struct state_db *db = core->applier.state.state;
     metric_gauge(text, "holdfast_state_bytes", "What the state takes on the disk.",
-                 state_db_file_bytes(core->applier.state.state));
+                 db != NULL ? state_db_file_bytes(db) : 0);
     metric_begin(text, METRIC_COUNTER, "holdfast_state_slowed_seconds_total",
                  "Time by which commits were slowed, so that the merging of files keeps up.");
-    metric_ms(text, (int64_t)(state_db_slowed_us(core->applier.state.state) / 1000));
+    metric_ms(text, db != NULL ? (int64_t)(state_db_slowed_us(db) / 1000) : 0);
     metric_gauge_ms(text, "holdfast_ledger_time_seconds", "The ledger's time; Unix time.",
                     facts->time_ms);
     metric_gauge(text, "holdfast_ledger_version", "The version of the ledger's rules.",

@@ -8,7 +8,7 @@
  * Possible failures, each answered: a position that can't be gone on from (OUT_OF_RANGE); a request
  * that is none (INVALID_ARGUMENT); a ledger of version 1, which has no order of changes
  * (FAILED_PRECONDITION); too many streams (RESOURCE_EXHAUSTED); no leader, a node that stops, was
- * removed or is cut off (UNAVAILABLE). A state that can't be read ends the process.
+ * removed, is cut off or has a damaged state (UNAVAILABLE).
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -264,7 +264,11 @@ static void feed(struct watch *watch)
         watch_free(watch);
         break;
     case WATCH_FAILED:
-        node_must("state", false, &error);
+        node_has_read(watch->node, false, &error);
+        rpc_call_fail(watch->call, RPC_UNAVAILABLE,
+                      "this node cannot read its state: go on at another node");
+        watch_free(watch);
+        break;
     }
 }
 
@@ -293,7 +297,7 @@ void watch_service_turn(struct node *node)
     uint64_t begun_ns = uv_hrtime();
     do {
         feed(TAILQ_FIRST(&watches->reading));
-    } while (!TAILQ_EMPTY(&watches->reading) &&
+    } while (!TAILQ_EMPTY(&watches->reading) && !core_is_halted(&node->core) &&
              uv_hrtime() - begun_ns < UINT64_C(1000) * TURN_WATCH_US);
 }
 
@@ -336,6 +340,8 @@ void watch_service_upkeep(struct node *node)
     }
     if (node->core.removed_index != 0) {
         why = "this node is no member of the cluster any more";
+    } else if (!core_has_usable_state(&node->core)) {
+        why = "the state of this node is being repaired";
     } else if (!core_state_age(&node->core, &age_ms) ||
                age_ms > WATCH_PATIENCE_TIMEOUTS * (uint64_t)node->options->election_timeout_ms) {
         why = "this node can't tell whether it is up to date";

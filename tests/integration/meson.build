@@ -50,6 +50,7 @@ foreach each : [
     ['disk_faults', 240, 3],
     ['damage', 300, 3],
     ['snapshots', 300, 3],
+    ['repair', 240, 2],
     ['released_upgrade', 600, 3],
     ['released_programs', 600, 2],
     ['released_interfaces', 600, 1],

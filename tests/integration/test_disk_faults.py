@@ -143,7 +143,7 @@ class Fails(Faulty):
 
 
 class Damaged(Faulty):
-    """Files that are wrong. The node is stopped cleanly, so that its state is on disk; others serve all the while."""
+    """A log or manifest that is wrong (test_repair.py has the state). The node is stopped cleanly, so that its state is on disk; others serve all the while."""
 
     def open_damaged(self, damage, kill=False):
         cluster, load = self.open_faulty()
@@ -196,59 +196,6 @@ class Damaged(Faulty):
         node.start()
         self.stopped(node, "state.1 has applied entry", "but the log ends at", "holdfast cluster remove")
         self.lost(cluster, load)
-
-    def test_a_damaged_table_of_the_state(self):
-        """Found by whoever reads it. The state is moved away, and made anew from the log."""
-
-        def damage(data):
-            for table in (data / "state.1").glob("*.sst"):
-                for offset in range(64, table.stat().st_size - 4096, 1024):
-                    flip(table, offset)
-
-        cluster, load, node = self.open_damaged(damage)
-        wait_until(lambda: not node.running or node.serving(), "the node neither runs nor stops")
-        if node.running:  # it has met no damaged block yet
-            try:
-                node.stubs.cluster.Verify(cluster_pb2.VerifyRequest(), timeout=seconds(20))
-            except grpc.RpcError as error:
-                self.assertIn(error.code(), (grpc.StatusCode.INTERNAL, grpc.StatusCode.UNAVAILABLE, grpc.StatusCode.CANCELLED))
-        self.stopped(node, "state.1", "Corruption", "made anew from the log")
-        (node.data / "state.1").rename(node.data / "damaged")
-        self.mended(cluster, load, node)
-
-    def test_a_lost_state_that_the_log_can_not_make_again(self):
-        """Once the log is trimmed, a node without its state says so, and must be replaced."""
-        cluster, load = self.open_faulty(("--snapshot-log-entries", 200, "--log-segment-bytes", 65536))
-        node = cluster.followers()[0]
-        load.wait_more(2500, timeout=60)
-        wait_until(lambda: node.status().log_first_index > 1, "the log is not trimmed", timeout=30)
-        self.assertEqual(node.terminate(), 0)
-        (node.data / "state.1").rename(node.data.with_name("moved-away"))
-        node.start()
-        self.stopped(node, "state.1 is gone", "when the last snapshot was taken", "holdfast cluster remove")
-        self.assertFalse((node.data / "state.1").exists())
-        # With what it had it goes on.
-        node.data.with_name("moved-away").rename(node.data / "state.1")
-        self.mended(cluster, load, node)
-
-    def test_a_damaged_list_of_the_states_tables(self):
-        def damage(data):
-            manifest = next((data / "state.1").glob("MANIFEST-*"))
-            flip(manifest, manifest.stat().st_size // 2)
-
-        cluster, load, node = self.open_damaged(damage)
-        self.stopped(node, "state.1", "Corruption", "made anew from the log")
-        (node.data / "state.1").rename(node.data / "damaged")
-        self.mended(cluster, load, node)
-
-    def test_a_table_of_the_state_is_gone(self):
-        def damage(data):
-            next((data / "state.1").glob("*.sst")).unlink()
-
-        cluster, load, node = self.open_damaged(damage)
-        self.stopped(node, "state.1", "made anew from the log")
-        (node.data / "state.1").rename(node.data / "damaged")
-        self.mended(cluster, load, node)
 
 
 class Reserve(Faulty):

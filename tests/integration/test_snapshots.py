@@ -274,8 +274,8 @@ class Snapshots(harness.TestCase):
         wait_tidy(cluster.nodes)
 
     def test_a_damaged_file_on_the_way(self):
-        """A byte of a checkpoint changes on the leader's disk while it is fetched. Its own state is made of it: it reports the damage and keeps
-        running. Nobody installs it."""
+        """A byte of a checkpoint changes on the leader's disk while it is fetched. Its own state is made of it: it says so and repairs
+        itself. Nobody installs the damaged file."""
         cluster, behind = self.with_one_behind(*SLOWLY)
         behind.start()
         fetching = wait_fetching(cluster, behind, 1)
@@ -289,9 +289,9 @@ class Snapshots(harness.TestCase):
             byte = file.read(1)
             file.seek(-1, 1)
             file.write(bytes([byte[0] ^ 1]))
-        message = f"{files[-1].name} is damaged"
-        wait_until(lambda: message in str(leader.log_events("damage")), "the sender does not report its damage", 60)
-        self.assertEqual(leader.terminate(), 0)
+        (damage, *_) = wait_until(lambda: leader.log_events("damage"), "the leader does not find the damage", 60)
+        self.assertIn(f"{files[-1].name} is damaged", damage["message"])
+        wait_until(lambda: leader.log_events("repaired"), lambda: f"the leader is not repaired: {cluster.describe()}", 60)
         wait_until(lambda: behind.status() and behind.status().snapshot_index > behind.last_before, lambda: f"not fed: {cluster.describe()}", 60)
         self.was_fed(behind)
         wait_until(behind.serving, lambda: f"it does not serve: {cluster.describe()}", 30)

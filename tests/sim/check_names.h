@@ -25,6 +25,7 @@
     X(FINAL, "final")                                                                              \
     X(READ, "read")                                                                                \
     X(SNAPSHOT, "snapshot")                                                                        \
+    X(REPAIR, "repair")                                                                            \
     X(TRANSFER, "transfer")                                                                        \
     X(CLOCK, "clock")                                                                              \
     X(PROGRESS, "progress")                                                                        \

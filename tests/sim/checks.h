@@ -57,6 +57,8 @@
  *   CHECK_RESERVE       a node that has found its disk below the reserve takes no command until it
  *                       has found enough, and says why; it refuses none else for that; it hands
  *                       over its leadership, once and not again and again
+ *   CHECK_REPAIR        the rules for a node with a damaged state (sim_node_damage.c); a repair
+ *                       leaves the log alone, and its copy stands at an entry that the log holds
  *   CHECK_LIVENESS      after healing: a leader, progress, equal states, within a bounded time
  *   CHECK_QUIET         a quiet cluster keeps its term and answers without waiting for a timer
  *   CHECK_FAIL_STOP     a node stops when its disk fails or its state is wrong, and only then; it
@@ -129,6 +131,10 @@ void checks_installed(struct checks *checks, size_t node, const struct snapshot 
 /* The node goes on with that state. */
 void checks_replaced(struct checks *checks, size_t node, uint64_t applied_index,
                      struct hash128 digest);
+/* The disk names another state now, which stands at this index; the log and the snapshot stay. */
+void checks_repaired(struct checks *checks, size_t node, uint64_t index);
+/* The node knows that its state is damaged. */
+void checks_damaged(struct checks *checks, size_t node);
 /* The program that the node runs from now on knows ledger versions up to this one. Before
  * checks_started. */
 void checks_program(struct checks *checks, size_t node, unsigned version_known);
@@ -177,6 +183,8 @@ bool checks_is_wrong(const struct checks *checks, uint64_t index, struct hash128
 /* A start: the state stands at this index. After checks_hard_state and checks_log_found. */
 void checks_started(struct checks *checks, size_t node, uint64_t applied_index,
                     struct hash128 digest);
+/* The same of a node that cannot open its state, and takes it to stand at its snapshot. */
+void checks_started_halted(struct checks *checks, size_t node, uint64_t snapshot_index);
 /* A message of its leader has reached it. */
 void checks_heard(struct checks *checks, size_t node);
 /* The wall clock of the node's machine, at which the checks look, and before somebody sets it. */

@@ -204,6 +204,15 @@ void checks_started(struct checks *checks, size_t node, uint64_t applied_index,
     checks_version_at(checks, node, committed);
 }
 
+void checks_started_halted(struct checks *checks, size_t node, uint64_t snapshot_index)
+{
+    struct node_view *view = &checks->nodes[node];
+    trace_note(&checks->world->trace, node, TRACE_STARTED, snapshot_index, 0);
+    view->stands_in = 0;
+    view->clock = (struct clock_view){0};
+    view->applied_index = snapshot_index;
+}
+
 static bool may_apply(struct checks *checks, size_t node, uint64_t index)
 {
     const struct node_view *view = &checks->nodes[node];

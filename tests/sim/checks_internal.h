@@ -123,7 +123,9 @@ struct node_view {
     uint64_t stands_in; /* it asked for votes in this term and has not given up since; 0: none */
     uint64_t commit_index;
     uint64_t applied_index;
-    uint64_t hands_to; /* an id: it hands over its leadership; 0: it does not */
+    uint64_t hands_to;       /* an id: it hands over its leadership; 0: it does not */
+    bool was_damaged;        /* it may hand over without having applied its log */
+    uint64_t repaired_index; /* where the copy stands that it is about to go on with; 0: none */
 
     /* All its lives. */
     uint64_t applied_most;

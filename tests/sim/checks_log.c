@@ -414,6 +414,8 @@ void checks_log_found(struct checks *checks, size_t node, uint64_t first_index,
         view->commit_index = 0;
         view->applied_index = 0;
         view->hands_to = 0;
+        view->was_damaged = false;
+        view->repaired_index = 0;
     }
     free((void *)found.items);
 }

@@ -132,6 +132,31 @@ void checks_installed(struct checks *checks, size_t node, const struct snapshot 
     }
 }
 
+void checks_damaged(struct checks *checks, size_t node)
+{
+    checks->nodes[node].was_damaged = true;
+}
+
+void checks_repaired(struct checks *checks, size_t node, uint64_t index)
+{
+    struct node_view *view = &checks->nodes[node];
+    const struct committed *committed = checks_committed_at(checks, index);
+    if (checks->world->failed) {
+        return;
+    }
+    trace_note(&checks->world->trace, node, TRACE_REPAIRED, index);
+    if (committed == NULL || index < view->snapshot_index ||
+        checks_log_at(&view->disk, index) != committed->known) {
+        world_fail(checks->world, CHECK_REPAIR,
+                   "n%zu repairs its state by a copy at %" PRIu64 "; its snapshot is at %" PRIu64
+                   " and its log ends at %" PRIu64,
+                   node + 1, index, view->snapshot_index, view->disk.last);
+        return;
+    }
+    view->repaired_index = index;
+    view->applied_most = index > view->applied_most ? index : view->applied_most;
+}
+
 void checks_replaced(struct checks *checks, size_t node, uint64_t applied_index,
                      struct hash128 digest)
 {
@@ -143,7 +168,10 @@ void checks_replaced(struct checks *checks, size_t node, uint64_t applied_index,
     trace_note(&checks->world->trace, node, TRACE_REPLACED, applied_index, digest.low);
     bool is_right = view->is_spoilt || (committed != NULL && committed->applied &&
                                         hash128_equal(digest, committed->digest));
-    if (applied_index != view->snapshot_index || committed == NULL || !is_right) {
+    uint64_t expected_index =
+        view->repaired_index != 0 ? view->repaired_index : view->snapshot_index;
+    view->repaired_index = 0;
+    if (applied_index != expected_index || committed == NULL || !is_right) {
         world_fail(checks->world, CHECK_SNAPSHOT,
                    "n%zu goes on with a state at %" PRIu64 ", digest %016" PRIx64
                    ", behind a snapshot at %" PRIu64 "; what is committed makes digest %016" PRIx64,

@@ -34,7 +34,7 @@ void checks_timeout_now(struct checks *checks, size_t node, size_t to,
     if (checks->world->failed) {
         return;
     }
-    if (view->applied_index != view->asked.last ||
+    if ((view->applied_index != view->asked.last && !view->was_damaged) ||
         message->timeout_now.last_log_index != view->asked.last) {
         world_fail(checks->world, CHECK_TRANSFER,
                    "n%zu hands over to n%zu at %" PRIu64 ", it has applied %" PRIu64 " of %" PRIu64

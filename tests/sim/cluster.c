@@ -105,9 +105,9 @@ static void fail_unsettled(struct cluster *cluster, uint64_t waited_ms)
             continue;
         }
         len += (size_t)snprintf(
-            text + len, sizeof text - len, "; n%zu%s%s term %" PRIu64 " applied %" PRIu64, i + 1,
-            node->is_wiped ? " wiped" : "", sim_node_leads(node) ? " leads" : "", node->core.term,
-            core_applied_index(&node->core));
+            text + len, sizeof text - len, "; n%zu%s%s%s term %" PRIu64 " applied %" PRIu64, i + 1,
+            node->is_wiped ? " wiped" : "", sim_node_is_damaged(node) ? " damaged" : "",
+            sim_node_leads(node) ? " leads" : "", node->core.term, core_applied_index(&node->core));
     }
     world_fail(&cluster->world, CHECK_LIVENESS,
                "no healthy cluster %" PRIu64 " ms after everything was mended%s", waited_ms, text);
@@ -264,6 +264,7 @@ static void heal(struct cluster *cluster)
     upgrades_end_storm(&cluster->upgrades);
     replacements_end_storm(&cluster->replacements);
     low_disks_end_storm(&cluster->low_disks);
+    damages_wait_for_repair(cluster);
     spoilt_find(cluster);
     if (cluster->is_beyond_repair) {
         return;
@@ -489,6 +490,7 @@ static void storm(struct cluster *cluster, uint64_t until_event)
     upgrades_begin_storm(&cluster->upgrades);
     replacements_begin_storm(&cluster->replacements);
     low_disks_begin_storm(&cluster->low_disks);
+    damages_begin_storm(cluster);
     sim_clients_go(&cluster->clients);
     while (!world->failed && world->event_count < until_event && world->now_us < end_us) {
         world_run_until(world, world->now_us + SLICE_US);

@@ -3,6 +3,7 @@
  *
  *   cluster.c  storms, healing, quiet spells
  *   spoilt.c   states that went wrong
+ *   damages.c  damaged states and log segments
  *   drills.c   what is asked of a quiet cluster besides
  */
 #ifndef TESTS_SIM_CLUSTER_INTERNAL_H
@@ -74,6 +75,13 @@ void spoilt_find(struct cluster *cluster);
 /* Where all voters are there, each state counts again, wherever it came from, once it was compared.
  */
 void spoilt_wait_until_borne_out(struct cluster *cluster);
+
+/* ---- damages.c ---- */
+
+/* After faults_begin_storm; it ends with that storm. */
+void damages_begin_storm(struct cluster *cluster);
+/* Mends all other faults, and waits until the nodes have repaired all damage. */
+void damages_wait_for_repair(struct cluster *cluster);
 
 /* ---- drills.c: the cluster is quiet, has settled, and has settled again after it ---- */
 

@@ -436,7 +436,8 @@ static void fault_after(struct faults *faults)
 /* It has its disk, and the state that it should. */
 static bool is_sound(const struct sim_node *node)
 {
-    return !node->is_wiped && node->spoilt_from == 0 && !node->shall_spoil;
+    return !node->is_wiped && node->spoilt_from == 0 && !node->shall_spoil &&
+           !sim_node_is_damaged(node);
 }
 
 size_t faults_sound_nodes(const struct faults *faults)

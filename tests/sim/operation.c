@@ -261,6 +261,11 @@ static bool read_answer(struct state_read *state_read, struct error *error)
         answer(operation);
         return true;
     }
+    if (!sim_node_use_state(operation->node, error)) {
+        end_not_executed(operation);
+        answer(operation);
+        return false;
+    }
     operation->shown_index = core_applied_index(&operation->node->core);
     tell_age(operation);
     bool read = operation->is_sum           ? read_sum(operation, error)

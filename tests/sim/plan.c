@@ -287,6 +287,14 @@ static void draw_replacements(struct plan *plan, struct random *random)
     plan->spoil_permille = 0;
 }
 
+/* Damage needs a sound member to repair from. Members that come and go at random, and states that
+ * are wrong, could leave none. */
+static bool can_be_repaired(const struct plan *plan)
+{
+    return plan->founder_count > 1 && plan->snapshot_log_entries != 0 && plan->change_gap_us == 0 &&
+           plan->spoil_permille == 0;
+}
+
 void plan_draw(struct plan *plan, struct random *random, size_t node_count, uint64_t events)
 {
     /* Seeds without changes of members are what they would be if there were none, and so are those
@@ -329,6 +337,9 @@ void plan_draw(struct plan *plan, struct random *random, size_t node_count, uint
     }
     if (sim_random_chance(&rolled, 100)) {
         draw_replacements(plan, &rolled);
+    }
+    if (sim_random_chance(&rolled, 400) && can_be_repaired(plan)) {
+        plan->damage_gap_us = between_magnitudes(&rolled, 50000, 2000000);
     }
 }
 
@@ -439,8 +450,25 @@ static void bend_to_copies(struct plan *plan, struct random *random)
     plan->wipe_permille = 0;
 }
 
+/* As with snapshots, or with all that a swarm has; and states and log segments are damaged. */
+static void bend_to_damage(struct plan *plan, struct random *random)
+{
+    if (plan->snapshot_log_entries == 0 || sim_random_chance(random, 500)) {
+        bend_to_snapshots(plan, random);
+    }
+    plan->change_gap_us = 0;
+    plan->spoil_permille = 0;
+    if (plan->replace_gap_us == 0 && sim_random_chance(random, 300)) {
+        plan->wipe_permille = 1000;
+    }
+    plan->damage_gap_us = between_magnitudes(random, 50000, 500000);
+}
+
 void plan_bend(struct plan *plan, struct random *random, enum climate climate)
 {
+    if (climate != CLIMATE_SWARM) {
+        plan->damage_gap_us = 0; /* each climate keeps to what it is for */
+    }
     if (climate == CLIMATE_MEMBERS || climate == CLIMATE_SPOILT) {
         keep_members(plan);
     }
@@ -494,6 +522,10 @@ void plan_bend(struct plan *plan, struct random *random, enum climate climate)
         break;
     case CLIMATE_COPIES:
         bend_to_copies(plan, random);
+        break;
+    case CLIMATE_DAMAGE:
+        bend_to_damage(plan, random);
+        plan->damage_gap_us = can_be_repaired(plan) ? plan->damage_gap_us : 0;
         break;
     case CLIMATE_HELD_UP:
         bend_to_held_up(plan, random);

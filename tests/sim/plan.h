@@ -69,6 +69,7 @@ static inline const char *fault_name(uint64_t fault)
     X(UPGRADES, "upgrades")                                                                        \
     X(LOW_DISKS, "low-disks")                                                                      \
     X(REPLACEMENTS, "replacements")                                                                \
+    X(DAMAGE, "damage")                                                                            \
     X(HELD_UP, "held-up")
 
 enum climate {
@@ -163,6 +164,8 @@ struct plan {
 
     uint64_t disk_reserve_bytes; /* 0: none is kept */
     uint64_t low_disk_gap_us;    /* between two disks that run low, on average; 0: none does */
+
+    uint64_t damage_gap_us; /* between two attempts to damage a node, on average; 0: none */
 
     uint64_t upgrade_gap_us; /* between two programs put in or raises, on average; 0: none */
     unsigned newest_version; /* that any program knows */

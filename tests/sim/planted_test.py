@@ -62,6 +62,7 @@ UPGRADES = ("--climate", "upgrades")
 LOW_DISKS = ("--climate", "low-disks")
 REPLACEMENTS = ("--climate", "replacements")
 HELD_UP = ("--climate", "held-up")
+DAMAGE = ("--climate", "damage")
 
 CAUGHT = {
     "ack-before-quorum": Planted(("applied", "acknowledged"), 10),
@@ -118,6 +119,23 @@ CAUGHT = {
     "low-disk-leads-on": Planted(("reserve",), 40, LOW_DISKS),
     "low-disk-for-ever": Planted(("reserve",), 10, LOW_DISKS),
     "low-disk-goes-round": Planted(("reserve",), 60, LOW_DISKS, first=6),
+    "scan-halts": Planted(("repair",), 20, DAMAGE),
+    # Or by the ledger, which is asked to apply the failed entry again.
+    "halted-applies": Planted(("repair", "fail-stop"), 20, DAMAGE, "the ledger stands at"),
+    "halted-is-silent": Planted(("liveness",), 60, DAMAGE),
+    "halted-campaigns-early": Planted(("repair",), 20, DAMAGE),
+    "halted-never-campaigns": Planted(("liveness",), 60, DAMAGE),
+    "halted-takes-commands": Planted(("repair",), 20, DAMAGE),
+    "halted-leads-on": Planted(("repair",), 20, DAMAGE),
+    "repair-resets-log": Planted(("repair",), 20, DAMAGE),
+    "repair-too-old": Planted(("repair",), 60, DAMAGE),
+    "repair-ahead-of-log": Planted(("repair",), 60, DAMAGE),
+    "repair-serves-early": Planted(("read",), 60, DAMAGE),
+    "damaged-state-offered": Planted(("repair",), 60, DAMAGE),
+    "damage-forgotten": Planted(("repair",), 20, DAMAGE),
+    "incarnations-not-read": Planted(("members",), 60, DAMAGE),
+    "votes-without-incarnations": Planted(("repair",), 60, DAMAGE),
+    "segment-trimmed-early": Planted(("snapshot", "fail-stop"), 100, DAMAGE, "is not in the log, which begins at"),
     "early-timeout": Planted(("quiet",), 10),
     "heartbeats-not-aligned": Planted(("quiet",), 30),
     "stale-read": Planted(("read",), 60),

@@ -276,7 +276,9 @@ bool sim_node_has_copy(const struct sim_node *node)
 static bool show_found(struct sim_node *node, struct error *error)
 {
     struct core *core = &node->core;
-    node_judge_state(node); /* what went wrong was not on the disk; or a copy is, unheard of */
+    if (!core_is_halted(core)) {
+        node_judge_state(node); /* what went wrong was not on the disk; or a copy is, unheard of */
+    }
     node->stored_term = data_directory_term(core->directory);
     node->stored_vote = data_directory_voted_for(core->directory);
     checks_hard_state(node->checks, node->number, node->stored_term, node->stored_vote);
@@ -287,8 +289,13 @@ static bool show_found(struct sim_node *node, struct error *error)
     }
     node->store_seen = node_store_number(node);
     node->is_installing = false;
-    checks_started(node->checks, node->number, core_applied_index(core),
-                   ledger_digest(core->applier.ledger));
+    node_check_damage_remembered(node);
+    if (core_is_halted(core)) {
+        checks_started_halted(node->checks, node->number, core_applied_index(core));
+    } else {
+        checks_started(node->checks, node->number, core_applied_index(core),
+                       ledger_digest(core->applier.ledger));
+    }
     return true;
 }
 
@@ -368,6 +375,7 @@ void sim_node_start(struct sim_node *node)
     node->handed_over_at_us = 0;
     checks_program(node->checks, node->number, node->program);
     node->raise_seen = 0;
+    node_damage_begin_life(node);
     node->led_term = 0;
     node->group_index = 0;
     node_disk_failures(node); /* an earlier process's */
@@ -417,6 +425,7 @@ void sim_node_wipe(struct sim_node *node)
     node->log_first = 1;
     node->is_wiped = true;
     node->is_retired = false;
+    node_damage_is_gone(node);
     node->spoilt_from = 0;
     checks_wiped(node->checks, node->number);
 }

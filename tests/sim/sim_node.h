@@ -54,6 +54,24 @@ enum sim_place {
     SIM_GONE,  /* not any more: its node was replaced */
 };
 
+/* Damage to a node's state: sim_node_damage.c. */
+struct sim_damage {
+    /* On the disk. */
+    uint64_t generation; /* of the state that has it; 0: none has */
+    uint64_t uses_left;  /* reads and writes that succeed before all fail */
+    bool prevents_open;
+    bool is_recorded;       /* the core has stored that it knows of it */
+    bool lost_incarnations; /* their copy was destroyed with it */
+    /* In this life. */
+    bool has_failed; /* a use of the state */
+    bool has_failed_commit;
+    bool is_halted; /* as last seen */
+    bool must_abstain;
+    enum replica_state role; /* as last seen */
+    uint64_t leader_seen_us; /* when it started, or last heard of a leader */
+    unsigned idle_upkeeps;   /* in a row, as a halted leader that could have handed over */
+};
+
 struct sim_node {
     struct world *world;
     struct sim_net *net;
@@ -86,6 +104,7 @@ struct sim_node {
     bool is_wiped;        /* it has lost its directory once: the others refuse it; or it is spare */
     uint64_t incarnation; /* for a directory that is new */
     uint64_t spoilt_from; /* its state is wrong since it applied this; 0: it is right */
+    struct sim_damage damage;
 
     /* The process. */
     bool is_up;
@@ -164,6 +183,17 @@ void sim_node_install(struct sim_node *node);
 void sim_node_take_away(struct sim_node *node);
 /* Its state goes wrong with the next entry that it applies, and the digest with it. */
 void sim_node_spoil(struct sim_node *node);
+/* Damages the state of a node that is up: it fails after so many uses, and perhaps at each start.
+ */
+void sim_node_damage_state(struct sim_node *node, uint64_t uses, bool prevents_open);
+/* Destroys its copy of the incarnations, if it has one. */
+void sim_node_damage_incarnations(struct sim_node *node);
+bool sim_node_is_damaged(const struct sim_node *node);
+/* A scan finds the damage of its state, if there is any; or damage in this log segment. */
+void sim_node_scan_state(struct sim_node *node);
+void sim_node_scan_segment(struct sim_node *node, uint64_t segment);
+/* A read or write of its state. False: it meets the damage. */
+bool sim_node_use_state(struct sim_node *node, struct error *error);
 /* It is stopped for its state, and does not start again before it is wiped. */
 void sim_node_retire(struct sim_node *node);
 /* Does it know of others that its state stems from, and that nothing has borne it out since? */

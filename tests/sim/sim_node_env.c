@@ -95,6 +95,7 @@ static void send_by(struct sim_node *node, uint64_t peer_id, const struct peer_m
     }
     sim_node_report(node);
     checks_sent(node->checks, node->number, to, message);
+    node_check_damaged_send(node, message);
     count_read_back(node, message);
     check_progress(node, peer_id, message);
     if (is_bulk) {
@@ -178,6 +179,7 @@ static void role_changed(void *context)
     }
     sim_node_report(node);
     checks_role(node->checks, node->number, core->state, core->term);
+    node_check_damaged_role(node);
     if (core->state == REPLICA_LEADER && core->term != node->led_term) {
         node->led_term = core->term;
         world_count(node->world, STAT_ELECTIONS);
@@ -206,6 +208,14 @@ static void warn(void *context, const char *what, const char *words)
         }
         world_count(node->world, STAT_FETCHES_GIVEN_UP);
         trace_note(&node->world->trace, node->number, TRACE_FETCH_GIVEN_UP, 0);
+        return;
+    }
+    if (strcmp(what, "damage") == 0 || strcmp(what, "repair") == 0 ||
+        strcmp(what, "repaired") == 0) {
+        if (node->plan->damage_gap_us == 0) {
+            world_fail(node->world, CHECK_REPAIR, "n%zu is sound, and says: %s", node->number + 1,
+                       words);
+        }
         return;
     }
     if (strcmp(what, "clock") == 0) {
@@ -258,7 +268,8 @@ struct sim_state *node_state(const struct sim_node *node)
 
 uint64_t node_store_number(const struct sim_node *node)
 {
-    return ((const struct store *)node->core.applier.state.state)->number;
+    const struct store *store = node->core.applier.state.state;
+    return store != NULL ? store->number : 0;
 }
 
 static struct ledger_store state_records(void *context)
@@ -305,6 +316,9 @@ static bool state_commit(void *context, uint64_t applied_index, struct error *er
     if (node_ends_here(node)) {
         return error_set(error, "the process has ended");
     }
+    if (!node_damage_allows_commit(node, error)) {
+        return false;
+    }
     if (node->shall_spoil && is_cores(store)) {
         spoil_state(node, applied_index);
     }
@@ -344,7 +358,8 @@ static void *state_view_open(void *context)
 static bool state_check(void *context, struct error *error)
 {
     const struct store *store = context;
-    return store->inner.ops->check(store->inner.state, error);
+    return sim_node_use_state(store->node, error) &&
+           store->inner.ops->check(store->inner.state, error);
 }
 
 static bool state_checkpoint(void *context, const char *path, uint64_t *applied_index,
@@ -355,7 +370,8 @@ static bool state_checkpoint(void *context, const char *path, uint64_t *applied_
     if (node_ends_here(node)) {
         return error_set(error, "the process has ended");
     }
-    bool made = store->inner.ops->checkpoint(store->inner.state, path, applied_index, error);
+    bool made = sim_node_use_state(node, error) &&
+                store->inner.ops->checkpoint(store->inner.state, path, applied_index, error);
     if (made) {
         trace_note(&node->world->trace, node->number, TRACE_CHECKPOINT, *applied_index);
     }
@@ -367,7 +383,7 @@ static bool state_checkpoint(void *context, const char *path, uint64_t *applied_
 static bool state_close(void *context, struct error *error)
 {
     struct store *store = context;
-    bool matters = is_cores(store);
+    bool matters = is_cores(store) && !core_is_halted(&store->node->core);
     if (!matters) {
         sim_state_watch(store->state, true);
     }
@@ -390,7 +406,8 @@ static bool open_state(void *context, const char *path, struct state_store *stat
     if (node_ends_here(node)) {
         return error_set(error, "the process has ended");
     }
-    if (!sim_states_open(node->states, path, &inner, error)) {
+    if (!node_damage_allows_open(node, path, error) ||
+        !sim_states_open(node->states, path, &inner, error)) {
         return false;
     }
     struct store *store = memory_zalloc(sizeof *store);

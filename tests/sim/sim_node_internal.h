@@ -7,6 +7,7 @@
  *   sim_node_log.c   the log's thread
  *   sim_node_pool.c  the pool
  *   sim_node_room.c  the reserve of the disk
+ *   sim_node_damage.c  damage to the state, and the rules of its repair
  */
 #ifndef TESTS_SIM_NODE_INTERNAL_H
 #define TESTS_SIM_NODE_INTERNAL_H
@@ -75,6 +76,23 @@ void node_has_looked(struct sim_node *node, uint64_t free_bytes);
 void node_tells_room(struct sim_node *node, const char *words);
 /* It has taken commands, or not: may it, as to its disk? */
 void node_check_room(struct sim_node *node, bool taken);
+
+/* sim_node_damage.c */
+
+/* False: the state at this path is too damaged to be opened. */
+bool node_damage_allows_open(struct sim_node *node, const char *path, struct error *error);
+/* As sim_node_use_state, for a commit. */
+bool node_damage_allows_commit(struct sim_node *node, struct error *error);
+/* The disk names another state generation. */
+void node_damage_is_gone(struct sim_node *node);
+/* Before the core is opened; and after it. */
+void node_damage_begin_life(struct sim_node *node);
+void node_check_damage_remembered(struct sim_node *node);
+/* The rules, checked with each report, role, message and upkeep. */
+void node_check_halt(struct sim_node *node);
+void node_check_damaged_role(struct sim_node *node);
+void node_check_damaged_send(struct sim_node *node, const struct peer_message *message);
+void node_check_halted_leader(struct sim_node *node);
 
 /* sim_node_log.c */
 

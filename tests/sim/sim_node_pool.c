@@ -155,7 +155,18 @@ void node_report_snapshot(struct sim_node *node)
         sim_states_at(node->states, data_directory_state_path(core->directory));
     uint64_t flushed = state != NULL ? sim_state_flushed_index(state) : 0;
     uint64_t first_index = log_store_first_index(core->log);
-    if (node->generation_seen != 0 && generation != node->generation_seen) {
+    bool is_replaced = node->generation_seen != 0 && generation != node->generation_seen;
+    if (is_replaced) {
+        node_damage_is_gone(node);
+    }
+    if (is_replaced && snapshot.index == node->snapshot_seen) {
+        world_count(node->world, STAT_REPAIRS);
+        checks_repaired(node->checks, node->number, flushed);
+        if (first_index != node->log_first) {
+            world_fail(node->world, CHECK_REPAIR, "n%zu cuts its log when it repairs its state",
+                       node->number + 1);
+        }
+    } else if (is_replaced) {
         world_count(node->world, STAT_INSTALLS);
         node->log_first = first_index;
         checks_installed(node->checks, node->number, &snapshot);

@@ -53,7 +53,7 @@ static void report_install(struct sim_node *node, const struct replica_status *s
         node_judge_state(node);
         sim_state_watch(node_state(node), true);
         checks_replaced(node->checks, node->number, core_applied_index(&node->core),
-                        ledger_digest(node->core.applier.ledger));
+                        node->core.applier.facts.digest);
         sim_state_watch(node_state(node), false);
     }
 }
@@ -75,6 +75,7 @@ void sim_node_report(struct sim_node *node)
     report_hard_state(node);
     replica_status_get(node->core.replica, &status);
     report_install(node, &status);
+    node_check_halt(node);
     checks_transferring(node->checks, node->number, status.transferring_to);
     if (status.transferring_to != 0) {
         node->handed_over_at_us = node->world->now_us;
@@ -312,6 +313,7 @@ static void upkeep(void *owner, void *object, uint64_t life)
         return;
     }
     if (node_survives(node, core_upkeep(&node->core, &error), &error)) {
+        node_check_halted_leader(node);
         world_after(world, UINT64_C(1000) * CORE_UPKEEP_MS, upkeep, node, NULL, life);
         node_after_event(node);
     }
@@ -347,6 +349,7 @@ void sim_node_receive(struct sim_node *node, size_t from, struct peer_message *m
     if (node_survives(node, ok, &error)) {
         if (led_term == node->core.term && node->core.leader_id == from + 1) {
             checks_heard(node->checks, node->number);
+            node->damage.leader_seen_us = node->world->now_us;
         }
         node_after_event(node);
     }
@@ -357,7 +360,7 @@ static bool admits(struct sim_node *node, const struct sim_node *peer)
     struct error why;
     bool admitted = core_admits(&node->core, peer->number + 1,
                                 data_directory_incarnation(peer->core.directory), &why);
-    if (admitted) {
+    if (admitted && !node->damage.must_abstain) {
         checks_welcomed(node->checks, node->number, peer->number,
                         data_directory_incarnation(peer->core.directory));
     }
@@ -395,7 +398,11 @@ bool sim_node_propose(struct sim_node *node, struct proposal *proposal)
         return false;
     }
     bool taken = core_propose(&node->core, proposal);
-    if (core_leads(&node->core)) {
+    if (taken && core_is_halted(&node->core)) {
+        world_fail(node->world, CHECK_REPAIR, "n%zu cannot apply, and takes a command",
+                   node->number + 1);
+    }
+    if (core_leads(&node->core) && core_has_usable_state(&node->core)) {
         node_check_room(node, taken);
     }
     return was_taken(node, taken, node->is_low);

@@ -13,11 +13,19 @@ struct look {
     bool is_tidy;
 };
 
+/* Or its temporary file, which a crash may leave until the note is written again. */
+static bool is_note(const char *name, const char *note)
+{
+    size_t len = strlen(note);
+    return strncmp(name, note, len) == 0 && (name[len] == '\0' || strcmp(name + len, ".new") == 0);
+}
+
 static bool visit(void *context, const char *name)
 {
     struct look *look = context;
     bool belongs = strcmp(name, "lock") == 0 || strcmp(name, "manifest") == 0 ||
-                   strcmp(name, "log") == 0 || strcmp(name, look->state) == 0;
+                   strcmp(name, "log") == 0 || strcmp(name, look->state) == 0 ||
+                   is_note(name, "damage") || is_note(name, "incarnations");
     if (!belongs) {
         look->is_tidy =
             error_set(look->left, "%s is left on its disk, beside %s", name, look->state);

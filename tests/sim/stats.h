@@ -79,6 +79,14 @@
     X(IDS_REFUSED, "used ids not added again", true)                                               \
     X(UNHEARD, "connections of wiped nodes unheard", true)                                         \
     X(SPOILT_STATES, "states gone wrong", true)                                                    \
+    X(DAMAGED_STATES, "states damaged", true)                                                      \
+    X(DAMAGED_MAJORITIES, "of them leaving no majority", false)                                    \
+    X(HALTS, "nodes halted for that", true)                                                        \
+    X(HALTED_STARTS, "starts without a state", false)                                              \
+    X(ABSTENTIONS, "and without incarnations", false)                                              \
+    X(HALTED_ELECTIONS, "halted nodes elected", false)                                             \
+    X(REPAIRS, "states repaired", true)                                                            \
+    X(DAMAGED_SEGMENTS, "log segments damaged", true)                                              \
     X(SPOILT_STOPPED, "nodes stopped for that", true)                                              \
     X(SPOILT_CURED, "back to a right state", true)                                                 \
     X(SPOILT_COPIES, "wrong states given to others", false)                                        \
@@ -124,6 +132,11 @@
 /* What a climate (plan.h) is for, and others hardly meet: X(climate, name) must be above 0 over any
  * longer list of its seeds. */
 #define STATS_OF_CLIMATES(X)                                                                       \
+    X("damage", DAMAGED_MAJORITIES)                                                                \
+    X("damage", HALTED_STARTS)                                                                     \
+    X("damage", ABSTENTIONS)                                                                       \
+    X("damage", HALTED_ELECTIONS)                                                                  \
+    X("damage", REPAIRS)                                                                           \
     X("copies", SPOILT_COPIES)                                                                     \
     X("copies", UNDECIDED)                                                                         \
     X("copies", BEYOND_REPAIR)

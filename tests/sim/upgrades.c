@@ -96,7 +96,7 @@ static void raise(struct upgrades *upgrades)
     if (leader == NULL) {
         return;
     }
-    unsigned next = ledger_version(leader->core.applier.ledger) + 1;
+    unsigned next = leader->core.applier.facts.version + 1;
     ask(upgrades, leader, is_next ? next : any, NULL);
     if (are_two) {
         ask(upgrades, leader, is_next ? any : next, NULL);

@@ -61,6 +61,26 @@ static bool begin_log(void *context, struct error *error)
     return data_directory_begin_log(context, error);
 }
 
+/* `error` says where the log is damaged. Returns true if the snapshot covered that place, which has
+ * been removed. */
+static bool trim_damage(struct core *core, const struct log_store_options *log, struct error *error)
+{
+    struct error finding = *error;
+    bool trimmed;
+    if (!log_store_trim_damaged(log, &trimmed, error)) {
+        return false;
+    }
+    *error = finding;
+    if (trimmed) {
+        finding.text[strcspn(finding.text, ";")] = '\0'; /* the advice for a lost log */
+        error_wrap(&finding, "trimmed a damaged part of the log that the snapshot covers");
+        core->env.warn(core->env.context, "repair", finding.text);
+        core->damages.found[DAMAGE_LOG_SEGMENT]++;
+        core->damages.repaired[DAMAGE_LOG_SEGMENT]++;
+    }
+    return trimmed;
+}
+
 static bool open_log(struct core *core, struct core_found *found, struct error *error)
 {
     struct log_store_options log = {
@@ -76,6 +96,10 @@ static bool open_log(struct core *core, struct core_found *found, struct error *
     };
     struct error torn = {0};
     core->log = log_store_open(&log, load_record, found, &torn, error);
+    if (core->log == NULL && error->kind == ERROR_DAMAGED && trim_damage(core, &log, error)) {
+        cut(found, 0);
+        core->log = log_store_open(&log, load_record, found, &torn, error);
+    }
     if (core->log != NULL && torn.text[0] != '\0') {
         core->env.warn(core->env.context, "log", torn.text);
     }
@@ -95,10 +119,10 @@ static bool open_state(struct core *core, const struct core_found *found, struct
     const char *path = data_directory_state_path(core->directory);
     uint64_t reached_index = found->snapshot.index;
     if (reached_index > 0 && !data_directory_has_state(core->directory)) {
-        return error_set(error,
-                         "%s is gone, the state of this node, which had applied entry %" PRIu64
-                         " when the last snapshot was taken: put it back, or " ADVICE_NODE_LOST,
-                         path, reached_index);
+        return error_refuse(error, ERROR_DAMAGED,
+                            "%s is gone, the state of this node, which had applied entry %" PRIu64
+                            " when the last snapshot was taken; put it back, or " ADVICE_NODE_LOST,
+                            path, reached_index);
     }
     if (!core->env.open_state(core->env.context, path, &core->applier.state, NULL, error)) {
         return false;
@@ -113,25 +137,47 @@ static bool open_state(struct core *core, const struct core_found *found, struct
                          path, applied_index, last_index);
     }
     return applied_index >= reached_index ||
-           error_set(error,
-                     "the state in %s has applied entry %" PRIu64 ", and had applied %" PRIu64
-                     " when the last snapshot was taken: put back the state that this node had, "
-                     "or " ADVICE_NODE_LOST,
-                     path, applied_index, reached_index);
+           error_refuse(error, ERROR_DAMAGED,
+                        "the state in %s has applied entry %" PRIu64 ", and had applied %" PRIu64
+                        " when the last snapshot was taken; put back the state that this node had, "
+                        "or " ADVICE_NODE_LOST,
+                        path, applied_index, reached_index);
+}
+
+static struct bytes latest_members(const struct core_found *found)
+{
+    struct bytes latest =
+        bytes_of(found->snapshot.configuration, found->snapshot.configuration_len);
+    for (size_t i = 0; i < found->count; i++) {
+        if (found->entries[i]->type == ENTRY_CHANGE) {
+            latest = found->entries[i]->data;
+        }
+    }
+    return latest;
+}
+
+/* A damaged state does not prevent the start if another member can supply a copy. */
+static bool open_ledger(struct core *core, struct core_found *found, struct error *error)
+{
+    core->applier.entry_lines = core->config.entry_lines;
+    if (open_state(core, found, error) &&
+        applier_open(&core->applier, core->config.ledger_version_known, error)) {
+        return true;
+    }
+    if (error->kind != ERROR_DAMAGED || replica_count_members(latest_members(found)) < 2) {
+        return false;
+    }
+    found->state_error = *error;
+    applier_open_halted(&core->applier, core->config.ledger_version_known, found->snapshot.index);
+    return true;
 }
 
 /* The latest members' list says where peers connect: they do whatever this node is told. */
 static bool find_address(struct core *core, const struct core_found *found, struct error *error)
 {
     const char *told = core->config.address;
-    struct bytes latest =
-        bytes_of(found->snapshot.configuration, found->snapshot.configuration_len);
+    struct bytes latest = latest_members(found);
     struct error difference;
-    for (size_t i = 0; i < found->count; i++) {
-        if (found->entries[i]->type == ENTRY_CHANGE) {
-            latest = found->entries[i]->data;
-        }
-    }
     if (latest.len == 0 || !replica_address_in(latest, core->config.id, core->address)) {
         if (told == NULL) {
             return error_set(error,
@@ -167,11 +213,6 @@ bool core_found_open(struct core *core, struct core_found *found, struct error *
     data_directory_snapshot(core->directory, &found->snapshot);
     found->logged = &core->logged;
     /* The log before the state: a node that refuses a damaged log has changed nothing. */
-    if (!damage_load(core, error) || !open_log(core, found, error) ||
-        !open_state(core, found, error)) {
-        return false;
-    }
-    core->applier.entry_lines = core->config.entry_lines;
-    return applier_open(&core->applier, core->config.ledger_version_known, error) &&
-           find_address(core, found, error);
+    return damage_load(core, error) && open_log(core, found, error) &&
+           open_ledger(core, found, error) && find_address(core, found, error);
 }

@@ -17,6 +17,7 @@ struct core_found {
     size_t count;
     size_t capacity;
     struct registrations *logged; /* the first of each node */
+    struct error state_error;     /* why the core is halted, if it is */
 };
 
 /* Opens into `core`; on failure some of it is open: core_close. */

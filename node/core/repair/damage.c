@@ -7,8 +7,10 @@
 #include "damage.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "base/codec.h"
+#include "base/planted.h"
 #include "core/core.h"
 
 #define NOTE_NAME "damage"
@@ -59,7 +61,7 @@ static void read_text(struct reader *in, char *text, size_t size)
     snprintf(text, size, "%.*s", (int)stored.len, stored.len > 0 ? (const char *)stored.data : "");
 }
 
-/* A repair may have finished just before a crash, or an operator may have moved the state away. */
+/* The state may have been replaced during a scan, or just before a crash. */
 static bool is_current(const struct core *core, enum damage_kind kind, uint64_t number)
 {
     return kind != DAMAGE_STATE || number == data_directory_generation(core->directory);
@@ -73,7 +75,7 @@ bool damage_load(struct core *core, struct error *error)
         return false;
     }
     struct reader in = reader_of(note.len > 0 ? buffer_bytes(&note) : BYTES_LITERAL(""));
-    while (reader_left(&in) > 0) {
+    while (reader_left(&in) > 0 && !PLANTED(DAMAGE_FORGOTTEN)) {
         struct damage damage;
         uint8_t kind = read_u8(&in);
         damage.source = read_u8(&in) == DAMAGE_BY_USE ? DAMAGE_BY_USE : DAMAGE_BY_SCAN;
@@ -118,11 +120,14 @@ void damage_report(struct core *core, enum damage_kind kind, enum damage_source 
     damages->is_present[kind] = true;
     save(core);
     core->env.warn(core->env.context, "damage", damage->message);
+    if (kind == DAMAGE_STATE && PLANTED(SCAN_HALTS)) {
+        core_halt(core);
+    }
 }
 
 void damage_clear(struct core *core, enum damage_kind kind)
 {
-    if (core->damages.is_present[kind]) {
+    if (core->damages.is_present[kind] && !(kind == DAMAGE_STATE && core_is_halted(core))) {
         core->damages.is_present[kind] = false;
         core->damages.repaired[kind]++;
         save(core);
@@ -144,12 +149,17 @@ static void find_file(const char *directory, const char *message, char file[DAMA
 
 /* Storage errors end with advice for a node that has to stop, possibly cut short. It does not apply
  * to a node that repairs itself. */
-static void cut_advice(char *message, const char *advice)
+static void cut_advice(char *message)
 {
+    static const char *const advices[] = {"; " ADVICE_STATE_LOST, "; " ADVICE_NODE_LOST,
+                                          "; put it back", "; put back"};
     for (char *at = message; (at = strchr(at, ';')) != NULL; at++) {
-        if (strncmp(at, advice, strlen(at)) == 0) {
-            *at = '\0';
-            return;
+        for (size_t i = 0; i < sizeof advices / sizeof advices[0]; i++) {
+            size_t len = strlen(at) < strlen(advices[i]) ? strlen(at) : strlen(advices[i]);
+            if (strncmp(at, advices[i], len) == 0) {
+                *at = '\0';
+                return;
+            }
         }
     }
 }
@@ -162,7 +172,43 @@ void damage_or_fail(struct core *core, enum damage_source source, const struct e
     }
     struct error finding = *error;
     char file[DAMAGE_FILE_BYTES];
-    cut_advice(finding.text, "; " ADVICE_STATE_LOST);
+    cut_advice(finding.text);
     find_file(data_directory_state_path(core->directory), finding.text, file);
     damage_report(core, DAMAGE_STATE, source, core->state_generation, file, finding.text);
+    if (source == DAMAGE_BY_USE && replica_members(core->replica, NULL, 0) < 2) {
+        core_fail(core, error);
+    } else if (source == DAMAGE_BY_USE && !PLANTED(HALTED_APPLIES)) {
+        core_halt(core);
+    }
+}
+
+bool damage_report_log_read(struct core *core, const struct error *error)
+{
+    const struct log_damage damage = log_store_damage(core->log);
+    if (damage.last_index > core_applied_index(core)) {
+        return false;
+    }
+    struct error finding = *error;
+    char *file = log_store_segment_path(core->log, damage.segment);
+    cut_advice(finding.text);
+    damage_report(core, DAMAGE_LOG_SEGMENT, DAMAGE_BY_USE, damage.segment, file, finding.text);
+    free(file);
+    return true;
+}
+
+void damage_start(struct core *core, const struct error *state_error)
+{
+    if (!data_directory_has_state(core->directory)) {
+        damage_clear(core, DAMAGE_STATE); /* it was moved away, and is rebuilt from the log */
+    }
+    damage_clear(core, DAMAGE_MANIFEST_SLOT); /* opening has rewritten both slots */
+    for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {
+        const struct damage *damage = damage_find(core, kind);
+        if (damage != NULL) {
+            core->env.warn(core->env.context, "damage", damage->message);
+        }
+    }
+    if (state_error->kind == ERROR_DAMAGED) {
+        damage_or_fail(core, DAMAGE_BY_USE, state_error);
+    }
 }

@@ -46,10 +46,14 @@ struct damages {
  * generation that has been replaced is ignored. */
 void damage_report(struct core *core, enum damage_kind kind, enum damage_source source,
                    uint64_t number, const char *file, const char *message);
-/* An operation on the current state has failed. ERROR_DAMAGED is reported as damage; any other
- * error ends the process (core_fail). */
+/* An operation on the current state has failed. ERROR_DAMAGED is reported as damage; with
+ * DAMAGE_BY_USE the core also halts, or fails if it is its cluster's only member. Any other error
+ * ends the process (core_fail). */
 void damage_or_fail(struct core *core, enum damage_source source, const struct error *error);
-/* The damage of this kind is gone. Does nothing if there was none. */
+/* A read of the log has failed with ERROR_DAMAGED. Reports it and returns true if the state has
+ * applied the damaged entries, so that they can be trimmed. Otherwise the node must stop. */
+bool damage_report_log_read(struct core *core, const struct error *error);
+/* The damage of this kind is gone. Does nothing if there was none, or if the state is halted. */
 void damage_clear(struct core *core, enum damage_kind kind);
 
 /* NULL: no damage of this kind is known. */
@@ -61,5 +65,7 @@ const char *damage_repair_status(const struct core *core);
 
 /* Reads the records of earlier runs when the core is opened. */
 bool damage_load(struct core *core, struct error *error);
+/* Logs them when it starts, and reports `state_error` if the state could not be opened. */
+void damage_start(struct core *core, const struct error *state_error);
 
 #endif

@@ -192,6 +192,9 @@ static bool may_begin(const struct backups *backups, struct error *why)
         return error_set(why, "the state of this node is damaged; ask another node: %s",
                          damage->message);
     }
+    if (!core_has_usable_state(core)) {
+        return error_set(why, "the state of this node is being repaired: ask another node");
+    }
     if (disk_watch_is_low(core->disk_watch)) {
         return error_set(why, "the disk of this node is nearly full: ask another node");
     }
@@ -333,7 +336,7 @@ static bool take_next(struct backups *backups)
 {
     struct backup_wait *next = backups->wait;
     const struct core *core = backups->core;
-    if (core_is_working(core) && !fetching_is_staged(core->fetching) &&
+    if (core_is_working(core) && !core_is_halted(core) && !fetching_is_staged(core->fetching) &&
         start_work(backups, BACKUPS_TAKING, take, take_done, &next->error)) {
         return true;
     }

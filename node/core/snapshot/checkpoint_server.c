@@ -183,6 +183,7 @@ static void begin_reading(struct checkpoint_server *server, uint64_t peer_id,
     reading->offset = ask->checkpoint_ask.offset;
     reading->max_bytes = max_bytes;
     reading->ok = false;
+    reading->error = (struct error){0};
     buffer_clear(&reading->data);
     reading->is_busy = core_work_start(server->core, &reading->work, &ignored);
 }
@@ -239,7 +240,8 @@ void checkpoint_server_answer(struct checkpoint_server *server, uint64_t peer_id
 {
     uint32_t asked = ask->checkpoint_ask.max_bytes;
     size_t max_bytes = asked < LIMIT_CHECKPOINT_PART_BYTES ? asked : LIMIT_CHECKPOINT_PART_BYTES;
-    if (server->path == NULL || !hash128_equal(server->name, ask->checkpoint_ask.checkpoint)) {
+    if (server->path == NULL || !repair_may_offer_state(server->core) ||
+        !hash128_equal(server->name, ask->checkpoint_ask.checkpoint)) {
         send_part(server, peer_id, ask, 0, NULL);
         return;
     }

@@ -8,6 +8,7 @@
  */
 #include "fetching_internal.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -124,7 +125,7 @@ static void clean(struct pool_work *work)
     struct fetching *fetching = (struct fetching *)work;
     struct core *core = fetching->core;
     const struct file_system *files = core->config.files;
-    bool installed = fetching->old_state.ops != NULL;
+    bool installed = fetching->has_switched;
     close_state(&fetching->old_state);
     close_state(&fetching->state);
     fetching->ok = installed ? data_directory_remove_old(core->directory, &fetching->error)
@@ -147,6 +148,7 @@ static void clean_done(struct pool_work *work)
     free(fetching->old_checkpoint);
     fetching->old_checkpoint = NULL;
     fetching->is_left = false;
+    fetching->has_switched = false;
     fetching->phase = is_held(fetching) ? FETCHING_WAITING : FETCHING_IDLE;
     if (!fetching->ok) {
         core_fail(core, &fetching->error);
@@ -237,6 +239,7 @@ void fetching_offer(struct fetching *fetching, uint64_t peer_id,
     }
     fetching->next.peer_id = peer_id;
     fetching->next.checkpoint = checkpoint;
+    fetching->next.is_repair = false;
     core_snapshot_of(snapshot, &fetching->next.snapshot);
     switch (fetching->phase) {
     case FETCHING_IDLE:
@@ -255,6 +258,25 @@ void fetching_offer(struct fetching *fetching, uint64_t peer_id,
     case FETCHING_CLEANING:
         break; /* when the work is done */
     }
+}
+
+bool fetching_is_idle(const struct fetching *fetching)
+{
+    return fetching->phase == FETCHING_IDLE && fetching->next.peer_id == 0;
+}
+
+void fetching_repair(struct fetching *fetching, uint64_t peer_id, const struct replica_copy *copy,
+                     struct hash128 checkpoint)
+{
+    assert(fetching_is_idle(fetching));
+    fetching->next = (struct offer){
+        .peer_id = peer_id,
+        .snapshot = {.index = copy->index},
+        .checkpoint = checkpoint,
+        .is_repair = true,
+        .copy = *copy,
+    };
+    begin(fetching);
 }
 
 /* A piece of work has ended: may the fetch that it is part of go on? */
@@ -533,11 +555,12 @@ static void remove_staged(struct fetching *fetching)
     }
 }
 
-/* The log has come to it by itself, after all. */
+/* The log has come to it by itself, after all; or there is nothing left to repair. */
 static bool is_overtaken(struct fetching *fetching)
 {
     struct core *core = fetching->core;
-    if (core_applied_index(core) < fetching->offer.snapshot.index) {
+    if (fetching->offer.is_repair ? damage_find(core, DAMAGE_STATE) != NULL
+                                  : core_applied_index(core) < fetching->offer.snapshot.index) {
         return false;
     }
     fetching_forget(fetching);

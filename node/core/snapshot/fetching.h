@@ -39,6 +39,12 @@ void fetching_free(struct fetching *fetching); /* NULL is allowed */
 /* The leader's offer (struct replica_env, fetch_snapshot): in place of any other. */
 void fetching_offer(struct fetching *fetching, uint64_t peer_id,
                     const struct replica_snapshot *snapshot, struct hash128 checkpoint);
+/* Is nothing being fetched, installed or removed? */
+bool fetching_is_idle(const struct fetching *fetching);
+/* Fetches a copy that is to replace the damaged state and nothing else (repair.h); requires
+ * fetching_is_idle. An offer of the leader takes its place. */
+void fetching_repair(struct fetching *fetching, uint64_t peer_id, const struct replica_copy *copy,
+                     struct hash128 checkpoint);
 /* A part (PEER_CHECKPOINT_PART) has come. Its bytes stay the message's. */
 void fetching_part(struct fetching *fetching, uint64_t peer_id, const struct peer_message *part);
 /* What is staged becomes the state (struct replica_env, install_snapshot). */

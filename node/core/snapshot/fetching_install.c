@@ -4,9 +4,12 @@
  * Happy path: nothing reads the state that goes any more; the replica still wants the new one, and
  * has it installed (fetching_install); the manifest names it and the log is cut, in the pool; the
  * core goes over to it; the old one is removed. Any failure of our own disk ends the process.
+ *
+ * A repair takes the same steps, but leaves the log and the snapshot as they are.
  */
 #include <assert.h>
 
+#include "base/planted.h"
 #include "core/core.h"
 #include "fetching_internal.h"
 #include "snapshots.h"
@@ -19,6 +22,32 @@ static void make_switch(struct pool_work *work)
     fetching->ok =
         data_directory_install(core->directory, snapshot, &fetching->lineage, &fetching->error) &&
         log_store_reset(core->log, snapshot->index, &fetching->error);
+}
+
+static void make_repair_switch(struct pool_work *work)
+{
+    struct fetching *fetching = (struct fetching *)work;
+    const struct core *core = fetching->core;
+    fetching->ok =
+        data_directory_replace_state(core->directory, &fetching->lineage, &fetching->error) &&
+        (!PLANTED(REPAIR_RESETS_LOG) ||
+         log_store_reset(core->log, fetching->offer.copy.index, &fetching->error));
+}
+
+/* The replica goes on from the new state. */
+static bool resume(struct fetching *fetching, struct error *error)
+{
+    struct core *core = fetching->core;
+    if (!fetching->offer.is_repair) {
+        registrations_free(&core->logged); /* the log that they stood in is gone */
+        return replica_snapshot_installed(core->replica, core_now_ms(core), error);
+    }
+    core_fail_waiting(core);
+    if (core_leads(core)) {
+        /* The copy may hold the barrier, and the ledger clock waits for an entry of this term. */
+        proposer_want_tick(core->proposer);
+    }
+    return replica_resume(core->replica, &fetching->offer.copy, core_now_ms(core), error);
 }
 
 static void make_switch_done(struct pool_work *work)
@@ -43,7 +72,8 @@ static void make_switch_done(struct pool_work *work)
             .bytes = fetching->total_bytes,
             .took_ms = core_now_ms(core) - fetching->begun_ms,
         };
-        if (!replica_snapshot_installed(core->replica, core_now_ms(core), &error)) {
+        fetching->has_switched = true;
+        if (!resume(fetching, &error)) {
             core_fail(core, &error);
         }
         fetching_clean(fetching);
@@ -57,13 +87,46 @@ void fetching_install(struct fetching *fetching)
     fetching_run_step(fetching, FETCHING_INSTALLING, make_switch, make_switch_done);
 }
 
+static bool is_state_in_use(const struct core *core)
+{
+    return !snapshots_hold(core->snapshots) || backups_is_taking(core->backups) ||
+           core->is_auditing || core->view_read_count > 0;
+}
+
+static void try_repair(struct fetching *fetching)
+{
+    struct core *core = fetching->core;
+    struct error error;
+    enum replica_fit fit;
+    if (repair_postpones_switch(core) || is_state_in_use(core)) {
+        return;
+    }
+    /* Snapshots are held from here on, so a copy that fits now keeps fitting. */
+    if (!replica_check_copy(core->replica, &fetching->offer.copy, &fit, &error)) {
+        core_fail(core, &error);
+        return;
+    }
+    if (fit != REPLICA_COPY_FITS || damage_find(core, DAMAGE_STATE) == NULL) {
+        fetching_drop_staged(fetching);
+        return;
+    }
+    core_halt(core);
+    if (!applier_is_applying(&core->applier)) {
+        fetching_forget(fetching);
+        fetching_run_step(fetching, FETCHING_INSTALLING, make_repair_switch, make_switch_done);
+    }
+}
+
 void fetching_try_install(struct fetching *fetching)
 {
     struct core *core = fetching->core;
     struct error error;
     bool wanted;
-    if (!snapshots_hold(core->snapshots) || backups_is_taking(core->backups) || core->is_auditing ||
-        core->view_read_count > 0 || applier_is_busy(&core->applier)) {
+    if (fetching->offer.is_repair) {
+        try_repair(fetching);
+        return;
+    }
+    if (is_state_in_use(core) || applier_is_applying(&core->applier)) {
         return;
     }
     fetching_forget(fetching);

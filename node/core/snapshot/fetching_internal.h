@@ -25,6 +25,8 @@ struct offer {
     uint64_t peer_id; /* 0: none */
     struct snapshot snapshot;
     struct hash128 checkpoint;
+    bool is_repair; /* then `snapshot` has only the index, and `copy` says the rest */
+    struct replica_copy copy;
 };
 
 struct fetching {
@@ -66,7 +68,8 @@ struct fetching {
     uint64_t missing_bytes; /* which the disk has no room for */
     uint64_t bytes;         /* as the receiver counted when it was last here */
     uint64_t total_bytes;
-    struct state_store old_state;
+    bool has_switched;            /* the staged state has become the node's */
+    struct state_store old_state; /* ops NULL also if the old state could not be opened */
     char *old_checkpoint;
 };
 

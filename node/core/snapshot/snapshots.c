@@ -17,6 +17,7 @@
 #include "base/planted.h"
 #include "checkpoint_server.h"
 #include "core/core.h"
+#include "core/membership/incarnations.h"
 
 /* A follower that needs a checkpoint says so with each heartbeat: one that has not for so long does
  * not need it any more. */
@@ -46,6 +47,7 @@ struct snapshots {
     uint64_t applied_bytes; /* since the last snapshot of this life */
     uint64_t stored_index;  /* of the manifest's snapshot: what the log is trimmed by */
     int64_t taken_ms;
+    uint64_t must_trim_to; /* snapshots_must_trim */
 
     STAILQ_HEAD(snapshot_calls, snapshot_call) calls; /* in the order in which they came */
     size_t call_count;
@@ -54,6 +56,8 @@ struct snapshots {
     bool is_refused; /* its step, by the pool */
     bool ok;
     struct error error;
+    enum damage_source damage_source; /* if `take` fails with ERROR_DAMAGED */
+    struct buffer incarnations;
     char *old_path; /* a checkpoint to be removed first; NULL: none */
     char *path;
     bool is_kept; /* it will be offered: a list is made */
@@ -88,6 +92,7 @@ static void forget_work(struct snapshots *snapshots)
     free(snapshots->path);
     snapshots->old_path = NULL;
     snapshots->path = NULL;
+    buffer_free(&snapshots->incarnations);
     checkpoint_list_free(&snapshots->list);
     snapshots->phase = SNAPSHOTS_IDLE;
 }
@@ -135,7 +140,7 @@ static void run_step(struct snapshots *snapshots, enum snapshots_phase phase,
 {
     snapshots->phase = phase;
     snapshots->ok = false;
-    snapshots->error.text[0] = '\0';
+    snapshots->error = (struct error){0};
     snapshots->work = (struct pool_work){run, done};
     start_step(snapshots);
 }
@@ -191,6 +196,7 @@ static void store(struct pool_work *work)
     /* The state's directory was made in this life, perhaps: from here on it must not get lost. */
     snapshots->ok =
         files->sync_directory(files->context, core->config.data, &snapshots->error) &&
+        incarnations_store(core, buffer_bytes(&snapshots->incarnations), &snapshots->error) &&
         data_directory_store_snapshot(core->directory, &snapshots->snapshot, &snapshots->error);
 }
 
@@ -233,12 +239,32 @@ static void take(struct pool_work *work)
     }
 }
 
+/* A `take` that failed may not have made the directory, and removing a missing one is an error. */
+static void remove_taken(struct pool_work *work)
+{
+    struct snapshots *snapshots = (struct snapshots *)work;
+    const struct file_system *files = snapshots->core->config.files;
+    snapshots->ok = files->make_directory(files->context, snapshots->path, &snapshots->error) &&
+                    remove_tree(snapshots, snapshots->path, &snapshots->error);
+}
+
+/* The state is damaged: what `take` has left is neither stored nor offered. */
+static void discard(struct snapshots *snapshots)
+{
+    snapshots->is_kept = false;
+    run_step(snapshots, SNAPSHOTS_REMOVING, remove_taken, trim_done);
+}
+
 /* The state may hold an entry that was on its way there, and is not told to be applied yet: then
  * the next upkeep goes on. */
 static void go_on_when_told(struct snapshots *snapshots)
 {
     struct core *core = snapshots->core;
     snapshots->phase = SNAPSHOTS_TAKEN;
+    if (core_is_halted(core)) {
+        discard(snapshots);
+        return;
+    }
     if (snapshots->index > core_applied_index(core)) {
         return;
     }
@@ -255,6 +281,7 @@ static void go_on_when_told(struct snapshots *snapshots)
         forget_work(snapshots);
     } else {
         core_snapshot_of(&snapshots->point, &snapshots->snapshot);
+        incarnations_encode(core, &snapshots->incarnations);
         run_step(snapshots, SNAPSHOTS_STORING, store, store_done);
     }
 }
@@ -263,7 +290,10 @@ static void take_done(struct pool_work *work)
 {
     struct snapshots *snapshots = (struct snapshots *)work;
     struct core *core = snapshots->core;
-    if (goes_on(snapshots)) {
+    if (!snapshots->ok && snapshots->error.kind == ERROR_DAMAGED && core_is_working(core)) {
+        damage_or_fail(core, snapshots->damage_source, &snapshots->error);
+        discard(snapshots);
+    } else if (goes_on(snapshots)) {
         go_on_when_told(snapshots);
     } else {
         forget_work(snapshots);
@@ -291,8 +321,9 @@ static void remove_checkpoint_done(struct pool_work *work)
 static bool is_fetched(const struct snapshots *snapshots)
 {
     const struct checkpoint_server *server = &snapshots->server;
-    return server->path != NULL && core_now_ms(snapshots->core) - server->asked_ms <
-                                       snapshots->core->config.checkpoint_kept_ms;
+    return server->path != NULL && repair_may_offer_state(snapshots->core) &&
+           core_now_ms(snapshots->core) - server->asked_ms <
+               snapshots->core->config.checkpoint_kept_ms;
 }
 
 /* The log may not be held back any longer. */
@@ -312,12 +343,19 @@ static bool is_due(const struct snapshots *snapshots)
     if (is_fetched(snapshots) && !is_outgrown(core)) {
         return false;
     }
+    if (snapshots->must_trim_to != 0 && core_applied_index(core) > snapshots->must_trim_to) {
+        return true;
+    }
     uint64_t entries = core_applied_index(core) - snapshots->stored_index;
     /* A log that is trimmed makes room, once there is more than what stays in any case. */
     if (disk_watch_is_low(core->disk_watch) &&
         entries >
             2 * (uint64_t)replica_limits_complete(&core->config.replica_limits).trailing_entries) {
         return true;
+    }
+    /* A snapshot would make the copy that repairs the state too old. */
+    if (damage_find(core, DAMAGE_STATE) != NULL && !is_outgrown(core)) {
+        return false;
     }
     return snapshots->applied_bytes >= core->config.snapshot_log_bytes ||
            entries >= core->config.snapshot_log_entries;
@@ -327,7 +365,7 @@ static bool is_due(const struct snapshots *snapshots)
 static bool is_wanted(struct snapshots *snapshots)
 {
     const struct core *core = snapshots->core;
-    if (core_now_ms(core) - snapshots->wanted_ms >= WANTED_MS) {
+    if (core_now_ms(core) - snapshots->wanted_ms >= WANTED_MS || !repair_may_offer_state(core)) {
         snapshots->is_wanted = false;
     }
     return snapshots->is_wanted && (replica_can_snapshot(core->replica) ||
@@ -395,6 +433,9 @@ bool snapshots_call(struct snapshots *snapshots, struct snapshot_call *call, str
     if (!core_is_working(core) || snapshots->is_abandoned) {
         return error_set(why, "this node is stopping");
     }
+    if (!core_has_usable_state(core)) {
+        return error_set(why, "the state of this node is being repaired; try again afterwards");
+    }
     if (snapshots->call_count == LIMIT_SNAPSHOT_CALLS) {
         return error_set(why, "%d calls wait for a snapshot of this node already",
                          LIMIT_SNAPSHOT_CALLS);
@@ -439,6 +480,7 @@ static void begin(struct snapshots *snapshots, bool is_kept)
     snapshots->old_path = checkpoint_server_withdraw(&snapshots->server);
     snapshots->path = data_directory_checkpoint_path(core->directory, core_applied_index(core));
     snapshots->is_kept = is_kept;
+    snapshots->damage_source = DAMAGE_BY_USE;
     snapshots->bytes_before = snapshots->applied_bytes;
     run_step(snapshots, SNAPSHOTS_TAKING, take, take_done);
 }
@@ -455,8 +497,9 @@ void snapshots_upkeep(struct snapshots *snapshots)
     if (snapshots->phase != SNAPSHOTS_IDLE || snapshots->is_held) {
         return;
     }
-    bool wanted = is_wanted(snapshots);
-    bool due = is_due(snapshots) || is_called_for(snapshots);
+    bool has_state = !core_is_halted(snapshots->core);
+    bool wanted = has_state && is_wanted(snapshots);
+    bool due = has_state && (is_due(snapshots) || is_called_for(snapshots));
     bool removal = server->path != NULL && !is_fetched(snapshots);
     /* What is offered goes first; what is being read of it is read to its end. */
     server->is_held = wanted || due || removal;
@@ -476,11 +519,28 @@ void snapshots_upkeep(struct snapshots *snapshots)
 
 bool snapshots_describe(struct snapshots *snapshots, uint64_t index, struct hash128 *checkpoint)
 {
+    if (!repair_may_offer_state(snapshots->core)) {
+        repair_note_refused_snapshot(snapshots->core);
+        return false;
+    }
+    assert(snapshots->server.path == NULL || snapshots->server.index == index);
+    return snapshots_describe_since(snapshots, index, checkpoint);
+}
+
+void snapshots_must_trim(struct snapshots *snapshots, uint64_t up_to)
+{
+    snapshots->must_trim_to = up_to;
+    replica_discard_entries(snapshots->core->replica, up_to);
+}
+
+bool snapshots_describe_since(struct snapshots *snapshots, uint64_t least_index,
+                              struct hash128 *checkpoint)
+{
     struct checkpoint_server *server = &snapshots->server;
     uint64_t now = core_now_ms(snapshots->core);
-    if (server->path != NULL) {
+    if (server->path != NULL && server->index >= least_index) {
         /* What is offered is the last snapshot's: it is withdrawn before the next one is begun. */
-        assert(server->index == index);
+        assert(server->index == last_snapshot(snapshots));
         server->asked_ms = now;
         *checkpoint = server->name;
         return true;

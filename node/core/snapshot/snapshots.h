@@ -16,7 +16,8 @@
  * An operator may ask for one (struct snapshot_call): it is taken at once, unless a checkpoint is
  * being fetched.
  *
- * Threads: the loop's. Errors: a failed disk ends the process (core_fail). A crash at any point
+ * Threads: the loop's. Errors: a failed disk ends the process (core_fail); a damaged state is
+ * reported (damage.h), and never offered. A crash at any point
  * leaves the manifest's old snapshot or its new one, and a log that follows it.
  */
 #ifndef NODE_CORE_SNAPSHOTS_H
@@ -62,6 +63,12 @@ int64_t snapshots_taken_ms(const struct snapshots *snapshots);
 /* A follower needs the snapshot at this index (struct replica_env). False: there is no checkpoint
  * of it; one is made. */
 bool snapshots_describe(struct snapshots *snapshots, uint64_t index, struct hash128 *checkpoint);
+/* A damaged peer needs a checkpoint of the last snapshot, which must be at `least_index` or later.
+ * False: there is none yet; one is made. */
+bool snapshots_describe_since(struct snapshots *snapshots, uint64_t least_index,
+                              struct hash128 *checkpoint);
+/* A snapshot is due as soon as it can trim the log up to this entry; 0: no such need. */
+void snapshots_must_trim(struct snapshots *snapshots, uint64_t up_to);
 /* A question for a part of a checkpoint. */
 void snapshots_answer(struct snapshots *snapshots, uint64_t peer_id,
                       const struct peer_message *ask);

@@ -70,7 +70,8 @@ struct replica_env {
 
     /* Reads entries that are durable: up to max_count and max_bytes, at least one, starting at
      * first_index, for a follower that is behind the tail kept in memory. Gives references. Returns
-     * how many; 0 and an error: the process stops. */
+     * how many; 0 and an error: the process stops. One exception: ERROR_DAMAGED while sending means
+     * that the owner will trim these entries, and the follower gets a snapshot then. */
     size_t (*read_log)(void *context, uint64_t first_index, size_t max_count, size_t max_bytes,
                        struct entry **entries, struct error *error);
 
@@ -180,6 +181,9 @@ uint64_t replica_cluster_id(struct bytes bootstrap);
 bool replica_address_in(struct bytes configuration, uint64_t id,
                         char address[LIMIT_ADDRESS_BYTES + 1]);
 
+/* How many members the bytes of a configuration list; 0 if they cannot be decoded. */
+size_t replica_count_members(struct bytes configuration);
+
 struct replica *replica_open(const struct replica_config *config, const struct replica_env *env,
                              struct error *error);
 /* Feeds START (and, for a lone voter, term + 1 before it: rule 11). */
@@ -252,6 +256,44 @@ void replica_snapshot_forget(struct replica *replica);
  * log, which is empty. */
 bool replica_snapshot_installed(struct replica *replica, uint64_t now_ms, struct error *error);
 
+/* ---- a damaged state (halt.c) ---- */
+
+/* A halted replica campaigns only after so many election timeouts without a leader. */
+#define REPLICA_HALTED_ELECTION_TIMEOUTS 5
+
+/* The owner cannot apply entries until replica_resume or a snapshot install. The replica goes on
+ * writing and acknowledging entries. As leader it submits nothing but its barrier. Without
+ * `may_vote` it neither votes nor campaigns. May be called before replica_start and from a callback
+ * of the env. */
+void replica_halt(struct replica *replica, bool may_vote);
+
+/* Another member's state, offered in place of a damaged one. */
+struct replica_copy {
+    uint64_t index;       /* the last entry that it has applied */
+    uint64_t term;        /* of that entry */
+    uint64_t sender_term; /* the member's current term when it made the offer */
+};
+enum replica_fit {
+    REPLICA_COPY_FITS,
+    REPLICA_COPY_IS_AHEAD, /* it may fit when the log has caught up */
+    REPLICA_COPY_UNUSABLE, /* it is older than the snapshot, or the log has another term there */
+};
+/* Can the log carry on from this copy? A copy that fits keeps fitting until the next snapshot.
+ * Returns false if the log cannot be read. */
+bool replica_check_copy(struct replica *replica, const struct replica_copy *copy,
+                        enum replica_fit *fit, struct error *error);
+/* The halted owner has replaced its state by a copy that fits: applying resumes after copy->index,
+ * which may be before what was applied. Log, term, vote and members do not change. */
+bool replica_resume(struct replica *replica, const struct replica_copy *copy, uint64_t now_ms,
+                    struct error *error);
+/* As replica_transfer_leadership, for a leader that may never apply its log: it waits only until
+ * the other voter's log matches. The outcome of unapplied proposals is then unknown. */
+bool replica_abdicate(struct replica *replica, uint64_t to, uint64_t now_ms, bool *accepted,
+                      struct error *why, struct error *error);
+/* Snapshots beyond this index keep no trailing entries up to it, because they are damaged on disk.
+ * 0: none are. */
+void replica_discard_entries(struct replica *replica, uint64_t up_to);
+
 /* ---- members ---- */
 
 /* A change of members: one server, one at a time. */
@@ -289,6 +331,7 @@ struct replica_status {
     uint64_t last_index;
     uint64_t durable_index;
     uint64_t snapshot_index;   /* of the last snapshot, or of what a start found applied; 0: none */
+    uint64_t snapshot_term;    /* of the entry there */
     uint64_t first_index;      /* where the log begins */
     bool installing;           /* a snapshot from another node */
     uint64_t transferring_to;  /* leader that hands over; 0: it does not */

@@ -113,6 +113,37 @@
       "a disk that was low once is held for low")                                                  \
     X(LOW_DISK_GOES_ROUND, "low-disk-goes-round", "disk reserve",                                  \
       "a leader whose disk is low hands over whenever it leads")                                   \
+    /* ---- repair ---- */                                                                         \
+    X(SCAN_HALTS, "scan-halts", "repair",                                                          \
+      "a node stops applying for damage that only a scan has found")                               \
+    X(HALTED_APPLIES, "halted-applies", "repair",                                                  \
+      "a node goes on applying after a read of its state has failed")                              \
+    X(HALTED_IS_SILENT, "halted-is-silent", "repair", "a node that cannot apply does not vote")    \
+    X(HALTED_CAMPAIGNS_EARLY, "halted-campaigns-early", "repair",                                  \
+      "a node that cannot apply campaigns as early as the others")                                 \
+    X(HALTED_NEVER_CAMPAIGNS, "halted-never-campaigns", "repair",                                  \
+      "a node that cannot apply never campaigns")                                                  \
+    X(HALTED_TAKES_COMMANDS, "halted-takes-commands", "repair",                                    \
+      "a leader that cannot apply takes commands")                                                 \
+    X(HALTED_LEADS_ON, "halted-leads-on", "repair",                                                \
+      "a leader that cannot apply keeps the leadership")                                           \
+    X(REPAIR_RESETS_LOG, "repair-resets-log", "repair",                                            \
+      "a repair resets the log, as a snapshot install does")                                       \
+    X(REPAIR_TOO_OLD, "repair-too-old", "repair",                                                  \
+      "a copy from before the node's own snapshot is accepted")                                    \
+    X(REPAIR_AHEAD_OF_LOG, "repair-ahead-of-log", "repair",                                        \
+      "a copy is accepted although the log does not hold its entry")                               \
+    X(REPAIR_SERVES_EARLY, "repair-serves-early", "repair",                                        \
+      "a repaired node answers reads before it has caught up with its old state")                  \
+    X(DAMAGED_STATE_OFFERED, "damaged-state-offered", "repair",                                    \
+      "a node offers a state that it knows to be damaged")                                         \
+    X(DAMAGE_FORGOTTEN, "damage-forgotten", "repair", "damage is not remembered across a restart") \
+    X(INCARNATIONS_NOT_READ, "incarnations-not-read", "repair",                                    \
+      "a node without a state ignores its copy of the incarnations")                               \
+    X(VOTES_WITHOUT_INCARNATIONS, "votes-without-incarnations", "repair",                          \
+      "a node votes although it has neither copy of the incarnations")                             \
+    X(SEGMENT_TRIMMED_EARLY, "segment-trimmed-early", "repair",                                    \
+      "a damaged log segment is removed before a snapshot covers it")                              \
     /* ---- answers ---- */                                                                        \
     X(STALE_READ, "stale-read", "linearizable reads",                                              \
       "a read is answered at once, from whatever has been applied here")                           \

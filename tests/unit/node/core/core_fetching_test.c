@@ -158,7 +158,7 @@ static void progress_is_told(void **state)
 }
 
 /* The leader's own disk has changed a file since it was listed. Its state shares those bytes: it
- * reports the damage, and another leader's state is fetched. */
+ * repairs itself from the third node, and only a sound state is installed. */
 static void who_serves_notices_its_own_damage(void **state)
 {
     (void)state;
@@ -173,10 +173,11 @@ static void who_serves_notices_its_own_damage(void **state)
     free(directory);
     sim_disk_flip(leader->disk, path, 100, 1);
     WORLD_UNTIL(world, 5000, damage_find(&leader->core, DAMAGE_STATE) != NULL);
-    assert_true(world_node_warned(leader, "records.000001 is damaged"));
-    assert_false(leader->is_stopped);
+    assert_non_null(
+        strstr(damage_find(&leader->core, DAMAGE_STATE)->message, "records.000001 is damaged"));
     assert_int_equal(data_directory_generation(world->nodes[3].core.directory), 1);
-    world_crash(world, leader->id, SIM_LOSE_ALL);
+    WORLD_UNTIL(world, 20000, damage_find(&leader->core, DAMAGE_STATE) == NULL);
+    assert_false(leader->is_stopped);
     WORLD_UNTIL(world, 20000, world_leader(world) != 0 && world_has_caught_up(world, 3));
     WORLD_UNTIL(world, 1000, world_is_tidy(world, 3));
     world_free(world);

@@ -1,0 +1,71 @@
+/*
+ * incarnations.c - the note holds the applied index u64, then a node id u64 and an incarnation u64
+ * for each registration.
+ */
+#include "incarnations.h"
+
+#include "base/codec.h"
+#include "base/planted.h"
+
+#define NOTE_NAME "incarnations"
+
+void incarnations_encode(const struct core *core, struct buffer *out)
+{
+    const struct applier *applier = &core->applier;
+    buffer_clear(out);
+    write_u64(out, core_applied_index(core));
+    for (size_t i = 0; i < applier->node_count; i++) {
+        write_u64(out, applier->nodes[i].id);
+        write_u64(out, applier->nodes[i].incarnation);
+    }
+}
+
+bool incarnations_store(const struct core *core, struct bytes encoded, struct error *error)
+{
+    return data_directory_store_note(core->directory, NOTE_NAME, encoded, error);
+}
+
+bool incarnations_store_current(const struct core *core, struct error *error)
+{
+    struct buffer encoded = {0};
+    incarnations_encode(core, &encoded);
+    bool stored = incarnations_store(core, buffer_bytes(&encoded), error);
+    buffer_free(&encoded);
+    return stored;
+}
+
+/* Returns the index up to which the copy is complete. Even an outdated copy is better than none. */
+static uint64_t decode(struct core *core, struct bytes note)
+{
+    struct reader in = reader_of(note);
+    uint64_t index = read_u64(&in);
+    while (core_is_halted(core) && reader_left(&in) > 0 && !PLANTED(INCARNATIONS_NOT_READ)) {
+        uint64_t id = read_u64(&in);
+        applier_add_node(&core->applier, id, read_u64(&in));
+    }
+    return in.failed ? 0 : index;
+}
+
+bool incarnations_start(struct core *core, uint64_t snapshot_index, bool *is_complete,
+                        struct error *error)
+{
+    struct buffer note = {0};
+    bool found = false;
+    if (snapshot_index > 0 &&
+        !data_directory_load_note(core->directory, NOTE_NAME, &note, &found, error)) {
+        return false;
+    }
+    *is_complete = (found ? decode(core, buffer_bytes(&note)) : 0) >= snapshot_index;
+    buffer_free(&note);
+    if (*is_complete) {
+        return true;
+    }
+    if (core_is_halted(core)) {
+        core->env.warn(core->env.context, "repair",
+                       "neither the state nor the file 'incarnations' can tell which members are "
+                       "registered: this node does not vote or campaign until it is repaired");
+        return true;
+    }
+    *is_complete = true;
+    return incarnations_store_current(core, error);
+}

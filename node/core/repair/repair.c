@@ -1,0 +1,260 @@
+/*
+ * repair.c - finds a member whose state can replace this node's damaged one, and rewrites
+ * a damaged manifest slot.
+ *
+ * A checkpoint costs its maker a flush and a full read, so the members are asked one at a time. The
+ * node stays with a member that is preparing a checkpoint, or whose copy the log has not reached
+ * yet. It moves on after a refusal, after silence, and after a fetch that has failed.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "base/planted.h"
+#include "repair_internal.h"
+
+/* A member that leaves so many requests unanswered is skipped in this round. */
+#define MAX_UNANSWERED 3
+/* Between two requests to a member that answers. */
+#define POLL_MS 100
+
+bool repair_may_offer_state(const struct core *core)
+{
+    return damage_find(core, DAMAGE_STATE) == NULL ||
+           (PLANTED(DAMAGED_STATE_OFFERED) && !core_is_halted(core));
+}
+
+/* The log may begin after the snapshot, so a copy must have applied at least that much. */
+static uint64_t least_index(const struct core *core)
+{
+    struct replica_status status;
+    replica_status_get(core->replica, &status);
+    return status.snapshot_index > 0 && !PLANTED(REPAIR_TOO_OLD) ? status.snapshot_index : 1;
+}
+
+/* Logs the status when it changes. */
+static void set_status(struct core *core, const struct error *status)
+{
+    if (strcmp(core->damages.status.text, status->text) != 0) {
+        core->damages.status = *status;
+        core->env.warn(core->env.context, "repair", status->text);
+    }
+}
+
+/* ---- answers ---- */
+
+enum repair_answer repair_answer_of(const struct core *core, uint64_t peer_id)
+{
+    for (size_t i = 0; i < LIMIT_NODES; i++) {
+        if (core->repair.peers[i].id == peer_id) {
+            return core->repair.peers[i].answer;
+        }
+    }
+    return REPAIR_NO_ANSWER;
+}
+
+/* A member's answer is kept at its place in the current list of members. */
+static void note_answer(struct core *core, uint64_t peer_id, enum repair_answer answer)
+{
+    struct replica_member members[LIMIT_NODES];
+    size_t count = replica_members(core->replica, members, LIMIT_NODES);
+    for (size_t i = 0; i < LIMIT_NODES; i++) {
+        struct repair_peer *peer = &core->repair.peers[i];
+        if (i < count && members[i].id == peer_id) {
+            *peer = (struct repair_peer){peer_id, answer};
+        } else if (peer->id == peer_id) {
+            *peer = (struct repair_peer){0};
+        }
+    }
+}
+
+static const char *describe_answer(enum repair_answer answer)
+{
+    switch (answer) {
+    case REPAIR_DAMAGED:
+        return "is damaged too";
+    case REPAIR_BEHIND:
+        return "is behind";
+    case REPAIR_UNSUPPORTED:
+        return "runs a release without repair";
+    case REPAIR_OFFER:
+    case REPAIR_PREPARING:
+        return "has no matching copy";
+    case REPAIR_NO_ANSWER:
+        break;
+    }
+    return "does not answer";
+}
+
+static void report_no_source(struct core *core)
+{
+    struct replica_member members[LIMIT_NODES];
+    size_t count = replica_members(core->replica, members, LIMIT_NODES);
+    struct buffer reasons = {0};
+    struct error status;
+    for (size_t i = 0; i < count; i++) {
+        if (members[i].id != core->config.id) {
+            buffer_printf(&reasons, "%snode %" PRIu64 " %s", reasons.len > 0 ? ", " : "",
+                          members[i].id, describe_answer(repair_answer_of(core, members[i].id)));
+        }
+    }
+    if (reasons.len == 0) {
+        error_set(&status, "the state cannot be repaired, because this node is the only member. "
+                           "Nothing has been discarded. Restore a backup (holdfastd --restore)");
+    } else {
+        error_set(&status,
+                  "the state cannot be repaired yet: no sound member has applied entry %" PRIu64
+                  " (%.*s). Nothing has been discarded. Start or upgrade the other members and the "
+                  "repair continues; if none is sound, restore a backup (holdfastd --restore)",
+                  least_index(core), bytes_shown_len(buffer_bytes(&reasons), 240),
+                  (const char *)reasons.data);
+    }
+    buffer_free(&reasons);
+    set_status(core, &status);
+}
+
+/* Returns false if the offer is of no use. */
+static bool take_offer(struct core *core, uint64_t peer_id, const struct repair_reply *reply)
+{
+    struct error error;
+    struct error status;
+    enum replica_fit fit;
+    if (!replica_check_copy(core->replica, &reply->copy, &fit, &error)) {
+        core_fail(core, &error);
+        return false;
+    }
+    if (fit == REPLICA_COPY_UNUSABLE) {
+        return false;
+    }
+    core->repair.round_had_offer = true;
+    if (fit == REPLICA_COPY_IS_AHEAD) {
+        error_set(&status,
+                  "node %" PRIu64 " has a copy of the state at entry %" PRIu64
+                  "; waiting until this node's log is committed that far",
+                  peer_id, reply->copy.index);
+    } else {
+        error_set(&status,
+                  "replacing the damaged state by a copy at entry %" PRIu64 " from node %" PRIu64,
+                  reply->copy.index, peer_id);
+        core->repair.is_asking = false;
+        fetching_repair(core->fetching, peer_id, &reply->copy, reply->checkpoint);
+    }
+    set_status(core, &status);
+    return true;
+}
+
+void repair_take_reply(struct core *core, uint64_t peer_id, const struct repair_reply *reply)
+{
+    struct repair *repair = &core->repair;
+    if (!repair->is_asking || peer_id != repair->asked_id || !fetching_is_idle(core->fetching) ||
+        damage_find(core, DAMAGE_STATE) == NULL) {
+        return;
+    }
+    note_answer(core, peer_id, reply->answer);
+    repair->unanswered = 0;
+    repair->next_ask_ms = core_now_ms(core) + POLL_MS;
+    bool is_useful = reply->answer == REPAIR_PREPARING ||
+                     (reply->answer == REPAIR_OFFER && take_offer(core, peer_id, reply));
+    if (!is_useful) {
+        repair->is_asking = false;
+        repair->next_ask_ms = 0;
+    }
+}
+
+/* ---- requests ---- */
+
+/* The other member with the lowest id above `after`; 0: none. */
+static uint64_t next_member(const struct core *core, uint64_t after)
+{
+    struct replica_member members[LIMIT_NODES];
+    size_t count = replica_members(core->replica, members, LIMIT_NODES);
+    uint64_t next = 0;
+    for (size_t i = 0; i < count; i++) {
+        uint64_t id = members[i].id;
+        if (id != core->config.id && id > after && (next == 0 || id < next)) {
+            next = id;
+        }
+    }
+    return next;
+}
+
+static void ask(struct core *core)
+{
+    struct repair *repair = &core->repair;
+    if (repair->is_asking && repair->unanswered == MAX_UNANSWERED) {
+        note_answer(core, repair->asked_id, REPAIR_NO_ANSWER);
+        repair->is_asking = false;
+    }
+    if (!repair->is_asking) {
+        repair->asked_id = next_member(core, repair->asked_id);
+        repair->is_asking = repair->asked_id != 0;
+        repair->unanswered = 0;
+    }
+    repair->next_ask_ms = core_now_ms(core) + core->config.checkpoint_ask_ms;
+    if (repair->is_asking) {
+        repair->unanswered++;
+        repair_request_copy(core, repair->asked_id, least_index(core));
+        return;
+    }
+    if (!repair->round_had_offer) {
+        report_no_source(core);
+    }
+    repair->round_had_offer = false;
+}
+
+static void begin_repair(struct core *core)
+{
+    struct repair *repair = &core->repair;
+    repair->is_active = true;
+    repair->asked_id = 0;
+    repair->is_asking = false;
+    repair->round_had_offer = false;
+    repair->next_ask_ms = 0;
+    memset(repair->peers, 0, sizeof repair->peers);
+    error_set(&core->damages.status, "looking for a member with a sound state");
+}
+
+static void end_repair(struct core *core)
+{
+    core->repair.is_active = false;
+    core->repair.is_asking = false;
+    core->damages.status.text[0] = '\0';
+    core->env.warn(core->env.context, "repaired", "the state is sound again");
+}
+
+static void repair_manifest(struct core *core)
+{
+    const struct damage *damage = damage_find(core, DAMAGE_MANIFEST_SLOT);
+    struct error error;
+    if (damage == NULL) {
+        return;
+    }
+    if (!data_directory_repair_manifest(core->directory, damage->number, &error)) {
+        core_fail(core, &error);
+        return;
+    }
+    damage_clear(core, DAMAGE_MANIFEST_SLOT);
+    core->env.warn(core->env.context, "repaired", "the damaged manifest slot has been rewritten");
+}
+
+void repair_upkeep(struct core *core)
+{
+    struct repair *repair = &core->repair;
+    bool is_damaged = damage_find(core, DAMAGE_STATE) != NULL;
+    if (is_damaged && !repair->is_active) {
+        begin_repair(core);
+    } else if (!is_damaged && repair->is_active) {
+        end_repair(core);
+    }
+    if (!fetching_is_staged(core->fetching)) {
+        repair->staged_ms = 0;
+    }
+    if (is_damaged && fetching_is_idle(core->fetching) &&
+        core_now_ms(core) >= repair->next_ask_ms) {
+        ask(core);
+    }
+    if (is_damaged) {
+        repair_leader_upkeep(core);
+    }
+    repair_log_upkeep(core);
+    repair_manifest(core);
+}

@@ -1,0 +1,31 @@
+/*
+ * repair_internal.h - what the files of repair.h share.
+ */
+#ifndef NODE_CORE_REPAIR_INTERNAL_H
+#define NODE_CORE_REPAIR_INTERNAL_H
+
+#include "core/core.h"
+
+struct repair_reply {
+    enum repair_answer answer;
+    struct replica_copy copy; /* these two for REPAIR_OFFER only */
+    struct hash128 checkpoint;
+};
+
+/* repair.c */
+void repair_take_reply(struct core *core, uint64_t peer_id, const struct repair_reply *reply);
+/* The member's latest answer during this repair. */
+enum repair_answer repair_answer_of(const struct core *core, uint64_t peer_id);
+
+/* repair_protocol.c */
+void repair_request_copy(struct core *core, uint64_t peer_id, uint64_t least_index);
+/* Has the leader, which may be this node, append an empty entry. */
+void repair_request_entry(struct core *core);
+
+/* repair_leader.c */
+void repair_leader_upkeep(struct core *core);
+
+/* repair_log.c */
+void repair_log_upkeep(struct core *core);
+
+#endif

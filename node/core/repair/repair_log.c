@@ -1,0 +1,54 @@
+/*
+ * repair_log.c - removes a damaged log segment by taking a snapshot that covers it.
+ *
+ * Nothing is removed before the state has applied and flushed every entry of the segment. The
+ * segment that holds the last entry cannot be removed, so it is sealed, and on an idle cluster the
+ * leader is asked for empty entries.
+ */
+#include "base/planted.h"
+#include "repair_internal.h"
+
+/* The status of a state repair matters more, and takes precedence. */
+static void set_trimming(struct core *core, bool is_trimming)
+{
+    core->repair.is_trimming = is_trimming;
+    if (!core->repair.is_active) {
+        error_set(&core->damages.status, "%s",
+                  is_trimming ? "the damaged log segment is trimmed once the state has applied it "
+                                "and newer entries exist; do not restart this node until then"
+                              : "");
+    }
+}
+
+void repair_log_upkeep(struct core *core)
+{
+    struct repair *repair = &core->repair;
+    const struct damage *damage = damage_find(core, DAMAGE_LOG_SEGMENT);
+    uint64_t next_index = 0;
+    if (damage != NULL && !log_store_locate_segment(core->log, damage->number, &next_index)) {
+        damage_clear(core, DAMAGE_LOG_SEGMENT);
+        core->env.warn(core->env.context, "repaired", "the damaged log segment has been trimmed");
+        damage = NULL;
+    }
+    if (damage == NULL && !repair->is_trimming) {
+        return;
+    }
+    set_trimming(core, damage != NULL);
+    log_store_seal(core->log, damage != NULL ? damage->number : 0);
+    snapshots_must_trim(core->snapshots, damage != NULL ? next_index : 0);
+    struct error error;
+    if (PLANTED(SEGMENT_TRIMMED_EARLY) && damage != NULL &&
+        !log_store_trim(core->log, next_index, &error)) {
+        core_fail(core, &error);
+    }
+
+    struct replica_status status;
+    replica_status_get(core->replica, &status);
+    bool needs_entry = next_index == 0 || status.applied_index <= next_index ||
+                       status.applied_index == status.snapshot_index;
+    if (damage != NULL && needs_entry && status.applied_index == status.last_index &&
+        core_now_ms(core) >= repair->next_entry_request_ms) {
+        repair->next_entry_request_ms = core_now_ms(core) + core->config.checkpoint_ask_ms;
+        repair_request_entry(core);
+    }
+}

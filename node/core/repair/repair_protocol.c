@@ -1,0 +1,135 @@
+/*
+ * repair_protocol.c - the requests of a damaged node, and the answers of the other members.
+ *
+ * Peer protocol 3 closes a connection on an unknown message or field. So a request is a
+ * CheckpointAsk for a reserved name, which an earlier release answers with "gone".
+ *
+ *   name {low 1, high 0}  a copy of the state; `offset` is the least index it must have applied.
+ *                         The CheckpointPart holds: answer u8, then index, term, sender's term and
+ *                         the two halves of the checkpoint's name, u64 each
+ *   name {low 2, high 0}  an empty log entry, from the leader. There is no answer
+ */
+#include "base/codec.h"
+#include "repair_internal.h"
+
+static const struct hash128 copy_name = {.low = 1};
+static const struct hash128 entry_name = {.low = 2};
+
+static void request(struct core *core, uint64_t peer_id, struct hash128 name, uint64_t offset)
+{
+    const struct peer_message ask = {
+        .type = PEER_CHECKPOINT_ASK,
+        .checkpoint_ask = {.checkpoint = name,
+                           .offset = offset,
+                           .max_bytes = LIMIT_CHECKPOINT_PART_BYTES},
+    };
+    core->env.send_bulk(core->env.context, peer_id, &ask);
+}
+
+void repair_request_copy(struct core *core, uint64_t peer_id, uint64_t least_index)
+{
+    request(core, peer_id, copy_name, least_index);
+}
+
+static void append_entry(struct core *core)
+{
+    if (core_leads_by_latest(core)) {
+        proposer_want_tick(core->proposer);
+    }
+}
+
+void repair_request_entry(struct core *core)
+{
+    if (core_leads(core)) {
+        append_entry(core);
+    } else if (core->leader_id != 0) {
+        request(core, core->leader_id, entry_name, 0);
+    }
+}
+
+/* ---- the sound member ---- */
+
+static struct repair_reply make_reply(struct core *core, uint64_t least_index)
+{
+    struct repair_reply reply = {0};
+    if (!repair_may_offer_state(core)) {
+        reply.answer = REPAIR_DAMAGED;
+    } else if (core_applied_index(core) < least_index || core_applied_index(core) == 0) {
+        reply.answer = REPAIR_BEHIND;
+    } else if (fetching_is_staged(core->fetching) ||
+               !snapshots_describe_since(core->snapshots, least_index, &reply.checkpoint)) {
+        reply.answer = REPAIR_PREPARING;
+    } else {
+        struct replica_status status;
+        replica_status_get(core->replica, &status);
+        reply.answer = REPAIR_OFFER;
+        reply.copy = (struct replica_copy){status.snapshot_index, status.snapshot_term, core->term};
+    }
+    return reply;
+}
+
+static void answer(struct core *core, uint64_t peer_id, uint64_t least_index)
+{
+    const struct repair_reply reply = make_reply(core, least_index);
+    struct buffer data = {0};
+    write_u8(&data, (uint8_t)reply.answer);
+    write_u64(&data, reply.copy.index);
+    write_u64(&data, reply.copy.term);
+    write_u64(&data, reply.copy.sender_term);
+    write_u64(&data, reply.checkpoint.low);
+    write_u64(&data, reply.checkpoint.high);
+    struct peer_message part = {
+        .type = PEER_CHECKPOINT_PART,
+        .checkpoint_part = {.checkpoint = copy_name, .offset = least_index, .size = data.len},
+    };
+    part.checkpoint_part.data = entry_new_take(ENTRY_COMMAND, &data);
+    core->env.send_bulk(core->env.context, peer_id, &part);
+    peer_message_free(&part);
+}
+
+/* ---- receiving ---- */
+
+/* `data` is NULL for "gone". A later release may append fields. */
+static struct repair_reply decode_reply(const struct entry *data)
+{
+    const struct repair_reply unsupported = {.answer = REPAIR_UNSUPPORTED};
+    if (data == NULL) {
+        return unsupported;
+    }
+    struct repair_reply reply;
+    struct reader in = reader_of(data->data);
+    uint8_t code = read_u8(&in);
+    reply.copy.index = read_u64(&in);
+    reply.copy.term = read_u64(&in);
+    reply.copy.sender_term = read_u64(&in);
+    reply.checkpoint.low = read_u64(&in);
+    reply.checkpoint.high = read_u64(&in);
+    if (in.failed || code < REPAIR_OFFER || code > REPAIR_UNSUPPORTED) {
+        return unsupported;
+    }
+    reply.answer = code;
+    return reply;
+}
+
+bool repair_receive(struct core *core, uint64_t peer_id, const struct peer_message *message)
+{
+    bool is_request = message->type == PEER_CHECKPOINT_ASK;
+    struct hash128 name =
+        is_request ? message->checkpoint_ask.checkpoint : message->checkpoint_part.checkpoint;
+    if (hash128_equal(name, entry_name)) {
+        if (is_request) {
+            append_entry(core);
+        }
+        return true;
+    }
+    if (!hash128_equal(name, copy_name)) {
+        return false;
+    }
+    if (is_request) {
+        answer(core, peer_id, message->checkpoint_ask.offset);
+    } else {
+        const struct repair_reply reply = decode_reply(message->checkpoint_part.data);
+        repair_take_reply(core, peer_id, &reply);
+    }
+    return true;
+}

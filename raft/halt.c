@@ -1,0 +1,102 @@
+/*
+ * halt.c - a replica whose owner cannot apply entries because its state is damaged, and how it
+ * resumes on a copy of another member's state (docs/internals/repair.md).
+ *
+ * Log, term and vote are intact, so a halted replica still acknowledges entries and votes. It makes
+ * a useless leader, but its log may be the only one that can win an election. So it campaigns late
+ * rather than never, and its owner then transfers the leadership (replica_abdicate).
+ */
+#include <assert.h>
+
+#include "base/planted.h"
+#include "replica_internal.h"
+
+void replica_halt(struct replica *replica, bool may_vote)
+{
+    replica->is_halted = true;
+    replica->abstains = !may_vote || PLANTED(HALTED_IS_SILENT);
+    /* A transfer under way would wait in vain for its entries to be applied. */
+    replica->transfer.is_abdication = replica->transfer.to != 0;
+}
+
+void replica_end_halt(struct replica *replica)
+{
+    replica->is_halted = false;
+    replica->abstains = false;
+    entry_release(replica->applying); /* the entry that failed in the pool */
+    replica->applying = NULL;
+}
+
+bool replica_postpones_campaign(const struct replica *replica)
+{
+    if (!replica->is_halted || replica->state != REPLICA_FOLLOWER) {
+        return false;
+    }
+    if (replica->abstains || PLANTED(HALTED_NEVER_CAMPAIGNS)) {
+        return true;
+    }
+    uint64_t since_ms = replica->leader_heard_ms > replica->leaderless_ms ? replica->leader_heard_ms
+                                                                          : replica->leaderless_ms;
+    uint64_t patience_ms =
+        REPLICA_HALTED_ELECTION_TIMEOUTS * (uint64_t)replica->election_timeout_ms;
+    return replica->now_ms - since_ms < patience_ms && !PLANTED(HALTED_CAMPAIGNS_EARLY);
+}
+
+/* Normally the replica waits until it knows that the entry is committed. Replicas that abstain may
+ * keep the cluster from electing a leader who could tell them, so they take the sender's word. That
+ * is safe once our term has reached the sender's: no leader of that term or a later one replaces
+ * the entry, and we follow no earlier one. */
+static bool is_known_committed(const struct replica *replica, const struct replica_copy *copy)
+{
+    return copy->index <= replica->commit_index ||
+           (replica->abstains && copy->sender_term <= replica->term);
+}
+
+bool replica_check_copy(struct replica *replica, const struct replica_copy *copy,
+                        enum replica_fit *fit, struct error *error)
+{
+    assert(replica->started && !replica->in_turn);
+    if (copy->index == 0 || copy->index < replica->snapshot.index) {
+        *fit = PLANTED(REPAIR_TOO_OLD) ? REPLICA_COPY_FITS : REPLICA_COPY_UNUSABLE;
+        return true;
+    }
+    if (replica->install.under_way || copy->index > replica->durable_index ||
+        !is_known_committed(replica, copy)) {
+        *fit = PLANTED(REPAIR_AHEAD_OF_LOG) ? REPLICA_COPY_FITS : REPLICA_COPY_IS_AHEAD;
+        return true;
+    }
+    uint64_t term = replica->snapshot.term;
+    if (copy->index > replica->snapshot.index &&
+        !replica_term_of(replica, copy->index, &term, error)) {
+        return false;
+    }
+    *fit = term == copy->term ? REPLICA_COPY_FITS : REPLICA_COPY_UNUSABLE;
+    return true;
+}
+
+bool replica_resume(struct replica *replica, const struct replica_copy *copy, uint64_t now_ms,
+                    struct error *error)
+{
+    assert(replica->is_halted && !replica->install.under_way);
+    if (!replica_turn_begin(replica, now_ms, error)) {
+        return false;
+    }
+    replica_end_halt(replica);
+    replica->applied_index = copy->index;
+    replica->applied_term = copy->term;
+    if (copy->index > replica->commit_index) {
+        replica->commit_index = copy->index;
+    }
+    if (replica->state == REPLICA_LEADER) {
+        /* Like a new leader, it has nothing in flight and serves once its whole log is applied. */
+        replica->own_first_index = replica->last_index + 1;
+        replica->inflight_bytes = 0;
+        replica->barrier_index = replica->last_index;
+    }
+    return replica_turn_end(replica, true, error);
+}
+
+void replica_discard_entries(struct replica *replica, uint64_t up_to)
+{
+    replica->discarded_index = up_to;
+}
