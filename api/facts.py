@@ -1,4 +1,4 @@
-"""What others have written down of the API: tables of C headers (X-macros), and those of docs/verdicts.md, which a test runs against the ledger."""
+"""What others have written down of the API: tables of C headers (X-macros), and those of ledger/verdict_cases.md, which a test runs against the ledger."""
 
 import pathlib
 import re
@@ -49,7 +49,7 @@ def commands(header: pathlib.Path) -> dict[int, CommandRow]:
 
 
 def verdicts_by_command(page: pathlib.Path) -> dict[str, set[str]]:
-    """The verdicts that each section of docs/verdicts.md has in its table; the sections of commands are named as their methods."""
+    """The verdicts that each section of ledger/verdict_cases.md has in its table; the sections of commands are named as their methods."""
     found: dict[str, set[str]] = {}
     section = ""
     for line in page.read_text(encoding="utf-8").splitlines():

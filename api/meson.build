@@ -11,7 +11,7 @@ openapi = custom_target('openapi',
   input: descriptors,
   output: 'openapi.json',
   command: [find_program('/usr/bin/python3'), '-B', files('openapi.py'), meson.project_source_root(), meson.project_version(), '@INPUT@', '@OUTPUT@'],
-  depend_files: files('descriptors.py', 'examples.json', 'facts.py', 'schemas.py', '../support/base/include/base/verdicts.h', '../docs/verdicts.md',
+  depend_files: files('descriptors.py', 'examples.json', 'facts.py', 'schemas.py', '../support/base/include/base/verdicts.h', '../ledger/verdict_cases.md',
     '../ledger/include/ledger/command_table.h', '../rpc/include/rpc/status.h'))
 
 api_types = custom_target('api_types',

@@ -84,7 +84,7 @@ class Document:
         self.verdicts = facts.answers(root / "support/base/include/base/verdicts.h", "VERDICTS")
         api.words |= {f"holdfast.v1.Verdict.{verdict.name}": f"{verdict.words} ({verdict.http})" for verdict in self.verdicts}
         self.statuses = facts.answers(root / "rpc/include/rpc/status.h", "RPC_STATUSES")
-        self.cases = facts.verdicts_by_command(root / "docs/verdicts.md")
+        self.cases = facts.verdicts_by_command(root / "ledger/verdict_cases.md")
         commands = facts.commands(root / "ledger/include/ledger/command_table.h")
         members = {member.number: short(member.type_name) for member in api.messages["holdfast.v1.Command"].field}
         members[facts.BATCH] = "ExecuteRequest"
@@ -173,7 +173,7 @@ class Document:
         return by_http | failure
 
     def _verdicts(self, method: MethodDescriptorProto) -> list[facts.Answer]:
-        """Those that an answer to this method may have: a command's as docs/verdicts.md has them, a read's as its reply's comment names them."""
+        """Those that an answer to this method may have: a command's as ledger/verdict_cases.md has them, a read's as its reply's comment names them."""
         reply = method.output_type.removeprefix(".")
         if method.name in self.cases:
             names = self.cases[method.name] | self.cases["Every command"]

@@ -1,4 +1,4 @@
-# What each node serves at /: see docs/console.md. node/ carries the files in itself.
+# What each node serves at /: see docs/guides/console.md. node/ carries the files in itself.
 console_files = custom_target('console_files', output: 'console_files.c', command: embed,
   input: ['index.html', 'icon.svg', 'style.css', 'parts.css',
     'address.js', 'calls.js', 'change_dialog.js', 'commands.js', 'csv.js', 'dom.js', 'feed.js', 'feed_worker.js', 'fields.js', 'filter.js', 'graph.js', 'health.js', 'history.js', 'keys.js', 'leadership.js',

@@ -364,8 +364,9 @@ static struct rpc_server *open_server(struct gateway *gateway,
         .needs = json_needs,
         .host_names = options->host_names,
         .host_names_option = "--host-names",
-        .introduction = "this is a holdfast-gateway, whose calls are listed in docs/gateway.md; "
-                        "those of the ledger are answered by the cluster's nodes",
+        .introduction =
+            "this is a holdfast-gateway, whose calls are listed in docs/reference/gateway.md; "
+            "those of the ledger are answered by the cluster's nodes",
         .tls = gateway->tls,
         .tls_only = options->tls == GATEWAY_TLS_REQUIRE,
         .context = gateway,

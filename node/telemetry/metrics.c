@@ -1,6 +1,6 @@
 /*
- * metrics.c - the page, part by part. A metric has its line here and nowhere else; each is in the
- * manual's table (docs/reference/metrics.md), which a test holds against the page.
+ * metrics.c - the page, part by part. A metric has its line here and nowhere else; the manual's
+ * table (docs/reference/metrics.md) is generated from these names and help texts.
  */
 #include "metrics.h"
 

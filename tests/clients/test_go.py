@@ -82,7 +82,7 @@ class Program(harness.TestCase):
 
     def build(self, *sources):
         directory = WORK.new("program")
-        needs = re.findall(r"^    (require .*|replace .* => git\.example\.com/.*)$", README, re.MULTILINE)
+        needs = re.findall(r"^(require .*|replace .* => git\.example\.com/.*)$", README, re.MULTILINE)
         self.assertEqual(len(needs), 2, "the lines for go.mod in the README")
         (directory / "go.mod").write_text("\n".join(["module shop", "go 1.19", *needs, ""]))
         for name, text in sources:

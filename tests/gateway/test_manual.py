@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""docs/gateway.md has each method of the services in gateway/proto/, and no other one: below the heading of its service, in a row's first column."""
+"""docs/reference/gateway.md has each method of the services in gateway/proto/, and no other one: below the heading of its service, in a row's first column."""
 
 import pathlib
 import re
@@ -31,7 +31,7 @@ def rows(text):
 
 class Manual(unittest.TestCase):
     def test_each_method_has_its_place(self):
-        manual = rows((SOURCES / "docs" / "gateway.md").read_text())
+        manual = rows((SOURCES / "docs" / "reference" / "gateway.md").read_text())
         found = services()
         self.assertGreater(len(found), 0)
         for service, methods in found.items():

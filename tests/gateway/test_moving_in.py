@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""docs/moving-in.md, command by command, with the databases of shops: copied, compared, switched to a gateway, and back.
+"""docs/guides/migrating.md, command by command, with the databases of shops: copied, compared, switched to a gateway, and back.
 
 A database whose programs are not installed is skipped."""
 
@@ -10,7 +10,6 @@ import re
 import shutil
 import subprocess
 import tempfile
-import textwrap
 import unittest
 
 import gateways  # first: it finds grpcio and the stubs
@@ -22,14 +21,14 @@ import inventory_service_pb2_grpc
 import stock_service_pb2 as skus
 import stock_service_pb2_grpc
 
-PAGE = harness.SOURCES / "docs" / "moving-in.md"
+PAGE = harness.SOURCES / "docs" / "guides" / "migrating.md"
 PLACES = ["/usr/sbin", *map(str, sorted(pathlib.Path("/usr/lib/postgresql").glob("*/bin"), reverse=True))]
 
 
 def commands(heading):
     """The blocks of commands below a heading, in order."""
     section = PAGE.read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
-    return [textwrap.dedent(block) for block in re.findall(r"(?:^ {4}.*\n)+", section, re.MULTILINE)]
+    return re.findall(r"^```(?:sh|sql)\n(.*?)^```", section, re.MULTILINE | re.DOTALL)
 
 
 def find(program):
@@ -113,7 +112,7 @@ class MovingIn(harness.TestCase):
         self.assertEqual(self.stocks(), {"421": (8, 4), "422": (3, 0), "423": (7, 0)})
 
         # What the old tables say then is what the ledger says.
-        self.sh(commands("Back")[0])
+        self.sh(commands("Roll back")[0])
         self.sh(back)
         self.sh(out)
         self.assertEqual(self.told("stock"), {"lines": 3, "unchanged": 3})

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 """The example program of the client library (client/examples/order.c), both as it links against the shared and the static library, on a real
-cluster; and the code for Python in docs/api.md. What a reader of the manual does first must work as it stands there."""
+cluster; and the code for Python in docs/guides/grpc-and-http.md. What a reader of the manual does first must work as it stands there."""
 
 import contextlib
 import io
@@ -71,18 +71,18 @@ class Example(harness.TestCase):
 
 
 class FromPython(harness.TestCase):
-    """The code of docs/api.md, as it stands there but for the addresses."""
+    """The code of docs/guides/grpc-and-http.md, as it stands there but for the addresses."""
 
     def run_page(self, cluster):
-        blocks = re.findall(r"^```python\n(.*?)^```", (SOURCES / "docs" / "api.md").read_text(), re.DOTALL | re.MULTILINE)
-        self.assertEqual(len(blocks), 2)
+        blocks = re.findall(r"^```python\n(.*?)^```", (SOURCES / "docs" / "guides" / "grpc-and-http.md").read_text(), re.DOTALL | re.MULTILINE)
+        self.assertEqual(len(blocks), 1)
         for code in blocks:
             for number, node in enumerate(cluster.nodes):
                 code = code.replace(f'"127.0.0.1:{7070 + number}"', f'"{node.client_address}"')
             names, out = {}, io.StringIO()
             with contextlib.redirect_stdout(out):
                 exec(code, names)  # noqa: S102
-            self.assertEqual(out.getvalue(), "OK done\n")
+            self.assertEqual(out.getvalue(), "OK\n")
         return names
 
     def test_through_failures(self):

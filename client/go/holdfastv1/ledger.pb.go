@@ -22,7 +22,7 @@
 //    a command was first made, in UTC. REQUEST_EXPIRED refuses one that could not be told from a repetition any more: made more than 23 hours
 //    ago, or more than an hour ahead of the ledger's time, as a local time may be; `message` says which, and by how much. Without
 //    requested_at a repetition that late is done again.
-//  - docs/verdicts.md has each verdict with the case in which it is given, what it changes, and what the answer holds.
+//  - docs/reference/verdicts.md describes each verdict and lists the commands that return it.
 //  - Ids (SKU, order, request) are 1 to 255 bytes of UTF-8 without NUL, compared byte for byte. Warehouse 0 or absent means 1.
 //  - Quantities are 1 to 2^53-1.
 //  - Unknown fields are refused with INVALID_ARGUMENT, nested ones too: every replica must read the same command.

@@ -28,7 +28,7 @@
 
 enum column { COLUMN_SKU, COLUMN_COUNTED, COLUMN_COUNTED_AT, COLUMN_WAREHOUSE };
 
-/* The other names stand in docs/files.md, too. */
+/* The aliases are also listed in docs/reference/file-formats.md. */
 static const struct table_column columns[] = {
     [COLUMN_SKU] = {.name = "sku",
                     .also = (const char *const[]){"stock_code", "item", "article", NULL}},

@@ -7,7 +7,7 @@
 #include "import.h"
 #include "shop_columns.h"
 
-/* The other names stand in docs/files.md, too. */
+/* The aliases are also listed in docs/reference/file-formats.md. */
 static const struct table_column our_columns[] = {
     [HOLD_ORDER] = {.name = "order",
                     .also = COLUMN_NAMES("order_id", "order_number", "invoice", "invoice_no")},

@@ -27,7 +27,7 @@ enum column {
     COLUMN_HELD
 };
 
-/* The other names stand in docs/files.md, too. */
+/* The aliases are also listed in docs/reference/file-formats.md. */
 static const struct table_column stock_list_columns[] = {
     [COLUMN_SKU] = {.name = "sku", .also = COLUMN_NAMES("stock_code", "item", "article")},
     [COLUMN_ON_HAND] = {.name = "on_hand",

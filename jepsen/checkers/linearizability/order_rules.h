@@ -1,7 +1,7 @@
 /*
- * order_rules.h - the life of one order, written from the rules (docs/verdicts.md, ledger version
- * 2): what a command makes of it, and what that asks of and does to stocks. A naive model for
- * checkers; it shares nothing with ledger/ but the words.
+ * order_rules.h - the life of one order, written from the rules (ledger/verdict_cases.md, ledger
+ * version 2): what a command makes of it, and what that asks of and does to stocks. A naive model
+ * for checkers; it shares nothing with ledger/ but the words.
  *
  * A transfer that takes some time has such a life, too (transfer_rules.c): it is `shipped` while
  * something of it is on its way, and its lines have what that is.

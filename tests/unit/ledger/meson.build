@@ -44,4 +44,4 @@ test('ledger-verdicts',
   executable('test_ledger_verdicts', 'test_verdicts.c',
     link_with: ledger_fixture, include_directories: [test_support, ledger_private],
     dependencies: [in_memory_dep, ledger_dep, cmocka]),
-  args: files('../../../docs/verdicts.md'), suite: 'ledger', protocol: 'tap', env: ledger_test_env, timeout: 60)
+  args: files('../../../ledger/verdict_cases.md'), suite: 'ledger', protocol: 'tap', env: ledger_test_env, timeout: 60)

@@ -1,7 +1,7 @@
 /*
- * test_verdicts.c - docs/verdicts.md against the ledger. Each row whose last cell is an example is
- * run, and its verdict, its changes and what its answer holds must be as the row says; and what
- * random commands are answered must stand in some row.
+ * test_verdicts.c - ledger/verdict_cases.md against the ledger. Each row whose last cell is an
+ * example is run, and its verdict, its changes and what its answer holds must be as the row says;
+ * and what random commands are answered must stand in some row.
  */
 #include "fixture.h"
 
@@ -282,7 +282,7 @@ int main(int argc, char **argv)
         cmocka_unit_test(every_verdict_is_there),
     };
     if (argc != 2) {
-        fprintf(stderr, "usage: %s docs/verdicts.md\n", argv[0]);
+        fprintf(stderr, "usage: %s ledger/verdict_cases.md\n", argv[0]);
         return 2;
     }
     read_page(argv[1]);

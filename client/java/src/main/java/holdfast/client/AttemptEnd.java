@@ -3,7 +3,7 @@ package holdfast.client;
 import holdfast.client.HoldfastException.Reason;
 import io.grpc.Status;
 
-/** What one attempt tells about its call. The table of docs/client.md, "When it goes again". */
+/** What one attempt tells about its call. See docs/guides/clients.md, "Retries". */
 final class AttemptEnd {
     enum Kind {
         /** The ledger's reply is here. */

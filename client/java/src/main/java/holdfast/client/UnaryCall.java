@@ -7,7 +7,7 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.Future;
 
 /**
- * One call on its way to an answer: docs/client.md, "The way of a command".
+ * One call on its way to an answer: docs/guides/clients.md, "Retries".
  *
  * <p>The happy path: begin, attempt, attemptEnded. What can fail: an attempt, and then another one
  * follows after a pause, with the same request, at another node; time; the caller, who gives up; the
