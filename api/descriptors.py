@@ -21,7 +21,7 @@ class Api:
     words: dict[str, str] = field(default_factory=dict)  # of members, too: "holdfast.v1.Line.sku"
 
 
-def read(data: bytes) -> Api:
+def read(data: bytes, json_names: bool = True) -> Api:
     api = Api()
     for file in FileDescriptorSet.FromString(data).file:
         names = dict(_things(api, file))
@@ -36,7 +36,8 @@ def read(data: bytes) -> Api:
         for service in file.service:
             name = f"{file.package}.{service.name}"
             api.words[name] = "\n\n".join(filter(None, [api.words.get(name), *by_itself]))
-    _write_names_as_json(api)
+    if json_names:
+        _write_names_as_json(api)
     return api
 
 
