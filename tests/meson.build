@@ -65,6 +65,7 @@ subdir('endurance')
 # They look at sources, scripts and names, not at what a program does.
 if not sanitized
   subdir('link')
+  subdir('manual')
   subdir('tools')
 
   test('at-leisure', python,

@@ -1,0 +1,100 @@
+"""The project's Markdown pages: their code blocks, links and anchors.
+
+Every block of commands or code is run by test_samples.py, unless an HTML comment on the line above it says otherwise:
+
+    <!-- not run: REASON -->    it cannot be run in a test
+    <!-- run by: PATH -->       that test runs it
+    <!-- file: NAME -->         it is saved under this name for a later block, as is a block of data
+    <!-- setup: COMMANDS -->    it is run after these shell commands, which the reader does not see
+
+`<!-- all samples not run: REASON -->` and `<!-- all samples run by: PATH -->` apply to a whole page.
+"""
+
+import collections
+import dataclasses
+import os
+import pathlib
+import re
+import textwrap
+
+SOURCES = pathlib.Path(__file__).resolve().parents[2]
+RUNNABLE = {"sh", "console", "python"}
+DATA = {"clojure", "csv", "ini", "json", "text", "xml", "yaml"}
+FENCE = re.compile(r"^(?: *<!-- (.*?) -->\n)?( *)```(.*)\n((?:.*\n)*?)\2```$", re.MULTILINE)
+
+
+@dataclasses.dataclass(frozen=True)
+class Block:
+    line: int
+    language: str
+    text: str
+    mark: str  # "not run", "run by", "file", "setup" or ""
+    argument: str
+
+    @property
+    def is_run(self):
+        return self.language in RUNNABLE and self.mark in ("", "setup")
+
+
+def find_pages():
+    """All Markdown files of the sources, without build directories and installed packages."""
+    found = []
+    for directory, folders, files in os.walk(SOURCES):
+        folders[:] = [
+            name
+            for name in folders
+            if not name.startswith((".", "build"))
+            and name not in ("node_modules", "target", "dist")
+            and not os.path.exists(os.path.join(directory, name, "build.ninja"))
+        ]
+        found += [pathlib.Path(directory, name) for name in files if name.endswith(".md")]
+    return sorted(found)
+
+
+def blocks(text):
+    whole_page = re.search(r"^<!-- all samples (.*?) -->$", text, re.MULTILINE)
+    found = []
+    for match in FENCE.finditer(text):
+        mark, _, argument = (match[1] or (whole_page[1] if whole_page else "")).partition(": ")
+        line = text.count("\n", 0, match.start(3)) + 1
+        found.append(Block(line, match[3], textwrap.dedent(match[4]), mark, argument))
+    return found
+
+
+def block_problem(block):
+    """Why a block is neither run nor properly marked, or None."""
+    if block.mark not in ("", "not run", "run by", "file", "setup") or (block.mark and not block.argument):
+        return f"invalid mark {block.mark!r}; tests/manual/pages.py lists the marks"
+    if block.mark == "run by" and not (SOURCES / block.argument).is_file():
+        return f"{block.argument} does not exist"
+    if block.mark in ("", "setup") and block.language not in RUNNABLE | DATA:
+        return f"a block in the language {block.language!r} cannot be run; mark it as tests/manual/pages.py describes"
+    return None
+
+
+def anchors(text):
+    """The anchors that GitHub and GitLab make of the headings."""
+    seen = collections.Counter()
+    found = set()
+    for heading in re.findall(r"^#+ (.*)", FENCE.sub("", text), re.MULTILINE):
+        slug = re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-")
+        found.add(f"{slug}-{seen[slug]}" if seen[slug] else slug)
+        seen[slug] += 1
+    return found
+
+
+def links(page):
+    """The local links of a page, each as its text, the file that it names, and the anchor."""
+    prose = re.sub(r"`[^`\n]*`", "", FENCE.sub("", page.read_text()))
+    for link in re.findall(r"\]\(([^)\s]*)\)", prose):
+        if not re.match(r"[a-z]+:", link):
+            path, _, anchor = link.partition("#")
+            yield link, (page.parent / path).resolve() if path else page, anchor
+
+
+def broken_links(page):
+    return [
+        link
+        for link, target, anchor in links(page)
+        if not target.exists() or (anchor and (target.suffix != ".md" or anchor not in anchors(target.read_text())))
+    ]

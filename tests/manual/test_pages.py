@@ -1,0 +1,97 @@
+#!/usr/bin/python3
+"""Checks the links and code blocks of all Markdown files, and that the generated reference pages are up to date."""
+
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+import pages
+from pages import SOURCES
+
+BUILD = pathlib.Path(os.environ.get("HOLDFAST_BUILD", SOURCES / "build"))
+PAGES = pages.find_pages()
+
+
+class Links(unittest.TestCase):
+    maxDiff = None
+
+    def test_every_link_has_a_target(self):
+        self.assertIn(SOURCES / "docs/guides/checkout.md", PAGES)
+        broken = [f"{page.relative_to(SOURCES)}: {link}" for page in PAGES for link in pages.broken_links(page)]
+        self.assertEqual(broken, [])
+
+    def test_a_broken_link_is_found(self):
+        page = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
+        page.write_text(
+            "# A `b`, c\n```sh\n# comment\n```\n[1](#a-b-c) [2](page.md#comment) [3\n4](gone.md) `[5](x)`\n"
+        )
+        self.assertEqual(pages.broken_links(page), ["page.md#comment", "gone.md"])
+
+    def test_every_page_is_in_a_table_of_contents(self):
+        indexes = [page for page in PAGES if page.name == "README.md"]
+        listed = {target for index in indexes for _, target, _ in pages.links(index)}
+        self.assertEqual([page for page in PAGES if SOURCES / "docs" in page.parents and page not in listed], [])
+
+    def test_pages_named_in_the_sources_exist(self):
+        """Messages, man pages and comments refer to pages by their paths."""
+        folders = (
+            "api bench client cluster console docs/man gateway jepsen ledger node packaging proto raft rpc storage"
+        )
+        command = ["grep", "-rIoE", "--exclude-dir=node_modules", r"\bdocs/[a-z/-]+\.md", "dev", "support", "tools"]
+        found = subprocess.run([*command, *folders.split()], cwd=SOURCES, capture_output=True, text=True, check=True)
+        missing = [line for line in found.stdout.splitlines() if not (SOURCES / line.rpartition(":")[2]).exists()]
+        self.assertEqual(missing, [])
+
+    def test_the_readme_quotes_the_performance_page(self):
+        figures = re.findall(
+            r"performance\.md.* \| ([\d.,–]+ \S+) \|$", (SOURCES / "README.md").read_text(), re.MULTILINE
+        )
+        self.assertGreater(len(figures), 0)
+        measured = (SOURCES / "docs/internals/performance.md").read_text()
+        self.assertEqual([figure for figure in figures if figure.removesuffix(" orders/s") not in measured], [])
+
+
+class Blocks(unittest.TestCase):
+    maxDiff = None
+
+    def test_every_block_is_run_or_marked(self):
+        problems = []
+        for page in PAGES:
+            text = page.read_text()
+            blocks = pages.blocks(text)
+            self.assertEqual(
+                len(re.findall(r"^ *```", text, re.MULTILINE)), 2 * len(blocks), f"{page}: unpaired fences"
+            )
+            problems += [f"{page}:{block.line}: {why}" for block in blocks if (why := pages.block_problem(block))]
+            if re.search(r"^\S.*\n\n {4,}\S", pages.FENCE.sub("", text), re.MULTILINE):
+                problems.append(f"{page}: an indented code block; use a fenced one")
+        self.assertEqual(problems, [])
+
+
+class Reference(unittest.TestCase):
+    def check(self, *arguments):
+        command = [sys.executable, SOURCES / "tools/generate_reference.py", "--check", "--build", BUILD, *arguments]
+        return subprocess.run(command, capture_output=True, text=True, check=False)
+
+    def test_it_is_up_to_date(self):
+        done = self.check()
+        self.assertEqual(done.returncode, 0, f"\n{done.stdout}{done.stderr}")
+
+    def test_a_stale_page_is_reported(self):
+        copy = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "reference"
+        page = shutil.copytree(SOURCES / "docs/reference", copy) / "limits.md"
+        stale = page.read_text().replace("| 255 bytes |", "| 256 bytes |")
+        page.write_text(stale)
+        done = self.check("--pages", copy)
+        self.assertEqual(done.returncode, 1)
+        self.assertRegex(done.stderr, r"out of date: .*limits\.md.* Run tools/generate_reference\.py")
+        self.assertEqual(page.read_text(), stale)
+
+
+if __name__ == "__main__":
+    unittest.main()
