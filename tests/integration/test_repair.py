@@ -5,16 +5,21 @@ Real processes and real flipped bytes. No test here asks for a scan: each node m
 read. tests/unit/node/core/core_repair_test.c and the simulator cover the rules one by one.
 """
 
+import hashlib
+import secrets
 import shutil
+import urllib.request
 
 import harness  # first: it finds grpcio and the stubs
 
 # isort: split
 import grpc
-from cluster import execute, list_all, set_stock
-from harness import seconds, wait_until
+from disk_faults import Disk
+from harness import WORK, seconds, wait_until
 from holdfast.v1 import cluster_pb2, ledger_pb2
 from load import Load
+
+from cluster import Stubs, execute, get_stock, list_all, set_stock
 
 SKUS = 3000
 
@@ -55,16 +60,19 @@ def messages(node, event):
     return [entry["message"] for entry in node.log_events(event)]
 
 
-class Repair(harness.TestCase):
-    def open_stocked(self, size=3, flags=()):
+class RepairCase(harness.TestCase):
+    def stock(self, cluster):
         """Every node has a snapshot, so that none can rebuild its state from the log."""
-        cluster = self.open_cluster(size, flags=flags)
         for first in range(0, SKUS, 500):
             batch = execute(*(set_stock(f"cold-{number:05}", 7) for number in range(first, first + 500)))
             cluster.leader().stubs.ledger.Execute(batch, timeout=seconds(20))
         for node in cluster.nodes:
             cluster.wait_caught_up(node)
             node.stubs.cluster.TakeSnapshot(cluster_pb2.TakeSnapshotRequest(), timeout=seconds(30))
+
+    def open_stocked(self, **options):
+        cluster = self.open_cluster(3, **options)
+        self.stock(cluster)
         return cluster
 
     def start_load(self, cluster):
@@ -88,6 +96,8 @@ class Repair(harness.TestCase):
         for node in cluster.nodes:
             self.assertEqual(sum(stock.sku.startswith("cold-") for stock in list_stock(node)), SKUS)
 
+
+class Repair(RepairCase):
     def repairs_at_start(self, damage, *words):
         cluster = self.open_stocked()
         node = cluster.followers()[0]
@@ -156,6 +166,53 @@ class Repair(harness.TestCase):
         for node in damaged:
             self.wait_repaired(cluster, node)
         self.check_whole(cluster, self.start_load(cluster))
+
+    def test_a_node_without_a_state_answers_operators_and_forwards_users(self):
+        """With access control. Its disk has no space for the copy at first."""
+        admin, token = secrets.token_urlsafe(32), "hf_" + secrets.token_urlsafe(32)
+        admin_file = WORK.new("access") / "admin"
+        admin_file.write_text(admin)
+        admin_file.chmod(0o600)
+        cluster = self.new_cluster(3, flags=("--access", "on", "--admin-token", admin_file))
+        for each in cluster.nodes:
+            each.token = admin
+        cluster.start()
+        ledger = cluster.leader().stubs.ledger
+        grants = [ledger_pb2.Grant(role=ledger_pb2.Grant.READ)]
+        ledger.SetUser(ledger_pb2.SetUserRequest(user="reader", grants=grants, request_id="user"))
+        token_hash = hashlib.sha256(token.encode()).hexdigest()
+        ledger.AddToken(ledger_pb2.AddTokenRequest(user="reader", token_hash=token_hash, request_id="token"))
+        self.stock(cluster)
+        node = cluster.followers()[0]
+        self.assertEqual(node.terminate(), 0)
+        shutil.rmtree(state_of(node))
+        disk = Disk(node)
+        disk.fail(f"free {node.data} {1 << 20}")
+        node.start()
+
+        status = wait_until(lambda: (found := node.status()) and found.leader_id and found, "it follows no leader")
+        self.assertEqual([(each.kind, each.file) for each in status.damage], [("state", f"{node.data}/state.1")])
+        self.assertFalse(node.serving())
+        request = urllib.request.Request(f"http://{node.client_address}/metrics")
+        request.add_header("Authorization", f"Bearer {admin}")
+        with urllib.request.urlopen(request, timeout=seconds(10)) as answer:
+            self.assertIn("holdfast_state_bytes 0\n", answer.read().decode())
+
+        def read_as(who):
+            stubs = Stubs(node.client_address, token=who)
+            self.addCleanup(stubs.close)
+            try:
+                stubs.ledger.GetStock(get_stock("cold-00001"), timeout=seconds(10))
+            except grpc.RpcError as error:
+                return error.code()
+            return grpc.StatusCode.OK
+
+        wait_until(lambda: read_as(token) == grpc.StatusCode.OK, "it does not forward a user's read", pause=0.1)
+        self.assertNotEqual(read_as("hf_" + secrets.token_urlsafe(32)), grpc.StatusCode.OK)
+        self.assertFalse(node.log_events("repaired"))
+        disk.mend()
+        self.wait_repaired(cluster, node)
+        self.assertEqual(read_as(token), grpc.StatusCode.OK)
 
     def test_the_only_member_stops_and_says_what_to_do(self):
         cluster = self.open_cluster(1)

@@ -186,7 +186,8 @@ void node_check_damaged_role(struct sim_node *node)
     node->world->stats.counts[STAT_HALTED_ELECTIONS] += is_elected;
     uint64_t waited_ms = (node->world->now_us - damage->leader_seen_us) / 1000;
     /* One timeout less, for clocks that run fast. */
-    uint64_t least_ms = (REPLICA_HALTED_ELECTION_TIMEOUTS - 1) * node->plan->election_timeout_ms;
+    uint64_t least_ms =
+        (REPLICA_HALTED_ELECTION_TIMEOUTS - 1) * (uint64_t)node->plan->election_timeout_ms;
     if (campaigns && waited_ms < least_ms) {
         world_fail(node->world, CHECK_REPAIR,
                    "n%zu cannot apply, and campaigns after %" PRIu64 " ms without a leader",
