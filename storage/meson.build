@@ -21,6 +21,7 @@ storage_sources = [storage_log_sources, files(
   'check/state_manifest.c',
   'check/table.c',
   'file_posix.c',
+  'directory/empty_directory.c',
   'state/chunks.c',
   'state/flusher.c',
   'state/hot_records.c',

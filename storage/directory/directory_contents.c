@@ -87,6 +87,7 @@ bool directory_contents_note(void *context, const char *name)
                                                (count + 1) * sizeof *contents->checkpoints);
         contents->checkpoints[count] = memory_strdup(name);
     } else if (contents->foreign == NULL && strcmp(name, "lock") != 0 &&
+               strcmp(name, DIRECTORY_PLAN) != 0 && strcmp(name, DIRECTORY_PLAN ".new") != 0 &&
                strcmp(name, "manifest.new") != 0 && strcmp(name, "lost+found") != 0) {
         contents->foreign = memory_strdup(name);
     }

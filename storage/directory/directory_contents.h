@@ -12,6 +12,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* The one note that may exist before the manifest (empty_directory.h). */
+#define DIRECTORY_PLAN "enrollment"
+
 struct directory_contents {
     bool manifest;
     bool log;

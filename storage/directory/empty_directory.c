@@ -1,0 +1,71 @@
+/*
+ * empty_directory.c - see empty_directory.h.
+ */
+#include "storage/empty_directory.h"
+
+#include <errno.h>
+#include <libgen.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "directory_contents.h"
+#include "note.h"
+
+static const struct file_system *const files = &file_system_posix;
+
+static bool is_absent(const char *path)
+{
+    return access(path, F_OK) != 0 && errno == ENOENT;
+}
+
+bool empty_directory_check(const char *path, struct error *error)
+{
+    struct directory_contents contents = {0};
+    bool is_empty = is_absent(path) ||
+                    files->list(files->context, path, directory_contents_note, &contents, error);
+    if (is_empty && (contents.log || contents.generation_count > 0)) {
+        is_empty = error_set(error,
+                             "%s/manifest is missing, though the directory holds a node's data: "
+                             "put back the one that this node wrote last, or " ADVICE_NODE_LOST,
+                             path);
+    } else if (is_empty && contents.foreign != NULL) {
+        is_empty = error_set(
+            error,
+            "%s is not a data directory: it holds %s and no manifest; use an empty directory", path,
+            contents.foreign);
+    }
+    directory_contents_free(&contents);
+    return is_empty;
+}
+
+bool empty_directory_store_plan(const char *path, struct bytes plan, struct error *error)
+{
+    const struct note_place place = {.files = files, .directory = path, .name = DIRECTORY_PLAN};
+    char *copy = memory_strdup(path);
+    bool stored = files->make_directory(files->context, path, error) &&
+                  files->sync_directory(files->context, dirname(copy), error) &&
+                  note_store(&place, plan, error);
+    free(copy);
+    return stored;
+}
+
+bool empty_directory_load_plan(const char *path, struct buffer *plan, bool *found,
+                               struct error *error)
+{
+    const struct note_place place = {.files = files, .directory = path, .name = DIRECTORY_PLAN};
+    char *name = directory_join(path, DIRECTORY_PLAN);
+    /* If the directory itself is unusable, opening it reports that better. */
+    bool exists = access(name, F_OK) == 0;
+    free(name);
+    *found = false;
+    return !exists || note_load(&place, plan, found, error);
+}
+
+bool empty_directory_remove_plan(const char *path, struct error *error)
+{
+    char *name = directory_join(path, DIRECTORY_PLAN);
+    bool removed = is_absent(name) || (files->remove(files->context, name, error) &&
+                                       files->sync_directory(files->context, path, error));
+    free(name);
+    return removed;
+}
