@@ -17,6 +17,8 @@
 #include "daemon/option_holds.h"
 #include "daemon/process.h"
 #include "daemon/service_manager.h"
+#include "join/enrollment.h"
+#include "join/waiting.h"
 #include "node.h"
 #include "recovery/backup_copy.h"
 #include "recovery/recovery.h"
@@ -92,6 +94,20 @@ static int check(struct node_options *options)
     return is_good ? 0 : 1;
 }
 
+/* False: the node was stopped while it waited. */
+static bool await_identity(struct node_options *options)
+{
+    struct error error = {0};
+    if (waiting_run(options) == WAITING_STOPPED) {
+        return false;
+    }
+    if (identity_find(options, &error) != IDENTITY_FOUND) {
+        log_fatal("start", error.text[0] != '\0' ? error.text : "the new manifest has disappeared");
+    }
+    log_configure(options->log_level, options->id);
+    return true;
+}
+
 int main(int argc, char **argv)
 {
     struct node_options options;
@@ -117,11 +133,13 @@ int main(int argc, char **argv)
     if (options.restore != NULL) {
         return restore(&options);
     }
-    switch (identity_find(&options, &error)) {
+    enum identity_outcome identity = identity_find(&options, &error);
+    switch (identity) {
     case IDENTITY_NOT_TOLD:
         return refuse_options(&options, &error);
     case IDENTITY_UNREADABLE:
         log_fatal("start", error.text);
+    case IDENTITY_AWAITED:
     case IDENTITY_FOUND:
         break;
     }
@@ -140,6 +158,15 @@ int main(int argc, char **argv)
     }
     signal(SIGPIPE, SIG_IGN);
     process_allow_descriptors(LIMIT_CONNECTIONS + NODE_OWN_DESCRIPTORS);
+    node_size_pool();
+    if (identity == IDENTITY_AWAITED && !await_identity(&options)) {
+        options_free(&options);
+        log_file_flush();
+        return 0;
+    }
+    if (!enrollment_recover(options.data, &error)) {
+        log_fatal("start", error.text);
+    }
 
     uv_loop_t loop;
     if (uv_loop_init(&loop) != 0) {

@@ -397,7 +397,8 @@ static void tell_health(struct node *node, bool serving)
  * still applying what its last life had not flushed. */
 static void follow_health(struct node *node)
 {
-    bool serving = core_can_serve(&node->core) &&
+    bool has_ledger = core_applied_index(&node->core) > 0; /* not so while it awaits its snapshot */
+    bool serving = has_ledger && core_can_serve(&node->core) &&
                    (core_leads(&node->core) || forwarder_leader(node->forwarder) != NULL);
     if (node->stopping.state != STOPPING_NOT) {
         return;
@@ -453,6 +454,7 @@ static bool open_network(struct node *node, struct error *error)
         .peer_address = peer_address,
         .tls = node->certificates.peers,
         .node_hosts = node->options->node_hosts,
+        .join_hosts = (const char *)node->options->join_hosts.data,
         /* Members: when the replica has started (peers_follow). */
     };
     const struct transport_events events = {
@@ -577,10 +579,14 @@ static bool is_first_start(const struct node_options *options)
     return absent;
 }
 
+void node_size_pool(void)
+{
+    setenv("UV_THREADPOOL_SIZE", POOL_THREADS, 0); /* libuv looks at the pool's first use */
+}
+
 bool node_start(struct node *node, uv_loop_t *loop, const struct node_options *options,
                 struct error *error)
 {
-    setenv("UV_THREADPOOL_SIZE", POOL_THREADS, 0); /* libuv looks at the pool's first use */
     *node = (struct node){.options = options, .loop = loop, .serving_since_ms = monotonic_ms()};
     node->admission = admission_new();
     node->service = service_new();

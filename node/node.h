@@ -105,6 +105,8 @@ struct node {
     void *stopped_context;
 };
 
+/* Must be called before anything uses libuv's thread pool. */
+void node_size_pool(void);
 /* Opens everything and begins to serve. False and one clear reason if it can't; then nothing runs
  * and the process should end. */
 bool node_start(struct node *node, uv_loop_t *loop, const struct node_options *options,

@@ -219,14 +219,23 @@ static enum callers_answer find_token(const struct callers *callers, struct byte
     return CALLER_FOUND;
 }
 
+static bool is_admin_token(const struct callers *callers, struct bytes token)
+{
+    return callers->admin_token.len > 0 && secret_equal(token, buffer_bytes(&callers->admin_token));
+}
+
+bool callers_is_admin_token(const struct callers *callers, const struct credential *credential)
+{
+    return credential->kind == CREDENTIAL_TOKEN && is_admin_token(callers, credential->text);
+}
+
 static enum callers_answer look_up(const struct callers *callers, enum credential_kind kind,
                                    struct bytes text, int64_t now_s, struct caller **out,
                                    struct error *why)
 {
     const struct users *users = &callers->config.users;
     bool is_token = kind == CREDENTIAL_TOKEN;
-    if (is_token && callers->admin_token.len > 0 &&
-        secret_equal(text, buffer_bytes(&callers->admin_token))) {
+    if (is_token && is_admin_token(callers, text)) {
         *out = caller_new(BYTES_LITERAL(ADMIN_NAME));
         caller_grant(*out, NEED_ADMIN, bytes_of(NULL, 0), 0);
         return CALLER_FOUND;

@@ -54,6 +54,9 @@ enum callers_answer {
 enum callers_answer callers_find(struct callers *callers, const struct credential *credential,
                                  int64_t now_s, struct caller **found, struct error *why);
 
+/* Checks the credential against the admin token alone; this needs no ledger. */
+bool callers_is_admin_token(const struct callers *callers, const struct credential *credential);
+
 /* Nothing has changed since the caller was found that could make it somebody else. */
 bool callers_is_current(const struct callers *callers, const struct caller *caller, int64_t now_s);
 

@@ -79,6 +79,9 @@ static const struct {
     {CLUSTER "ReadBackup", NEED_ADMIN},
     {CLUSTER "FinishBackup", NEED_ADMIN},
     {CLUSTER "RaiseLedgerVersion", NEED_ADMIN},
+    {CLUSTER "GetEnrollment", NEED_READ},
+    {CLUSTER "PrepareEnrollment", NEED_ADMIN},
+    {CLUSTER "CommitEnrollment", NEED_ADMIN},
 
     {"/grpc.reflection.v1." REFLECTION, NEED_READ},
     {"/grpc.reflection.v1alpha." REFLECTION, NEED_READ},

@@ -19,6 +19,7 @@
 #include "certificates.h"
 #include "core/core.h"
 #include "daemon/log_file.h"
+#include "storage/empty_directory.h"
 
 #define MIB (UINT64_C(1) << 20)
 
@@ -51,11 +52,7 @@ static bool check_owner(const struct node_options *options, struct error *error)
         return false;
     }
     if (!exists_in(options->data, "manifest")) {
-        return !exists_in(options->data, "log") ||
-               error_set(error,
-                         "%s/manifest is missing, though the directory holds a node's data: put "
-                         "back the one that this node wrote last, or " ADVICE_NODE_LOST,
-                         options->data);
+        return empty_directory_check(options->data, error);
     }
     if (!data_directory_owner(&file_system_posix, options->data, &owner, error)) {
         return false;

@@ -15,7 +15,7 @@
 #include "storage/data_directory.h"
 
 /* What can't be looked at is for the open to judge, which says more. */
-static bool may_have_manifest(const char *data)
+bool identity_has_manifest(const char *data)
 {
     struct buffer path = {0};
     buffer_printf(&path, "%s/manifest", data);
@@ -23,6 +23,17 @@ static bool may_have_manifest(const char *data)
     bool absent = access((const char *)path.data, F_OK) != 0 && errno == ENOENT;
     buffer_free(&path);
     return !absent;
+}
+
+static bool can_be_enrolled(const struct node_options *options, struct error *error)
+{
+    if (options->advertise_peer == NULL) {
+        return error_set(error, "--peer-address is needed with --join: it is the address at which "
+                                "the other nodes will connect to this one");
+    }
+    return !options->access || options->admin_token != NULL ||
+           error_set(error, "--admin-token is needed with --join and --access on: an empty node "
+                            "knows no users, so nobody else could add it to a cluster");
 }
 
 /* A new directory: for a node that founds, or one that joins. */
@@ -34,11 +45,15 @@ static bool is_told_enough(const struct node_options *options, struct error *err
                          "--data names what is left of a node",
                          options->data);
     }
+    if (options->join != NULL) {
+        return can_be_enrolled(options, error);
+    }
     if (options->id == 0) {
         return error_set(
             error,
             "--id is needed: the data directory %s has no manifest, and does not say which "
-            "node this is; if a node ran with it, see DAMAGE in holdfastd(8)",
+            "node this is; give a new node --join instead; if a node ran with it, see DAMAGE in "
+            "holdfastd(8)",
             options->data);
     }
     if (options->member_count == 0 && options->cluster_id == 0) {
@@ -60,8 +75,10 @@ static bool is_told_enough(const struct node_options *options, struct error *err
 enum identity_outcome identity_find(struct node_options *options, struct error *error)
 {
     struct data_owner owner;
-    if (!may_have_manifest(options->data)) {
-        return is_told_enough(options, error) ? IDENTITY_FOUND : IDENTITY_NOT_TOLD;
+    if (!identity_has_manifest(options->data)) {
+        return !is_told_enough(options, error) ? IDENTITY_NOT_TOLD
+               : options->join != NULL         ? IDENTITY_AWAITED
+                                               : IDENTITY_FOUND;
     }
     if (options->id != 0) {
         return IDENTITY_FOUND; /* the open holds it against what is there */

@@ -56,3 +56,28 @@ bool option_members_take(struct node_options *options, const char *where, struct
     }
     return true;
 }
+
+bool option_join_take(struct node_options *options, const char *where, struct error *error)
+{
+    char *rest = options->join;
+    for (char *item = strsep(&rest, ","); item != NULL; item = strsep(&rest, ",")) {
+        struct address address;
+        item = option_trim(item);
+        if (!address_parse(item, ADDRESS_TO_TELL, &address, error)) {
+            return error_wrap(error, "%s", where);
+        }
+        if (options->join_count == LIMIT_NODES) {
+            return error_set(error, "%s: more than %d nodes", where, LIMIT_NODES);
+        }
+        for (size_t i = 0; i < options->join_count; i++) {
+            if (strcmp(options->join_addresses[i], item) == 0) {
+                return error_set(error, "%s: '%s' is listed twice", where, item);
+            }
+        }
+        buffer_printf(&options->join_hosts, "%s%s", options->join_count > 0 ? "," : "",
+                      address.host);
+        options->join_addresses[options->join_count++] = item;
+    }
+    buffer_append(&options->join_hosts, "", 1);
+    return true;
+}

@@ -10,4 +10,7 @@
  * commas become NULs. */
 bool option_members_take(struct node_options *options, const char *where, struct error *error);
 
+/* Splits options->join into options->join_addresses and options->join_hosts. */
+bool option_join_take(struct node_options *options, const char *where, struct error *error);
+
 #endif

@@ -151,6 +151,10 @@ const struct option_row option_table[OPTION_COUNT] = {
                               .high = LIMIT_CALL_RATE,
                               .default_words = "any",
                               .help = "so many of them may be under way"},
+    [OPTION_JOIN] = {.name = "join",
+                     .value = "HOST:PORT,...",
+                     .help = "the client addresses of the cluster's nodes, the same on each; an "
+                             "empty node waits for `holdfast cluster init` or `cluster replace`"},
     [OPTION_INITIAL_CLUSTER] = {.name = "initial-cluster",
                                 .value = "ID=HOST:PORT,...",
                                 .help = "new directory: the nodes that found the cluster, with "

@@ -280,6 +280,9 @@ static void doubt_address(struct node_options *options)
         elsewhere = elsewhere || (options->members[i].id != options->id &&
                                   !is_loopback(options->members[i].address));
     }
+    for (size_t i = 0; i < options->join_count; i++) {
+        elsewhere = elsewhere || !is_loopback(options->join_addresses[i]);
+    }
     if (elsewhere && is_loopback(options->advertise_client)) {
         option_doubts_add(&options->doubts,
                           "other nodes are on other machines, and forward to this one at %s, which "
@@ -369,6 +372,26 @@ static bool take_founders(struct node_options *options, struct told *told, struc
     return true;
 }
 
+/* The node's id is assigned by the cluster, and changes when the node is replaced. */
+static bool take_join(struct node_options *options, const struct told *told, struct error *error)
+{
+    static const enum option_name others[] = {OPTION_INITIAL_CLUSTER, OPTION_CLUSTER_ID, OPTION_ID};
+    const char *where = told->where[OPTION_JOIN];
+    if (told->value[OPTION_JOIN] == NULL || options->restore != NULL) {
+        return true; /* a restore needs --id, and may read the node's usual file */
+    }
+    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+        if (told->value[others[i]] != NULL) {
+            return error_set(error,
+                             "%s cannot be combined with %s: with join, the node's identity comes "
+                             "from its data directory or its cluster; remove %s",
+                             where, told->where[others[i]], option_table[others[i]].name);
+        }
+    }
+    options->join = memory_strdup(told->value[OPTION_JOIN]);
+    return option_join_take(options, where, error);
+}
+
 /* ---- all of them ---- */
 
 static bool take_all(struct node_options *options, struct told *told, struct error *error)
@@ -376,7 +399,7 @@ static bool take_all(struct node_options *options, struct told *told, struct err
     return take_number(told, OPTION_ID, &options->id, error) && take_data(options, told, error) &&
            take_cluster_id(told, OPTION_CLUSTER_ID, &options->cluster_id, error) &&
            take_recovery(options, told, error) && take_restore(options, told, error) &&
-           take_timing(options, told, error) &&
+           take_join(options, told, error) && take_timing(options, told, error) &&
            take_number(told, OPTION_DISK_RESERVE, &options->disk_reserve_bytes, error) &&
            log_options_take(told, OPTION_LOG_LEVEL, OPTION_LOG_FILE, &options->log_level,
                             &options->log_file, error) &&
@@ -445,6 +468,8 @@ void options_free(struct node_options *options)
     free(options->node_hosts);
     free(options->advertise_peer);
     free(options->initial_cluster);
+    free(options->join);
+    buffer_free(&options->join_hosts);
     free(options->force_new_cluster);
     free(options->restore);
     free(options->check_backup);
@@ -459,11 +484,16 @@ void options_print_help(void)
 {
     printf(
         "holdfastd - one node of a replicated stock ledger\n\n"
-        "usage: holdfastd --id N --data DIR --initial-cluster ID=HOST:PORT,... [OPTION]...\n"
+        "usage: holdfastd --data DIR --join HOST:PORT,... --peer-address HOST:PORT [OPTION]...\n"
+        "       holdfastd --id N --data DIR --initial-cluster ID=HOST:PORT,... [OPTION]...\n"
         "       holdfastd --id N --data DIR --cluster-id HEX --peer-address HOST:PORT [OPTION]...\n"
         "       holdfastd --data DIR [OPTION]...\n\n"
-        "The first founds a cluster, the second joins one (see `holdfast cluster add`), the third "
-        "starts a node\nthat has its directory.\n\n");
+        "Use the first form in a permanent configuration: an empty node waits for `holdfast "
+        "cluster "
+        "init` or\n`holdfast cluster replace`. The second creates a cluster whenever its directory "
+        "is empty, the "
+        "third\njoins one (see `holdfast cluster add`), and the last starts a node that has its "
+        "directory.\n\n");
     option_list_print(&node_option_list);
     printf("Sizes and times may have a unit: 64MiB, 500ms.\n"
            "The log has one JSON object a line. SIGTERM drains and ends with status 0.\n");

@@ -77,6 +77,10 @@ struct node_options {
     double trace_sample;
     struct replica_member members[LIMIT_NODES]; /* parsed from initial_cluster: may be none */
     size_t member_count;
+    char *join;                              /* NULL: not given */
+    const char *join_addresses[LIMIT_NODES]; /* views into `join` */
+    size_t join_count;
+    struct buffer join_hosts; /* a string: their hosts, with commas between; no data without join */
     struct option_doubts doubts;
     struct told told; /* the texts, and where each comes from */
 };

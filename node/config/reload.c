@@ -52,8 +52,13 @@ static void apply(struct node *node, const struct node_options *options)
 /* As a start reads them. */
 static bool read_again(struct node_options *fresh, int argc, char **argv, struct error *error)
 {
-    return options_read(fresh, argc, argv, error) == OPTIONS_RUN &&
-           identity_find(fresh, error) == IDENTITY_FOUND;
+    if (options_read(fresh, argc, argv, error) != OPTIONS_RUN) {
+        return false;
+    }
+    enum identity_outcome identity = identity_find(fresh, error);
+    return identity == IDENTITY_AWAITED
+               ? error_set(error, "the data directory %s has no manifest", fresh->data)
+               : identity == IDENTITY_FOUND;
 }
 
 void node_reload(struct node *node, struct node_options *options, int argc, char **argv)

@@ -124,9 +124,8 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
 
 /* ---- changes ---- */
 
-/* The request, in the node's arena until the next one; NULL: answered. */
-static void *decode(struct node *node, struct rpc_call *call,
-                    const ProtobufCMessageDescriptor *descriptor, struct bytes message)
+void *cluster_service_decode(struct node *node, struct rpc_call *call,
+                             const ProtobufCMessageDescriptor *descriptor, struct bytes message)
 {
     struct error error;
     if (!message_check(descriptor, message, &error)) {
@@ -171,8 +170,8 @@ static void change_members(struct node *node, struct rpc_call *call,
 
 void cluster_service_add_server(void *context, struct rpc_call *call, struct bytes message)
 {
-    const Holdfast__V1__AddServerRequest *request =
-        decode(context, call, &holdfast__v1__add_server_request__descriptor, message);
+    const Holdfast__V1__AddServerRequest *request = cluster_service_decode(
+        context, call, &holdfast__v1__add_server_request__descriptor, message);
     if (request != NULL) {
         const struct replica_change change = {REPLICA_ADD_STANDBY, request->node_id,
                                               request->peer_address};
@@ -182,8 +181,8 @@ void cluster_service_add_server(void *context, struct rpc_call *call, struct byt
 
 void cluster_service_promote_server(void *context, struct rpc_call *call, struct bytes message)
 {
-    const Holdfast__V1__PromoteServerRequest *request =
-        decode(context, call, &holdfast__v1__promote_server_request__descriptor, message);
+    const Holdfast__V1__PromoteServerRequest *request = cluster_service_decode(
+        context, call, &holdfast__v1__promote_server_request__descriptor, message);
     if (request != NULL) {
         const struct replica_change change = {.kind = REPLICA_PROMOTE, .id = request->node_id};
         change_members(context, call, &change);
@@ -192,8 +191,8 @@ void cluster_service_promote_server(void *context, struct rpc_call *call, struct
 
 void cluster_service_remove_server(void *context, struct rpc_call *call, struct bytes message)
 {
-    const Holdfast__V1__RemoveServerRequest *request =
-        decode(context, call, &holdfast__v1__remove_server_request__descriptor, message);
+    const Holdfast__V1__RemoveServerRequest *request = cluster_service_decode(
+        context, call, &holdfast__v1__remove_server_request__descriptor, message);
     if (request != NULL) {
         const struct replica_change change = {.kind = REPLICA_REMOVE, .id = request->node_id};
         change_members(context, call, &change);
@@ -203,8 +202,8 @@ void cluster_service_remove_server(void *context, struct rpc_call *call, struct 
 void cluster_service_transfer_leadership(void *context, struct rpc_call *call, struct bytes message)
 {
     struct error error;
-    const Holdfast__V1__TransferLeadershipRequest *request =
-        decode(context, call, &holdfast__v1__transfer_leadership_request__descriptor, message);
+    const Holdfast__V1__TransferLeadershipRequest *request = cluster_service_decode(
+        context, call, &holdfast__v1__transfer_leadership_request__descriptor, message);
     if (request == NULL) {
         return;
     }

@@ -31,6 +31,9 @@ static const struct cluster_method {
     {"ReadBackup", backup_service_read, false},
     {"FinishBackup", backup_service_finish, false},
     {"RaiseLedgerVersion", upgrade_service_raise, false},
+    {"GetEnrollment", enrollment_service_get, true},
+    {"PrepareEnrollment", enrollment_service_prepare, false},
+    {"CommitEnrollment", enrollment_service_commit, false},
 };
 
 static void describe_cluster(const char *name, struct rpc_method *out)

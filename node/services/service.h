@@ -63,6 +63,16 @@ void backup_service_read(void *context, struct rpc_call *call, struct bytes mess
 void backup_service_finish(void *context, struct rpc_call *call, struct bytes message);
 void snapshot_service_take(void *context, struct rpc_call *call, struct bytes message);
 
+/* Returns the request, which is valid until the next one, or NULL after failing the call. */
+struct node;
+void *cluster_service_decode(struct node *node, struct rpc_call *call,
+                             const ProtobufCMessageDescriptor *descriptor, struct bytes message);
+
+/* join/member_service.c */
+void enrollment_service_get(void *context, struct rpc_call *call, struct bytes message);
+void enrollment_service_prepare(void *context, struct rpc_call *call, struct bytes message);
+void enrollment_service_commit(void *context, struct rpc_call *call, struct bytes message);
+
 /* reflection_service.c */
 void reflection_service_begin(void *context, struct rpc_call *call, struct bytes message);
 

@@ -1,0 +1,194 @@
+/*
+ * enrollment.c - the stored plan, and the data directory that is made from it.
+ *
+ * A founder begins as a restored node does: with a random cluster id and a snapshot that lists the
+ * members. Here the snapshot is of the empty state. A cluster that --initial-cluster
+ * creates has its members in log entry 1 instead, and the hash of that entry as its id.
+ */
+#include "enrollment.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/address.h"
+#include "build.h"
+#include "config/identity.h"
+#include "core/membership/upgrade.h"
+#include "recovery/new_cluster.h"
+#include "requests/reply.h"
+#include "storage/data_directory.h"
+#include "storage/empty_directory.h"
+#include "storage/state_db.h"
+
+/* Not 1: libraft sends a new member the snapshot only if it does not know the term of entry 1. */
+#define FIRST_INDEX 2
+#define FIRST_TERM  1
+
+uint64_t enrollment_cluster_id(const char *text)
+{
+    return strlen(text) == 16 && strspn(text, "0123456789abcdef") == 16 ? strtoull(text, NULL, 16)
+                                                                        : 0;
+}
+
+/* Founder N has the id N. */
+static bool encode_founders(const enrollment_plan *plan, struct buffer *out, struct error *error)
+{
+    struct replica_member members[LIMIT_NODES];
+    struct address address;
+    uint64_t unused;
+    if (plan->n_founders > LIMIT_NODES) {
+        return error_set(error, "founders lists %zu nodes; the limit is %d", plan->n_founders,
+                         LIMIT_NODES);
+    }
+    for (size_t i = 0; i < plan->n_founders; i++) {
+        if (!address_parse(plan->founders[i], ADDRESS_TO_TELL, &address, error)) {
+            return error_wrap(error, "founders");
+        }
+        members[i] = (struct replica_member){i + 1, REPLICA_VOTER, plan->founders[i]};
+    }
+    return replica_bootstrap_entry(members, plan->n_founders, out, &unused, error);
+}
+
+bool enrollment_check(const enrollment_plan *plan, const char *peer_address, struct error *error)
+{
+    bool may_choose_id = plan->n_founders > 0 && plan->node_id == 1;
+    if (plan->node_id == 0 || plan->node_id > UINT32_MAX) {
+        return error_set(error, "node_id is %" PRIu64 "; it must be from 1 to %u", plan->node_id,
+                         UINT32_MAX);
+    }
+    if (enrollment_cluster_id(plan->cluster_id) == 0 &&
+        !(may_choose_id && plan->cluster_id[0] == '\0')) {
+        return error_set(error, "cluster_id must be 16 lower-case hexadecimal digits; only the "
+                                "first founder may omit it");
+    }
+    if (plan->n_founders == 0) {
+        return true;
+    }
+    struct buffer configuration = {0};
+    bool is_valid = encode_founders(plan, &configuration, error);
+    buffer_free(&configuration);
+    return is_valid && ((plan->node_id <= plan->n_founders &&
+                         strcmp(plan->founders[plan->node_id - 1], peer_address) == 0) ||
+                        error_set(error, "founder %" PRIu64 " must be this node's peer address, %s",
+                                  plan->node_id, peer_address));
+}
+
+/* ---- the stored plan ---- */
+
+bool enrollment_load(const char *data, enrollment_plan **plan, struct error *error)
+{
+    struct buffer note = {0};
+    bool found;
+    bool loaded = empty_directory_load_plan(data, &note, &found, error);
+    *plan =
+        found ? holdfast__v1__prepare_enrollment_request__unpack(NULL, note.len, note.data) : NULL;
+    buffer_free(&note);
+    return loaded;
+}
+
+bool enrollment_store(const char *data, const enrollment_plan *plan, struct error *error)
+{
+    struct buffer note = {0};
+    reply_pack(&note, &plan->base);
+    bool stored = empty_directory_store_plan(data, buffer_bytes(&note), error);
+    buffer_free(&note);
+    return stored;
+}
+
+void enrollment_free(enrollment_plan *plan)
+{
+    if (plan != NULL) {
+        holdfast__v1__prepare_enrollment_request__free_unpacked(plan, NULL);
+    }
+}
+
+/* ---- commit: each step may be repeated after a crash ---- */
+
+static bool create_state(const char *path, struct error *error)
+{
+    struct state_db *db = state_db_open(&(struct state_db_options){.path = path}, error);
+    if (db == NULL) {
+        return false;
+    }
+    struct error ignored; /* the first failure is the one to report */
+    const struct state_store state = state_db_interface(db);
+    bool created = state.ops->applied_index(state.state) >= FIRST_INDEX ||
+                   state.ops->commit(state.state, FIRST_INDEX, error);
+    return state.ops->close(state.state, created ? error : &ignored) && created;
+}
+
+static bool store_first_snapshot(struct data_directory *directory, const char *data,
+                                 const enrollment_plan *plan, struct error *error)
+{
+    struct snapshot snapshot;
+    struct buffer configuration = {0};
+    data_directory_snapshot(directory, &snapshot);
+    if (snapshot.index != 0) {
+        return true;
+    }
+    if (!encode_founders(plan, &configuration, error)) {
+        return false;
+    }
+    snapshot = (struct snapshot){.index = FIRST_INDEX,
+                                 .term = FIRST_TERM,
+                                 .configuration_index = FIRST_INDEX,
+                                 .configuration_len = (uint32_t)configuration.len};
+    memcpy(snapshot.configuration, configuration.data, configuration.len);
+    buffer_free(&configuration);
+    return create_state(data_directory_state_path(directory), error) &&
+           file_system_posix.sync_directory(file_system_posix.context, data, error) &&
+           (data_directory_term(directory) >= FIRST_TERM ||
+            data_directory_store_hard_state(directory, FIRST_TERM, 0, error)) &&
+           data_directory_store_snapshot(directory, &snapshot, error);
+}
+
+bool enrollment_commit(const char *data, const enrollment_plan *plan, struct error *error)
+{
+    uint64_t random;
+    if (!new_cluster_random(&random, error)) {
+        return false;
+    }
+    const struct data_directory_options options = {
+        .files = &file_system_posix,
+        .path = data,
+        .cluster_id = enrollment_cluster_id(plan->cluster_id),
+        .node_id = plan->node_id,
+        .new_incarnation = core_new_incarnation(random, build_ledger_version_known()),
+    };
+    struct data_directory *directory = data_directory_open(&options, error);
+    if (directory == NULL) {
+        return false;
+    }
+    /* The plan goes before the node first votes: it must never create this node a second time. */
+    bool committed =
+        (plan->n_founders == 0 || store_first_snapshot(directory, data, plan, error)) &&
+        empty_directory_remove_plan(data, error);
+    data_directory_close(directory);
+    return committed;
+}
+
+bool enrollment_recover(const char *data, struct error *error)
+{
+    enrollment_plan *plan;
+    bool recovered = enrollment_load(data, &plan, error);
+    if (plan != NULL && !identity_has_manifest(data)) {
+        recovered = empty_directory_remove_plan(data, error); /* its options say who it is now */
+    } else if (plan != NULL) {
+        recovered = enrollment_commit(data, plan, error);
+    }
+    enrollment_free(plan);
+    return recovered;
+}
+
+Holdfast__V1__EnrollmentResponse enrollment_response(const struct node_options *options)
+{
+    Holdfast__V1__EnrollmentResponse response = HOLDFAST__V1__ENROLLMENT_RESPONSE__INIT;
+    response.n_join = options->join_count;
+    /* protobuf-c's strings are not const; packing does not change them */
+    response.join = (char **)(uintptr_t)options->join_addresses;
+    if (options->advertise_peer != NULL) {
+        response.peer_address = options->advertise_peer;
+    }
+    return response;
+}

@@ -1,0 +1,80 @@
+/*
+ * member_service.c - the enrollment methods of a node that already belongs to a cluster. It reports
+ * its identity and refuses any other. waiting.c has the methods of an empty node.
+ */
+#include <inttypes.h>
+
+#include "enrollment.h"
+#include "node.h"
+#include "requests/reply.h"
+#include "services/member_view.h"
+
+/* Higher than that of every node that is or ever was a member. */
+static uint64_t next_node_id(const struct core *core)
+{
+    struct replica_member members[LIMIT_NODES];
+    size_t count = replica_members(core->replica, members, LIMIT_NODES);
+    uint64_t id = 0;
+    for (size_t i = 0; i < count; i++) {
+        id = members[i].id > id ? members[i].id : id;
+    }
+    for (size_t i = 0; i < core->applier.node_count; i++) {
+        id = core->applier.nodes[i].id > id ? core->applier.nodes[i].id : id;
+    }
+    return id + 1;
+}
+
+static void reply(const struct node *node, struct rpc_call *call)
+{
+    char cluster_id[CLUSTER_ID_TEXT_BYTES];
+    struct buffer out = {0};
+    Holdfast__V1__EnrollmentResponse response = enrollment_response(node->options);
+    response.state = HOLDFAST__V1__ENROLLMENT_RESPONSE__STATE__MEMBER;
+    response.cluster_id = cluster_id_text(cluster_id, node->core.cluster_id);
+    response.node_id = node->options->id;
+    response.next_node_id = next_node_id(&node->core);
+    if (node->options->advertise_peer == NULL) {
+        response.peer_address = (char *)(uintptr_t)node->core.address;
+    }
+    reply_pack(&out, &response.base);
+    rpc_call_reply_take(call, &out);
+}
+
+static void refuse(const struct node *node, struct rpc_call *call)
+{
+    rpc_call_fail(call, RPC_FAILED_PRECONDITION,
+                  "this node is already node %" PRIu64 " of cluster %016" PRIx64, node->options->id,
+                  node->core.cluster_id);
+}
+
+void enrollment_service_get(void *context, struct rpc_call *call, struct bytes message)
+{
+    if (cluster_service_decode(context, call, &holdfast__v1__get_enrollment_request__descriptor,
+                               message) != NULL) {
+        reply(context, call);
+    }
+}
+
+void enrollment_service_prepare(void *context, struct rpc_call *call, struct bytes message)
+{
+    if (cluster_service_decode(context, call, &holdfast__v1__prepare_enrollment_request__descriptor,
+                               message) != NULL) {
+        refuse(context, call);
+    }
+}
+
+void enrollment_service_commit(void *context, struct rpc_call *call, struct bytes message)
+{
+    struct node *node = context;
+    const Holdfast__V1__CommitEnrollmentRequest *request = cluster_service_decode(
+        node, call, &holdfast__v1__commit_enrollment_request__descriptor, message);
+    if (request == NULL) {
+        return;
+    }
+    if (request->node_id == node->options->id &&
+        enrollment_cluster_id(request->cluster_id) == node->core.cluster_id) {
+        reply(node, call); /* a retry */
+    } else {
+        refuse(node, call);
+    }
+}

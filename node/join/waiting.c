@@ -1,0 +1,380 @@
+/*
+ * waiting.c - the server of an empty node. Its handlers write to the disk on the loop's thread,
+ * which has nothing else to do.
+ */
+#include "waiting.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "access/access.h"
+#include "config/addresses.h"
+#include "config/certificates.h"
+#include "config/config_check.h"
+#include "daemon/log_file.h"
+#include "daemon/process.h"
+#include "daemon/service_manager.h"
+#include "enrollment.h"
+#include "recovery/new_cluster.h"
+#include "requests/message_check.h"
+#include "requests/reply.h"
+#include "services/member_view.h"
+#include "services/service.h"
+
+#define UPKEEP_MS 1000
+
+/* Without a colon: the command line shows what follows the last one. */
+#define NOT_A_MEMBER                                                                               \
+    "this node is empty and waits to join a cluster; run `holdfast cluster init` to create a new " \
+    "cluster, or `holdfast cluster replace ID` if the node has lost its data"
+
+struct waiting {
+    const struct node_options *options;
+    uv_loop_t loop;
+    uv_timer_t timer; /* upkeep, and at last the end */
+    struct signals signals;
+    struct certificates certificates;
+    struct callers *callers; /* NULL: access is off */
+    struct audit_log audit;
+    struct service service;
+    struct rpc_server *server;
+    enrollment_plan *plan; /* NULL: not prepared */
+    bool is_committed;
+    bool is_stopped;
+    bool is_closed;
+};
+
+/* ---- the end ---- */
+
+static void close_handles(struct waiting *waiting)
+{
+    if (!waiting->is_closed) {
+        waiting->is_closed = true;
+        rpc_server_close(waiting->server, NULL, NULL);
+        signals_close(&waiting->signals);
+        uv_close((uv_handle_t *)&waiting->timer, NULL);
+    }
+}
+
+static void on_drained(void *context)
+{
+    close_handles(context);
+}
+
+static void on_drain_over(uv_timer_t *timer)
+{
+    close_handles(timer->data);
+}
+
+static void on_committed(uv_timer_t *timer)
+{
+    struct waiting *waiting = timer->data;
+    uv_timer_start(timer, on_drain_over, UPKEEP_MS, 0);
+    rpc_server_drain(waiting->server, on_drained, waiting);
+}
+
+static void on_asked_to_end(void *context)
+{
+    struct waiting *waiting = context;
+    service_manager_tell(SERVICE_STOPPING);
+    waiting->is_stopped = true;
+    close_handles(waiting);
+}
+
+static void on_asked_to_reload(void *context)
+{
+    const struct waiting *waiting = context;
+    struct error error;
+    if (!log_file_open(waiting->options->log_file, &error)) {
+        log_error("reload", LOG_TEXT("message", error.text));
+    }
+    log_answer("reload", LOG_TEXT("changed", "nothing"),
+               LOG_TEXT("message", "an empty node does not reload its options; restart it"));
+}
+
+/* ---- methods ---- */
+
+static void reply(const struct waiting *waiting, struct rpc_call *call)
+{
+    const enrollment_plan *plan = waiting->plan;
+    struct buffer out = {0};
+    Holdfast__V1__EnrollmentResponse response = enrollment_response(waiting->options);
+    response.state = HOLDFAST__V1__ENROLLMENT_RESPONSE__STATE__EMPTY;
+    if (plan != NULL) {
+        response.state = waiting->is_committed ? HOLDFAST__V1__ENROLLMENT_RESPONSE__STATE__MEMBER
+                                               : HOLDFAST__V1__ENROLLMENT_RESPONSE__STATE__PREPARED;
+        response.cluster_id = plan->cluster_id;
+        response.node_id = plan->node_id;
+        response.founder = plan->n_founders > 0;
+        response.replaces_node_id = plan->replaces_node_id;
+        response.standby = plan->standby;
+    }
+    reply_pack(&out, &response.base);
+    rpc_call_reply_take(call, &out);
+}
+
+/* NULL: the call is answered. The caller frees the request. */
+static void *decode(struct rpc_call *call, const ProtobufCMessageDescriptor *descriptor,
+                    struct bytes message)
+{
+    struct error error;
+    if (!message_check(descriptor, message, &error)) {
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
+        return NULL;
+    }
+    void *request = protobuf_c_message_unpack(descriptor, NULL, message.len, message.data);
+    if (request == NULL) {
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s is malformed", descriptor->short_name);
+    }
+    return request;
+}
+
+static void handle_get(void *context, struct rpc_call *call, struct bytes message)
+{
+    void *request = decode(call, &holdfast__v1__get_enrollment_request__descriptor, message);
+    if (request != NULL) {
+        reply(context, call);
+        protobuf_c_message_free_unpacked(request, NULL);
+    }
+}
+
+static bool same_founders(const enrollment_plan *a, const enrollment_plan *b)
+{
+    bool same = a->n_founders == b->n_founders;
+    for (size_t i = 0; same && i < a->n_founders; i++) {
+        same = strcmp(a->founders[i], b->founders[i]) == 0;
+    }
+    return same;
+}
+
+/* The first founder keeps the id that it has chosen, so that repeated and concurrent runs of init
+ * all create the same cluster. */
+static bool choose_cluster_id(const struct waiting *waiting, enrollment_plan *plan,
+                              struct error *error)
+{
+    char text[CLUSTER_ID_TEXT_BYTES];
+    uint64_t id;
+    if (waiting->plan != NULL && same_founders(waiting->plan, plan)) {
+        id = enrollment_cluster_id(waiting->plan->cluster_id);
+    } else if (!new_cluster_random(&id, error)) {
+        return false;
+    }
+    if (plan->cluster_id != protobuf_c_empty_string) {
+        free(plan->cluster_id);
+    }
+    plan->cluster_id = memory_strdup(cluster_id_text(text, id));
+    return true;
+}
+
+static void log_step(struct waiting *waiting, const struct rpc_call *call, const char *step)
+{
+    log_info("enrollment", LOG_TEXT("step", step), LOG_TEXT("cluster", waiting->plan->cluster_id),
+             LOG_NUMBER("id", waiting->plan->node_id));
+    if (waiting->callers != NULL) {
+        audit_log_act(&waiting->audit, &(struct audit_event){.who = ADMIN_NAME,
+                                                             .from = rpc_call_origin(call),
+                                                             .what = rpc_call_path(call),
+                                                             .outcome = "OK"});
+    }
+}
+
+static void handle_prepare(void *context, struct rpc_call *call, struct bytes message)
+{
+    struct waiting *waiting = context;
+    struct error error;
+    enrollment_plan *plan =
+        decode(call, &holdfast__v1__prepare_enrollment_request__descriptor, message);
+    if (plan == NULL) {
+        return;
+    }
+    if (!enrollment_check(plan, waiting->options->advertise_peer, &error)) {
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
+    } else if (waiting->is_committed) {
+        rpc_call_fail(call, RPC_FAILED_PRECONDITION, "this node already belongs to cluster %s",
+                      waiting->plan->cluster_id);
+    } else {
+        if ((plan->cluster_id[0] == '\0' && !choose_cluster_id(waiting, plan, &error)) ||
+            !enrollment_store(waiting->options->data, plan, &error)) {
+            log_fatal("enrollment", error.text);
+        }
+        enrollment_free(waiting->plan);
+        waiting->plan = plan;
+        log_step(waiting, call, "prepared");
+        reply(waiting, call);
+        return;
+    }
+    enrollment_free(plan);
+}
+
+static void handle_commit(void *context, struct rpc_call *call, struct bytes message)
+{
+    struct waiting *waiting = context;
+    const enrollment_plan *plan = waiting->plan;
+    struct error error;
+    Holdfast__V1__CommitEnrollmentRequest *request =
+        decode(call, &holdfast__v1__commit_enrollment_request__descriptor, message);
+    if (request == NULL) {
+        return;
+    }
+    bool is_planned = plan != NULL && plan->node_id == request->node_id &&
+                      strcmp(plan->cluster_id, request->cluster_id) == 0;
+    holdfast__v1__commit_enrollment_request__free_unpacked(request, NULL);
+    if (!is_planned) {
+        rpc_call_fail(call, RPC_FAILED_PRECONDITION,
+                      "this node is not prepared for that cluster id and node id");
+        return;
+    }
+    if (!waiting->is_committed) {
+        if (!enrollment_commit(waiting->options->data, plan, &error)) {
+            log_fatal("enrollment", error.text);
+        }
+        waiting->is_committed = true;
+        log_step(waiting, call, "committed");
+        uv_timer_start(&waiting->timer, on_committed, 0, 0);
+    }
+    reply(waiting, call);
+}
+
+static void handle_other(void *context, struct rpc_call *call, struct bytes message)
+{
+    (void)context;
+    (void)message;
+    rpc_call_fail(call, RPC_UNAVAILABLE, NOT_A_MEMBER);
+}
+
+/* The same methods as a member has, with other handlers. */
+static void replace_handlers(struct service *service)
+{
+    for (size_t i = 0; i < service->method_count; i++) {
+        struct rpc_method *method = &service->methods[i];
+        method->handler = method->handler == enrollment_service_get       ? handle_get
+                          : method->handler == enrollment_service_prepare ? handle_prepare
+                          : method->handler == enrollment_service_commit  ? handle_commit
+                                                                          : handle_other;
+    }
+}
+
+/* ---- authentication ---- */
+
+static bool admit(void *context, struct rpc_call *call, const struct rpc_errand *errand,
+                  struct rpc_denial *denial)
+{
+    struct waiting *waiting = context;
+    struct credential credential;
+    if (errand->is_health) {
+        return true;
+    }
+    /* Not UNAUTHENTICATED: the caller may be a user whom the members know. */
+    if (errand->method == SIZE_MAX ||
+        waiting->service.methods[errand->method].handler == handle_other) {
+        denial->status = RPC_UNAVAILABLE;
+        return error_set(&denial->why, NOT_A_MEMBER);
+    }
+    credential_read(call, &credential);
+    if (callers_is_admin_token(waiting->callers, &credential)) {
+        return true;
+    }
+    audit_log_refusal(&waiting->audit,
+                      &(struct audit_event){.who = "",
+                                            .from = rpc_call_origin(call),
+                                            .what = waiting->service.methods[errand->method].path,
+                                            .outcome = "UNAUTHENTICATED: not the admin token"});
+    denial->status = RPC_UNAUTHENTICATED;
+    return error_set(&denial->why, "an empty node knows no users, and accepts only the token in "
+                                   "its admin-token file");
+}
+
+static bool open_access(struct waiting *waiting, struct error *error)
+{
+    const struct node_options *options = waiting->options;
+    if (!options->access) {
+        return true;
+    }
+    waiting->callers =
+        callers_open(&(struct callers_config){.admin_token = options->admin_token}, error);
+    return waiting->callers != NULL &&
+           audit_log_open(&waiting->audit, options->audit_log, 0, error);
+}
+
+/* ---- start ---- */
+
+static void on_upkeep(uv_timer_t *timer)
+{
+    struct waiting *waiting = timer->data;
+    uint64_t now_ms = uv_now(&waiting->loop);
+    certificates_look(&waiting->certificates, now_ms);
+    if (waiting->callers != NULL) {
+        callers_look(waiting->callers, now_ms);
+        audit_log_look(&waiting->audit);
+    }
+}
+
+static bool open_server(struct waiting *waiting, struct error *error)
+{
+    const struct node_options *options = waiting->options;
+    const struct rpc_server_config config = {
+        .address = options->client_address,
+        .methods = waiting->service.methods,
+        .method_count = waiting->service.method_count,
+        .name = "empty",
+        .host_names = options->host_names,
+        .host_names_option = "--host-names",
+        .introduction = NOT_A_MEMBER,
+        .tls = waiting->certificates.server,
+        .tls_only = options->tls == TLS_STEP_REQUIRE,
+        .context = waiting,
+        .admit = options->access ? admit : NULL,
+    };
+    waiting->server = rpc_server_open(&waiting->loop, &config, error);
+    if (waiting->server == NULL) {
+        return false;
+    }
+    rpc_server_set_serving(waiting->server, "", false);
+    rpc_server_set_serving(waiting->server, "holdfast.v1.Ledger", false);
+    rpc_server_set_serving(waiting->server, "holdfast.v1.Cluster", false);
+    rpc_server_set_serving(waiting->server, "commands", false);
+    return true;
+}
+
+/* Whatever would stop the node after its enrollment should stop it now. */
+static bool start(struct waiting *waiting, struct error *error)
+{
+    const struct node_options *options = waiting->options;
+    if (uv_loop_init(&waiting->loop) != 0 ||
+        !signals_watch(&waiting->signals, &waiting->loop, on_asked_to_end, on_asked_to_reload,
+                       waiting)) {
+        return error_set(error, "cannot set up the event loop");
+    }
+    waiting->service = service_new();
+    replace_handlers(&waiting->service);
+    uv_timer_init(&waiting->loop, &waiting->timer);
+    waiting->timer.data = waiting;
+    uv_timer_start(&waiting->timer, on_upkeep, UPKEEP_MS, UPKEEP_MS);
+    return config_check(options, error) && addresses_are_free(options, error) &&
+           enrollment_load(options->data, &waiting->plan, error) &&
+           certificates_open(&waiting->certificates, options, error) &&
+           open_access(waiting, error) && open_server(waiting, error);
+}
+
+enum waiting_end waiting_run(const struct node_options *options)
+{
+    struct waiting waiting = {.options = options, .audit.fd = -1};
+    struct error error;
+    if (!start(&waiting, &error)) {
+        log_fatal("start", error.text);
+    }
+    log_warning("waiting", LOG_TEXT("client", options->advertise_client),
+                LOG_TEXT("data", options->data), LOG_TEXT("message", NOT_A_MEMBER));
+    service_manager_tell(SERVICE_READY);
+    uv_run(&waiting.loop, UV_RUN_DEFAULT);
+    if (uv_loop_close(&waiting.loop) != 0) {
+        log_fatal("stop", "handles were left open");
+    }
+    enrollment_free(waiting.plan);
+    service_free(&waiting.service);
+    audit_log_close(&waiting.audit);
+    callers_close(waiting.callers);
+    certificates_close(&waiting.certificates);
+    return waiting.is_stopped ? WAITING_STOPPED : WAITING_ENROLLED;
+}
