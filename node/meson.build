@@ -34,6 +34,7 @@ node_sources = files(
   'config/shared_options.c',
   'join/enrollment.c',
   'join/member_service.c',
+  'join/rejection.c',
   'join/waiting.c',
   'query/page_token.c',
   'query/query.c',

@@ -23,6 +23,7 @@
 #include "build.h"
 #include "config/addresses.h"
 #include "core/membership/upgrade.h"
+#include "join/rejection.h"
 #include "peers.h"
 #include "requests/call_limits.h"
 #include "requests/json_needs.h"
@@ -465,6 +466,7 @@ static bool open_network(struct node *node, struct error *error)
         .admit = peers_admit,
         .removed_at = peers_removed_at,
         .told_removed = peers_told_removed,
+        .told_wiped = rejection_received,
         .refused = peers_refused,
         .turned_away = peers_turned_away,
     };
@@ -598,7 +600,8 @@ bool node_start(struct node *node, uv_loop_t *loop, const struct node_options *o
     arena_init(&node->replies, LIMIT_REPLY_ARENA_BYTES);
     if ((is_first_start(options) && !addresses_are_free(options, error)) ||
         !certificates_open(&node->certificates, options, error) || !access_open(node, error) ||
-        !open_core(node, error) || !open_network(node, error) || !start_core(node, error)) {
+        !open_core(node, error) || !rejection_check(node, error) || !open_network(node, error) ||
+        !start_core(node, error)) {
         return false; /* the process ends: its descriptors and its lock go with it */
     }
     scrubber_open(&node->scrubber, &node->core);

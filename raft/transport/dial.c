@@ -21,6 +21,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "connection_tls.h"
 #include "transport_private.h"
@@ -205,6 +206,17 @@ bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *w
     return transport_admits(transport, theirs, &removed_index, why);
 }
 
+/* A peer that we do not admit ourselves may be the wiped one, and is not believed. */
+static void note_wiped(struct peer *peer, const struct frame_content *answer)
+{
+    const struct transport_events *events = &peer->transport->events;
+    struct error ignored;
+    if (events->told_wiped != NULL && strstr(answer->refusal, PEER_REFUSAL_WIPED) != NULL &&
+        dial_accepts(peer, &answer->hello, &ignored)) {
+        events->told_wiped(events->context, peer->id, answer->refusal);
+    }
+}
+
 static bool dialled_on_frame(struct connection *connection, struct frame_content *content,
                              struct error *error)
 {
@@ -220,7 +232,10 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
         return error_set(error, "%s", content->refusal);
     }
     if (content->refusal[0] != '\0') {
-        refused(peer, content->refusal, content->removed_index);
+        note_wiped(peer, content);
+        if (!connection->ended) {
+            refused(peer, content->refusal, content->removed_index);
+        }
         return true;
     }
     bool acceptable = dial_accepts(peer, &content->hello, error);

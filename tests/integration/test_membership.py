@@ -245,7 +245,7 @@ class Replacement(MembershipCase):
             lambda: any("is registered with incarnation" in entry.get("reason", "") for entry in node.log_events()[lines:]),
             "a standby that was wiped does not hear that it is refused",
         )
-        self.assertEqual(node.status(5).last_index, 0)
+        self.assertEqual(node.wait_exit(), 1)
         self.verb(cluster, "remove", 2)
         other = cluster.new_node(3)
         self.join(cluster, other)

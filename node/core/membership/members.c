@@ -82,8 +82,7 @@ bool core_admits(const struct core *core, uint64_t peer_id, uint64_t incarnation
     uint64_t registered = find_registration(core, peer_id, &is_applied);
     return registered == 0 || registered == incarnation || PLANTED(WIPED_NODE_ADMITTED) ||
            error_set(why,
-                     "node %" PRIu64 " is registered with incarnation %016" PRIx64
-                     ", not %016" PRIx64
+                     "node %" PRIu64 PEER_REFUSAL_WIPED "%016" PRIx64 ", not %016" PRIx64
                      ": its data directory was lost or replaced, and it must not vote with an "
                      "empty memory; start it with its old directory, or replace it: remove node "
                      "%" PRIu64 " and add a node with a new id and an empty directory",

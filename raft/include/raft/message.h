@@ -12,6 +12,10 @@
 #include "base/lineage.h"
 #include "raft/entry.h"
 
+/* Part of the protocol: a refusal that contains this text is one of a wiped node. Released nodes
+ * send no code for it, and accept no new field. */
+#define PEER_REFUSAL_WIPED " is registered with incarnation "
+
 enum peer_message_type {
     PEER_REQUEST_VOTE = 1,
     PEER_REQUEST_VOTE_RESULT = 2,

@@ -89,6 +89,9 @@ struct transport_events {
     uint64_t (*removed_at)(void *context, uint64_t peer_id);
     /* A peer refuses us because we were removed; `refused` is called too. May be NULL. */
     void (*told_removed)(void *context, uint64_t peer_id, uint64_t removed_index);
+    /* A peer that we admit refuses us because it has registered another incarnation under our id;
+     * `refused` is called too. May be NULL. */
+    void (*told_wiped)(void *context, uint64_t peer_id, const char *reason);
     /* Another member refuses us, in its words. Told when the words change. */
     void (*refused)(void *context, uint64_t peer_id, const char *reason);
     /* We ended a connection that somebody made to us: a stranger that was refused, was silent or
