@@ -3,6 +3,7 @@
 client_lib = static_library('client',
   'src/background.c',
   'src/backup_calls.c',
+  'src/enrollment_calls.c',
   'src/client_call.c',
   'src/cluster.c',
   'src/codec/decode_adjustments.c',

@@ -10,7 +10,7 @@
 #include "holdfast/v1/cluster.pb-c.h"
 #include "holdfast/v1/ledger.pb-c.h"
 
-#define METHODS 64
+#define METHODS 96
 
 static struct method {
     const ProtobufCMessageDescriptor *request;
