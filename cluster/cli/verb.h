@@ -184,6 +184,8 @@ int verb_count_list(int argc, char **argv);
 int verb_warehouse_put(int argc, char **argv);
 int verb_warehouse_list(int argc, char **argv);
 int verb_cluster_prepare(int argc, char **argv);
+int verb_cluster_init(int argc, char **argv);
+int verb_cluster_replace(int argc, char **argv);
 int verb_cluster_status(int argc, char **argv);
 int verb_cluster_verify(int argc, char **argv);
 int verb_cluster_add(int argc, char **argv);

@@ -113,6 +113,9 @@ class InAShop(harness.TestCase):
         cls.node = start(cls.addClassCleanup, cls.log, HOLDFASTD, "--config", file, "--disk-reserve", "0", "--log-segment-bytes", "1MiB")
         cls.credentials = grpc.ssl_channel_credentials((cls.prepared / "ca.crt").read_bytes())
         cls.operator = {"HOLDFAST_TLS_CA": str(cls.prepared / "ca.crt"), "HOLDFAST_TOKEN_FILE": str(cls.prepared / "admin.token")}
+        wait_until(lambda: '"waiting"' in cls.log.read_text(), cls.log.read_text, 20, pause=0.05)
+        result = holdfast("cluster", "init", endpoints="127.0.0.1:7070", environment=cls.operator)
+        assert result.returncode == 0, result
         wait_until(lambda: serves("127.0.0.1:7070", credentials=cls.credentials), cls.log.read_text, 20, pause=0.05)
 
     @classmethod

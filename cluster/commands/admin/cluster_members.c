@@ -10,12 +10,13 @@
  * or a standby did not catch up in time. 3 and 4 as for every verb: a change whose outcome is not
  * known may be given again.
  */
+#include "cluster_members.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <time.h>
 
 #include "base/limits.h"
-#include "cli/verb.h"
 #include "every_node.h"
 #include "output/readable.h"
 #include "output/render.h"
@@ -39,7 +40,7 @@ static uint64_t now_ms(void)
     return clock_now_ns() / 1000000;
 }
 
-static bool read_id(struct verb *verb, uint64_t *id)
+bool members_read_id(struct verb *verb, uint64_t *id)
 {
     struct error error;
     int64_t number;
@@ -52,7 +53,7 @@ static bool read_id(struct verb *verb, uint64_t *id)
 }
 
 /* For a verdict other than HF_OK. */
-static void tell_failure(struct verb *verb, hf_verdict verdict, const char *message)
+void members_fail(struct verb *verb, hf_verdict verdict, const char *message)
 {
     if (verdict == HF_OUTCOME_UNKNOWN || verdict == HF_CLOSED) {
         verb_fail(
@@ -87,7 +88,7 @@ static size_t voters_of(const hf_membership *membership)
     return voters;
 }
 
-static void print_membership_json(const hf_membership *membership)
+void members_print_json(const hf_membership *membership)
 {
     struct buffer line = {0};
     struct json json = json_into(&line);
@@ -120,7 +121,16 @@ static void print_added(const hf_membership *membership, uint64_t id, const char
 int verb_cluster_add(int argc, char **argv)
 {
     struct verb verb = {0};
-    const struct command_option options[] = {{.kind = OPTION_END}};
+    const char *empty_node = NULL;
+    const struct command_option options[] = {
+        {.kind = OPTION_TEXT,
+         .name = "node",
+         .target = &empty_node,
+         .value_name = "HOST:PORT",
+         .max = LIMIT_ADDRESS_BYTES,
+         .help = "the client address of the new node, if it already runs with --join and waits"},
+        {.kind = OPTION_END},
+    };
     struct command_syntax syntax = {
         .verb = "cluster add",
         .operands = "ID PEER_ADDRESS",
@@ -134,16 +144,21 @@ int verb_cluster_add(int argc, char **argv)
     if (!verb_begin(&verb, &syntax, argc, argv)) {
         return verb.exit_code;
     }
-    if (read_id(&verb, &id) && verb_connect(&verb)) {
-        const char *peer_address = verb.arguments.operands[1];
+    if (!members_read_id(&verb, &id) || !verb_connect(&verb)) {
+        return verb_end(&verb);
+    }
+    const char *peer_address = verb.arguments.operands[1];
+    if (empty_node != NULL) {
+        members_add_empty(&verb, id, peer_address, empty_node);
+    } else {
         hf_membership *membership;
         verb_wait(&verb);
         hf_verdict verdict =
             verb_waited(&verb, hf_add_server(verb.client, id, peer_address, NULL, &membership));
         if (verdict != HF_OK) {
-            tell_failure(&verb, verdict, membership->message);
+            members_fail(&verb, verdict, membership->message);
         } else if (verb.output == OUTPUT_JSON) {
-            print_membership_json(membership);
+            members_print_json(membership);
         } else {
             print_added(membership, id, peer_address);
         }
@@ -220,7 +235,7 @@ static void tell_waiting(uint64_t id, enum standby standby)
     }
 }
 
-static void pause_between_looks(void)
+void members_pause(void)
 {
     const struct timespec pause = {.tv_nsec = LOOK_EVERY_MS * 1000000L};
     nanosleep(&pause, NULL);
@@ -255,7 +270,7 @@ static bool wait_until_close(struct verb *verb, uint64_t id, uint64_t end_ms, bo
         } else if (looks == LOOKS_IN_SILENCE) {
             tell_waiting(id, standby);
         }
-        pause_between_looks();
+        members_pause();
     }
 }
 
@@ -270,9 +285,9 @@ static bool promote(struct verb *verb, uint64_t id, bool may_ask_again)
         return false;
     }
     if (verdict != HF_OK) {
-        tell_failure(verb, verdict, membership->message);
+        members_fail(verb, verdict, membership->message);
     } else if (verb->output == OUTPUT_JSON) {
-        print_membership_json(membership);
+        members_print_json(membership);
     } else {
         printf("node %" PRIu64 " has a vote%s, one of %zu\n", id,
                membership->unchanged ? " already" : "", voters_of(membership));
@@ -281,7 +296,7 @@ static bool promote(struct verb *verb, uint64_t id, bool may_ask_again)
     return true;
 }
 
-static void promote_when_ready(struct verb *verb, uint64_t id)
+void members_promote(struct verb *verb, uint64_t id)
 {
     uint64_t end_ms = now_ms() + (uint64_t)verb->timeout_ms;
     bool is_standby;
@@ -291,7 +306,7 @@ static void promote_when_ready(struct verb *verb, uint64_t id)
         if (promote(verb, id, may_ask_again)) {
             return;
         }
-        pause_between_looks();
+        members_pause();
     }
 }
 
@@ -323,11 +338,11 @@ int verb_cluster_promote(int argc, char **argv)
     if (!verb_begin(&verb, &syntax, argc, argv)) {
         return verb.exit_code;
     }
-    if (read_id(&verb, &id) && verb_connect(&verb)) {
+    if (members_read_id(&verb, &id) && verb_connect(&verb)) {
         if (no_wait) {
             promote(&verb, id, false);
         } else {
-            promote_when_ready(&verb, id);
+            members_promote(&verb, id);
         }
     }
     return verb_end(&verb);
@@ -381,14 +396,14 @@ int verb_cluster_transfer_leader(int argc, char **argv)
         return verb.exit_code;
     }
     bool is_named = verb.arguments.operand_count > 0;
-    if ((!is_named || read_id(&verb, &to)) && verb_connect(&verb) &&
+    if ((!is_named || members_read_id(&verb, &to)) && verb_connect(&verb) &&
         (is_named || choose_leader(&verb, &to))) {
         hf_leadership *leadership;
         verb_wait(&verb);
         hf_verdict verdict =
             verb_waited(&verb, hf_transfer_leadership(verb.client, to, NULL, &leadership));
         if (verdict != HF_OK) {
-            tell_failure(&verb, verdict, leadership->message);
+            members_fail(&verb, verdict, leadership->message);
         } else {
             print_leader(&verb, leadership);
         }
@@ -418,7 +433,7 @@ static bool hand_over_from(struct verb *verb, uint64_t id)
     hf_verdict verdict =
         verb_waited(verb, hf_transfer_leadership(verb->client, to, NULL, &leadership));
     if (verdict != HF_OK) {
-        tell_failure(verb, verdict, leadership->message);
+        members_fail(verb, verdict, leadership->message);
     } else {
         fprintf(stderr, "node %" PRIu64 " led: node %" PRIu64 " leads now\n", id,
                 leadership->leader_id);
@@ -430,7 +445,7 @@ static bool hand_over_from(struct verb *verb, uint64_t id)
 static void print_removed(struct verb *verb, const hf_membership *membership, uint64_t id)
 {
     if (verb->output == OUTPUT_JSON) {
-        print_membership_json(membership);
+        members_print_json(membership);
     } else if (membership->unchanged) {
         printf("node %" PRIu64 " is no member\n", id);
     } else {
@@ -456,7 +471,7 @@ static void remove_node(struct verb *verb, uint64_t id)
         if (verdict == HF_OK) {
             print_removed(verb, membership, id);
         } else if (!leads) {
-            tell_failure(verb, verdict, membership->message);
+            members_fail(verb, verdict, membership->message);
         }
         hf_free(membership);
         if (!leads) {
@@ -481,7 +496,7 @@ int verb_cluster_remove(int argc, char **argv)
     if (!verb_begin(&verb, &syntax, argc, argv)) {
         return verb.exit_code;
     }
-    if (read_id(&verb, &id) && verb_connect(&verb)) {
+    if (members_read_id(&verb, &id) && verb_connect(&verb)) {
         remove_node(&verb, id);
     }
     return verb_end(&verb);

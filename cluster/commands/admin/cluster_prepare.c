@@ -86,11 +86,11 @@ static void print_commands(const struct founding *founding)
                       "/ && ssh root@%s systemctl enable --now holdfastd\n",
                       i + 1, bracketed ? "[" : "", node->host, bracketed ? "]" : "", node->host);
     }
-    buffer_printf(&text, "# From here they are asked so:\n. ");
+    buffer_printf(&text, "# Then create the cluster, once:\n. ");
     /* A shell looks for a bare name elsewhere. */
     buffer_printf(&text, "%s", founding->directory[0] == '/' ? "" : "./");
     append_path(&text, founding->directory);
-    buffer_printf(&text, "/env\nholdfast cluster status");
+    buffer_printf(&text, "/env\nholdfast cluster init");
     verb_print_line(&text);
     buffer_free(&text);
 }

@@ -42,18 +42,19 @@ static void append_configuration(struct buffer *out, const struct founding *foun
     const struct address *client = &founding->clients[node];
     const struct address *peer = &founding->peers[node];
     buffer_printf(out,
-                  "# Node %zu, as `holdfast cluster prepare` has made it. Every option of "
-                  "holdfastd(8) may stand here.\n"
-                  "id = %zu\n"
+                  "# Written by `holdfast cluster prepare`. Any option of holdfastd(8) may be set "
+                  "here.\n"
                   "data = /var/lib/holdfast\n"
                   "client-address = %s:%u\n"
                   "advertise-client = ",
-                  node + 1, node + 1, everywhere(client), client->port);
+                  everywhere(client), client->port);
     append_address(out, client);
-    buffer_printf(out, "\npeer-address = %s:%u\ninitial-cluster = ", everywhere(peer), peer->port);
+    buffer_printf(out, "\npeer-address = %s:%u\nadvertise-peer = ", everywhere(peer), peer->port);
+    append_address(out, peer);
+    buffer_printf(out, "\njoin = ");
     for (size_t i = 0; i < founding->count; i++) {
-        buffer_printf(out, "%s%zu=", i > 0 ? "," : "", i + 1);
-        append_address(out, &founding->peers[i]);
+        buffer_printf(out, "%s", i > 0 ? "," : "");
+        append_address(out, &founding->clients[i]);
     }
     buffer_printf(out, "\n\n"
                        "tls = require\n"

@@ -248,12 +248,14 @@ class Founding(unittest.TestCase):
         self.assertEqual(files, ours | {f"node-{number}/{name}": mode for number in (1, 2, 3) for name, mode in node.items()})
         self.assertEqual((self.directory / "new").stat().st_mode & 0o777, 0o700)
         first, second, third = map(self.settings, (1, 2, 3))
-        self.assertEqual((first["id"], first["advertise-client"], first["tls"], first["access"]), ("1", "10.0.0.1:7070", "require", "on"))
+        self.assertEqual((first["advertise-client"], first["tls"], first["access"]), ("10.0.0.1:7070", "require", "on"))
         # A machine's own name may lead to itself alone.
         self.assertEqual((second["advertise-client"], second["peer-address"]), ("stock-2.shop:7070", "0.0.0.0:7071"))
         self.assertEqual((third["advertise-client"], third["client-address"]), ("[2001:db8::3]:7070", "[::]:7070"))
-        self.assertEqual(first["initial-cluster"], "1=10.0.0.1:7071,2=stock-2.shop:7071,3=[2001:db8::3]:7071")
-        self.assertEqual(first["initial-cluster"], third["initial-cluster"])
+        self.assertEqual(second["advertise-peer"], "stock-2.shop:7071")
+        self.assertEqual(first["join"], "10.0.0.1:7070,stock-2.shop:7070,[2001:db8::3]:7070")
+        self.assertEqual(first["join"], third["join"])
+        self.assertFalse({"id", "initial-cluster"} & first.keys())
 
     def test_a_shell_takes_what_it_prints_and_writes(self):
         told = self.prepare("10.0.0.1", "2001:db8::3", "--client-port", "80", "--peer-port", "81")

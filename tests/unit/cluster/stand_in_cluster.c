@@ -317,6 +317,40 @@ hf_verdict hf_raise_ledger_version(hf_client *client, uint32_t to, const hf_call
     return (*out)->verdict;
 }
 
+/* Enrollment is tested against real nodes (tests/integration/test_join.py). */
+static hf_verdict no_enrollment(hf_enrollment **out)
+{
+    *out = memory_zalloc(sizeof **out);
+    **out = (hf_enrollment){.verdict = HF_UNSUPPORTED, .message = "no such method"};
+    return HF_UNSUPPORTED;
+}
+
+hf_verdict hf_get_enrollment(hf_client *client, const char *endpoint,
+                             const hf_call_options *options, hf_enrollment **out)
+{
+    (void)client;
+    (void)endpoint;
+    (void)options;
+    return no_enrollment(out);
+}
+
+hf_verdict hf_prepare_enrollment(hf_client *client, const char *endpoint,
+                                 const hf_enrollment_plan *plan, const hf_call_options *options,
+                                 hf_enrollment **out)
+{
+    (void)plan;
+    return hf_get_enrollment(client, endpoint, options, out);
+}
+
+hf_verdict hf_commit_enrollment(hf_client *client, const char *endpoint, const char *cluster_id,
+                                uint64_t node_id, const hf_call_options *options,
+                                hf_enrollment **out)
+{
+    (void)cluster_id;
+    (void)node_id;
+    return hf_get_enrollment(client, endpoint, options, out);
+}
+
 hf_verdict hf_take_snapshot(hf_client *client, const char *endpoint, const hf_call_options *options,
                             hf_snapshot **out)
 {

@@ -1,0 +1,270 @@
+/*
+ * cluster_init.c - `holdfast cluster init`: creates a cluster from the empty nodes of a join list.
+ *
+ * It prepares all nodes, then commits all nodes, both in the order of the list. The first node
+ * chooses the cluster id and keeps it, so every run arrives at the same cluster. Once any node is a
+ * member, no node is prepared again: a later run only commits those that still hold the plan. A
+ * node that is empty by then has lost its disk, and must not return under its old id.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "cluster_members.h"
+#include "enroll.h"
+#include "output/json.h"
+
+#define DEFAULT_TIMEOUT_MS 60000
+
+/* ---- the founders ---- */
+
+static bool has_join_list(const hf_enrollment *answer, const struct survey *founders)
+{
+    bool same = answer->join_count == founders->count;
+    for (size_t i = 0; same && i < founders->count; i++) {
+        same = strcmp(answer->join[i], founders->nodes[i].endpoint) == 0;
+    }
+    return same;
+}
+
+static bool refuse_member(struct verb *verb, const struct surveyed *node)
+{
+    return verb_fail(verb, EXIT_CODE_REFUSED,
+                     "the cluster is already initialized: %s is node %" PRIu64 " of cluster %s. To "
+                     "bring back a node that has lost its data, run: holdfast cluster replace ID",
+                     node->endpoint, node->answer->node_id, node->answer->cluster_id);
+}
+
+/* The founders are the join list of the first endpoint that answers. */
+static bool take_join_list(struct verb *verb, const struct survey *asked, struct survey *founders)
+{
+    for (size_t i = 0; i < asked->count; i++) {
+        const hf_enrollment *answer = asked->nodes[i].answer;
+        if (answer->verdict == HF_OK) {
+            for (size_t k = 0; k < answer->join_count; k++) {
+                survey_add(founders, answer->join[k]);
+            }
+            /* Only a member runs without a join list. */
+            return founders->count > 0 || refuse_member(verb, &asked->nodes[i]);
+        }
+    }
+    for (size_t i = 0; i < asked->count; i++) {
+        enroll_fail(verb, asked->nodes[i].endpoint, asked->nodes[i].answer);
+    }
+    return false;
+}
+
+static bool find_founders(struct verb *verb, struct survey *founders)
+{
+    struct endpoints endpoints;
+    struct survey asked = {0};
+    if (!verb_split_endpoints(verb, &endpoints)) {
+        return false;
+    }
+    for (size_t i = 0; i < endpoints.count; i++) {
+        survey_add(&asked, endpoints.each[i]);
+    }
+    endpoints_free(&endpoints);
+    survey_ask(&asked, verb);
+    bool found = take_join_list(verb, &asked, founders);
+    survey_free(&asked);
+    if (found) {
+        survey_ask(founders, verb);
+    }
+    return found;
+}
+
+static bool check_all_answer(struct verb *verb, const struct survey *founders)
+{
+    bool all = true;
+    for (size_t i = 0; i < founders->count; i++) {
+        if (founders->nodes[i].answer->verdict != HF_OK) {
+            all = enroll_fail(verb, founders->nodes[i].endpoint, founders->nodes[i].answer);
+        }
+    }
+    return all || verb_fail(verb, verb->exit_code,
+                            "nothing was changed: every node of the join list must answer, because "
+                            "any of them may hold an existing cluster");
+}
+
+static bool check_configuration(struct verb *verb, const struct survey *founders)
+{
+    for (size_t i = 0; i < founders->count; i++) {
+        const struct surveyed *node = &founders->nodes[i];
+        if (!has_join_list(node->answer, founders)) {
+            return verb_fail(verb, EXIT_CODE_REFUSED,
+                             "%s has a different join list; give every node the same addresses in "
+                             "the same order",
+                             node->endpoint);
+        }
+        for (size_t k = 0; k < i; k++) {
+            if (strcmp(founders->nodes[k].answer->peer_address, node->answer->peer_address) == 0) {
+                return verb_fail(verb, EXIT_CODE_REFUSED,
+                                 "%s and %s both have the peer address %s; list each node once, "
+                                 "and give each its own advertise-peer",
+                                 founders->nodes[k].endpoint, node->endpoint,
+                                 node->answer->peer_address);
+            }
+        }
+    }
+    return true;
+}
+
+/* ---- the two phases ---- */
+
+static bool prepare_all(struct verb *verb, struct survey *founders)
+{
+    char addresses[NODES_MOST][LIMIT_ADDRESS_BYTES + 1];
+    const char *peers[NODES_MOST];
+    for (size_t i = 0; i < founders->count; i++) {
+        snprintf(addresses[i], sizeof addresses[i], "%s", founders->nodes[i].answer->peer_address);
+        peers[i] = addresses[i];
+    }
+    hf_enrollment_plan plan = HF_ENROLLMENT_PLAN;
+    plan.founders = peers;
+    plan.founder_count = founders->count;
+    for (size_t i = 0; i < founders->count; i++) {
+        plan.node_id = i + 1;
+        if (!enroll_prepare(verb, &founders->nodes[i], &plan)) {
+            return false;
+        }
+        plan.cluster_id = founders->nodes[0].answer->cluster_id;
+    }
+    return true;
+}
+
+static bool awaits_commit(const hf_enrollment *answer, const char *cluster_id)
+{
+    return answer->state == HF_ENROLLMENT_PREPARED && answer->founder &&
+           strcmp(answer->cluster_id, cluster_id) == 0;
+}
+
+static bool commit_all(struct verb *verb, const struct survey *founders, const char *cluster_id)
+{
+    for (size_t i = 0; i < founders->count; i++) {
+        const struct surveyed *node = &founders->nodes[i];
+        if (awaits_commit(node->answer, cluster_id) && !enroll_commit(verb, node)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Returns the cluster's id, which belongs to `founders`, or NULL after a failure. */
+static const char *create_cluster(struct verb *verb, struct survey *founders)
+{
+    const struct surveyed *member = NULL;
+    for (size_t i = 0; i < founders->count && member == NULL; i++) {
+        member =
+            founders->nodes[i].answer->state == HF_ENROLLMENT_MEMBER ? &founders->nodes[i] : NULL;
+    }
+    if (member == NULL && !(check_configuration(verb, founders) && prepare_all(verb, founders))) {
+        return NULL;
+    }
+    const char *cluster_id = (member != NULL ? member : &founders->nodes[0])->answer->cluster_id;
+    bool is_unfinished = false;
+    for (size_t i = 0; i < founders->count; i++) {
+        is_unfinished |= awaits_commit(founders->nodes[i].answer, cluster_id);
+    }
+    if (member != NULL && !is_unfinished) {
+        refuse_member(verb, member);
+        return NULL;
+    }
+    return commit_all(verb, founders, cluster_id) ? cluster_id : NULL;
+}
+
+/* ---- the result ---- */
+
+/* Every founder follows a leader, and the new ledger has been raised to the version that all know:
+ * from then on any node takes any command. */
+static bool is_ready(const struct nodes *nodes, size_t founder_count)
+{
+    const hf_status *leader = nodes_leader(nodes);
+    bool ready = leader != NULL && leader->ledger_version_ready != 0;
+    for (uint64_t id = 1; ready && id <= founder_count; id++) {
+        const hf_status *status = nodes_status_of(nodes, id);
+        ready = status != NULL && status->leader_id == leader->node_id &&
+                status->ledger_version >= leader->ledger_version_ready;
+    }
+    return ready;
+}
+
+static bool wait_until_ready(struct verb *verb, const struct survey *founders,
+                             const char *cluster_id)
+{
+    struct endpoints endpoints = {.count = founders->count};
+    for (size_t i = 0; i < founders->count; i++) {
+        endpoints.each[i] = founders->nodes[i].endpoint;
+    }
+    uint64_t end_ns = clock_now_ns() + (uint64_t)verb->timeout_ms * 1000000;
+    do {
+        struct nodes nodes;
+        members_pause();
+        nodes_ask(&nodes, verb->client, &endpoints, ENROLL_ASK_MS);
+        bool ready = is_ready(&nodes, founders->count);
+        nodes_free(&nodes);
+        if (ready) {
+            return true;
+        }
+    } while (clock_now_ns() < end_ns);
+    return verb_fail(verb, EXIT_CODE_UNREACHED,
+                     "cluster %s was created, but not all of its nodes serve yet. Check that they "
+                     "reach each other's peer addresses, and see: holdfast cluster status",
+                     cluster_id);
+}
+
+static void print_created(const struct verb *verb, const struct survey *founders,
+                          const char *cluster_id)
+{
+    struct buffer line = {0};
+    if (verb->output != OUTPUT_JSON) {
+        printf("initialized cluster %s\n", cluster_id);
+    }
+    for (size_t i = 0; i < founders->count; i++) {
+        const struct surveyed *node = &founders->nodes[i];
+        if (verb->output == OUTPUT_JSON) {
+            struct json json = json_into(&line);
+            json_object_begin(&json);
+            json_field_text(&json, "cluster_id", cluster_id);
+            json_field_uint(&json, "node_id", i + 1);
+            json_field_text(&json, "endpoint", node->endpoint);
+            json_field_text(&json, "peer_address", node->answer->peer_address);
+            json_object_end(&json);
+        } else {
+            buffer_printf(&line, "  node %zu: %s", i + 1, node->endpoint);
+        }
+        verb_print_line(&line);
+    }
+    buffer_free(&line);
+}
+
+int verb_cluster_init(int argc, char **argv)
+{
+    struct verb verb = {.timeout_ms = DEFAULT_TIMEOUT_MS};
+    const struct command_option options[] = {{.kind = OPTION_END}};
+    struct command_syntax syntax = {
+        .verb = "cluster init",
+        .operands = "",
+        .summary = "Creates a new cluster from empty nodes that were started with --join, and "
+                   "waits until it serves.",
+        .details =
+            "Run it once for each cluster. The nodes are those in the join list of the first "
+            "endpoint that answers, and get the ids 1, 2, ... in that order. The command changes "
+            "nothing if one of them does not answer (exit 3) or already belongs to a cluster (exit "
+            "1). If it is interrupted, run it again: it completes the same cluster.\n\nIf access "
+            "control is on, use the token in the nodes' admin-token file.",
+        .options = options,
+    };
+    struct survey founders = {0};
+    if (!verb_begin(&verb, &syntax, argc, argv)) {
+        return verb.exit_code;
+    }
+    if (verb_open(&verb) && find_founders(&verb, &founders) && check_all_answer(&verb, &founders)) {
+        const char *cluster_id = create_cluster(&verb, &founders);
+        if (cluster_id != NULL && wait_until_ready(&verb, &founders, cluster_id)) {
+            print_created(&verb, &founders, cluster_id);
+        }
+    }
+    survey_free(&founders);
+    return verb_end(&verb);
+}

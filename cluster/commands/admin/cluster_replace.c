@@ -1,0 +1,361 @@
+/*
+ * cluster_replace.c - `holdfast cluster replace` and `cluster add --node`: an empty node becomes a
+ * member of an existing cluster.
+ *
+ *   prepare the empty node -> remove the old member -> add the new id -> commit -> promote
+ *
+ * The plan that the empty node stores names the member that it replaces. A run that was interrupted
+ * finds it there, even if that member is gone from the cluster.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "cluster_members.h"
+#include "enroll.h"
+
+/* Long enough for an election, if the lost node was the leader. */
+#define LEADER_WAIT_MS 15000
+/* A member that the leader has heard from within this time is running. */
+#define RUNNING_MS 5000
+
+/* ---- the cluster ---- */
+
+/* NULL after a failure. The caller frees `nodes` in either case. */
+static const hf_status *find_leader(struct verb *verb, const struct endpoints *endpoints,
+                                    struct nodes *nodes)
+{
+    int64_t wait_ms = verb->timeout_ms < LEADER_WAIT_MS ? verb->timeout_ms : LEADER_WAIT_MS;
+    uint64_t end_ns = clock_now_ns() + (uint64_t)wait_ms * 1000000;
+    nodes_ask(nodes, verb->client, endpoints, ENROLL_ASK_MS);
+    while (nodes_leader(nodes) == NULL && clock_now_ns() < end_ns) {
+        members_pause();
+        nodes_free(nodes);
+        nodes_ask(nodes, verb->client, endpoints, ENROLL_ASK_MS);
+    }
+    if (nodes_leader(nodes) != NULL) {
+        return nodes_leader(nodes);
+    }
+    for (size_t i = 0; i < nodes->count; i++) {
+        const struct node_answer *answer = &nodes->items[i];
+        if (answer->status != NULL && !node_answered(answer)) {
+            verb_fail_node(verb, answer->endpoint, answer->status->verdict, answer->status->message,
+                           "");
+        }
+    }
+    verb_fail(verb, EXIT_CODE_UNREACHED,
+              "nothing was changed: no leader was found. A majority of the voters must run with "
+              "their data. If it is lost permanently, see --force-new-cluster and --restore in "
+              "holdfastd(8)");
+    return NULL;
+}
+
+static bool remove_member(struct verb *verb, uint64_t id)
+{
+    hf_membership *membership;
+    verb_wait(verb);
+    hf_verdict verdict = verb_waited(verb, hf_remove_server(verb->client, id, NULL, &membership));
+    if (verdict != HF_OK) {
+        members_fail(verb, verdict, membership->message);
+    }
+    hf_free(membership);
+    return verdict == HF_OK;
+}
+
+/* Adds a prepared node as a standby and starts it. */
+static bool add_prepared(struct verb *verb, const struct surveyed *node, bool is_last_step)
+{
+    const hf_enrollment *plan = node->answer;
+    hf_membership *membership;
+    verb_wait(verb);
+    hf_verdict verdict = verb_waited(
+        verb, hf_add_server(verb->client, plan->node_id, plan->peer_address, NULL, &membership));
+    if (verdict != HF_OK) {
+        members_fail(verb, verdict, membership->message);
+    }
+    bool added = verdict == HF_OK && enroll_commit(verb, node);
+    if (added && verb->output != OUTPUT_JSON) {
+        printf("node %" PRIu64 " (%s) has joined as a standby", plan->node_id, node->endpoint);
+        if (plan->replaces_node_id != 0) {
+            printf(", in place of node %" PRIu64, plan->replaces_node_id);
+        }
+        printf("\n");
+        stdout_flush();
+    } else if (added && is_last_step) {
+        members_print_json(membership);
+    }
+    hf_free(membership);
+    return added;
+}
+
+/* ---- the empty node ---- */
+
+static bool is_prepared_for(const hf_enrollment *answer, const hf_status *leader)
+{
+    return answer->state == HF_ENROLLMENT_PREPARED && !answer->founder &&
+           strcmp(answer->cluster_id, leader->cluster_id) == 0;
+}
+
+/* An interrupted run has added the node under the id that it is prepared for. */
+static bool is_added(const hf_enrollment *answer, const hf_status *leader)
+{
+    const hf_member *member =
+        is_prepared_for(answer, leader) ? member_of(leader, answer->node_id) : NULL;
+    return member != NULL && strcmp(member->peer_address, answer->peer_address) == 0;
+}
+
+static bool check_waiting(struct verb *verb, const struct surveyed *node)
+{
+    const hf_enrollment *answer = node->answer;
+    if (answer->verdict != HF_OK) {
+        return enroll_fail(verb, node->endpoint, answer);
+    }
+    return answer->state != HF_ENROLLMENT_MEMBER ||
+           verb_fail(verb, EXIT_CODE_REFUSED,
+                     "%s is not empty: it is node %" PRIu64 " of cluster %s", node->endpoint,
+                     answer->node_id, answer->cluster_id);
+}
+
+/* No member but `except_id` may have the node's peer address. */
+static bool check_address_free(struct verb *verb, const struct surveyed *node,
+                               const hf_status *leader, uint64_t except_id)
+{
+    for (size_t i = 0; i < leader->member_count && !is_added(node->answer, leader); i++) {
+        const hf_member *member = &leader->members[i];
+        if (member->node_id != except_id &&
+            strcmp(member->peer_address, node->answer->peer_address) == 0) {
+            return verb_fail(verb, EXIT_CODE_REFUSED,
+                             "%s has the peer address of node %" PRIu64
+                             "; if that node has lost its data, run: holdfast cluster replace "
+                             "%" PRIu64,
+                             node->endpoint, member->node_id, member->node_id);
+        }
+    }
+    return true;
+}
+
+/* ---- add --node ---- */
+
+static void add_empty(struct verb *verb, const hf_status *leader, struct surveyed *node,
+                      uint64_t id, const char *peer_address)
+{
+    hf_enrollment_plan plan = HF_ENROLLMENT_PLAN;
+    plan.cluster_id = leader->cluster_id;
+    plan.node_id = id;
+    if (!check_waiting(verb, node) || !check_address_free(verb, node, leader, 0)) {
+        return;
+    }
+    if (strcmp(node->answer->peer_address, peer_address) != 0) {
+        verb_fail(verb, EXIT_CODE_REFUSED, "%s has the peer address %s, not %s", node->endpoint,
+                  node->answer->peer_address, peer_address);
+    } else if (is_added(node->answer, leader) && node->answer->node_id != id) {
+        verb_fail(verb, EXIT_CODE_REFUSED, "%s was already added as node %" PRIu64 "; use that id",
+                  node->endpoint, node->answer->node_id);
+    } else if (!is_added(node->answer, leader) && member_of(leader, id) != NULL) {
+        verb_fail(verb, EXIT_CODE_REFUSED, "node %" PRIu64 " is already a member; use a new id",
+                  id);
+    } else if (enroll_prepare(verb, node, &plan) && add_prepared(verb, node, true) &&
+               verb->output != OUTPUT_JSON) {
+        printf("to make it a voter, run:\n  holdfast cluster promote %" PRIu64 "\n", id);
+    }
+}
+
+void members_add_empty(struct verb *verb, uint64_t id, const char *peer_address,
+                       const char *endpoint)
+{
+    struct endpoints endpoints;
+    struct nodes nodes;
+    struct survey survey = {0};
+    if (!verb_split_endpoints(verb, &endpoints)) {
+        return;
+    }
+    const hf_status *leader = find_leader(verb, &endpoints, &nodes);
+    if (leader != NULL) {
+        survey_add(&survey, endpoint);
+        survey_ask(&survey, verb);
+        add_empty(verb, leader, &survey.nodes[0], id, peer_address);
+    }
+    survey_free(&survey);
+    nodes_free(&nodes);
+    endpoints_free(&endpoints);
+}
+
+/* ---- replace ---- */
+
+struct replacement {
+    uint64_t id;
+    const char *endpoint; /* --node; NULL: search for the empty node */
+    const hf_status *leader;
+    const hf_enrollment *of_leader;
+    const hf_member *old; /* NULL: not a member, perhaps because of an interrupted run */
+};
+
+static bool resumes(const struct replacement *replacement, const hf_enrollment *answer)
+{
+    return is_prepared_for(answer, replacement->leader) &&
+           answer->replaces_node_id == replacement->id;
+}
+
+static bool takes_its_place(const struct replacement *replacement, const struct surveyed *node)
+{
+    const hf_enrollment *answer = node->answer;
+    const hf_member *old = replacement->old;
+    if (answer->verdict != HF_OK || answer->state == HF_ENROLLMENT_MEMBER) {
+        return false;
+    }
+    return resumes(replacement, answer) ||
+           (old != NULL && (replacement->endpoint != NULL ||
+                            strcmp(answer->peer_address, old->peer_address) == 0 ||
+                            strcmp(node->endpoint, old->client_address) == 0));
+}
+
+static void fail_not_found(struct verb *verb, const struct replacement *replacement,
+                           const struct survey *survey)
+{
+    if (replacement->old == NULL) {
+        verb_fail(verb, EXIT_CODE_REFUSED,
+                  "node %" PRIu64 " is not a member. If its replacement is still a standby in "
+                  "`holdfast cluster status`, finish with `holdfast cluster promote`",
+                  replacement->id);
+        return;
+    }
+    for (size_t i = 0; i < survey->count; i++) {
+        if (survey->nodes[i].answer->verdict != HF_OK) {
+            enroll_fail(verb, survey->nodes[i].endpoint, survey->nodes[i].answer);
+        }
+    }
+    verb_fail(verb, EXIT_CODE_REFUSED,
+              "nothing was changed: no empty node was found in place of node %" PRIu64
+              " (%s). Start one there with --join and an empty data directory, or name another "
+              "with --node",
+              replacement->id, replacement->old->peer_address);
+}
+
+/* NULL after a failure. */
+static struct surveyed *find_empty(struct verb *verb, const struct replacement *replacement,
+                                   const struct endpoints *endpoints, struct survey *survey)
+{
+    if (replacement->endpoint != NULL) {
+        survey_add(survey, replacement->endpoint);
+    } else {
+        survey_add(survey, replacement->old != NULL ? replacement->old->client_address : "");
+        for (size_t i = 0; i < replacement->of_leader->join_count; i++) {
+            survey_add(survey, replacement->of_leader->join[i]);
+        }
+        for (size_t i = 0; i < endpoints->count; i++) {
+            survey_add(survey, endpoints->each[i]);
+        }
+    }
+    survey_ask(survey, verb);
+    for (size_t i = 0; i < survey->count; i++) {
+        if (takes_its_place(replacement, &survey->nodes[i])) {
+            return &survey->nodes[i];
+        }
+    }
+    if (replacement->endpoint == NULL || check_waiting(verb, &survey->nodes[0])) {
+        fail_not_found(verb, replacement, survey);
+    }
+    return NULL;
+}
+
+static bool check_old_is_down(struct verb *verb, const struct replacement *replacement)
+{
+    const hf_member *old = replacement->old;
+    return old == NULL || !old->connected || !old->heard || old->last_contact_ms >= RUNNING_MS ||
+           verb_fail(verb, EXIT_CODE_REFUSED,
+                     "node %" PRIu64 " is running with its data; stop it before you replace it",
+                     replacement->id);
+}
+
+static void replace_with(struct verb *verb, const struct replacement *replacement,
+                         struct surveyed *node)
+{
+    const hf_status *leader = replacement->leader;
+    hf_enrollment_plan plan = HF_ENROLLMENT_PLAN;
+    plan.cluster_id = leader->cluster_id;
+    plan.node_id = is_added(node->answer, leader) ? node->answer->node_id
+                                                  : replacement->of_leader->next_node_id;
+    plan.replaces_node_id = replacement->id;
+    plan.standby =
+        replacement->old != NULL ? replacement->old->role != HF_ROLE_VOTER : node->answer->standby;
+    if (plan.node_id == replacement->id) {
+        plan.node_id = replacement->of_leader->next_node_id; /* it was added, and never started */
+    }
+    if (!check_address_free(verb, node, leader, replacement->id) ||
+        !enroll_prepare(verb, node, &plan) || !remove_member(verb, replacement->id) ||
+        !add_prepared(verb, node, plan.standby) || plan.standby) {
+        return;
+    }
+    members_promote(verb, plan.node_id);
+    if (verb->exit_code != EXIT_CODE_DONE) {
+        verb_note(verb, "to finish the replacement, run: holdfast cluster promote %" PRIu64,
+                  plan.node_id);
+    }
+}
+
+static void replace(struct verb *verb, struct replacement *replacement,
+                    const struct endpoints *endpoints, const struct nodes *nodes)
+{
+    struct survey leader = {0};
+    struct survey candidates = {0};
+    survey_add(&leader, nodes_endpoint_of(nodes, replacement->leader->node_id));
+    survey_ask(&leader, verb);
+    replacement->of_leader = leader.nodes[0].answer;
+    replacement->old = member_of(replacement->leader, replacement->id);
+    if (replacement->of_leader->verdict != HF_OK) {
+        enroll_fail(verb, leader.nodes[0].endpoint, replacement->of_leader);
+    } else if (check_old_is_down(verb, replacement)) {
+        struct surveyed *node = find_empty(verb, replacement, endpoints, &candidates);
+        if (node != NULL) {
+            replace_with(verb, replacement, node);
+        }
+    }
+    survey_free(&candidates);
+    survey_free(&leader);
+}
+
+int verb_cluster_replace(int argc, char **argv)
+{
+    /* Catching up may take a whole snapshot. */
+    struct verb verb = {.timeout_ms = LIMIT_DEADLINE_MS};
+    struct replacement replacement = {0};
+    const struct command_option options[] = {
+        {.kind = OPTION_TEXT,
+         .name = "node",
+         .target = &replacement.endpoint,
+         .value_name = "HOST:PORT",
+         .max = LIMIT_ADDRESS_BYTES,
+         .help = "the client address of the empty node, if it is not at the old node's address"},
+        {.kind = OPTION_END},
+    };
+    struct command_syntax syntax = {
+        .verb = "cluster replace",
+        .operands = "ID",
+        .summary = "Replaces a member that has lost its data with the empty node that waits at its "
+                   "address.",
+        .details =
+            "The empty node must run with --join. The command removes member ID, adds the empty "
+            "node under a new id, waits until it has caught up, and promotes it if ID was a voter. "
+            "The old data directory cannot be used afterwards, so first check that the disk is "
+            "lost and has not merely failed to mount. If the command is interrupted, run it "
+            "again.\n\nIf access control is on, use the token in the nodes' admin-token file.",
+        .options = options,
+        .operands_min = 1,
+        .operands_max = 1,
+    };
+    struct endpoints endpoints;
+    if (!verb_begin(&verb, &syntax, argc, argv)) {
+        return verb.exit_code;
+    }
+    if (members_read_id(&verb, &replacement.id) && verb_connect(&verb) &&
+        verb_split_endpoints(&verb, &endpoints)) {
+        struct nodes nodes;
+        replacement.leader = find_leader(&verb, &endpoints, &nodes);
+        if (replacement.leader != NULL) {
+            replace(&verb, &replacement, &endpoints, &nodes);
+        }
+        nodes_free(&nodes);
+        endpoints_free(&endpoints);
+    }
+    return verb_end(&verb);
+}

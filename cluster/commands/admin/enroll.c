@@ -1,0 +1,82 @@
+/*
+ * enroll.c - see enroll.h.
+ */
+#include "enroll.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* Prepare and commit sync files, and commit creates a database. */
+#define CHANGE_MS 60000
+
+void survey_add(struct survey *survey, const char *endpoint)
+{
+    for (size_t i = 0; i < survey->count; i++) {
+        if (strcmp(survey->nodes[i].endpoint, endpoint) == 0) {
+            return;
+        }
+    }
+    if (endpoint[0] != '\0' && survey->count < NODES_MOST) {
+        survey->nodes[survey->count++] = (struct surveyed){.endpoint = memory_strdup(endpoint)};
+    }
+}
+
+static void ask(void *item)
+{
+    struct surveyed *node = item;
+    const hf_call_options options = {.timeout_ms = ENROLL_ASK_MS};
+    hf_verdict verdict = hf_get_enrollment(node->client, node->endpoint, &options, &node->answer);
+    (void)verdict; /* the answer has it */
+}
+
+void survey_ask(struct survey *survey, const struct verb *verb)
+{
+    for (size_t i = 0; i < survey->count; i++) {
+        survey->nodes[i].client = verb->client;
+    }
+    nodes_ask_each(ask, survey->nodes, survey->count, sizeof survey->nodes[0]);
+}
+
+void survey_free(struct survey *survey)
+{
+    for (size_t i = 0; i < survey->count; i++) {
+        free(survey->nodes[i].endpoint);
+        hf_free(survey->nodes[i].answer);
+    }
+    survey->count = 0;
+}
+
+bool enroll_fail(struct verb *verb, const char *endpoint, const hf_enrollment *answer)
+{
+    verb_fail_node(verb, endpoint, answer->verdict, answer->message,
+                   answer->verdict == HF_UNSUPPORTED ? "; upgrade this node first" : "");
+    return false;
+}
+
+static bool fail_change(struct verb *verb, const char *endpoint, const hf_enrollment *answer)
+{
+    return verb_fail(verb, exit_code_of(answer->verdict),
+                     "%s: %s; it is safe to run the same command again", endpoint, answer->message);
+}
+
+bool enroll_prepare(struct verb *verb, struct surveyed *node, const hf_enrollment_plan *plan)
+{
+    const hf_call_options options = {.timeout_ms = CHANGE_MS};
+    hf_enrollment *answer;
+    hf_verdict verdict =
+        hf_prepare_enrollment(verb->client, node->endpoint, plan, &options, &answer);
+    hf_free(node->answer);
+    node->answer = answer;
+    return verdict == HF_OK || fail_change(verb, node->endpoint, answer);
+}
+
+bool enroll_commit(struct verb *verb, const struct surveyed *node)
+{
+    const hf_call_options options = {.timeout_ms = CHANGE_MS};
+    hf_enrollment *answer;
+    bool committed = hf_commit_enrollment(verb->client, node->endpoint, node->answer->cluster_id,
+                                          node->answer->node_id, &options, &answer) == HF_OK ||
+                     fail_change(verb, node->endpoint, answer);
+    hf_free(answer);
+    return committed;
+}
