@@ -1,7 +1,11 @@
-# Three nodes, one of them at a time restarted or moved: kubectl apply -f packaging/kubernetes/holdfast.yaml
+# A cluster of three nodes. Set the image (see packaging/container) and a storageClassName with fast disks, then:
 #
-# Order services use holdfast:7070, or all three names with a client that finds the leader: holdfast-0.holdfast-nodes:7070, ...
-# Before that: the image (packaging/container), and a storageClassName whose disks are as fast as an order shall be.
+#     kubectl apply -f packaging/kubernetes/holdfast.yaml
+#     kubectl exec holdfast-0 -- holdfast cluster init     # once, when all pods are running; until then none is ready
+#
+# Clients connect to holdfast.NAMESPACE:7070. A pod that has lost its volume waits, and is not ready, until you run:
+#
+#     kubectl exec holdfast-0 -- holdfast cluster replace ID
 apiVersion: v1
 kind: Service
 metadata:
@@ -52,6 +56,12 @@ spec:
     spec:
       terminationGracePeriodSeconds: 60
       securityContext: {runAsNonRoot: true, runAsUser: 7070, runAsGroup: 7070, fsGroup: 7070, seccompProfile: {type: RuntimeDefault}}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway # DoNotSchedule enforces it, but needs zone labels on the machines
+          labelSelector:
+            matchLabels: {app: holdfast}
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -63,14 +73,29 @@ spec:
       containers:
         - name: holdfastd
           image: holdfast
-          # holdfast-0 is node 1: a node's number is never 0, and its own for ever.
-          command: [sh, -c, 'exec holdfastd --id $((${HOSTNAME##*-} + 1)) --advertise-client "$HOSTNAME.holdfast-nodes:7070"']
+          imagePullPolicy: IfNotPresent
+          command: [holdfastd]
+          # Every advertised name is fully qualified. A client in another namespace would resolve a short one there.
           env:
+            - {name: CLUSTER_DOMAIN, value: cluster.local}
+            - name: NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            - name: POD
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - {name: NODES, value: 'holdfast-nodes.$(NAMESPACE).svc.$(CLUSTER_DOMAIN)'}
             - {name: HOLDFAST_DATA, value: /var/lib/holdfast/data}
             - {name: HOLDFAST_CLIENT_ADDRESS, value: '0.0.0.0:7070'}
             - {name: HOLDFAST_PEER_ADDRESS, value: '0.0.0.0:7071'}
-            - name: HOLDFAST_INITIAL_CLUSTER
-              value: 1=holdfast-0.holdfast-nodes:7071,2=holdfast-1.holdfast-nodes:7071,3=holdfast-2.holdfast-nodes:7071
+            - {name: HOLDFAST_ADVERTISE_CLIENT, value: '$(POD).$(NODES):7070'}
+            - {name: HOLDFAST_ADVERTISE_PEER, value: '$(POD).$(NODES):7071'}
+            - {name: HOLDFAST_JOIN, value: 'holdfast-0.$(NODES):7070,holdfast-1.$(NODES):7070,holdfast-2.$(NODES):7070'}
+            # The other names under which HTTP clients may reach this pod.
+            - name: HOLDFAST_HOST_NAMES
+              value: >-
+                holdfast.$(NAMESPACE), holdfast.$(NAMESPACE).svc, holdfast.$(NAMESPACE).svc.$(CLUSTER_DOMAIN),
+                $(POD).holdfast-nodes, $(POD).holdfast-nodes.$(NAMESPACE), $(POD).holdfast-nodes.$(NAMESPACE).svc
+            # For the holdfast command in `kubectl exec`.
+            - {name: HOLDFAST_ENDPOINTS, value: '$(HOLDFAST_JOIN)'}
           ports:
             - {name: clients, containerPort: 7070}
             - {name: nodes, containerPort: 7071}
