@@ -7,6 +7,7 @@
  */
 #include "enrollment.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -134,6 +135,7 @@ static bool store_first_snapshot(struct data_directory *directory, const char *d
                                  .term = FIRST_TERM,
                                  .configuration_index = FIRST_INDEX,
                                  .configuration_len = (uint32_t)configuration.len};
+    assert(configuration.data != NULL && configuration.len <= sizeof snapshot.configuration);
     memcpy(snapshot.configuration, configuration.data, configuration.len);
     buffer_free(&configuration);
     return create_state(data_directory_state_path(directory), error) &&
