@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import re
 import shutil
 import statistics
 import subprocess
@@ -43,6 +44,11 @@ def first_order(test, code):
     for number, node in enumerate(cluster.nodes):
         code = code.replace(f"127.0.0.1:707{number}", node.client_address)
     return code
+
+
+def fragments(readme):
+    """The code blocks of a README that are marked for compilation."""
+    return re.findall(r"^<!-- compiled by: .*? -->\n```\w+\n(.*?)^```", readme.read_text(), re.DOTALL | re.MULTILINE)
 
 
 def ask(cluster, method, request):

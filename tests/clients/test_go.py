@@ -91,6 +91,19 @@ class Program(harness.TestCase):
         go("build", "-mod=mod", "-o", "program", directory=directory, **self.environment)
         return directory / "program"
 
+    def test_readme_fragments_compile(self):
+        retry, watch, secured = programs.fragments(PACKAGE / "README.md")
+        code = f"""package main
+            import ("context"; "errors"; holdfast "holdfast/client/go"; "holdfast/client/go/holdfastv1")
+            var ctx context.Context
+            var position, addresses string
+            func process(*holdfastv1.HistoryRow, string) {{}}
+            func retry(client *holdfast.Client) (result *holdfastv1.CommandResult, err error) {{\n{retry}return }}
+            func watch(client *holdfast.Client) error {{\n{watch}}}
+            func secured() error {{\n{secured}client.Close(); return err }}
+            func main() {{}}"""
+        self.assertTrue(self.build(("main.go", code)).exists())
+
     def test_first_order(self):
         """The README's first program, as it stands there but for the addresses."""
         (code,) = re.findall(r"^```go\n(package main\n.*?)^```", README, re.DOTALL | re.MULTILINE)

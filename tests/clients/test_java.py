@@ -80,6 +80,20 @@ class Program(harness.TestCase):
         build(cls.project, "compile")
         cls.java = [*JAVA, "-cp", f"{cls.project}/target/classes:{(cls.project / 'target' / 'classpath').read_text()}"]
 
+    def test_readme_fragments_compile(self):
+        retry, watch, secured = programs.fragments(PACKAGE / "README.md")
+        source = self.project / "Fragments.java"
+        source.write_text(f"""import holdfast.client.*; import holdfast.v1.*; import java.nio.file.Path;
+            public class Fragments {{
+                void process(HistoryRow change, String position) {{}}
+                void retry(HoldfastClient ledger, ReserveRequest request, CommandResult result) {{ {retry} }}
+                void watch(HoldfastClient ledger, String position) {{ {watch} }}
+                void secured() {{ {secured} }}
+                public static void main(String[] arguments) {{}}
+            }}""")
+        done = subprocess.run([*self.java, source], capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
     def test_first_order(self):
         """The README's first program, as it stands there but for the addresses."""
         (code,) = re.findall(r"^```java\n(import .*?)^```", (PACKAGE / "README.md").read_text(), re.DOTALL | re.MULTILINE)

@@ -89,17 +89,21 @@ class Driver(harness.TestCase):
 
 class Program(harness.TestCase):
     def test_first_order(self):
-        """The README's first program, as it stands there but for the addresses; in TypeScript, too."""
+        """The README's first program, as it stands there but for the addresses; in TypeScript, too, with the README's fragments."""
         (code,) = re.findall(r"^```js\n(import \{ Client.*?)^```", (PACKAGE / "README.md").read_text(), re.DOTALL | re.MULTILINE)
         code = programs.first_order(self, code)
         directory = program("first")
         (directory / "order.mjs").write_text(code)
         self.assertEqual(run("node", "order.mjs", directory=directory, timeout=seconds(60)), "OK done\n")
         (directory / "order.mts").write_text(code)
+        retry, watch, secured = programs.fragments(PACKAGE / "README.md")
+        (directory / "fragments.mts").write_text(f"""import {{ Client }} from "@holdfast/client";
+            declare const request: ReserveRequest, position: string, handle: (change: object, position: string) => Promise<void>;
+            let result;\n{secured}{retry}{watch}""")
         tools_of = checkout / "node_modules"
         options = ("--strict", "--noEmit", "--skipLibCheck", "--module", "node16", "--target", "es2022", "--lib", "es2022")
         options += ("--types", "node", "--typeRoots", tools_of / "@types")
-        run(tools_of / ".bin" / "tsc", *options, "order.mts", directory=directory)
+        run(tools_of / ".bin" / "tsc", *options, "order.mts", "fragments.mts", directory=directory)
 
     def test_order_service(self):
         programs.sell_orders(self, "node", program("shop", PACKAGE / "examples" / "orders.mjs") / "orders.mjs")

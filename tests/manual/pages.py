@@ -4,6 +4,7 @@ Every block of commands or code is run by test_samples.py, unless an HTML commen
 
     <!-- not run: REASON -->    it cannot be run in a test
     <!-- run by: PATH -->       that test runs it
+    <!-- compiled by: PATH -->  it is a fragment, which that test compiles
     <!-- file: NAME -->         it is saved under this name for a later block, as is a block of data
     <!-- setup: COMMANDS -->    it is run after these shell commands, which the reader does not see
 
@@ -18,6 +19,7 @@ import re
 import textwrap
 
 SOURCES = pathlib.Path(__file__).resolve().parents[2]
+MARKS = ("not run", "run by", "compiled by", "file", "setup")
 RUNNABLE = {"sh", "console", "python"}
 DATA = {"clojure", "csv", "ini", "json", "text", "xml", "yaml"}
 FENCE = re.compile(r"^(?: *<!-- (.*?) -->\n)?( *)```(.*)\n((?:.*\n)*?)\2```$", re.MULTILINE)
@@ -28,7 +30,7 @@ class Block:
     line: int
     language: str
     text: str
-    mark: str  # "not run", "run by", "file", "setup" or ""
+    mark: str  # one of MARKS, or ""
     argument: str
 
     @property
@@ -63,9 +65,9 @@ def blocks(text):
 
 def block_problem(block):
     """Why a block is neither run nor properly marked, or None."""
-    if block.mark not in ("", "not run", "run by", "file", "setup") or (block.mark and not block.argument):
+    if block.mark not in ("", *MARKS) or (block.mark and not block.argument):
         return f"invalid mark {block.mark!r}; tests/manual/pages.py lists the marks"
-    if block.mark == "run by" and not (SOURCES / block.argument).is_file():
+    if block.mark in ("run by", "compiled by") and not (SOURCES / block.argument).is_file():
         return f"{block.argument} does not exist"
     if block.mark in ("", "setup") and block.language not in RUNNABLE | DATA:
         return f"a block in the language {block.language!r} cannot be run; mark it as tests/manual/pages.py describes"

@@ -27,7 +27,9 @@ import pages
 SIOCSIFFLAGS, IFF_UP = 0x8914, 1
 ENDPOINTS = "127.0.0.1:7070,127.0.0.1:7071,127.0.0.1:7072"
 EXPECTATION = re.compile(r"^(\S.*?) +# (?:=> (.+?)(?: \(exit status (\d)\))?|exit status (\d))$", re.MULTILINE)
-SYSTEM_PATHS = re.compile(r"(?<= )/(?=(?:archive|backup)/)")  # redirected into the current directory
+# The manual's system directories are placed below the test's own, and the test's user stands in for the service's.
+SYSTEM_PATHS = re.compile(r"(?<= )(?=/(?:archive|backup|etc/holdfast|var/lib/holdfast)\b)")
+SERVICE_USER = re.compile(r"(?<=-o )holdfast\b|(?<=chown -R )holdfast:")
 PRELUDE = """
 set -e -o pipefail
 trap 'echo "failed with status $?: $BASH_COMMAND"' ERR
@@ -66,9 +68,10 @@ class Shell:
         def check(match):
             return f"expect {match[3] or match[4] or 0} {shlex.quote(match[2] or '')} {shlex.quote(match[1])}"
 
-        pathlib.Path(".block.sh").write_text(EXPECTATION.sub(check, SYSTEM_PATHS.sub("./", commands)))
+        commands = SERVICE_USER.sub("$UID", SYSTEM_PATHS.sub("$HOME", commands))
+        pathlib.Path(".block.sh").write_text(EXPECTATION.sub(check, commands))
         # The EXIT trap reports a failure: background jobs keep the pipe open after the shell has gone.
-        self.process.stdin.write(f"trap 'echo >&{self.done}' EXIT; . ./.block.sh </dev/null; echo ok >&{self.done}\n")
+        self.process.stdin.write(f"trap 'echo >&{self.done}' EXIT; . ~/.block.sh </dev/null; echo ok >&{self.done}\n")
         self.process.stdin.flush()
         if self.replies.readline() != "ok\n":
             raise AssertionError(self.log.read_text())

@@ -18,13 +18,15 @@ ISOLATED = ["unshare", "--net", "--pid", "--fork", "--kill-child", "--mount-proc
 if os.geteuid() != 0:
     ISOLATED.append("--map-root-user")
 # The only programs on the samples' PATH, so that an unmarked `apt` or `systemctl` fails instead of changing the machine.
-PROGRAMS = "as bash cat cc curl date grep grpc_python_plugin jq ld mkdir openssl protoc sed sh which".split()
+PROGRAMS = (
+    "as bash cat cc chown curl date grep grpc_python_plugin install jq ld mkdir openssl protoc sed sh which".split()
+)
 
 
 def prepare(directory):
     """Makes the directory look like a built checkout, and returns the environment for the samples."""
-    for name in ("archive", "backup", "backup/holdfast", "build", ".programs"):
-        (directory / name).mkdir()
+    for name in ("archive", "backup/holdfast", "etc/holdfast", "var/lib", "build", ".programs"):
+        (directory / name).mkdir(parents=True)
     for name in ("client", "proto"):
         (directory / name).symlink_to(pages.SOURCES / name)
     for name in ("client", "cluster", "gateway", "node"):
