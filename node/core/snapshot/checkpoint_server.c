@@ -117,9 +117,12 @@ static bool check_sum(struct checkpoint_reading *reading)
 static void read_part(struct pool_work *work)
 {
     struct checkpoint_reading *reading = (struct checkpoint_reading *)work;
-    reading->ok = checkpoint_reader_read(reading->reader, reading->file - 1, reading->offset,
-                                         reading->max_bytes, &reading->data, &reading->error) &&
-                  check_sum(reading);
+    if (checkpoint_reader_read(reading->reader, reading->file - 1, reading->offset,
+                               reading->max_bytes, &reading->data, &reading->error)) {
+        reading->ok = check_sum(reading);
+    } else {
+        reading->error.kind = ERROR_OTHER; /* as for any read of the state: the disk has failed */
+    }
 }
 
 static void read_part_done(struct pool_work *work)

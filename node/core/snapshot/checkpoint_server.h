@@ -13,8 +13,8 @@
  * ignore it. The node then checks the files itself, and reports only damage that it confirms.
  *
  * Threads: the loop's; files are read in the pool. Errors: the checkpoint shares its files with the
- * state, so a file that cannot be read or has changed is reported as damage (repair/damage.h).
- * Requests from peers are validated.
+ * state, so a file that has changed is reported as damage (repair/damage.h). A failed read ends the
+ * process. Requests from peers are validated.
  */
 #ifndef NODE_CORE_CHECKPOINT_SERVER_H
 #define NODE_CORE_CHECKPOINT_SERVER_H

@@ -56,7 +56,6 @@ struct snapshots {
     bool is_refused; /* its step, by the pool */
     bool ok;
     struct error error;
-    enum damage_source damage_source; /* if `take` fails with ERROR_DAMAGED */
     struct buffer incarnations;
     char *old_path; /* a checkpoint to be removed first; NULL: none */
     char *path;
@@ -290,10 +289,13 @@ static void take_done(struct pool_work *work)
 {
     struct snapshots *snapshots = (struct snapshots *)work;
     struct core *core = snapshots->core;
-    if (!snapshots->ok && snapshots->error.kind == ERROR_DAMAGED && core_is_working(core)) {
-        damage_or_fail(core, snapshots->damage_source, &snapshots->error);
+    bool is_damaged = !snapshots->ok && snapshots->error.kind == ERROR_DAMAGED;
+    if (is_damaged) {
+        damage_or_fail(core, DAMAGE_BY_USE, &snapshots->error);
+    }
+    if (is_damaged && core_is_working(core)) {
         discard(snapshots);
-    } else if (goes_on(snapshots)) {
+    } else if (!is_damaged && goes_on(snapshots)) {
         go_on_when_told(snapshots);
     } else {
         forget_work(snapshots);
@@ -480,7 +482,6 @@ static void begin(struct snapshots *snapshots, bool is_kept)
     snapshots->old_path = checkpoint_server_withdraw(&snapshots->server);
     snapshots->path = data_directory_checkpoint_path(core->directory, core_applied_index(core));
     snapshots->is_kept = is_kept;
-    snapshots->damage_source = DAMAGE_BY_USE;
     snapshots->bytes_before = snapshots->applied_bytes;
     run_step(snapshots, SNAPSHOTS_TAKING, take, take_done);
 }
