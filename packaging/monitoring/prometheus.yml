@@ -1,4 +1,10 @@
-# What Prometheus needs to know of a cluster: put in your nodes' client addresses. The alerts go by the names of the jobs.
+# Sample configuration for a cluster made by `holdfast cluster prepare`. The alerts depend on the job names.
+#
+# Enter your addresses, copy cluster/ca.crt next to this file, and create prometheus.token there:
+#   holdfast user set prometheus read
+#   holdfast user token add prometheus > prometheus.token
+#
+# For targets without TLS, remove `scheme` and `tls_config`. Without access control, remove `authorization`.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -8,11 +14,14 @@ rule_files:
 
 scrape_configs:
   - job_name: holdfast
-    # With TLS:
-    # scheme: https
-    # tls_config: {ca_file: ca.crt}
+    scheme: https
+    tls_config: {ca_file: ca.crt}
+    authorization: {credentials_file: prometheus.token}
     static_configs:
       - targets: ["10.0.0.1:7070", "10.0.0.2:7070", "10.0.0.3:7070"]
   - job_name: holdfast-gateway
+    scheme: https
+    tls_config: {ca_file: ca.crt}
+    authorization: {credentials_file: prometheus.token}
     static_configs:
       - targets: [] # "10.0.0.1:7060", if there are gateways

@@ -37,11 +37,17 @@ def promtool(*arguments, input=""):
 class Prometheus:
     """With the configuration and the alerts that we ship, but in a hurry: it looks each second, and no alert waits."""
 
-    def __init__(self, targets):
+    def __init__(self, targets, gateways=(), credentials=()):
+        """`credentials` are the files that the sample names. Without them, the targets have neither TLS nor access control."""
         directory = WORK.new("prometheus")
         config = (MONITORING / "prometheus.yml").read_text().replace("15s", "1s")
         config, count = re.subn(r"targets: \[\".*\]", f"targets: {json.dumps(targets)}", config)
         assert count == 1, config
+        config = config.replace("targets: []", f"targets: {json.dumps(list(gateways))}")
+        for file in credentials:
+            shutil.copy(file, directory)
+        if not credentials:
+            config = re.sub(r"(?m)^ +(scheme|tls_config|authorization): .*\n", "", config)
         (directory / "prometheus.yml").write_text(config)
         rules = (MONITORING / "holdfast.rules.yml").read_text()
         (directory / "holdfast.rules.yml").write_text(re.sub(r"(?m)^ +for: .*\n", "", rules))
