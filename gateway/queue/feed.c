@@ -32,8 +32,8 @@
  * only deletes old messages. */
 #define RENEW_DELIVERY_MS 1000
 #define RENEW_RETAINED_MS 60000
-#define PROBE_MS          5000                     /* see wait_for_position */
-#define MARK_TIMEOUT_MS   (3 * BROKER_PATIENCE_MS) /* for a message of our own to come back */
+#define PROBE_MS          5000  /* see wait_for_position */
+#define MARK_TIMEOUT_MS   30000 /* for a message of our own to come back */
 
 struct feed {
     struct worker *worker;
