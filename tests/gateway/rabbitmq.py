@@ -16,7 +16,7 @@ import gateways  # first: it finds the integration tests' modules
 import cluster
 from broker_install import CACHE, Missing, install
 from certificates import Certificates
-from harness import WORK, seconds, spawn, wait_until
+from harness import WORK, seconds, slowed, spawn, wait_until
 
 try:
     import pika
@@ -148,7 +148,7 @@ class Broker:
         at = self.directory
         permission = {"user": USER, "configure": ".*", "write": ".*", "read": ".*"}
         permissions = (permission, {**permission, "user": LIMITED_USER, "configure": "^$"})
-        limits = {"consumer-timeout": 2000, "delivery-limit": IMPATIENT_DELIVERY_LIMIT}
+        limits = {"consumer-timeout": int(slowed(2000)), "delivery-limit": IMPATIENT_DELIVERY_LIMIT}
         policy = {"name": "impatient", "pattern": "^(holdfast|control)", "apply-to": "queues", "definition": limits}
         (at / "definitions.json").write_text(
             json.dumps(

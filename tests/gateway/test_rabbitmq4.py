@@ -79,6 +79,8 @@ class Queues(queue_cases.QueueCase):
         for _ in range(rabbitmq.IMPATIENT_DELIVERY_LIMIT + 2):
             shop.send("control", "never acknowledged", exchange="")
             rabbitmq.hold_until_timeout(self.place.url, "control")
+        # A gateway that never acknowledges is cut off in every round. A stalled machine may cause that once.
+        self.assertLess(len(gateway.log_events("waiting for the broker")), rabbitmq.IMPATIENT_DELIVERY_LIMIT)
         gateway.kill()
         self.ledger.AdjustStock(adjust_stock(str(product), 1, self.order))
         gateway = self.start_gateway()
