@@ -63,6 +63,7 @@ struct load {
     FILE *pauses;  /* NULL: nobody wants them */
     FILE *answers; /* the same */
     bool is_paced; /* callers wait for their turn, in the list of idle ones */
+    bool is_over;  /* callers are leaving, and will not wait for a turn again */
     struct caller *idle;
     pthread_cond_t turn;
     bool failed;
@@ -260,6 +261,9 @@ static void caller_advance(struct caller *caller)
         caller->count = (size_t)(left < load->batch ? left : load->batch);
         caller->is_closing = false;
         load->next += (int64_t)caller->count;
+    } else {
+        load->is_over = true;
+        pthread_cond_signal(&load->turn);
     }
     pthread_mutex_unlock(&load->completion.lock);
     if (over) {
@@ -291,11 +295,11 @@ static void caller_free(struct caller *caller)
     free(caller->ids);
 }
 
-/* Whoever waits for its turn; NULL: nobody ever will, for a call has failed. */
+/* Whoever waits for its turn; NULL: nobody ever will, for a call has failed or time is up. */
 static struct caller *take_idle(struct load *load)
 {
     pthread_mutex_lock(&load->completion.lock);
-    while (load->idle == NULL && !load->failed) {
+    while (load->idle == NULL && !load->failed && !load->is_over) {
         pthread_cond_wait(&load->turn, &load->completion.lock);
     }
     struct caller *caller = load->idle;
