@@ -49,7 +49,7 @@ jepsen_plan_dep = declare_dependency(link_with: jepsen_plan_lib,
   include_directories: include_directories('testbed', 'workloads', 'nemeses', 'runner'), dependencies: [jepsen_dep])
 
 chaos = executable('chaos',
-  files('nemeses/clocks.c', 'nemeses/disks.c', 'nemeses/flips.c', 'nemeses/ground.c', 'nemeses/links.c', 'nemeses/member_plan.c',
+  files('nemeses/clocks.c', 'nemeses/corruption.c', 'nemeses/disks.c', 'nemeses/flips.c', 'nemeses/ground.c', 'nemeses/links.c', 'nemeses/member_plan.c',
     'nemeses/member_changes.c', 'nemeses/nemeses.c', 'nemeses/partitions.c', 'nemeses/processes.c',
     'runner/campaign.c', 'runner/certificates.c', 'runner/compare_digests.c', 'runner/directory.c', 'runner/interrupt.c', 'runner/main.c', 'runner/programs.c',
     'runner/provenance.c', 'runner/run.c', 'runner/stage.c', 'runner/storm.c', 'runner/run_summary.c'),

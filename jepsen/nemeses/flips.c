@@ -12,7 +12,7 @@
  *
  * Fails: a file that can't be changed, a node that can't be replaced; the run ends.
  */
-#include "member_plan.h"
+#include "flips.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -26,6 +26,8 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#include "member_plan.h"
 
 #define FILES_MOST  512
 #define FLIPS_MOST  8
@@ -94,7 +96,7 @@ static char *draw_file(struct nemesis_ground *ground, const char *data, const ch
     return path;
 }
 
-static bool flip_bit(const char *path, uint64_t at, uint32_t bit, struct error *error)
+bool flip_bits(const char *path, uint64_t at, uint8_t mask, struct error *error)
 {
     uint8_t byte;
     int fd = open(path, O_RDWR | O_CLOEXEC);
@@ -102,7 +104,7 @@ static bool flip_bit(const char *path, uint64_t at, uint32_t bit, struct error *
         return true; /* a node that runs has done away with it */
     }
     bool fine = fd >= 0 && pread(fd, &byte, 1, (off_t)at) == 1;
-    byte = (uint8_t)(fine ? byte ^ 1U << bit : 0);
+    byte = (uint8_t)(fine ? byte ^ mask : 0);
     fine = fine && pwrite(fd, &byte, 1, (off_t)at) == 1 && fsync(fd) == 0;
     if (!fine) {
         error_set(error, "can't flip a bit in %s: %s", path, strerror(errno));
@@ -131,7 +133,7 @@ static bool flip(struct nemesis_ground *ground, uint32_t id, const char *part, s
         uint64_t at = random_next(&ground->random) % bytes;
         uint32_t bit = ground_draw(ground, 8);
         buffer_printf(value, "%s[%" PRIu64 " %u]", i > 0 ? " " : "", at, bit);
-        fine = flip_bit(path, at, bit, error);
+        fine = flip_bits(path, at, (uint8_t)(1U << bit), error);
     }
     buffer_printf(value, "]}");
     free(path);

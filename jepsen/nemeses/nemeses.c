@@ -17,7 +17,8 @@ extern const struct nemesis nemesis_disk_error, nemesis_disk_slow, nemesis_disk_
     nemesis_disk_low, nemesis_power_cut_one, nemesis_power_cut_majority,
     nemesis_power_cut_all; /* disks.c */
 extern const struct nemesis nemesis_flip_log, nemesis_flip_state, nemesis_flip_tables,
-    nemesis_flip_any; /* flips.c */
+    nemesis_flip_any;                              /* flips.c */
+extern const struct nemesis nemesis_corrupt_state; /* corruption.c */
 extern const struct nemesis nemesis_member_replace, nemesis_member_grow, nemesis_member_lost,
     nemesis_leader_transfer, nemesis_snapshots; /* member_changes.c */
 
@@ -57,6 +58,7 @@ const struct nemesis *const nemeses[] = {
     &nemesis_flip_state,
     &nemesis_flip_tables,
     &nemesis_flip_any,
+    &nemesis_corrupt_state,
     &nemesis_member_replace,
     &nemesis_member_grow,
     &nemesis_member_lost,

@@ -35,12 +35,14 @@ static const char *endpoints_of(void *context, uint32_t client_number)
 static bool open_nodes(struct stage *stage, const struct stage_options *options,
                        struct error *error)
 {
-    /* Snapshots are taken, and logs trimmed, several times in a run of a minute. */
+    /* Snapshots are taken, logs trimmed and disks scrubbed several times in a run of a minute. */
     const struct certificates *files = &stage->certificates;
     const char *flags[] = {"--snapshot-log-entries",
                            "4000",
                            "--log-segment-bytes",
                            "1048576",
+                           "--scrub-interval",
+                           "2s",
                            options->chaos->has_tls ? "--tls" : NULL, /* else the end */
                            "require",
                            "--tls-ca",

@@ -216,6 +216,9 @@ static bool is_node_healthy(struct nodes *nodes, uint32_t id, const hf_status *l
     bool ok = true;
     if (status == NULL) {
         ok = error_set(error, "node %u does not answer", id);
+    } else if (status->damage_count > 0) {
+        ok = error_set(error, "node %u has damage: %s; %s", id, status->damage[0].message,
+                       status->repair);
     } else if (status->applied_index < leader->commit_index) {
         ok = error_set(error, "node %u has applied %" PRIu64 " of %" PRIu64, id,
                        status->applied_index, leader->commit_index);

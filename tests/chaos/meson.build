@@ -13,6 +13,7 @@ chaos_environment = environment({
 foreach name, each : {
     'mixed': {'command': [files('test_mixed.py'), '30s'], 'timeout': 360, 'suites': []},
     'mixed_long': {'command': [files('test_mixed.py'), '2m'], 'timeout': 360, 'suites': ['full']},
+    'corruption': {'command': files('test_corruption.py'), 'timeout': 360, 'suites': []},
     'runner': {'command': files('test_runner.py'), 'timeout': 300, 'suites': []},
     'planted': {'command': files('test_planted.py'), 'timeout': 600, 'suites': ['full']},
   }

@@ -1,0 +1,222 @@
+/*
+ * corruption.c - changes bytes in the state files of up to two nodes, but never of all, and kills
+ * nodes while the damage is found and repaired.
+ *
+ * Unlike in flips.c, nobody helps: the nodes keep their ids, the scrubber has to find the damage,
+ * and no node may stop. The fault is over when every changed file has left the disk and no node
+ * reports damage. Each node must then pass a verification.
+ */
+#include <glob.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "clock.h"
+#include "flips.h"
+#include "ground.h"
+
+#define MAX_VICTIMS      2
+#define MAX_FILES        3 /* of each victim */
+#define TURNS_PER_KILL   12
+#define TURNS_PER_START  4
+#define CALL_TIMEOUT_MS  10000
+#define REPAIR_LIMIT_MS  120000
+#define POLL_INTERVAL_MS 100
+
+struct corruption {
+    char *paths[MAX_VICTIMS * MAX_FILES];
+    uint32_t path_count;
+    uint32_t down_id; /* 0: every node is running */
+    uint32_t kills;
+};
+
+/* A table, or one time in four RocksDB's MANIFEST or CURRENT. NULL if there is none. */
+static char *draw_file(struct nemesis_ground *ground, uint32_t id)
+{
+    static const char *const names[] = {"MANIFEST-*", "CURRENT", "[0-9]*.sst"};
+    uint32_t drawn = ground_draw(ground, 8);
+    char pattern[PATH_MAX];
+    glob_t found;
+    char *path = NULL;
+    snprintf(pattern, sizeof pattern, "%s/state.*/%s", nodes_data(ground->nodes, id),
+             names[drawn < 2 ? drawn : 2]);
+    if (glob(pattern, 0, NULL, &found) == 0) {
+        path = memory_strdup(found.gl_pathv[ground_draw(ground, (uint32_t)found.gl_pathc)]);
+    }
+    globfree(&found);
+    return path;
+}
+
+static bool corrupt_file(struct nemesis_ground *ground, struct corruption *corruption, uint32_t id,
+                         struct buffer *value, struct error *error)
+{
+    struct stat status;
+    char *path = draw_file(ground, id);
+    bool is_usable = path != NULL && stat(path, &status) == 0 && status.st_size > 0;
+    for (uint32_t i = 0; is_usable && i < corruption->path_count; i++) {
+        is_usable =
+            strcmp(corruption->paths[i], path) != 0; /* a second flip could undo the first */
+    }
+    if (!is_usable) {
+        free(path);
+        return true;
+    }
+    corruption->paths[corruption->path_count++] = path;
+    uint64_t offset = random_next(&ground->random) % (uint64_t)status.st_size;
+    uint8_t mask = (uint8_t)(1 + ground_draw(ground, UINT8_MAX));
+    buffer_printf(value, "{:node \"n%u\" :file \"%s\" :offset %" PRIu64 " :mask %u}", id,
+                  path + strlen(nodes_data(ground->nodes, id)) + 1, offset, mask);
+    return flip_bits(path, offset, mask, error);
+}
+
+/* One time in three the node is down meanwhile, so that it meets the damage when it starts. */
+static bool corrupt_node(struct nemesis_ground *ground, struct corruption *corruption, uint32_t id,
+                         struct buffer *value, struct error *error)
+{
+    const hf_call_options options = {.timeout_ms = CALL_TIMEOUT_MS};
+    hf_client *client = nodes_operator(ground->nodes, error);
+    if (client == NULL) {
+        return false;
+    }
+    /* It writes tables, if the node can take one now. */
+    (void)!hf_take_snapshot(client, nodes_endpoint(ground->nodes, id), &options, NULL);
+    bool is_down = ground_draw(ground, 3) == 0;
+    bool ok = !is_down || nodes_kill(ground->nodes, id, error);
+    for (uint32_t left = 1 + ground_draw(ground, MAX_FILES); ok && left > 0; left--) {
+        ok = corrupt_file(ground, corruption, id, value, error);
+    }
+    corruption->kills += is_down;
+    return ok && (!is_down || nodes_start(ground->nodes, id, error));
+}
+
+static void free_corruption(struct corruption *corruption)
+{
+    for (uint32_t i = 0; i < corruption->path_count; i++) {
+        free(corruption->paths[i]);
+    }
+    free(corruption);
+}
+
+static bool start(struct nemesis_ground *ground, void **state, struct buffer *value,
+                  struct error *error)
+{
+    struct corruption *corruption = memory_zalloc(sizeof *corruption);
+    struct ground_ids members = ground_members(ground);
+    uint32_t victims = 1 + ground_draw(ground, MAX_VICTIMS);
+    bool ok = true;
+    ground_shuffle(ground, &members);
+    buffer_printf(value, "[");
+    for (uint32_t i = 0; ok && i < victims && i + 1 < members.count; i++) {
+        ok = corrupt_node(ground, corruption, members.ids[i], value, error);
+    }
+    buffer_printf(value, "]");
+    if (!ok) {
+        free_corruption(corruption);
+        return false;
+    }
+    *state = corruption;
+    return true;
+}
+
+static bool restart(struct nemesis_ground *ground, struct corruption *corruption,
+                    struct error *error)
+{
+    uint32_t id = corruption->down_id;
+    corruption->down_id = 0;
+    return id == 0 || nodes_start(ground->nodes, id, error);
+}
+
+/* Any node may be killed, including the only one with a sound state. */
+static bool turn(struct nemesis_ground *ground, void *state, struct error *error)
+{
+    struct corruption *corruption = state;
+    if (corruption->down_id != 0) {
+        return ground_draw(ground, TURNS_PER_START) != 0 || restart(ground, corruption, error);
+    }
+    struct ground_ids running = ground_living(ground, NODE_RUNNING);
+    if (running.count == 0 || ground_draw(ground, TURNS_PER_KILL) != 0) {
+        return true;
+    }
+    corruption->down_id = running.ids[ground_draw(ground, running.count)];
+    corruption->kills++;
+    return nodes_kill(ground->nodes, corruption->down_id, error);
+}
+
+static bool stop(struct nemesis_ground *ground, void *state, struct buffer *value,
+                 struct error *error)
+{
+    struct corruption *corruption = state;
+    buffer_printf(value, "{:kills %u}", corruption->kills);
+    return restart(ground, corruption, error);
+}
+
+/* ---- waiting for the repair ---- */
+
+static bool is_repaired(struct nemesis_ground *ground, const struct corruption *corruption,
+                        struct error *error)
+{
+    /* Health includes that no node reports damage. */
+    if (!nodes_wait_healthy(ground->nodes, 0, error)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < corruption->path_count; i++) {
+        if (access(corruption->paths[i], F_OK) == 0) {
+            return error_set(error, "the damage in %s has not been found", corruption->paths[i]);
+        }
+    }
+    return true;
+}
+
+static bool verify(struct nemesis_ground *ground, uint32_t id, struct error *error)
+{
+    const hf_call_options options = {.timeout_ms = REPAIR_LIMIT_MS};
+    hf_client *client = nodes_operator(ground->nodes, error);
+    hf_verification *answer = NULL;
+    if (client == NULL) {
+        return false;
+    }
+    hf_verdict verdict = hf_verify(client, nodes_endpoint(ground->nodes, id), &options, &answer);
+    bool is_sound = verdict == HF_OK && answer->sound;
+    if (!is_sound) {
+        error_set(error, "node %u fails its verification after the repair: %s", id,
+                  answer->violation_text_count > 0 ? answer->violations[0] : answer->message);
+    }
+    hf_free(answer);
+    return is_sound;
+}
+
+static bool finish(struct nemesis_ground *ground, void *state, struct buffer *value,
+                   struct error *error)
+{
+    struct corruption *corruption = state;
+    int64_t begun_ms = clock_now_ms();
+    bool ok;
+    while (!(ok = is_repaired(ground, corruption, error)) &&
+           clock_now_ms() - begun_ms < REPAIR_LIMIT_MS) {
+        (void)poll(NULL, 0, POLL_INTERVAL_MS);
+    }
+    buffer_printf(value, "{:files %u :repaired %s :waited-ms %" PRId64 "}", corruption->path_count,
+                  ok ? "true" : "false", clock_now_ms() - begun_ms);
+    struct ground_ids members = ground_members(ground);
+    for (uint32_t i = 0; ok && i < members.count; i++) {
+        ok = verify(ground, members.ids[i], error);
+    }
+    free_corruption(corruption);
+    return ok;
+}
+
+const struct nemesis nemesis_corrupt_state = {
+    .name = "corrupt-state",
+    .kind = "disk",
+    .help = "changes bytes in the states of up to two nodes, kills nodes, and waits for the repair",
+    .destroys = true,
+    .least_nodes = 3,
+    .start = start,
+    .stop = stop,
+    .turn = turn,
+    .finish = finish,
+};

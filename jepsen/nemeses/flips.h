@@ -1,0 +1,14 @@
+/*
+ * flips.h - changes one byte of a file, for the nemeses that damage disks.
+ */
+#ifndef JEPSEN_FLIPS_H
+#define JEPSEN_FLIPS_H
+
+#include <stdint.h>
+
+#include "base/error.h"
+
+/* Inverts the bits of `mask` and syncs the file. A file that no longer exists is not an error. */
+bool flip_bits(const char *path, uint64_t at, uint8_t mask, struct error *error);
+
+#endif
