@@ -234,7 +234,10 @@ class Containment(DamageTest):
         rejection = f"{table.name} is damaged"
         wait_until(lambda: has_logged(new, "snapshot", rejection), "the snapshot is not rejected", 30)
         wait_until(lambda: has_logged(leader, "damage", rejection), "the sender is not notified", 30)
+        wait_until(lambda: new.status(5).snapshot_index > 0, "no sound snapshot arrives", 60)
+        wait_until(lambda: not leader.status(5).damage, "the sender is not repaired", 60)
         self.assertEqual(times_found(new), 0)
+        cluster.check_sound()
 
 
 class LowDisk(harness.TestCase):
