@@ -46,7 +46,7 @@ void scan_plan_make(struct scan_plan *plan, const struct core *core)
                                        .written_bytes = segment.written_bytes,
                                        .is_growing = segment.is_last});
     }
-    if (!core->applier.is_halted) {
+    if (!core_is_halted(core)) {
         /* The node opens every state as a state_db. */
         const struct state_db *db = core->applier.state.state;
         plan->state_path = memory_strdup(state_db_path(db));

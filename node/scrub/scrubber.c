@@ -176,7 +176,7 @@ void scrubber_upkeep(struct scrubber *scrubber, uint64_t interval_ms, uint64_t r
 {
     uint64_t now_ms = core_now_ms(scrubber->core);
     if (interval_ms == 0 || scrubber->is_busy || !core_is_working(scrubber->core) ||
-        scrubber->core->applier.is_halted ||
+        core_is_halted(scrubber->core) ||
         now_ms - scrubber->step_begun_ms < scrubber->owed_bytes * 1000 / rate_bytes) {
         return;
     }

@@ -10,6 +10,7 @@
  */
 #include <inttypes.h>
 #include <lz4.h>
+#include <stdlib.h>
 
 #include "base/codec.h"
 #include "base/hash.h"
@@ -207,22 +208,21 @@ static bool check_properties(const struct table *table, struct handle handle)
     if (!read_block(table, handle, &block)) {
         return false;
     }
-    struct buffer copy = {0};
+    uint8_t *copy = memory_copy(block.data, block.len);
     struct buffer key = {0};
     struct bytes value;
     uint64_t sequence = 0;
-    buffer_append_bytes(&copy, block);
     struct reader in = entries_of(contents_of(block));
     while (next_entry(&in, &key, &value)) {
         if (bytes_equal(buffer_bytes(&key), bytes_of_string(GLOBAL_SEQNO_KEY))) {
             struct reader number = reader_of(value);
             sequence = read_u64(&number);
-            memset(copy.data + (value.data - block.data), 0, value.len);
+            memset(copy + (value.data - block.data), 0, value.len);
         }
     }
-    bool is_sound = verify_checksum(table, handle, buffer_bytes(&copy));
+    bool is_sound = verify_checksum(table, handle, bytes_of(copy, block.len));
     buffer_free(&key);
-    buffer_free(&copy);
+    free(copy);
     if (is_sound && sequence != 0 && table->last_sequence != NULL &&
         sequence != *table->last_sequence) {
         return direct_file_damaged(table->file,
