@@ -71,9 +71,17 @@ static void scan(void *owner, void *object, uint64_t value)
     sim_node_scan_state(object);
 }
 
+/* The successor of a wiped node may have no vote yet. */
+static size_t sound_voters(const struct cluster *cluster)
+{
+    const struct replacements *replacements = &cluster->replacements;
+    return faults_sound_nodes(&cluster->faults) -
+           (replacements->is_open && replacements->has_successor);
+}
+
 static bool all_are_sound(const struct cluster *cluster)
 {
-    return faults_sound_nodes(&cluster->faults) == cluster->plan.founder_count;
+    return sound_voters(cluster) == cluster->plan.founder_count;
 }
 
 static void damage_state(struct cluster *cluster, struct sim_node *node)
@@ -82,7 +90,7 @@ static void damage_state(struct cluster *cluster, struct sim_node *node)
     bool prevents_open = sim_random_chance(random, 500);
     uint64_t uses =
         sim_random_chance(random, 400) ? UINT64_MAX : sim_random_below(random, USES_MOST);
-    if (faults_sound_nodes(&cluster->faults) > cluster->plan.founder_count / 2 + 1) {
+    if (sound_voters(cluster) > cluster->plan.founder_count / 2 + 1) {
         /* It may abstain then, so the others must be able to elect a leader. */
         if (prevents_open && all_are_sound(cluster) && sim_random_chance(random, 300)) {
             sim_node_damage_incarnations(node);
