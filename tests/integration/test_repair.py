@@ -5,7 +5,9 @@ Real processes and real flipped bytes. No test here asks for a scan: each node m
 read. tests/unit/node/core/core_repair_test.c and the simulator cover the rules one by one.
 """
 
+import contextlib
 import hashlib
+import itertools
 import secrets
 import shutil
 import urllib.request
@@ -138,6 +140,26 @@ class Repair(RepairCase):
         self.wait_repaired(cluster, node)
         self.assertRegex(messages(node, "damage")[0], rf"Corruption: .*{table.name} offset \d+ size \d+$")
         self.check_whole(cluster, load)
+
+    def test_a_follower_that_meets_damage_in_a_compaction(self):
+        """Its table is in the block cache or never read, so only the background work of RocksDB notices."""
+        cluster = self.open_stocked()
+        node = cluster.followers()[0]
+        table = max(state_of(node).glob("*.sst"), key=lambda path: path.stat().st_size)
+        flip(table, table.stat().st_size // 2)
+        numbers = itertools.count()
+
+        def flush_until_found():
+            """Each snapshot adds a table that overlaps the damaged one."""
+            cluster.leader().stubs.ledger.SetStock(set_stock("warm", next(numbers)), timeout=seconds(10))
+            with contextlib.suppress(grpc.RpcError):  # refused once the node has halted
+                node.stubs.cluster.TakeSnapshot(cluster_pb2.TakeSnapshotRequest(), timeout=seconds(10))
+            return node.log_events("damage") or not node.running
+
+        wait_until(flush_until_found, "no compaction meets the damage", 30)
+        self.wait_repaired(cluster, node)
+        self.assertRegex(messages(node, "damage")[0], rf"Corruption: .*{table.name}")
+        self.check_whole(cluster)
 
     def test_two_of_three_wait_for_the_sound_one(self):
         """They elect a leader without it, discard nothing, and say what is missing."""
