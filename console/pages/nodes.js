@@ -82,6 +82,7 @@ function troublesOf(status) {
     ['bad', Number(status.removedIndex) !== 0 && 'This node was removed from the cluster. Ask one of the members.'],
     ['bad', status.leaderId === 0 && 'No node leads: nothing can be changed until one is elected.'],
     ['bad', status.digestAlarm && `States differ: ${status.digestAlarm}`],
+    ['bad', status.damage.map((each) => `Damage: ${each.message}`).join('. ')],
     ['bad', status.refuses && `This node refuses commands: ${status.refuses}`],
     ['warn', status.clockWarning && `Its clock: ${status.clockWarning}`],
     ['warn', status.readOnly],
