@@ -626,7 +626,8 @@ static bool has_published(struct broker *broker, const struct broker_use *use, b
 {
     struct kafka *kafka = (struct kafka *)broker;
     kafka_stream_name(&kafka->name, use->exchange, BROKER_CHANGES);
-    return kafka_topic_was_written(kafka->consumer, (const char *)kafka->name.data, found, error);
+    /* On the consumer's connection, each request would wait behind a long poll. */
+    return kafka_topic_was_written(kafka->producer, (const char *)kafka->name.data, found, error);
 }
 
 const struct broker_protocol kafka_protocol = {

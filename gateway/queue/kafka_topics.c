@@ -367,13 +367,13 @@ bool kafka_group_begin(rd_kafka_t *consumer, const struct broker_use *use, bool 
 /* ---- one topic ---- */
 
 /* The caller destroys the metadata, which has exactly this topic. Returns NULL on failure. */
-static const rd_kafka_metadata_t *fetch_metadata(rd_kafka_t *consumer, const char *name,
+static const rd_kafka_metadata_t *fetch_metadata(rd_kafka_t *handle, const char *name,
                                                  struct error *error)
 {
     const rd_kafka_metadata_t *metadata = NULL;
-    rd_kafka_topic_t *topic = rd_kafka_topic_new(consumer, name, NULL);
+    rd_kafka_topic_t *topic = rd_kafka_topic_new(handle, name, NULL);
     rd_kafka_resp_err_t status =
-        topic != NULL ? rd_kafka_metadata(consumer, 0, topic, &metadata, BROKER_PATIENCE_MS)
+        topic != NULL ? rd_kafka_metadata(handle, 0, topic, &metadata, BROKER_PATIENCE_MS)
                       : rd_kafka_last_error();
     if (topic != NULL) {
         rd_kafka_topic_destroy(topic);
@@ -401,10 +401,10 @@ bool kafka_topic_is_denied(rd_kafka_t *consumer, const char *topic, bool *is_den
     return true;
 }
 
-bool kafka_topic_was_written(rd_kafka_t *consumer, const char *topic, bool *was_written,
+bool kafka_topic_was_written(rd_kafka_t *handle, const char *topic, bool *was_written,
                              struct error *error)
 {
-    const rd_kafka_metadata_t *metadata = fetch_metadata(consumer, topic, error);
+    const rd_kafka_metadata_t *metadata = fetch_metadata(handle, topic, error);
     if (metadata == NULL) {
         return false;
     }
@@ -413,7 +413,7 @@ bool kafka_topic_was_written(rd_kafka_t *consumer, const char *topic, bool *was_
     int64_t first = 0;
     int64_t end = 0;
     for (int i = 0; i < found->partition_cnt && status == 0 && end == 0; i++) {
-        status = ask_bounds(consumer, topic, found->partitions[i].id, &first, &end);
+        status = ask_bounds(handle, topic, found->partitions[i].id, &first, &end);
     }
     *was_written = end > 0;
     rd_kafka_metadata_destroy(metadata);

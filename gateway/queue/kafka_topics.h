@@ -26,7 +26,7 @@ rd_kafka_topic_partition_list_t *kafka_topics_read(const struct broker_use *use)
 bool kafka_topic_is_denied(rd_kafka_t *consumer, const char *topic, bool *is_denied,
                            struct error *error);
 /* *was_written: the topic has, or once had, a message. */
-bool kafka_topic_was_written(rd_kafka_t *consumer, const char *topic, bool *was_written,
+bool kafka_topic_was_written(rd_kafka_t *handle, const char *topic, bool *was_written,
                              struct error *error);
 
 /* Waits BROKER_PATIENCE_MS at most for the answer. */
