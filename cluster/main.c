@@ -36,17 +36,22 @@ static bool asks_for_version(const char *word)
 /* All verbs, or those of one noun. */
 static void print_overview(FILE *out, const char *noun)
 {
-    fprintf(out, "usage: holdfast %s%sVERB [operand]... [option]...\n\n", noun != NULL ? noun : "",
-            noun != NULL ? " " : "");
+    fprintf(out, "usage: holdfast %s%sCOMMAND [argument]... [option]...\n\n",
+            noun != NULL ? noun : "", noun != NULL ? " " : "");
     for (const struct verb_entry *entry = verbs; entry->name != NULL; entry++) {
         bool shown = noun == NULL || (entry->noun != NULL && strcmp(noun, entry->noun) == 0);
+        const char *topic = noun == NULL ? verb_starts_topic(entry) : NULL;
         char name[VERB_NAME_BYTES];
+        if (topic != NULL) {
+            fprintf(out, "%s%s:\n", entry != verbs ? "\n" : "", topic);
+        }
         if (shown) {
             fprintf(out, "  %-24s  %s\n", verb_name(entry, name), entry->summary);
             stdout_flush(); /* all is more than the buffer holds: a full disk is noticed here */
         }
     }
-    fputs("\nholdfast help VERB tells more about one; holdfast --version tells the version.\n",
+    fputs("\n"
+          "Run 'holdfast help COMMAND' for a command's options and examples.\n",
           out);
 }
 
@@ -60,21 +65,22 @@ static int refuse(int argc, char **argv)
         return EXIT_CODE_USAGE;
     }
     if (noun == NULL && unknown[0] == '-') {
-        fputs("holdfast: options stand after the verb: holdfast stock list --endpoints ...\n",
+        fputs("holdfast: options must follow the command, as in: holdfast stock list --endpoints "
+              "HOST:PORT\n",
               stderr);
         return EXIT_CODE_USAGE;
     }
     char nearest[VERB_NAME_BYTES];
     bool is_near = verbs_nearest(argc, argv, nearest);
     struct buffer line = {0};
-    buffer_printf(&line, "holdfast: no verb \"%s%s", noun != NULL ? noun : "",
+    buffer_printf(&line, "holdfast: unknown command \"%s%s", noun != NULL ? noun : "",
                   noun != NULL ? " " : "");
     append_printable(&line, bytes_of(unknown, strnlen(unknown, 64)));
     if (is_near) {
         buffer_printf(&line, "\"; did you mean \"%s\"?\n", nearest);
     } else {
-        buffer_printf(&line, "\"; all there are: holdfast help%s%s\n", noun != NULL ? " " : "",
-                      noun != NULL ? noun : "");
+        buffer_printf(&line, "\"; to list the commands, run: holdfast help%s%s\n",
+                      noun != NULL ? " " : "", noun != NULL ? noun : "");
     }
     fwrite(line.data, 1, line.len, stderr);
     buffer_free(&line);

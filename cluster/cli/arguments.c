@@ -37,7 +37,7 @@ bool parse_number(const char *what, const char *text, int64_t min, int64_t max, 
         bool grouped =
             strpbrk(text, ",._' ") != NULL && strspn(text, "0123456789,._' ") == strlen(text);
         return error_set(error, "%s: \"%.64s\" is not a whole number%s", what, text,
-                         grouped ? ": write it in digits alone" : "");
+                         grouped ? "; use digits only, without separators" : "");
     }
     errno = 0;
     long long value = strtoll(text, NULL, 10);
@@ -75,7 +75,8 @@ bool parse_host(const char *host, uint16_t port, struct address *out, struct err
     int len =
         snprintf(text, sizeof text, strchr(host, ':') != NULL ? "[%s]:%u" : "%s:%u", host, port);
     return (len < (int)sizeof text && address_parse(text, ADDRESS_TO_TELL, out, &why)) ||
-           error_set(error, "'%.100s' is no name or address of a host (without a port)", host);
+           error_set(error, "'%.100s' is not a valid host name or IP address (omit the port)",
+                     host);
 }
 
 static bool check_text(const char *what, struct bytes text, size_t max_bytes, struct error *error)
@@ -84,7 +85,7 @@ static bool check_text(const char *what, struct bytes text, size_t max_bytes, st
         return error_set(error, "%s is empty", what);
     }
     if (text.len > max_bytes) {
-        return error_set(error, "%s is %zu bytes long, at most %zu are allowed", what, text.len,
+        return error_set(error, "%s is %zu bytes long; the maximum is %zu", what, text.len,
                          max_bytes);
     }
     if (!bytes_is_utf8(text)) {
@@ -134,8 +135,8 @@ bool parse_line(char *text, struct line_argument *out, struct error *error)
 /* ---- options ---- */
 
 const struct command_option options_always[] = {
-    {.kind = OPTION_FLAG, .name = "help", .letter = 'h', .help = "this text"},
-    {.kind = OPTION_FLAG, .name = "version", .letter = 'V', .help = "the version of this program"},
+    {.kind = OPTION_FLAG, .name = "help", .letter = 'h', .help = "Show this help"},
+    {.kind = OPTION_FLAG, .name = "version", .letter = 'V', .help = "Show the version"},
     {.kind = OPTION_END},
 };
 
@@ -206,7 +207,8 @@ static bool option_choose(const struct command_option *option, const char *what,
         snprintf(known.text + len, sizeof known.text - len, "%s%s", i > 0 ? ", " : "",
                  option->choices[i]);
     }
-    return error_set(error, "%s: \"%.64s\" is none of %s", what, value, known.text);
+    return error_set(error, "%s: invalid value \"%.64s\"; expected one of %s", what, value,
+                     known.text);
 }
 
 static bool option_set(const struct command_option *option, const char *value, struct error *error)
@@ -270,7 +272,7 @@ static bool parse_option(const struct command_syntax *syntax, int argc, char **a
         }
     } else if (value == NULL) {
         if (*at + 1 == argc) {
-            return error_set(error, "--%s needs a value", option->name);
+            return error_set(error, "--%s requires a value", option->name);
         }
         value = argv[++*at];
     }
@@ -286,12 +288,14 @@ static bool check_operand_count(const struct command_syntax *syntax, int count, 
                                 struct error *error)
 {
     if (count < syntax->operands_min) {
-        return count == 0 ? error_set(error, "%s is needed, nothing is given", syntax->operands)
-                          : error_set(error, "%s is needed, nothing follows \"%.300s\"",
-                                      syntax->operands, operands[count - 1]);
+        return count == 0
+                   ? error_set(error, "missing arguments: expected %s", syntax->operands)
+                   : error_set(error,
+                               "missing arguments: expected %s, but nothing follows \"%.300s\"",
+                               syntax->operands, operands[count - 1]);
     }
     if (syntax->operands_max >= 0 && count > syntax->operands_max) {
-        return error_set(error, "\"%.300s\" is one word too many", operands[syntax->operands_max]);
+        return error_set(error, "unexpected argument \"%.300s\"", operands[syntax->operands_max]);
     }
     return true;
 }

@@ -42,6 +42,7 @@ struct command_syntax {
     const char *operands; /* "SKU N"; "" where there are none */
     const char *summary;  /* what it does, in a sentence or two */
     const char *details;  /* what else is to be known, paragraphs with "\n\n" between; or NULL */
+    const char *examples; /* complete command lines, each ending in "\n" */
     const struct command_option *options;
     const struct command_option *common; /* the options that every verb has */
     int operands_min;

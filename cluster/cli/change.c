@@ -86,7 +86,8 @@ static void print_new_stocks(struct verb *verb, const hf_request *request, const
         if (item->verdict == HF_OK && item->stock.version == 1 &&
             item->stock.created_at_ms == item->stock.updated_at_ms &&
             item->stock.last_index == result->log_index) {
-            buffer_printf(&line, "a new stock in warehouse %" PRIu32 ": ", item->stock.warehouse);
+            buffer_printf(&line, "new stock level in warehouse %" PRIu32 ": ",
+                          item->stock.warehouse);
             append_name(&line, bytes_of_string(item->stock.sku));
             verb_print_line(&line);
         }
@@ -125,48 +126,47 @@ static void append_deed(struct buffer *line, const hf_request *request, const hf
         buffer_printf(line, ", moved to warehouse %" PRIu32, request->to_warehouse);
         break;
     case HF_SHIP_TRANSFER:
-        buffer_printf(line, ", %s warehouse %" PRIu32 " until transfer receive takes it in",
-                      request->from_outside ? "expected in" : "on its way to",
-                      request->to_warehouse);
+        buffer_printf(
+            line, ", %s warehouse %" PRIu32 " (complete it with holdfast transfer receive)",
+            request->from_outside ? "incoming to" : "in transit to", request->to_warehouse);
         if (request->expected_at_ms != 0) { /* "18:00" may be another one than was meant */
             char time[READABLE_BYTES];
-            buffer_printf(line, "; it is to be there by %s%s",
-                          readable_time(request->expected_at_ms, time),
+            buffer_printf(line, "; due %s%s", readable_time(request->expected_at_ms, time),
                           request->expected_at_ms < clock_wall_ms()
-                              ? ", which has passed: nothing of it is promised to anybody"
+                              ? " (overdue, so its units cannot be promised)"
                               : "");
         }
         break;
     case HF_RECEIVE_TRANSFER:
-        buffer_printf(line, ", taken in");
+        buffer_printf(line, ", received");
         break;
     case HF_CANCEL_TRANSFER:
         buffer_printf(
-            line, ", what had not come is where it came from, or from outside expected no more");
+            line,
+            ", cancelled; outstanding units are back in their source warehouse, if they had one");
         break;
     case HF_RETIRE_SKU:
-        buffer_printf(line, ", not sold any more; to bring it back: holdfast stock set");
+        buffer_printf(line, ", retired; to reactivate it, use holdfast stock set");
         break;
     case HF_REJECT_ADJUSTMENT:
-        buffer_printf(line, ", it is not done, and waits no more");
+        buffer_printf(line, ", adjustment rejected");
         break;
     case HF_CHANGE_SETTINGS:
-        buffer_printf(line, ", all nodes go by it from log index %" PRIu64 " on",
-                      result->log_index);
+        buffer_printf(line, ", effective on all nodes from log index %" PRIu64, result->log_index);
         break;
     case HF_SET_USER:
         buffer_printf(line, ", ");
         append_name(line, bytes_of_string(request->user));
-        buffer_printf(line, " may: ");
+        buffer_printf(line, " has roles: ");
         append_grants(line, request->grants, request->grant_count);
         if (request->limit_count > 0) {
-            buffer_printf(line, "; at most: ");
+            buffer_printf(line, "; limits: ");
             append_limits(line, request->limits, request->limit_count);
         }
         break;
     case HF_PUT_WAREHOUSE:
         if (request->has_enabled) {
-            buffer_printf(line, ", orders can%s hold its stock", request->enabled ? "" : "'t");
+            buffer_printf(line, ", new holds are %s", request->enabled ? "enabled" : "disabled");
         }
         break;
     default:
@@ -183,28 +183,32 @@ static void append_way_out(struct buffer *line, const hf_request *request, const
         hf_verdict verdict;
         const char *text;
     } ways[] = {
-        {HF_ADJUST_STOCK, HF_SKU_NOT_FOUND, "for a new SKU: holdfast stock set"},
-        {HF_DEDUCT, HF_ORDER_EXPIRED, "to sell it all the same, if stock allows: --reacquire"},
-        {HF_DEDUCT, HF_ORDER_RELEASED, "to sell it all the same, if stock allows: --reacquire"},
-        {HF_RELEASE, HF_ORDER_DEDUCTED, "to take back what was sold: holdfast order return"},
+        {HF_ADJUST_STOCK, HF_SKU_NOT_FOUND, "to create the stock level, use holdfast stock set"},
+        {HF_DEDUCT, HF_ORDER_EXPIRED, "to sell it anyway if stock is available, use --reacquire"},
+        {HF_DEDUCT, HF_ORDER_RELEASED, "to sell it anyway if stock is available, use --reacquire"},
+        {HF_RELEASE, HF_ORDER_DEDUCTED, "to return sold units, use holdfast order return"},
         {HF_RESERVE, HF_ORDER_CONFLICT,
-         "to add lines of other SKUs to it: --add-lines; to change its lines: --set-lines"},
+         "use --add-lines to add other SKUs, or --set-lines to replace its lines"},
         {HF_EXTEND, HF_ORDER_EXPIRED,
-         "to hold its lines again: holdfast order reserve, with another order id"},
-        {HF_DEDUCT_NOW, HF_ORDER_DEDUCTED, "to sell more: another order id"},
-        {HF_SET_STOCK, HF_BELOW_RESERVED, "if there are no more all the same: --force"},
-        {HF_SUBMIT_COUNT, HF_COUNT_CLOSED, "to see which are open: holdfast count list"},
-        {HF_POST_COUNT, HF_COUNT_CLOSED, "to see which are open: holdfast count list"},
-        {HF_CANCEL_COUNT, HF_COUNT_CLOSED, "to see which are open: holdfast count list"},
+         "to hold its lines again, use holdfast order reserve with a new order id"},
+        {HF_DEDUCT_NOW, HF_ORDER_DEDUCTED, "to sell more, use a new order id"},
+        {HF_SET_STOCK, HF_BELOW_RESERVED, "to set it anyway, use --force"},
+        {HF_SUBMIT_COUNT, HF_COUNT_CLOSED, "to list the counts, run: holdfast count list"},
+        {HF_POST_COUNT, HF_COUNT_CLOSED, "to list the counts, run: holdfast count list"},
+        {HF_CANCEL_COUNT, HF_COUNT_CLOSED, "to list the counts, run: holdfast count list"},
         {HF_APPROVE_ADJUSTMENT, HF_ADJUSTMENT_NOT_FOUND,
-         "to see what does: holdfast stock waiting"},
-        {HF_REJECT_ADJUSTMENT, HF_ADJUSTMENT_NOT_FOUND, "to see what does: holdfast stock waiting"},
-        {HF_SHIP_TRANSFER, HF_ALREADY_EXISTS, "to see it: holdfast transfer list"},
-        {HF_RECEIVE_TRANSFER, HF_TRANSFER_STATE, "to see what is: holdfast transfer list"},
-        {HF_CANCEL_TRANSFER, HF_TRANSFER_STATE, "to see what is: holdfast transfer list"},
-        {HF_ADD_TOKEN, HF_USER_NOT_FOUND, "to make the user: holdfast user set"},
-        {HF_REMOVE_TOKEN, HF_USER_NOT_FOUND, "to see all: holdfast user list"},
-        {HF_REMOVE_USER, HF_USER_NOT_FOUND, "to see all: holdfast user list"},
+         "to list pending adjustments, run: holdfast stock waiting"},
+        {HF_REJECT_ADJUSTMENT, HF_ADJUSTMENT_NOT_FOUND,
+         "to list pending adjustments, run: holdfast stock waiting"},
+        {HF_SHIP_TRANSFER, HF_ALREADY_EXISTS,
+         "to list open transfers, run: holdfast transfer list"},
+        {HF_RECEIVE_TRANSFER, HF_TRANSFER_STATE,
+         "to list open transfers, run: holdfast transfer list"},
+        {HF_CANCEL_TRANSFER, HF_TRANSFER_STATE,
+         "to list open transfers, run: holdfast transfer list"},
+        {HF_ADD_TOKEN, HF_USER_NOT_FOUND, "to create the user, use holdfast user set"},
+        {HF_REMOVE_TOKEN, HF_USER_NOT_FOUND, "to list the users, run: holdfast user list"},
+        {HF_REMOVE_USER, HF_USER_NOT_FOUND, "to list the users, run: holdfast user list"},
     };
     for (size_t i = 0; i < sizeof ways / sizeof *ways; i++) {
         if (command->kind == ways[i].kind && result->verdict == ways[i].verdict &&
@@ -213,27 +217,30 @@ static void append_way_out(struct buffer *line, const hf_request *request, const
         }
     }
     if (command->add_lines && result->verdict == HF_ORDER_CONFLICT) {
-        buffer_printf(line, "; to change lines that it has: --set-lines");
+        buffer_printf(line, "; to change existing lines, use --set-lines");
     }
     if (result->verdict == HF_COUNT_STALE && request->counted_at_ms != 0) {
         char time[READABLE_BYTES]; /* "21:10" was yesterday's at 21:07 */
-        buffer_printf(line, "; --counted-at is %s", readable_time(request->counted_at_ms, time));
+        buffer_printf(line, "; --counted-at was read as %s",
+                      readable_time(request->counted_at_ms, time));
     }
     if (command->kind == HF_RECEIVE_TRANSFER && result->verdict == HF_QUANTITY_EXCEEDS_OPEN &&
         result->failed_line_count > 0) {
-        buffer_printf(line, result->failed_lines[0].available == 0
-                                ? "; a line names the warehouse that it comes from, and holdfast "
-                                  "transfer list TRANSFER shows it"
-                                : "; for what came besides: holdfast stock adjust");
+        buffer_printf(
+            line,
+            result->failed_lines[0].available == 0
+                ? "; each line must name its source warehouse (see holdfast transfer list TRANSFER)"
+                : "; to record surplus units, use holdfast stock adjust");
     }
     if (request->source_count > 1 && result->failed_line_count > 0) {
-        buffer_printf(line, request->split
-                                ? "; none of --sources has enough: this is the first one"
-                                : "; none of --sources has all lines: this is the first one, and "
-                                  "--split takes each line from another");
+        buffer_printf(line,
+                      request->split
+                          ? "; no warehouse in --sources has enough stock (the first is shown)"
+                          : "; no warehouse in --sources can fill all lines (the first is shown); "
+                            "use --split to allow a different warehouse for each line");
     }
     if (result->verdict == HF_VERSION_MISMATCH && result->stock == NULL) {
-        buffer_printf(line, "; there is no such stock");
+        buffer_printf(line, "; the stock level does not exist");
     }
     if (result->verdict == HF_SKU_NOT_FOUND && command->sku != NULL) {
         warehouse_append_hint(line, command->sku);
@@ -263,7 +270,7 @@ static void append_count(struct buffer *line, const hf_request *request, const h
     buffer_printf(line, ", posted: %s", readable_number(count->posted, posted));
     if (request->command.kind == HF_POST_COUNT && result->failed_line_count > 0) {
         buffer_printf(line,
-                      "; orders hold more (REQUESTED) than there is now (AVAILABLE) of these");
+                      "; these SKUs are overcommitted (REQUESTED: reserved, AVAILABLE: on hand)");
     }
 }
 
@@ -273,13 +280,12 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
     const hf_command *command = &request->command;
     buffer_printf(line, "%s", hf_verdict_name(result->verdict));
     if (result->verdict != HF_OK) {
-        buffer_printf(line,
-                      "%s: ", result->replayed ? " (as this request id was answered before)" : "");
+        buffer_printf(line, "%s: ", result->replayed ? " (stored result for this request id)" : "");
         append_printable(line, bytes_of_string(result->message));
     } else if (result->replayed) {
         /* Where this call has asked more than once, it may have been its own doing. */
-        buffer_printf(line, result->attempts > 1 ? " (an earlier attempt had done it)"
-                                                 : " (it had been done before)");
+        buffer_printf(line, result->attempts > 1 ? " (already applied; confirmed by a retry)"
+                                                 : " (already applied)");
     }
     if (command->kind == HF_ADJUST_STOCK && result->verdict == HF_OK && !result->replayed) {
         char change[READABLE_BYTES]; /* "5" may have been meant as the new stock */
@@ -289,16 +295,16 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
     if (command->kind == HF_SET_POLICY && result->stock != NULL) {
         char kept[READABLE_BYTES];
         char low[READABLE_BYTES];
-        buffer_printf(line, ", %s kept back from sale, low with %s available",
+        buffer_printf(line, ", safety stock: %s, low-stock threshold: %s",
                       readable_number(hf_result_details(result)->safety_stock, kept),
                       readable_number(result->stock->low_stock_threshold, low));
         if (hf_result_details(result)->backorder_limit > 0) {
-            buffer_printf(line, ", %s sold before they are there",
+            buffer_printf(line, ", backorder limit: %s",
                           readable_number(hf_result_details(result)->backorder_limit, kept));
         }
     }
     if (is_new_stock(command, result)) {
-        buffer_printf(line, ", a new stock");
+        buffer_printf(line, ", new stock level");
         if (command->warehouse == 0) {
             warehouse_append_hint(line, command->sku);
         }
@@ -312,12 +318,14 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
     append_count(line, request, result, parts->count);
     append_way_out(line, request, result);
     if (result->verdict == HF_AWAITS_APPROVAL) {
-        buffer_printf(line, "; they say: holdfast stock approve %" PRIu64, parts->adjustment);
+        buffer_printf(line, "; to approve it, they run: holdfast stock approve %" PRIu64,
+                      parts->adjustment);
     }
     if ((command->kind == HF_RELEASE || command->kind == HF_CANCEL) && result->verdict == HF_OK &&
         !result->existed) {
-        buffer_printf(line,
-                      "; it had not been reserved, and a Reserve that comes later is refused");
+        buffer_printf(
+            line,
+            "; the order was not reserved, and a later reservation with this id will be refused");
     }
     if (result->expires_at_ms != 0 && result->verdict == HF_OK) {
         char time[READABLE_BYTES];
@@ -325,7 +333,7 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
                       command->kind == HF_RETURN_ORDER ? "its units are held again" : "held",
                       readable_time(result->expires_at_ms, time));
         if (parts->backordered_count > 0 && command->ttl_ms == 0) {
-            buffer_printf(line, "; if the goods may come later: holdfast order extend ");
+            buffer_printf(line, "; if the backorder may arrive later, run: holdfast order extend ");
             append_name(line, bytes_of_string(command->order_id));
             buffer_printf(line, " --ttl TIME");
         }

@@ -15,27 +15,27 @@
     {.kind = OPTION_TEXT,                                                                          \
      .name = "actor",                                                                              \
      .target = &(command).actor,                                                                   \
-     .value_name = "WHO",                                                                          \
+     .value_name = "NAME",                                                                         \
      .max = LIMIT_TEXT_BYTES,                                                                      \
-     .help = "who does it, for the history; else HOLDFAST_ACTOR, else USER"},                      \
+     .help = "Actor to record in the history (default: $HOLDFAST_ACTOR, then $USER)"},             \
         {.kind = OPTION_TEXT,                                                                      \
          .name = "reason",                                                                         \
          .target = &(command).reason,                                                              \
-         .value_name = "WHY",                                                                      \
+         .value_name = "REASON",                                                                   \
          .max = LIMIT_TEXT_BYTES,                                                                  \
-         .help = "why, as RECEIVE, ADJUST, DAMAGE, RETURN"},                                       \
+         .help = "Reason to record, such as RECEIVE, ADJUST, DAMAGE or RETURN"},                   \
         {.kind = OPTION_TEXT,                                                                      \
          .name = "remark",                                                                         \
          .target = &(command).remark,                                                              \
          .value_name = "TEXT",                                                                     \
          .max = LIMIT_TEXT_BYTES,                                                                  \
-         .help = "a note for the history"},                                                        \
+         .help = "Free-text note to record"},                                                      \
         {.kind = OPTION_TEXT,                                                                      \
          .name = "trace-id",                                                                       \
          .target = &(command).trace_id,                                                            \
          .value_name = "ID",                                                                       \
          .max = LIMIT_TEXT_BYTES,                                                                  \
-         .help = "links the change to a trace"}
+         .help = "Trace id to record"}
 
 /* The operands from `first` on as lines, in `warehouse` where they name none (0: the first). One
  * array to free; NULL after a wrong one, which has been said, and where there is none (*count

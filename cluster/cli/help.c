@@ -90,6 +90,14 @@ static void append_options(struct buffer *out, const struct command_option *tabl
     }
 }
 
+static void append_examples(struct buffer *out, const char *examples)
+{
+    buffer_printf(out, "\nExamples:\n");
+    for (const char *end; (end = strchr(examples, '\n')) != NULL; examples = end + 1) {
+        buffer_printf(out, "  %.*s\n", (int)(end - examples), examples);
+    }
+}
+
 void help_verb(const struct command_syntax *syntax, struct buffer *out)
 {
     help_usage(syntax, out);
@@ -99,11 +107,14 @@ void help_verb(const struct command_syntax *syntax, struct buffer *out)
         buffer_printf(out, "\n");
         append_wrapped(out, 0, LINE_COLUMNS, syntax->details);
     }
-    buffer_printf(out, "\n");
-    if (syntax->options->kind != OPTION_END) {
-        append_options(out, syntax->options);
-        buffer_printf(out, "\n");
+    if (syntax->examples != NULL) {
+        append_examples(out, syntax->examples);
     }
+    if (syntax->options->kind != OPTION_END) {
+        buffer_printf(out, "\nOptions:\n");
+        append_options(out, syntax->options);
+    }
+    buffer_printf(out, "\nGlobal options:\n");
     append_options(out, syntax->common);
     append_options(out, options_always);
 }

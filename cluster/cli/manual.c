@@ -76,6 +76,18 @@ static void print_synopsis(void *user, const struct command_syntax *syntax)
     fputs(".Op Ar option ...\n", stdout);
 }
 
+static void print_examples(const char *examples)
+{
+    fputs(".Bd -literal -offset indent\n", stdout);
+    for (; *examples != '\0'; examples++) {
+        if (*examples == '-') {
+            fputc('\\', stdout);
+        }
+        fputc(*examples, stdout);
+    }
+    fputs(".Ed\n", stdout);
+}
+
 static void print_verb(void *user, const struct command_syntax *syntax)
 {
     (void)user;
@@ -84,6 +96,9 @@ static void print_verb(void *user, const struct command_syntax *syntax)
     if (syntax->details != NULL) {
         fputs(".Pp\n", stdout);
         print_text(syntax->details);
+    }
+    if (syntax->examples != NULL) {
+        print_examples(syntax->examples);
     }
     /* Of the common ones only the timeout is each verb's own. */
     fputs(".Bl -tag -width Ds\n", stdout);
@@ -142,7 +157,7 @@ int main(int argc, char **argv)
     size_t found = 0;
     FILE *page = argc == 2 ? fopen(argv[1], "re") : NULL;
     if (page == NULL) {
-        fprintf(stderr, "usage: manual docs/man/holdfast.1, a file that can be read\n");
+        fprintf(stderr, "usage: manual docs/man/holdfast.1 (the file must be readable)\n");
         return 1;
     }
     while (fgets(line, sizeof line, page) != NULL) {
@@ -152,10 +167,10 @@ int main(int argc, char **argv)
             fputs(line, stdout);
         }
     }
-    bool read = !ferror(page) && fclose(page) == 0;
+    bool read = !ferror(page);
+    read = fclose(page) == 0 && read;
     if (!read || found != MARK_COUNT || fflush(stdout) != 0) {
-        fprintf(stderr, "manual: %s: not read, not written, or without one of its marks\n",
-                argv[1]);
+        fprintf(stderr, "manual: %s: read or write failed, or a marker line is missing\n", argv[1]);
         return 1;
     }
     return 0;

@@ -97,14 +97,14 @@ bool moment_parse(const char *text, enum moment_sense sense, int64_t now_ms, int
         !take_day(text, sense, now_ms, time_ms) &&
         !cell_time(bytes_of_string(text), time_ms, &why) &&
         !take_span(text, sense, now_ms, time_ms)) {
-        return error_set(error, "is no time, %s",
+        return error_set(error, "is not a valid time; use a value %s",
                          sense == MOMENT_AHEAD ? MOMENT_AHEAD_HELP : MOMENT_HELP);
     }
     if (*time_ms <= 0) {
-        return error_set(error, "lies before 1970");
+        return error_set(error, "is before 1970");
     }
     return sense != MOMENT_PAST || *time_ms <= now_ms + CLOCKS_DIFFER_MS ||
-           error_set(error, "lies ahead");
+           error_set(error, "is in the future");
 }
 
 static bool parse_option(const char *option, const char *text, enum moment_sense sense,
@@ -141,8 +141,8 @@ bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms
     }
     return *until_ms > *since_ms ||
            error_set(error,
-                     "--until '%s' is not after --since '%s'; a day is its beginning, so all "
-                     "of yesterday is --since yesterday --until today",
+                     "--until '%s' is not after --since '%s'. A date means the start of that day; "
+                     "for all of yesterday, use --since yesterday --until today",
                      period->until, period->since);
 }
 

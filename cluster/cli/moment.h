@@ -18,9 +18,9 @@ enum moment_sense {
     MOMENT_AHEAD,
 };
 
-#define MOMENT_HELP "as 9:00, 2h (ago), yesterday, 2026-11-20 or \"2026-11-20 07:35\""
+#define MOMENT_HELP "such as 9:00, 2h (ago), yesterday, 2026-11-20 or \"2026-11-20 07:35\""
 #define MOMENT_AHEAD_HELP                                                                          \
-    "as 2d (from now), tomorrow (until its end), 18:00, 2026-11-20 or \"2026-11-20 18:00\""
+    "such as 2d (from now), tomorrow (end of day), 18:00, 2026-11-20 or \"2026-11-20 18:00\""
 
 bool moment_parse(const char *text, enum moment_sense sense, int64_t now_ms, int64_t *time_ms,
                   struct error *error);
@@ -41,13 +41,13 @@ struct period {
      .target = &(period).since,                                                                    \
      .value_name = "TIME",                                                                         \
      .max = LIMIT_TEXT_BYTES,                                                                      \
-     .help = "from then on, " MOMENT_HELP},                                                        \
+     .help = "Start of the period, " MOMENT_HELP},                                                 \
         {.kind = OPTION_TEXT,                                                                      \
          .name = "until",                                                                          \
          .target = &(period).until,                                                                \
          .value_name = "TIME",                                                                     \
          .max = LIMIT_TEXT_BYTES,                                                                  \
-         .help = "before then, in the same forms; else until now"}
+         .help = "End of the period, exclusive, in the same formats (default: now)"}
 
 /* 0 for what was not given. Two times of day are the ends of the latest such time, as 17:00 and
  * 18:00 at noon: those of yesterday. */

@@ -25,14 +25,14 @@ struct reading {
     {.kind = OPTION_FLAG,                                                                          \
      .name = "stale",                                                                              \
      .target = &(reading).stale,                                                                   \
-     .help = "what any one node has, and how old it may be; needs no leader"},                     \
+     .help = "Read from any node, even without a leader, and report the data's maximum age"},      \
         {.kind = OPTION_NUMBER,                                                                    \
          .name = "min-index",                                                                      \
          .target = &(reading).min_index,                                                           \
          .value_name = "N",                                                                        \
          .min = 0,                                                                                 \
          .max = INT64_MAX,                                                                         \
-         .help = "wait until the node that answers has applied log index N"}
+         .help = "Wait until the responding node has applied log index N"}
 
 /* After verb_begin. */
 void reading_begin(struct reading *reading);

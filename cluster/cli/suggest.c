@@ -138,7 +138,7 @@ int suggest(int argc, char **argv)
     } else if (argc > 0 && entry == NULL) {
         offer_verbs(argc - 1, argv, argv[argc - 1]);
         if (argc == 1 && !helps) {
-            offer(argv[0], "help", "tell more about a verb");
+            offer(argv[0], "help", "Show help for a command");
         }
     }
     return stdout_end("", EXIT_CODE_DONE);

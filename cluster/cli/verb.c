@@ -33,34 +33,34 @@ static void fill_common_options(struct verb *verb)
          .given = &verb->endpoints_given,
          .value_name = "HOST:PORT,...",
          .max = MAX_ENDPOINTS_BYTES,
-         .help = "nodes to ask, any of the cluster; else those of HOLDFAST_ENDPOINTS"},
+         .help = "Addresses of one or more nodes; also set by $HOLDFAST_ENDPOINTS"},
         {.kind = OPTION_TEXT,
          .name = "tls-ca",
          .target = &verb->tls.ca_file,
          .value_name = "FILE",
          .max = PATH_MAX,
-         .help = "use TLS; the nodes' certificates must be of this CA (system: of any that this "
-                 "machine trusts); else HOLDFAST_TLS_CA"},
+         .help = "Use TLS and verify nodes against this CA certificate, or \"system\" for the "
+                 "system trust store; also set by $HOLDFAST_TLS_CA"},
         {.kind = OPTION_TEXT,
          .name = "tls-cert",
          .target = &verb->tls.certificate_file,
          .value_name = "FILE",
          .max = PATH_MAX,
-         .help = "who you are, for nodes that ask for a certificate; else HOLDFAST_TLS_CERT"},
+         .help = "Client certificate for mutual TLS; also set by $HOLDFAST_TLS_CERT"},
         {.kind = OPTION_TEXT,
          .name = "tls-key",
          .target = &verb->tls.key_file,
          .value_name = "FILE",
          .max = PATH_MAX,
-         .help = "the key of that certificate; else HOLDFAST_TLS_KEY"},
+         .help = "Private key of the client certificate; also set by $HOLDFAST_TLS_KEY"},
         {.kind = OPTION_TEXT,
          .name = "token-file",
          .target = &verb->token_file,
          .given = &verb->token_given,
          .value_name = "FILE",
          .max = PATH_MAX,
-         .help = "the token that says who you are, for nodes that ask; else HOLDFAST_TOKEN has it, "
-                 "or the file that HOLDFAST_TOKEN_FILE names"},
+         .help = "File containing the access token (default: $HOLDFAST_TOKEN_FILE, or the token in "
+                 "$HOLDFAST_TOKEN)"},
         {.kind = OPTION_TIME,
          .name = "timeout",
          .target = &verb->timeout_ms,
@@ -68,24 +68,24 @@ static void fill_common_options(struct verb *verb)
          .value_name = "TIME",
          .min = 1,
          .max = LIMIT_DEADLINE_MS,
-         .help = "how long to try, as 500ms, 10s, 2m"},
+         .help = "Time limit including retries, such as 500ms, 10s, 2m"},
         {.kind = OPTION_TEXT,
          .name = "request-id",
          .target = &verb->request_id,
          .value_name = "ID",
          .max = LIMIT_ID_BYTES,
-         .help = "the identity of a change: the same id again does nothing twice"},
+         .help = "Idempotency key: a retry with the same id is applied only once"},
         {.kind = OPTION_CHOICE,
          .name = "output",
          .letter = 'o',
          .target = &verb->output,
          .value_name = "table|json",
          .choices = output_names,
-         .help = "the form of the answer"},
+         .help = "Output format"},
         {.kind = OPTION_FLAG,
          .name = "wide",
          .target = &verb->wide,
-         .help = "tables with all columns, and each row in one line"},
+         .help = "Show all table columns and do not wrap rows"},
         {.kind = OPTION_END},
     };
     memcpy(verb->common, common, sizeof common);
@@ -197,11 +197,10 @@ static bool begin_collected(struct verb *verb)
         verb->timeout_given || verb->tls.ca_file != NULL || verb->tls.certificate_file != NULL ||
         verb->tls.key_file != NULL || verb->token_file != NULL || verb->request_id != NULL ||
         verb->output != OUTPUT_TABLE || verb->wide) {
-        return verb_fail(
-            verb, EXIT_CODE_USAGE,
-            "--endpoints, --tls-ca, --tls-cert, --tls-key, --token-file, --timeout, --request-id, "
-            "--output, --wide, --help and --version are for all lines, and stand in "
-            "none");
+        return verb_fail(verb, EXIT_CODE_USAGE,
+                         "--endpoints, --tls-ca, --tls-cert, --tls-key, --token-file, --timeout, "
+                         "--request-id, --output, --wide, --help and --version are not allowed in "
+                         "a batch file; pass them to holdfast batch");
     }
     return true;
 }
@@ -220,8 +219,7 @@ bool verb_begin(struct verb *verb, struct command_syntax *syntax, int argc, char
         return false;
     }
     if (collecting.take != NULL && !sends_a_command(syntax)) {
-        return verb_fail(verb, EXIT_CODE_USAGE, "%s is no single change of stocks or orders",
-                         syntax->verb);
+        return verb_fail(verb, EXIT_CODE_USAGE, "%s cannot be used in a batch", syntax->verb);
     }
     if (!arguments_parse(syntax, argc, argv, &verb->arguments, &error)) {
         return verb_misused(verb, error.text);
@@ -345,8 +343,8 @@ enum exit_code stdout_end(const char *name, enum exit_code code)
     if (!ferror(stdout) || reader_is_gone()) {
         return code;
     }
-    fprintf(stderr, "holdfast%s%s: the answer could not be written: %s\n", *name != '\0' ? " " : "",
-            name, write_failure != 0 ? strerror(write_failure) : "standard output failed");
+    fprintf(stderr, "holdfast%s%s: cannot write the output: %s\n", *name != '\0' ? " " : "", name,
+            write_failure != 0 ? strerror(write_failure) : "write error on standard output");
     return EXIT_CODE_USAGE;
 }
 

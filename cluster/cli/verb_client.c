@@ -74,7 +74,8 @@ bool verb_split_endpoints(struct verb *verb, struct endpoints *endpoints)
         return false;
     }
     return endpoints_split(endpoints, verb->endpoints) ||
-           verb_fail(verb, EXIT_CODE_USAGE, "more than %d endpoints", LIMIT_CLIENT_GIVEN_ENDPOINTS);
+           verb_fail(verb, EXIT_CODE_USAGE, "too many endpoints; the maximum is %d",
+                     LIMIT_CLIENT_GIVEN_ENDPOINTS);
 }
 
 /* ---- the client ---- */
@@ -104,8 +105,8 @@ static bool find_tls(struct verb *verb, const hf_tls **tls)
     if (verb->tls.ca_file == NULL) {
         return (verb->tls.certificate_file == NULL && verb->tls.key_file == NULL) ||
                verb_fail(verb, EXIT_CODE_USAGE,
-                         "--tls-cert and --tls-key go with --tls-ca (HOLDFAST_TLS_CA), which says "
-                         "whose certificates the nodes must have");
+                         "--tls-cert and --tls-key require --tls-ca (or HOLDFAST_TLS_CA) to verify "
+                         "the nodes");
     }
     if (strcmp(verb->tls.ca_file, "system") == 0) {
         verb->tls.ca_file = NULL;
@@ -120,7 +121,7 @@ static bool read_token(struct verb *verb, char token[LIMIT_TOKEN_BYTES + 2])
 {
     FILE *file = fopen(verb->token_file, "re");
     if (file == NULL || fgets(token, LIMIT_TOKEN_BYTES + 2, file) == NULL) {
-        const char *why = file == NULL || ferror(file) ? strerror(errno) : "it is empty";
+        const char *why = file == NULL || ferror(file) ? strerror(errno) : "the file is empty";
         verb_fail(verb, EXIT_CODE_USAGE, "--token-file %s: %s", verb->token_file, why);
         if (file != NULL) {
             fclose(file);
@@ -171,7 +172,7 @@ bool verb_open(struct verb *verb)
     }
     if (strstr(verb->endpoints, "://") != NULL) { /* as a browser's address bar has it */
         return verb_fail(verb, EXIT_CODE_USAGE,
-                         "endpoints: \"%s\" has a URL: write HOST:PORT alone, as 127.0.0.1:7070",
+                         "endpoints: \"%s\" contains a URL; use HOST:PORT, such as 127.0.0.1:7070",
                          verb->endpoints);
     }
     if (!look_up_endpoints(verb)) {
@@ -192,8 +193,9 @@ bool verb_open(struct verb *verb)
 
 static void fail_unreached(struct verb *verb, const char *reason, bool listens, const char *more)
 {
-    verb_fail(verb, EXIT_CODE_UNREACHED, "no node answered at %s: %s%s%s", verb->endpoints, reason,
-              listens ? "" : "; is a cluster running? start one with: holdfast playground", more);
+    verb_fail(verb, EXIT_CODE_UNREACHED, "cannot reach any node at %s: %s%s%s", verb->endpoints,
+              reason, listens ? "" : "; is a cluster running? start one with: holdfast playground",
+              more);
 }
 
 /* A cluster may be just starting: so long nobody is sent away. */
@@ -204,13 +206,13 @@ static bool await_listener(struct verb *verb, const struct endpoints *endpoints)
     uint64_t until_ns = clock_now_ns() + GRACE_MS * UINT64_C(1000000);
     bool found;
     while (!(found = reach_any(endpoints, SILENT_MS, &reason)) && clock_now_ns() < until_ns) {
-        progress_line("nobody listens at %s yet: %s", verb->endpoints, reason.text);
+        progress_line("waiting to connect to %s: %s", verb->endpoints, reason.text);
         nanosleep(&pause, NULL);
     }
     progress_clear();
     if (!found) {
         fail_unreached(verb, reason.text, false,
-                       "; to wait longer for one that starts: --timeout 10s");
+                       "; to wait for a cluster that is starting, use --timeout 10s");
     }
     return found;
 }
@@ -281,8 +283,8 @@ static void tell_no_node(void *user)
     }
     if (find_no_node(verb, &endpoints, &reason)) {
         amount_print((uint64_t)verb->timeout_ms, amount_ms, limit, sizeof limit);
-        verb_note(verb, "no node answers at %s yet: %s; trying for %s", verb->endpoints,
-                  reason.text, limit);
+        verb_note(verb, "cannot reach any node at %s yet: %s; retrying for up to %s",
+                  verb->endpoints, reason.text, limit);
         verb->told_waiting = true;
     }
     endpoints_free(&endpoints);
@@ -294,7 +296,7 @@ void verb_wait(struct verb *verb)
         verb_end(verb);
     }
     verb->waiting = (struct ticker){
-        .what = "no answer yet from",
+        .what = "waiting for a response from",
         .whom = verb->endpoints,
         .on_tick = end_if_interrupted,
         .on_delay = tell_no_node,
@@ -375,11 +377,11 @@ static void tell_unreachable(struct verb *verb, const struct endpoints *endpoint
         verb_fail(verb, EXIT_CODE_UNREACHED, "%s; see: holdfast cluster status", message);
     } else if (nodes_authority(&nodes) != NULL) {
         leadership_append(&text, &nodes);
-        verb_fail(verb, EXIT_CODE_UNREACHED,
-                  "no node could do it, and nothing was changed. %.*s; see: holdfast cluster "
-                  "status%s",
-                  (int)text.len, (const char *)text.data,
-                  has_stale(verb) ? "; to read from any one node: --stale" : "");
+        verb_fail(
+            verb, EXIT_CODE_UNREACHED,
+            "the cluster is unavailable; nothing was changed. %.*s; see: holdfast cluster status%s",
+            (int)text.len, (const char *)text.data,
+            has_stale(verb) ? "; to read without a leader, use --stale" : "");
     } else {
         const char *cause;
         int len = verb_cause_of(nodes.items[0].status->message, &cause);
@@ -410,9 +412,9 @@ static const char *explain_denial(const struct verb *verb, hf_verdict verdict, s
         return "";
     }
     if (source != NULL) {
-        error_set(words, "; the token shown is that of %s", source);
+        error_set(words, "; the token was read from %s", source);
     } else {
-        error_set(words, "; no token was shown: --token-file FILE or HOLDFAST_TOKEN has one");
+        error_set(words, "; no token was sent: use --token-file FILE or set HOLDFAST_TOKEN");
     }
     return words->text;
 }
@@ -427,9 +429,9 @@ void verb_fail_unanswered(struct verb *verb, hf_verdict verdict, const char *mes
         verb_fail(verb, code, "interrupted%s", result != NULL ? "; nothing was changed" : "");
     } else if (code == EXIT_CODE_OUTCOME_UNKNOWN && result != NULL && result->request_id != NULL) {
         verb_fail(verb, code,
-                  "%s; to learn what became of it, run the same command again within a day with "
+                  "%s; to get the result, run the same command again within 24 hours with "
                   "--request-id %s",
-                  verdict == HF_CLOSED ? "interrupted, and it may have been done" : message,
+                  verdict == HF_CLOSED ? "interrupted; the change may have been applied" : message,
                   result->request_id);
     } else {
         struct error words;
@@ -458,10 +460,10 @@ void verb_fail_node(struct verb *verb, const char *node, hf_verdict verdict, con
 bool verb_fail_all_nodes(struct verb *verb, const struct endpoints *endpoints)
 {
     struct error ignored; /* each node has told its reason */
-    return verb_fail(verb, EXIT_CODE_UNREACHED, "%s",
-                     reach_any(endpoints, SILENT_MS, &ignored)
-                         ? "no node says how it is; what nodes may ask for: --tls-ca, --tls-cert "
-                           "and --tls-key, --token-file"
-                         : "no node answered; is a cluster running? start one with: holdfast "
-                           "playground");
+    return verb_fail(
+        verb, EXIT_CODE_UNREACHED, "%s",
+        reach_any(endpoints, SILENT_MS, &ignored)
+            ? "no node returned its status; the nodes may require --tls-ca, --tls-cert and "
+              "--tls-key, or --token-file"
+            : "cannot reach any node; is a cluster running? start one with: holdfast playground");
 }

@@ -17,6 +17,9 @@ struct verb_entry {
 /* In the order of the overview; closed by an entry without a name. */
 extern const struct verb_entry verbs[];
 
+/* The title of the help topic that starts at this entry, or NULL. */
+const char *verb_starts_topic(const struct verb_entry *entry);
+
 bool verbs_have_noun(const char *word);
 
 /* The verb that these words begin with, and how many of them name it; NULL: none. */

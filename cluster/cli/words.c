@@ -60,7 +60,7 @@ static bool split_text(struct words *words, char *line, struct error *error)
     for (char *at = line + strspn(line, " \t"); *at != '\0'; at += strspn(at, " \t")) {
         char *word = take_word(&at);
         if (word == NULL) {
-            return error_set(error, "a quote is not closed");
+            return error_set(error, "unterminated quote");
         }
         add(words, word);
     }
@@ -73,12 +73,12 @@ static bool split_json(struct words *words, char *line, struct error *error)
     size_t i;
     json_t *value;
     json_t *list = json_loads(line, 0, &why);
-    bool good = list != NULL || error_set(error, "no list in JSON: %s", why.text);
+    bool good = list != NULL || error_set(error, "invalid JSON array: %s", why.text);
     json_array_foreach(list, i, value)
     {
         if (!json_is_string(value)) {
-            good = error_set(error, "word %zu is no string: all words of a list stand in quotes",
-                             i + 1);
+            good =
+                error_set(error, "array element %zu is not a string; quote every element", i + 1);
             break;
         }
         size_t len = json_string_length(value) + 1;

@@ -120,11 +120,11 @@ static bool apply_exponent(struct parts *parts, struct bytes *moved, struct erro
 {
     int64_t places = 0;
     if (!add_digits(parts->exponent, &places) || (parts->exponent_negative && places > 0)) {
-        return error_set(error, "is not a whole number, as 12 or -12 is");
+        return error_set(error, "is not a whole number");
     }
     if ((uint64_t)places > parts->fraction.len) {
-        return error_set(error, "has lost its last digits, as in a spreadsheet's narrow column: "
-                                "write the whole number");
+        return error_set(error,
+                         "is in scientific notation and has lost digits; write the full number");
     }
     *moved = bytes_of(parts->fraction.data, (size_t)places);
     parts->fraction = bytes_of(parts->fraction.data + places, parts->fraction.len - (size_t)places);
@@ -144,20 +144,21 @@ bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, s
     struct bytes moved = {0};
     int64_t sum = 0;
     if (!take_apart(cell, &parts)) {
-        return error_set(error, "is not a whole number, as 12 or -12 is");
+        return error_set(error, "is not a whole number");
     }
     if (is_ambiguous(&parts)) {
         const char *whole = (const char *)parts.whole.data;
         const char *fraction = (const char *)parts.fraction.data;
         int len = (int)parts.whole.len;
-        return error_set(error, "may mean %.*s%.3s or %.*s.%.3s: write it without a separator", len,
+        return error_set(error,
+                         "is ambiguous (%.*s%.3s or %.*s.%.3s); write it without a separator", len,
                          whole, fraction, len, whole, fraction);
     }
     if (parts.exponent.len > 0 && !apply_exponent(&parts, &moved, error)) {
         return false;
     }
     if (!all_zeros(parts.fraction)) {
-        return error_set(error, "is not a whole number, as 12 or -12 is");
+        return error_set(error, "is not a whole number");
     }
     bool fits = add_digits(parts.whole, &sum) && add_digits(moved, &sum);
     sum = parts.negative ? -sum : sum;
@@ -196,22 +197,21 @@ static bool is_spreadsheet_error(struct bytes cell)
 bool cell_id(struct bytes cell, bool as_it_stands, struct error *error)
 {
     if (cell.len > LIMIT_ID_BYTES) {
-        return error_set(error, "is %zu bytes long, at most %d are allowed", cell.len,
-                         LIMIT_ID_BYTES);
+        return error_set(error, "is %zu bytes long; the maximum is %d", cell.len, LIMIT_ID_BYTES);
     }
     if (!bytes_is_utf8(cell)) {
-        return error_set(error, "is not UTF-8: save the file as UTF-8, or name its code page, as "
-                                "with --encoding cp1252");
+        return error_set(error, "is not valid UTF-8; save the file as UTF-8, or specify its "
+                                "encoding, such as --encoding cp1252");
     }
     if (!as_it_stands && is_rewritten_number(cell)) {
-        return error_set(error, "is an id that a program has taken for a number: save its column "
-                                "as text, or give --exact-ids if it is meant so");
+        return error_set(error, "looks like an id that was converted to a number; save the column "
+                                "as text, or use --exact-ids to accept it");
     }
     if (!as_it_stands && is_spreadsheet_error(cell)) {
-        return error_set(error, "is the error of a spreadsheet's formula");
+        return error_set(error, "is a spreadsheet formula error");
     }
     if (!as_it_stands && bytes_equal(cell, BYTES_LITERAL("\\N"))) {
-        return error_set(error, "is what databases write where nothing stands");
+        return error_set(error, "is a database NULL marker");
     }
     return true;
 }

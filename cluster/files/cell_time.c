@@ -18,8 +18,7 @@
 
 static bool refuse(struct error *error)
 {
-    return error_set(error, "is not a time such as 2026-11-20 07:35: write year, month, day and "
-                            "hour in this order");
+    return error_set(error, "is not a valid time; use a format such as 2026-11-20 07:35");
 }
 
 /* Into a string of its own; longer ones are no times. */
@@ -189,13 +188,13 @@ bool cell_time_set_zone(const char *zone, struct error *error)
                  minutes / 60, minutes % 60, offset_s < 0 ? '+' : '-', minutes / 60, minutes % 60);
     } else if (!is_zone_name(zone)) {
         return error_set(error,
-                         "this machine knows no time zone '%s': write UTC, an offset such as "
-                         "+08:00, or a name such as Asia/Shanghai",
+                         "unknown time zone '%s'; use UTC, an offset such as +08:00, or a name "
+                         "such as Asia/Shanghai",
                          zone);
     }
     bool is_set = setenv("TZ", is_offset ? rule : zone, 1) == 0;
     tzset();
-    return is_set || error_set(error, "no room for the time zone");
+    return is_set || error_set(error, "cannot set the time zone: out of memory");
 }
 
 bool cell_span(struct bytes cell, int64_t *span_ms, struct error *error)
@@ -204,7 +203,7 @@ bool cell_span(struct bytes cell, int64_t *span_ms, struct error *error)
     uint64_t ms;
     if (!copy(cell, text) || !amount_parse(text, amount_ms, 1000, &ms) || ms == 0 ||
         ms > (uint64_t)LIMIT_TIME_MS) {
-        return error_set(error, "is no span of time such as 30m, 2h or 7d");
+        return error_set(error, "is not a duration such as 30m, 2h or 7d");
     }
     *span_ms = (int64_t)ms;
     return true;

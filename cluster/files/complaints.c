@@ -34,7 +34,7 @@ void complaints_print(const struct verb *verb, const struct complaints *complain
     }
     if (complaints->count > COMPLAINTS_SHOWN) {
         size_t left = complaints->count - COMPLAINTS_SHOWN;
-        verb_note(verb, "and %s %s more", readable_number((int64_t)left, more),
+        verb_note(verb, "and %s more %s", readable_number((int64_t)left, more),
                   readable_words(left, "line", "lines"));
     }
 }

@@ -61,7 +61,8 @@ static bool fill_block(struct csv_reader *csv, struct error *error)
     }
     csv->total_bytes += csv->block_len;
     if (csv->total_bytes > LIMIT_CSV_BYTES) {
-        return error_set(error, "more than %" PRIu64 " MiB of text", LIMIT_CSV_BYTES >> 20);
+        return error_set(error, "the file exceeds the limit of %" PRIu64 " MiB of text",
+                         LIMIT_CSV_BYTES >> 20);
     }
     return true;
 }
@@ -107,10 +108,11 @@ static bool fail_in_field(const struct csv_reader *csv, struct error *error, con
 static bool add_byte(struct csv_reader *csv, int byte, struct error *error)
 {
     if (byte == '\0') {
-        return fail_in_field(csv, error, "a NUL byte follows the text", "no text has one");
+        return fail_in_field(csv, error, "NUL byte after", "this is not a text file");
     }
     if (csv->record_len == LIMIT_CSV_RECORD_BYTES) {
-        return fail_at(csv, error, "longer than a record may be (64 KiB); is a quote left open?");
+        return fail_at(csv, error,
+                       "the record is longer than 64 KiB; check for an unterminated quote");
     }
     csv->record[csv->record_len++] = (uint8_t)byte;
     return true;
@@ -161,12 +163,12 @@ static bool on_text(struct csv_reader *csv, int byte, enum field_state *state, s
         return true;
     }
     if (*state == FIELD_UNQUOTED) {
-        return is_blank(byte) || fail_in_field(csv, error, "text follows the quoted value",
-                                               "a quote inside of one is written twice");
+        return is_blank(byte) || fail_in_field(csv, error, "unexpected text after the quoted value",
+                                               "double any quote inside a quoted value");
     }
     if (byte == '"' && csv->separator != '\t') {
-        return fail_in_field(csv, error, "a quote follows the text",
-                             "put the whole value in quotes, and write that quote twice");
+        return fail_in_field(csv, error, "unexpected quote after",
+                             "quote the whole value and double the quote inside it");
     }
     *state = *state == FIELD_START && is_blank(byte) ? FIELD_START : FIELD_PLAIN;
     return add_byte(csv, byte, error);
@@ -218,7 +220,7 @@ static bool read_record(struct csv_reader *csv, int byte, struct error *error)
             return false;
         }
         if (byte == END_OF_FILE && state == FIELD_QUOTED) {
-            return fail_at(csv, error, "a quote is opened in this record and never closed");
+            return fail_at(csv, error, "unterminated quote in this record");
         }
         if (byte == '\\' && csv->has_escapes && state != FIELD_UNQUOTED) {
             if (!on_escape(csv, &state, error)) {

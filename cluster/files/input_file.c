@@ -44,7 +44,7 @@ long input_file_read(void *user, void *into, size_t size, struct error *error)
         return 0;
     }
     if (code == Z_BUF_ERROR) {
-        error_set(error, "the compressed file is cut short");
+        error_set(error, "the compressed file is truncated");
     } else {
         error_set(error, "%s", code == Z_ERRNO ? strerror(errno) : text);
     }

@@ -57,7 +57,8 @@ static bool read_more(struct json_lines *lines, struct error *error)
     struct buffer *input = &lines->input;
     size_t left = input->len - lines->input_at;
     if (left > LIMIT_CSV_RECORD_BYTES) {
-        return error_set(error, "longer than a line may be (64 KiB): one object a line is needed");
+        return error_set(error,
+                         "the line is longer than 64 KiB; expected one JSON object per line");
     }
     if (lines->input_at > 0) {
         memmove(input->data, input->data + lines->input_at, left);
@@ -72,7 +73,8 @@ static bool read_more(struct json_lines *lines, struct error *error)
     lines->total_bytes += (size_t)len;
     lines->at_end = len == 0;
     return lines->total_bytes <= LIMIT_CSV_BYTES ||
-           error_set(error, "more than %" PRIu64 " MiB of text", LIMIT_CSV_BYTES >> 20);
+           error_set(error, "the file exceeds the limit of %" PRIu64 " MiB of text",
+                     LIMIT_CSV_BYTES >> 20);
 }
 
 /* The next line into `text`. False: the source failed, or the line is too long. */
@@ -137,7 +139,7 @@ static bool take_apart(struct json_lines *lines, struct error *error)
     json_object_foreach(lines->object, name, value)
     {
         if (lines->count == CSV_FIELDS) {
-            return error_set(error, "more than %d members", CSV_FIELDS);
+            return error_set(error, "the object has more than %d fields", CSV_FIELDS);
         }
         lines->names[lines->count] = bytes_of_string(name);
         lines->values[lines->count++] = value_of(lines, value);
@@ -151,12 +153,13 @@ static bool parse_line(struct json_lines *lines, struct error *error)
     json_decref(lines->object);
     lines->object = NULL;
     if (lines->text.data[0] != '{') {
-        return error_set(error, "one object a line is needed, as jq -c '.[]' makes them of a list");
+        return error_set(error,
+                         "expected one JSON object per line; convert an array with jq -c '.[]'");
     }
     lines->object =
         json_loadb((const char *)lines->text.data, lines->text.len, JSON_REJECT_DUPLICATES, &why);
     return lines->object != NULL ||
-           error_set(error, "no JSON object: %s; one a line is needed", why.text);
+           error_set(error, "invalid JSON: %s; expected one object per line", why.text);
 }
 
 enum json_outcome json_lines_read(struct json_lines *lines, struct error *error)

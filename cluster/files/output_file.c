@@ -88,7 +88,7 @@ bool output_file_write(const char *path, struct bytes text, mode_t hidden, struc
     }
     if (fwrite(text.data, 1, text.len, output.file) != text.len) {
         output_file_abandon(&output);
-        return error_set(error, "%s could not be written: %s", path, strerror(errno));
+        return error_set(error, "cannot write %s: %s", path, strerror(errno));
     }
     return output_file_finish(&output, error);
 }

@@ -104,7 +104,7 @@ static bool find_members(struct bytes head, const struct table_column *columns,
         *places = columns_find(columns, json->names, json->count);
         for (size_t i = 0; columns[i].name != NULL && places->is_missing; i++) {
             if (!columns[i].optional && places->at[i] == TABLE_NO_CELL) {
-                error_set(error, "the object has no %s; found \"%.*s\"", columns[i].name,
+                error_set(error, "the object has no field %s; found \"%.*s\"", columns[i].name,
                           bytes_shown_len(json->text, SHOWN_LINE_BYTES),
                           (const char *)json->text.data);
                 break;
@@ -171,12 +171,12 @@ static bool begin(struct table_file *file, const struct table_column *const *kin
                   struct error *error)
 {
     if (is_spreadsheet(file)) {
-        error_set(error, "this is a spreadsheet or an archive, and no text: save the sheet as CSV");
+        error_set(error, "the file is a spreadsheet or an archive; save the sheet as CSV");
         return fail(file, error);
     }
     file->is_json = json_lines_begin(bytes_of(file->head, file->head_len));
     if (file->is_json && file->form->columns != NULL) {
-        error_set(error, "these are objects, which have names of their own: give none");
+        error_set(error, "--columns cannot be used with JSON lines");
         return fail(file, error);
     }
     if (!find_kind(file, kinds, error)) {
@@ -302,8 +302,9 @@ static bool refuse_row(const struct table_file *file, struct error *error, const
     struct buffer row = {0};
     struct bytes text = row_text(file, &row);
     size_t count = file->csv.field_count;
-    error_set(error, "%zu cell%s, the header has %zu: \"%.*s\"%s", count, count == 1 ? "" : "s",
-              file->header.width, (int)text.len, (const char *)text.data, advice);
+    error_set(error, "the row has %zu cell%s, but the header has %zu: \"%.*s\"%s", count,
+              count == 1 ? "" : "s", file->header.width, (int)text.len, (const char *)text.data,
+              advice);
     buffer_free(&row);
     return fail_at(file, table_file_line(file), error);
 }
@@ -312,11 +313,11 @@ static bool check_row(const struct table_file *file, size_t used, struct error *
 {
     const struct csv_reader *csv = &file->csv;
     if (used > file->header.width) {
-        return refuse_row(file, error, "; a value with a separator in it stands in quotes");
+        return refuse_row(file, error, "; quote any value that contains the separator");
     }
     if (csv->field_count < file->places.needed ||
         (csv->field_count < file->header.width && csv->ends_in_eof)) {
-        return refuse_row(file, error, csv->ends_in_eof ? "; is the file cut short?" : "");
+        return refuse_row(file, error, csv->ends_in_eof ? "; the file may be truncated" : "");
     }
     return true;
 }
@@ -325,14 +326,15 @@ static bool check_row(const struct table_file *file, size_t used, struct error *
 static bool check_members(const struct table_file *file, struct error *error)
 {
     if (file->places.twice != NULL) {
-        error_set(error, "two members mean %s", file->places.twice);
+        error_set(error, "two fields map to the column %s", file->places.twice);
         return fail_at(file, file->json.line, error);
     }
     for (size_t i = 0; file->columns[i].name != NULL; i++) {
         size_t place = file->places.at[i];
         if (place != TABLE_NO_CELL && file->json.values[place].is_nested &&
             !file->columns[i].is_list) {
-            return table_file_refuse(file, i, error, "is an object or a list, and no value");
+            return table_file_refuse(file, i, error,
+                                     "is an object or array; expected a single value");
         }
     }
     return true;
@@ -420,7 +422,7 @@ static bool refuse_empty(const struct table_file *file, size_t column, struct er
 {
     struct buffer row = {0};
     struct bytes text = row_text(file, &row);
-    error_set(error, "no %s in \"%.*s\"; write it, or remove the row if it is a total",
+    error_set(error, "missing %s in \"%.*s\"; fill it in, or remove the row if it is a total",
               file->columns[column].name, (int)text.len, (const char *)text.data);
     buffer_free(&row);
     return fail_at(file, table_file_line(file), error);
@@ -455,9 +457,9 @@ bool table_file_id(const struct table_file *file, size_t column, struct bytes *i
     bool exact = take_guard(file, id) || file->form->exact_ids;
     struct bytes trimmed = bytes_trim(*id);
     if (file->is_json && !exact && trimmed.len > 0 && trimmed.len < id->len) {
-        return table_file_refuse(file, column, error,
-                                 "has blanks around it: remove them, or give --exact-ids if they "
-                                 "belong to it");
+        return table_file_refuse(
+            file, column, error,
+            "has leading or trailing spaces; remove them, or use --exact-ids to keep them");
     }
     *id = exact ? *id : trimmed;
     if (id->len == 0) {
@@ -465,8 +467,8 @@ bool table_file_id(const struct table_file *file, size_t column, struct bytes *i
     }
     if (!exact && has_doubtful_backslash(file, *id)) {
         return table_file_refuse(file, column, error,
-                                 "may have one backslash or two: export it with mysql --raw, or "
-                                 "give --exact-ids if there are two");
+                                 "may contain an escaped backslash; export with mysql --raw, or "
+                                 "use --exact-ids to keep both backslashes");
     }
     return cell_id(*id, exact, &why) || table_file_refuse(file, column, error, "%s", why.text);
 }

@@ -41,11 +41,12 @@ struct table_form {
      .target = &(form).encoding,                                                                   \
      .value_name = "NAME",                                                                         \
      .max = 64,                                                                                    \
-     .help = "of a file that is neither UTF-8 nor UTF-16, as cp1252"},                             \
+     .help = "Encoding of a file that is not UTF-8 or UTF-16, such as cp1252"},                    \
         {.kind = OPTION_FLAG,                                                                      \
          .name = "exact-ids",                                                                      \
          .target = &(form).exact_ids,                                                              \
-         .help = "take a file's ids as they stand, with blanks, and if they look like 536366.0"}
+         .help =                                                                                   \
+             "Read ids exactly as written, including surrounding spaces and values like 536366.0"}
 
 enum table_outcome {
     TABLE_FILE_ROW,

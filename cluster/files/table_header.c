@@ -154,9 +154,10 @@ static bool refuse(const struct trial *trial, const struct table_column *columns
                   text);
     } else {
         append_names(&names, columns, NULL);
-        error_set(error,
-                  "no header: a line with the names %.*s is needed above the rows; found \"%.*s\"",
-                  (int)names.len, (const char *)names.data, shown, text);
+        error_set(
+            error,
+            "missing header: expected a line with the columns %.*s above the rows; found \"%.*s\"",
+            (int)names.len, (const char *)names.data, shown, text);
     }
     buffer_free(&names);
     return false;
@@ -172,7 +173,7 @@ bool table_header_find(struct bytes text, const struct table_column *columns,
 {
     struct trial best = find_best(text, columns);
     if (best.header.line == 0) {
-        return error_set(error, "empty: not even a header");
+        return error_set(error, "the file is empty");
     }
     *header = best.header;
     return is_good(&best) || refuse(&best, columns, error) ||
@@ -205,11 +206,11 @@ bool table_header_make(const char *names, struct bytes text, const struct table_
     trial.header.separator = separator_for(text, trial.header.width);
     *header = trial.header;
     if (!is_good(&trial)) {
-        return refuse(&trial, columns, error) || error_wrap(error, "the names that were given");
+        return refuse(&trial, columns, error) || error_wrap(error, "--columns");
     }
     return header->separator != 0 ||
            error_set(error,
-                     "line 1: %zu names were given, and the row has another number of cells, "
-                     "whichever of comma, semicolon, tab and bar stands between them",
+                     "line 1: --columns lists %zu names, but the row has a different number of "
+                     "cells with every separator (comma, semicolon, tab, bar)",
                      header->width);
 }

@@ -251,7 +251,7 @@ static bool set_stocks_call(struct bench *bench, size_t first, size_t count)
     if (verdict < 0) {
         verb_fail_unanswered(bench->verb, verdict, results->items[0].message, &results->items[0]);
     } else if (verdict != HF_OK) {
-        verb_fail(bench->verb, EXIT_CODE_REFUSED, "the stocks could not be set: %s: %s",
+        verb_fail(bench->verb, EXIT_CODE_REFUSED, "cannot set the initial stock: %s: %s",
                   hf_verdict_name(verdict), hf_verdict_text(verdict));
     }
     bench->stocks_index = verdict == HF_OK ? results->items[count - 1].log_index : 0;
@@ -269,7 +269,7 @@ static bool set_stocks(struct bench *bench)
     }
     for (size_t first = 0; first < total; first += STOCKS_PER_CALL) {
         size_t left = total - first;
-        progress_show(first, total, readable_words(total, "stock set", "stocks set"));
+        progress_show(first, total, readable_words(total, "stock level set", "stock levels set"));
         if (!set_stocks_call(bench, first, left < STOCKS_PER_CALL ? left : STOCKS_PER_CALL)) {
             return false;
         }
@@ -369,7 +369,7 @@ static void run(struct bench *bench)
 {
     struct verb *verb = bench->verb;
     if (getrandom(&bench->run_id, sizeof bench->run_id, 0) != sizeof bench->run_id) {
-        verb_fail(verb, EXIT_CODE_USAGE, "no random number for the run: %s", strerror(errno));
+        verb_fail(verb, EXIT_CODE_USAGE, "cannot generate a run id: %s", strerror(errno));
         return;
     }
     if (!verb_connect(verb) || !set_stocks(bench)) {
@@ -383,7 +383,7 @@ static void run(struct bench *bench)
     if (bench->errors > 0) {
         enum exit_code code =
             bench->acknowledged > 0 ? EXIT_CODE_DONE : exit_code_of(bench->first_error);
-        verb_fail(verb, code, "%" PRIu64 " %s, the first: %s", bench->errors,
+        verb_fail(verb, code, "%" PRIu64 " %s; first error: %s", bench->errors,
                   readable_words(bench->errors, "error", "errors"), bench->first_error_text.text);
     }
     print_summary(bench, seconds);
@@ -394,9 +394,10 @@ static bool check_load(const struct bench *bench, struct error *error)
 {
     int64_t calls = bench->clients * bench->inflight;
     return (calls <= LIMIT_LOAD_CALLERS ||
-            error_set(error, "clients times inflight is more than %d", LIMIT_LOAD_CALLERS)) &&
+            error_set(error, "--clients times --inflight must not exceed %d",
+                      LIMIT_LOAD_CALLERS)) &&
            (calls * bench->batch <= LIMIT_LOAD_COMMANDS ||
-            error_set(error, "clients times inflight times batch is more than %d",
+            error_set(error, "--clients times --inflight times --batch must not exceed %d",
                       LIMIT_LOAD_COMMANDS));
 }
 
@@ -420,68 +421,69 @@ int verb_bench(int argc, char **argv)
          .value_name = "B",
          .min = 1,
          .max = LIMIT_BATCH_COMMANDS,
-         .help = "commands in one call"},
+         .help = "Commands per call"},
         {.kind = OPTION_NUMBER,
          .name = "clients",
          .target = &bench->clients,
          .value_name = "C",
          .min = 1,
          .max = LIMIT_LOAD_CALLERS,
-         .help = "independent callers"},
+         .help = "Number of independent clients"},
         {.kind = OPTION_NUMBER,
          .name = "inflight",
          .target = &bench->inflight,
          .value_name = "I",
          .min = 1,
          .max = LIMIT_LOAD_CALLERS,
-         .help = "calls that each has under way"},
+         .help = "Concurrent calls per client"},
         {.kind = OPTION_NUMBER,
          .name = "skus",
          .target = &bench->sku_count,
          .value_name = "N",
          .min = 1,
          .max = LIMIT_LOAD_SKUS,
-         .help = "SKUs to order from"},
+         .help = "Number of SKUs to order from"},
         {.kind = OPTION_CHOICE,
          .name = "distribution",
          .target = &bench->distribution_kind,
          .value_name = "D",
          .choices = distribution_names,
-         .help = "uniform, zipf (exponent 0.99) or hot: one SKU"},
+         .help = "SKU distribution: uniform, zipf (exponent 0.99) or hot (one SKU)"},
         {.kind = OPTION_TIME,
          .name = "duration",
          .target = &bench->duration_ms,
          .value_name = "TIME",
          .min = 100,
          .max = INT64_C(24) * 3600 * 1000,
-         .help = "how long, in seconds or as 30s, 5m"},
+         .help = "Length of the run, such as 30s or 5m"},
         {.kind = OPTION_NUMBER,
          .name = "rate",
          .target = &bench->rate,
          .value_name = "R",
          .min = 0,
          .max = LIMIT_LOAD_RATE,
-         .help = "commands a second; 0: as many as the cluster answers"},
+         .help = "Commands per second; 0 means unlimited"},
         {.kind = OPTION_NUMBER,
          .name = "reads",
          .target = &bench->reads_percent,
          .value_name = "PCT",
          .min = 0,
          .max = 100,
-         .help = "how many calls in a hundred read a stock"},
+         .help = "Percentage of calls that read a stock level"},
         {.kind = OPTION_FLAG,
          .name = "stale",
          .target = &bench->reads_stale,
-         .help = "the reads are stale ones, from all nodes"},
+         .help = "Use stale reads, spread over all nodes"},
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "bench",
         .operands = "",
-        .summary = "Reserves one unit of one line per command, as fast as the cluster answers. "
-                   "Sets the stock of bench-0000001, ... and leaves its orders to expire.",
-        .details = "Each of --clients callers has --inflight calls of --batch commands under way. "
-                   "What is not granted counts as an error.",
+        .summary = "Measure throughput and latency by reserving one unit per command. Sets the "
+                   "stock of the SKUs bench-0000001, ... and leaves its orders to expire.",
+        .details = "Each client keeps --inflight calls of --batch commands in flight. A refused "
+                   "command counts as an error.",
+        .examples = "holdfast bench --clients 16 --duration 30s\n",
         .options = options,
     };
     if (!verb_begin(&verb, &syntax, argc, argv)) {

@@ -47,7 +47,7 @@ static bool read_rows(struct orders *orders, struct table_file *file, struct err
     bool good = file != NULL;
     while (good && (outcome = table_file_next(file, error)) == TABLE_FILE_ROW) {
         if (orders->row_count == LIMIT_CSV_ROWS) {
-            good = error_set(error, "more than %u rows", LIMIT_CSV_ROWS);
+            good = error_set(error, "the file has more than %u rows", LIMIT_CSV_ROWS);
             break;
         }
         if (orders->row_count == capacity) {

@@ -41,10 +41,10 @@ static void note_doubts(const struct replay *replay)
     const struct replay_plan *plan = &replay->plan;
     if (plan->doubtful_count > 0) {
         verb_note(replay->verb,
-                  "%zu %s skipped, the first: %.64s: C at the beginning marks a return, but "
-                  "no quantity is below 0; if it is an order, its number has to begin otherwise",
+                  "%zu %s skipped (first: %.64s): the prefix C marks a return, but no quantity is "
+                  "negative; to replay it as an order, change its number",
                   plan->doubtful_count,
-                  readable_words(plan->doubtful_count, "invoice is", "invoices are"),
+                  readable_words(plan->doubtful_count, "invoice was", "invoices were"),
                   id_table_text(&replay->orders.invoices, plan->doubtful));
     }
 }
@@ -77,21 +77,20 @@ static bool may_begin(const struct replay *replay, const struct replay_present *
     if (present->orders.count > 0) {
         name_found(&names, &present->orders);
         may = verb_fail(verb, EXIT_CODE_REFUSED,
-                        "orders of this file exist already: %s; nothing was changed. A file can be "
-                        "replayed once on a cluster",
+                        "orders in this file already exist: %s; nothing was changed. A file can be "
+                        "replayed only once per cluster",
                         (const char *)names.data);
     } else if (present->stocks.count > 0 && !replay->overwrite) {
         name_found(&names, &present->stocks);
         may = verb_fail(verb, EXIT_CODE_REFUSED,
-                        "SKUs of this file have a stock already: %s; nothing was changed. To set "
-                        "all of them to %lld %s, give --overwrite",
+                        "SKUs in this file already have stock levels: %s; nothing was changed. To "
+                        "set them all to %lld %s, use --overwrite",
                         (const char *)names.data, (long long)replay->stock,
                         readable_words((uint64_t)replay->stock, "unit", "units"));
     } else if (present->held_sku != NULL) {
         uint64_t held = (uint64_t)present->held;
         may = verb_fail(verb, EXIT_CODE_REFUSED,
-                        "%lld %s of %s %s held for orders, more than --stock %lld; nothing was "
-                        "changed",
+                        "%lld %s of %s %s reserved, more than --stock %lld; nothing was changed",
                         (long long)present->held, readable_words(held, "unit", "units"),
                         present->held_sku, readable_words(held, "is", "are"),
                         (long long)replay->stock);
@@ -183,58 +182,58 @@ int verb_replay(int argc, char **argv)
          .value_name = "N",
          .min = 0,
          .max = LIMIT_QUANTITY,
-         .help = "units on hand of every SKU at the start (needed)"},
+         .help = "Initial units on hand for every SKU (required)"},
         {.kind = OPTION_FLAG,
          .name = "overwrite",
          .target = &replay.overwrite,
-         .help = "set stocks that are there already, too"},
+         .help = "Overwrite existing stock levels"},
         {.kind = OPTION_FLAG,
          .name = "dry-run",
          .target = &dry_run,
-         .help = "tell what would be done, and change nothing"},
+         .help = "Show what would be done without changing anything"},
         {.kind = OPTION_NUMBER,
          .name = "clients",
          .target = &replay.clients,
          .value_name = "C",
          .min = 1,
          .max = LIMIT_LOAD_CALLERS,
-         .help = "invoices under way at once"},
+         .help = "Number of invoices processed concurrently"},
         {.kind = OPTION_NUMBER,
          .name = "batch",
          .target = &replay.batch,
          .value_name = "B",
          .min = 1,
          .max = LIMIT_BATCH_COMMANDS,
-         .help = "invoices that go together in one call"},
+         .help = "Invoices per call"},
         FORM_OPTION_TABLE(form),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "replay",
         .operands = "FILE.csv[.gz]",
-        .summary = "Runs the orders of a file through the cluster.",
+        .summary = "Replay a file of orders against the cluster.",
         .details =
-            "The file is a table with the columns invoice, stock_code and quantity, which may have "
-            "other names, as InvoiceNo, order_id, SKU or qty; a row for each line of an invoice, "
-            "as spreadsheets save it (Files, in holdfast(1)).\n\n"
-            "An invoice is an order: its quantities above 0, summed per SKU, are reserved under "
-            "the invoice's number, and deducted if that was granted. An invoice that begins with C "
-            "is a return: its quantities below 0, summed per SKU, are added to the stocks. So is "
-            "one that begins with c and has no quantity above 0. An invoice of which no row counts "
-            "is skipped. Invoices run in the order in which they first appear; the time is not "
-            "read.\n\n"
-            "The whole file is read and checked before anything is sent. Then the cluster is asked "
-            "whether it has any of it already. If an order of the file exists, the replay ends "
-            "with exit status 1 and has changed nothing: a file can be replayed once on a cluster. "
-            "The same if a SKU of the file has a stock, unless --overwrite is given. Then the "
-            "stock of each SKU in the file is set to --stock, and the orders begin.\n\n"
-            "With one client the outcome is a function of the file and --stock alone. An order "
-            "that is refused for want of stock is counted; any other refusal ends the replay with "
-            "exit status 1.\n\n"
-            "--dry-run reads the file, asks the cluster, and prints what would be done. It changes "
-            "nothing, and ends with exit status 1 if the replay would be refused.\n\n"
-            "The first release set the stocks without asking. A script that replays several files "
-            "with the same SKUs on one playground needs --overwrite from the second file on.",
+            "The file has one row per invoice line, with the columns invoice, stock_code and "
+            "quantity. Aliases such as InvoiceNo, order_id, SKU and qty are accepted (see Files in "
+            "holdfast(1)).\n\n"
+            "Each invoice is an order: its positive quantities are summed per SKU, reserved under "
+            "the invoice number, and deducted if the reservation succeeds. An invoice that starts "
+            "with C is a return: its negative quantities are summed per SKU and added to stock. "
+            "The same applies to an invoice that starts with c and has no positive quantity. "
+            "Invoices without a usable row are skipped. Invoices run in order of first appearance; "
+            "timestamps are ignored.\n\n"
+            "The whole file is validated before anything is sent. If one of its orders already "
+            "exists, the replay changes nothing and exits with status 1, so a file can be replayed "
+            "only once per cluster. It also stops if one of its SKUs has a stock level, unless you "
+            "use --overwrite. Otherwise every SKU is set to --stock and the orders run.\n\n"
+            "With one client, the result depends only on the file and --stock. Orders refused for "
+            "insufficient stock are counted. Any other refusal stops the replay with exit status "
+            "1.\n\n"
+            "--dry-run runs these checks and prints the plan. It exits with status 1 if the replay "
+            "would be refused.\n\n"
+            "The first release overwrote stock levels by default. A script that replays several "
+            "files with the same SKUs now needs --overwrite from the second file on.",
+        .examples = "holdfast replay orders.csv --stock 1000 --dry-run\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,
@@ -243,10 +242,10 @@ int verb_replay(int argc, char **argv)
         return verb.exit_code;
     }
     if (!stock_given) {
-        verb_misused(&verb, "--stock is needed");
+        verb_misused(&verb, "--stock is required");
     } else if (replay.clients * replay.batch > LIMIT_LOAD_COMMANDS) {
         struct error error;
-        error_set(&error, "clients times batch is more than %d", LIMIT_LOAD_COMMANDS);
+        error_set(&error, "--clients times --batch must not exceed %d", LIMIT_LOAD_COMMANDS);
         verb_misused(&verb, error.text);
     } else if (load(&replay, verb.arguments.operands[0], &form)) {
         run(&replay, dry_run);

@@ -58,7 +58,7 @@ static bool add_row(struct replay_plan *plan, const struct orders *orders,
     struct plan_line *line = &plan->lines[place->line];
     line->quantity += quantity; /* each is below 2^53: no overflow before the check */
     if (line->quantity > LIMIT_QUANTITY) {
-        return error_set(error, "invoice %.100s: the quantities of %.100s add up beyond 2^53-1",
+        return error_set(error, "invoice %.100s: the total quantity of %.100s exceeds 2^53-1",
                          id_table_text(&orders->invoices, invoice->invoice),
                          id_table_text(&orders->skus, sku));
     }
@@ -101,7 +101,7 @@ static bool plan_invoice(struct replay_plan *plan, const struct orders *orders, 
         return true;
     }
     if (!invoice.is_return && invoice.line_count > LIMIT_LINES) {
-        return error_set(error, "invoice %.100s has %" PRIu32 " SKUs, an order at most %d",
+        return error_set(error, "invoice %.100s has %" PRIu32 " SKUs; the maximum per order is %d",
                          id_table_text(&orders->invoices, number), invoice.line_count, LIMIT_LINES);
     }
     plan->invoices[plan->invoice_count++] = invoice;

@@ -62,7 +62,8 @@ static bool look_for_stocks(const struct replay *replay, struct replay_present *
             keys[i].sku = id_table_text(&replay->orders.skus, first + i);
         }
         hf_stock_list *list;
-        progress_show(first, total, readable_words(total, "stock looked for", "stocks looked for"));
+        progress_show(first, total,
+                      readable_words(total, "stock level checked", "stock levels checked"));
         verb_wait(replay->verb);
         verdict = verb_waited(replay->verb,
                               hf_get_stocks(replay->verb->client, keys, count, NULL, &list));
@@ -138,9 +139,9 @@ static void fail_to_set(struct verb *verb, const char *sku, const hf_result *res
         verb_fail_unanswered(verb, result->verdict, result->message, result);
     } else if (result->verdict == HF_ALREADY_EXISTS) {
         verb_fail(verb, EXIT_CODE_REFUSED,
-                  "the stock of %s was not set: somebody has made it since this replay began", sku);
+                  "cannot set the stock of %s: another client created it during this replay", sku);
     } else {
-        verb_fail(verb, EXIT_CODE_REFUSED, "the stock of %s was not set: %s: %s", sku,
+        verb_fail(verb, EXIT_CODE_REFUSED, "cannot set the stock of %s: %s: %s", sku,
                   hf_verdict_name(result->verdict), result->message);
     }
 }
@@ -173,7 +174,7 @@ bool replay_set_stocks(const struct replay *replay)
 {
     uint32_t total = replay->orders.skus.count;
     for (uint32_t first = 0; first < total; first += STOCKS_PER_CALL) {
-        progress_show(first, total, readable_words(total, "stock set", "stocks set"));
+        progress_show(first, total, readable_words(total, "stock level set", "stock levels set"));
         if (!set_stocks_call(replay, first)) {
             return false;
         }

@@ -269,10 +269,10 @@ static void on_reserved(struct worker *worker, size_t invoice, const hf_result *
     struct run *run = worker->run;
     const char *id = replay_invoice_id(run->replay, invoice);
     if (exists_already(result)) {
-        keep_failure(run, EXIT_CODE_REFUSED,
-                     "order %.100s exists already (%s): somebody has made it since this replay "
-                     "began",
-                     id, hf_verdict_name(result->verdict));
+        keep_failure(
+            run, EXIT_CODE_REFUSED,
+            "order %.100s already exists (%s): another client created it during this replay", id,
+            hf_verdict_name(result->verdict));
         return;
     }
     if (result->verdict == HF_OK) {

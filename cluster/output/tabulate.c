@@ -25,7 +25,7 @@ void tabulate_transfer(struct table *table, const hf_transfer *transfer)
     table_text(table, transfer->reason);
 }
 
-const char *const transfer_line_headings[] = {"SKU", ">FROM WAREHOUSE", ">ON ITS WAY", NULL};
+const char *const transfer_line_headings[] = {"SKU", ">FROM WAREHOUSE", ">IN TRANSIT", NULL};
 
 void tabulate_transfer_line(struct table *table, const hf_line *line)
 {
@@ -38,8 +38,8 @@ void tabulate_transfer_line(struct table *table, const hf_line *line)
     table_int(table, line->quantity);
 }
 
-const char *const adjustment_headings[] = {">NUMBER", "SKU",   ">WAREHOUSE", ">ON HAND", ">CHANGE",
-                                           "ASKED",   "ACTOR", "?~REASON",   NULL};
+const char *const adjustment_headings[] = {
+    ">NUMBER", "SKU", ">WAREHOUSE", ">ON HAND", ">CHANGE", "REQUESTED", "ACTOR", "?~REASON", NULL};
 
 void tabulate_adjustment(struct table *table, const hf_adjustment *adjustment)
 {
@@ -76,8 +76,7 @@ static void append_special(struct buffer *out, const hf_stock *stock,
 {
     char number[READABLE_BYTES];
     if (details->overcommitted > 0) {
-        buffer_printf(out, ", %s missing for orders",
-                      readable_number(details->overcommitted, number));
+        buffer_printf(out, ", %s overcommitted", readable_number(details->overcommitted, number));
     }
     if (details->retired) {
         buffer_printf(out, ", retired");
@@ -85,10 +84,10 @@ static void append_special(struct buffer *out, const hf_stock *stock,
         buffer_printf(out, ", low");
     }
     if (details->safety_stock > 0) {
-        buffer_printf(out, ", %s kept back", readable_number(details->safety_stock, number));
+        buffer_printf(out, ", %s safety stock", readable_number(details->safety_stock, number));
     }
     if (details->incoming > 0) {
-        buffer_printf(out, ", %s coming", readable_number(details->incoming, number));
+        buffer_printf(out, ", %s incoming", readable_number(details->incoming, number));
     }
     if (details->backordered > 0) {
         buffer_printf(out, ", %s backordered", readable_number(details->backordered, number));
@@ -152,11 +151,12 @@ void tabulate_order_line(struct table *table, const hf_order_line *line, int64_t
 enum { NOTE_BYTES = 2 * READABLE_BYTES + 32 };
 
 /* By how much it changed, and what there is since. The place in the log is for programs. */
-const char *const history_headings[] = {"TIME",   "OP",      ">ON HAND",        ">AFTER", ">HELD",
-                                        ">AFTER", "+?ACTOR", "?~ORDER, REASON", NULL};
-const char *const change_headings[] = {"TIME",    "SKU",   "?>W",     "OP",      ">ON HAND",
-                                       "+>AFTER", ">HELD", "+>AFTER", "+?ACTOR", "?~ORDER, REASON",
-                                       NULL};
+const char *const history_headings[] = {
+    "TIME", "OP", ">CHANGE", ">ON HAND", ">HELD", ">RESERVED", "+?ACTOR", "?~ORDER, REASON", NULL};
+const char *const change_headings[] = {
+    "TIME",      "SKU",   "?>WH",       "OP",      ">CHANGE",
+    "+>ON HAND", ">HELD", "+>RESERVED", "+?ACTOR", "?~ORDER, REASON",
+    NULL};
 
 /* Warehouse 1 is meant where none is named. */
 static void tabulate_other_warehouse(struct table *table, uint32_t warehouse)
@@ -177,15 +177,15 @@ static const char *told_in_words(hf_history_op op, const hf_history_details *det
     readable_number(details->available, available);
     *out = '\0';
     if (op == HF_OP_LOW_STOCK || op == HF_OP_RECOVERED) {
-        snprintf(out, NOTE_BYTES, "%s available, low from %s on", available,
+        snprintf(out, NOTE_BYTES, "%s available (low-stock threshold: %s)", available,
                  readable_number(details->low_stock_threshold, other));
     } else if (op == HF_OP_OVERCOMMITTED) {
-        snprintf(out, NOTE_BYTES, "%s missing", readable_number(details->overcommitted, other));
+        snprintf(out, NOTE_BYTES, "%s short", readable_number(details->overcommitted, other));
     } else if (op == HF_OP_RESERVE_FAILED) {
-        snprintf(out, NOTE_BYTES, "asked for %s, %s available",
+        snprintf(out, NOTE_BYTES, "%s requested, %s available",
                  readable_number(details->requested, other), available);
     } else if (op == HF_OP_REJECTED) {
-        snprintf(out, NOTE_BYTES, "%s%s, asked for by %s", details->requested > 0 ? "+" : "",
+        snprintf(out, NOTE_BYTES, "%s%s, requested by %s", details->requested > 0 ? "+" : "",
                  readable_number(details->requested, other), details->asked_by);
     } else if (details->other_warehouse != 0) {
         snprintf(out, NOTE_BYTES, "%s warehouse %" PRIu32, op == HF_OP_TRANSFER_OUT ? "to" : "from",
@@ -233,8 +233,8 @@ void tabulate_history_row(struct table *table, const hf_stock_key *stock, const 
     tabulate_about(table, row, details);
 }
 
-const char *const kind_sum_headings[] = {"SKU",   "?>W",     "OP",     ">CHANGES", ">ON HAND",
-                                         ">HELD", "+>LEAST", "+>MOST", "+>MEAN",   NULL};
+const char *const kind_sum_headings[] = {"SKU",   "?>WH",  "OP",    ">CHANGES", ">ON HAND",
+                                         ">HELD", "+>MIN", "+>MAX", "+>MEAN",   NULL};
 
 /* These come as often as they go; all others have one direction. */
 static bool goes_both_ways(hf_history_op op)

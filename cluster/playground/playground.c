@@ -118,8 +118,8 @@ static bool some_process_died(struct playground *playground)
     struct playground_process *dead = playground_reap(&playground->processes, &text);
     if (dead != NULL) {
         progress_clear();
-        verb_fail(playground->verb, EXIT_CODE_REFUSED, "%.*s; the end of its log:", (int)text.len,
-                  (const char *)text.data);
+        verb_fail(playground->verb, EXIT_CODE_REFUSED,
+                  "%.*s; last lines of its log:", (int)text.len, (const char *)text.data);
         buffer_clear(&text);
         playground_process_append_log_tail(dead, &text);
         fwrite(text.data, 1, text.len, stderr);
@@ -130,10 +130,9 @@ static bool some_process_died(struct playground *playground)
 
 static void show_answers(int answers, int nodes)
 {
-    progress_line("%d of %d %s %s%s", answers, nodes,
+    progress_line("%d of %d %s up%s", answers, nodes,
                   readable_words((uint64_t)nodes, "node", "nodes"),
-                  readable_words(nodes == 1 ? 1 : (uint64_t)answers, "answers", "answer"),
-                  answers < nodes ? "" : "; a leader is being elected");
+                  answers < nodes ? "" : "; electing a leader");
 }
 
 static bool cluster_is_ready(struct playground *playground)
@@ -191,7 +190,7 @@ static bool start_gateway(struct playground *playground, const char *program)
     if (!done) {
         return verb_fail(playground->verb, EXIT_CODE_USAGE, "%s", error.text);
     }
-    return await(playground, gateway_is_ready, "the gateway does not serve");
+    return await(playground, gateway_is_ready, "the gateway is not ready");
 }
 
 /* ---- run ---- */
@@ -206,12 +205,13 @@ static void announce(struct playground *playground)
     printf("ready: %s\n", endpoints);
     stdout_flush(); /* verb_end sees to a failure */
     fprintf(stderr,
-            "\nSee it in a browser: http%s://%.*s/\n"
-            "Data and logs are in %s. Try, in another terminal:\n\n"
+            "\n"
+            "Console: http%s://%.*s/\n"
+            "Data and logs are in %s. Try this in another terminal:\n\n"
             "  holdfast stock set apple 10 --endpoints %s%s%s\n"
             "  holdfast order reserve order-1 apple=3 --endpoints %s%s%s\n"
             "  holdfast stock get apple --endpoints %s%s%s\n\n"
-            "Ctrl-C stops the cluster.\n",
+            "Press Ctrl-C to stop the cluster.\n",
             playground->has_tls ? "s" : "", (int)strcspn(endpoints, ","), endpoints,
             playground->directory.path, endpoints, tls, playground->authority, endpoints, tls,
             playground->authority, endpoints, tls, playground->authority);
@@ -224,7 +224,7 @@ static void run_until_stopped(struct playground *playground)
         playground->stopping = playground_wait_signal(&playground->processes, -1);
         for (struct playground_process *dead;
              (dead = playground_reap(&playground->processes, &text)) != NULL;) {
-            fprintf(stderr, "%.*s; start it again with: sh %s\n", (int)text.len,
+            fprintf(stderr, "%.*s; restart it with: sh %s\n", (int)text.len,
                     (const char *)text.data, dead->command);
             buffer_clear(&text);
         }
@@ -260,7 +260,7 @@ static void run_processes(struct playground *playground, const struct programs *
     if (!start_nodes(playground, programs->holdfastd, &error)) {
         verb_fail(playground->verb, EXIT_CODE_USAGE, "%s", error.text);
     } else if (verb_open(playground->verb) &&
-               await(playground, cluster_is_ready, "no leader serves") &&
+               await(playground, cluster_is_ready, "no leader is ready") &&
                (!playground->layout.has_gateway || start_gateway(playground, programs->gateway))) {
         announce(playground);
         run_until_stopped(playground);
@@ -334,13 +334,13 @@ int verb_playground(int argc, char **argv)
          .given = &nodes_given,
          .value_name = "1|3",
          .choices = counts,
-         .help = "how many nodes"},
+         .help = "Number of nodes"},
         {.kind = OPTION_TEXT,
          .name = "dir",
          .target = &directory,
          .value_name = "DIR",
          .max = PATH_MAX,
-         .help = "keep data and logs here; else in a directory that goes away at the end"},
+         .help = "Directory for data and logs (default: a temporary directory, removed on exit)"},
         {.kind = OPTION_NUMBER,
          .name = "port",
          .target = &port,
@@ -348,54 +348,56 @@ int verb_playground(int argc, char **argv)
          .value_name = "BASE",
          .min = 1,
          .max = UINT16_MAX,
-         .help = "the first of two ports for each node"},
+         .help = "First port to use; each node needs two"},
         {.kind = OPTION_FLAG,
          .name = "tls",
          .target = &playground.has_tls,
-         .help = "nodes speak TLS alone, with certificates in DIR/certs"},
+         .help = "Require TLS, with certificates generated in DIR/certs"},
         {.kind = OPTION_FLAG,
          .name = "gateway",
          .target = &has_gateway,
-         .help = "run holdfast-gateway, too, which answers a shop's present stock calls"},
+         .help = "Also run holdfast-gateway, which serves existing inventory APIs"},
         {.kind = OPTION_NUMBER,
          .name = "gateway-port",
          .target = &gateway_port,
          .value_name = "PORT",
          .min = 1,
          .max = UINT16_MAX,
-         .help = "the gateway's port, ten below --port if it is not given; implies --gateway"},
+         .help = "Gateway port; implies --gateway (default: --port minus 10)"},
         {.kind = OPTION_TEXT,
          .name = "holdfastd",
          .target = &programs.holdfastd,
          .value_name = "PROGRAM",
          .max = PATH_MAX,
-         .help = "the node's program; else the one beside this one, or on the PATH"},
+         .help = "Path to holdfastd (default: next to this program, then $PATH)"},
         {.kind = OPTION_TEXT,
          .name = "holdfast-gateway",
          .target = &programs.gateway,
          .value_name = "PROGRAM",
          .max = PATH_MAX,
-         .help = "the same for the gateway's program"},
+         .help = "Path to holdfast-gateway (default: next to this program, then $PATH)"},
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "playground",
         .operands = "",
-        .summary = "Runs a cluster on this machine, in the foreground, until Ctrl-C. Prints "
-                   "\"ready: ENDPOINTS\" when it serves.",
+        .summary = "Run a local cluster in the foreground until Ctrl-C. Prints \"ready: "
+                   "ENDPOINTS\" when the cluster accepts requests.",
         .details =
-            "Clients are served at --port and the ports after it, one for each node; as many ports "
-            "after those connect the nodes. Data, logs and process ids are in --dir, which stays "
-            "and can be used again; without it they are in a temporary directory that is removed "
-            "at the end.\n\nKill nodes as you like: the playground says so and goes on. \"sh "
-            "DIR/node-1.command\" starts node 1 again, exactly as the playground did; "
-            "DIR/node-1.pid and DIR/node-1.log are its process and what it says.\n\nWith --gateway "
-            "the line \"gateway: HOST:PORT\" comes before the other. The gateway has "
-            "gateway.command, gateway.pid and gateway.log in the same way, and reads further "
-            "options from DIR/gateway.conf when it is started.\n\nSIGINT, "
-            "SIGTERM or SIGHUP stops everything, nodes started again by hand included, and ends "
-            "with exit status 0; after ten seconds, or at a second signal, nodes that have not "
-            "stopped are killed. Nodes die with a playground that is killed.",
+            "The nodes use consecutive client ports starting at --port, followed by the same "
+            "number of peer ports. Data, logs and process ids are stored in --dir, which is kept "
+            "and can be reused.\n\n"
+            "You can kill nodes to test failover: the playground reports it and keeps running. "
+            "\"sh DIR/node-1.command\" restarts node 1 with the same options. Its process id is in "
+            "DIR/node-1.pid and its log in DIR/node-1.log.\n\n"
+            "With --gateway, the line \"gateway: HOST:PORT\" is printed before the ready line. The "
+            "gateway's files are gateway.command, gateway.pid and gateway.log. At startup it reads "
+            "additional options from DIR/gateway.conf.\n\n"
+            "SIGINT, SIGTERM or SIGHUP stops all processes, including nodes that you restarted, "
+            "and exits with status 0. Processes still running after ten seconds, or at a second "
+            "signal, are killed. Killing the playground also kills its nodes.",
+        .examples = "holdfast playground\n"
+                    "holdfast playground --nodes 3 --dir ./playground --gateway\n",
         .options = options,
     };
     if (!verb_begin(&verb, &syntax, argc, argv)) {

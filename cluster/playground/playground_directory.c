@@ -24,8 +24,9 @@ static bool make_temporary(struct playground_directory *directory, struct error 
                        parent != NULL && *parent != '\0' ? parent : "/tmp");
     if (len >= (int)sizeof made || mkdtemp(made) == NULL ||
         realpath(made, directory->path) == NULL) {
-        return error_set(error, "no temporary directory (%s): %s; name one with --dir", made,
-                         strerror(errno));
+        return error_set(
+            error, "cannot create the temporary directory %s: %s; choose a directory with --dir",
+            made, strerror(errno));
     }
     directory->is_new = true;
     directory->is_temporary = true;
@@ -36,7 +37,7 @@ static bool layout_path(const struct playground_directory *directory, char *path
                         struct error *error)
 {
     int len = snprintf(path, size, "%s/playground", directory->path);
-    return len < (int)size || error_set(error, "%s: too long", directory->path);
+    return len < (int)size || error_set(error, "%s: the path is too long", directory->path);
 }
 
 static bool read_layout(const struct playground_directory *directory, const char *path, FILE *file,
@@ -50,12 +51,13 @@ static bool read_layout(const struct playground_directory *directory, const char
         (kept.nodes == 1 || kept.nodes == 3) && kept.port > 0 &&
         kept.port + 2 * kept.nodes - 1 <= UINT16_MAX;
     if (!read) {
-        return error_set(error, "%s is no playground's file", path);
+        return error_set(error, "%s is not a valid playground file", path);
     }
     if ((layout->nodes != 0 && layout->nodes != kept.nodes) ||
         (layout->port != 0 && layout->port != kept.port)) {
         return error_set(error,
-                         "%s holds a cluster of --nodes %d --port %d; use those, or another --dir",
+                         "%s contains a cluster created with --nodes %d --port %d; use those "
+                         "options or another --dir",
                          directory->path, kept.nodes, kept.port);
     }
     layout->nodes = kept.nodes;
@@ -72,7 +74,7 @@ bool playground_directory_open(struct playground_directory *directory, const cha
         return make_temporary(directory, error);
     }
     if ((mkdir(given, 0700) != 0 && errno != EEXIST) || realpath(given, directory->path) == NULL) {
-        return error_set(error, "--dir: %s can't be made: %s", given, strerror(errno));
+        return error_set(error, "--dir: cannot create %s: %s", given, strerror(errno));
     }
     if (!layout_path(directory, path, sizeof path, error)) {
         return false;
@@ -119,7 +121,7 @@ void playground_directory_leave(const struct playground_directory *directory)
 {
     if (directory->is_temporary &&
         nftw(directory->path, remove_entry, 16, FTW_DEPTH | FTW_PHYS) != 0) {
-        fprintf(stderr, "holdfast playground: %s could not be removed: %s\n", directory->path,
+        fprintf(stderr, "holdfast playground: cannot remove %s: %s\n", directory->path,
                 strerror(errno));
     }
 }

@@ -20,15 +20,15 @@ void playground_gateway_init(struct playground_gateway *gateway, const char *dir
 
 static bool keep_configuration(const char *path, struct error *error)
 {
-    static const char text[] = "# Options of this playground's gateway, `name = value` on a line "
-                               "each: holdfast-gateway --help has them.\n";
+    static const char text[] = "# Options for this playground's gateway, one `name = value` per "
+                               "line. See holdfast-gateway --help.\n";
     const ssize_t len = sizeof text - 1;
     int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (fd < 0) {
         return errno == EEXIST || error_set(error, "%s: %s", path, strerror(errno));
     }
     bool written = write(fd, text, (size_t)len) == len;
-    return (close(fd) == 0 && written) || error_set(error, "%s could not be written", path);
+    return (close(fd) == 0 && written) || error_set(error, "cannot write %s", path);
 }
 
 bool playground_gateway_prepare(const struct playground_gateway *gateway, const char *program,

@@ -46,7 +46,7 @@ bool playground_node_prepare(const struct playground_node *node, const char *hol
 {
     const char *data = node->process.mark;
     if (mkdir(data, 0700) != 0 && errno != EEXIST) {
-        return error_set(error, "%s could not be made: %s", data, strerror(errno));
+        return error_set(error, "cannot create %s: %s", data, strerror(errno));
     }
     struct buffer command_line = {0};
     shell_append_quoted(&command_line, holdfastd);

@@ -36,8 +36,9 @@ static int last_port(const struct playground_layout *layout)
 bool playground_ports_exist(const struct playground_layout *layout, struct error *error)
 {
     return last_port(layout) <= UINT16_MAX ||
-           error_set(error, "ports %d to %d are needed, and 65535 is the last", layout->port,
-                     last_port(layout));
+           error_set(error,
+                     "ports %d to %d are needed, but the highest port is 65535; lower --port",
+                     layout->port, last_port(layout));
 }
 
 static bool gateway_port_is_free(const struct playground_layout *layout, struct error *error)
@@ -46,13 +47,13 @@ static bool gateway_port_is_free(const struct playground_layout *layout, struct 
     int failure;
     if (port < 1 || (port >= layout->port && port <= last_port(layout))) {
         return error_set(error,
-                         "the gateway can't have port %d, and the nodes have %d to %d; choose "
+                         "cannot use port %d for the gateway (the nodes use %d to %d); choose "
                          "another with --gateway-port",
                          port, layout->port, last_port(layout));
     }
     return is_free(port, &failure) ||
            error_set(error,
-                     "port %d of the gateway can't be used: %s; choose another with --gateway-port",
+                     "cannot use port %d for the gateway: %s; choose another with --gateway-port",
                      port, strerror(failure));
 }
 
@@ -61,10 +62,10 @@ bool playground_ports_are_free(const struct playground_layout *layout, struct er
     for (int port = layout->port; port <= last_port(layout); port++) {
         int failure;
         if (!is_free(port, &failure)) {
-            return error_set(error,
-                             "port %d can't be used: %s; ports %d to %d are needed, choose others "
-                             "with --port",
-                             port, strerror(failure), layout->port, last_port(layout));
+            return error_set(
+                error,
+                "cannot use port %d: %s; ports %d to %d are needed, choose others with --port",
+                port, strerror(failure), layout->port, last_port(layout));
         }
     }
     return !layout->has_gateway || gateway_port_is_free(layout, error);

@@ -66,8 +66,9 @@ static void append_script(struct buffer *out, const struct playground_process *p
                           struct bytes command_line)
 {
     buffer_printf(out,
-                  "#!/bin/sh\n# Starts %s of this playground; it runs until it is "
-                  "stopped or killed.\npid=$(cat ",
+                  "#!/bin/sh\n"
+                  "# Runs %s of this playground in the foreground.\n"
+                  "pid=$(cat ",
                   process->title);
     shell_append_quoted(out, process->pid_file);
     /* As is_it: the one that runs keeps its pid file, by which the playground stops it. */
@@ -75,7 +76,9 @@ static void append_script(struct buffer *out, const struct playground_process *p
     shell_append_quoted(out, process->mark);
     buffer_printf(out,
                   " \"/proc/$pid/cmdline\"; then\n"
-                  "    echo \"%s runs already, as process $pid\" >&2\n    exit 1\nfi\n"
+                  "    echo \"%s is already running as process $pid\" >&2\n"
+                  "    exit 1\n"
+                  "fi\n"
                   "echo $$ >",
                   process->title);
     shell_append_quoted(out, process->pid_file);
@@ -99,8 +102,7 @@ bool playground_process_write_script(const struct playground_process *process,
         done = false;
     }
     buffer_free(&script);
-    return done ||
-           error_set(error, "%s could not be written: %s", process->command, strerror(failure));
+    return done || error_set(error, "cannot write %s: %s", process->command, strerror(failure));
 }
 
 /* ---- the process ---- */
@@ -127,7 +129,7 @@ bool playground_process_start(struct playground_process *process, struct error *
     pid_t parent = getpid();
     pid_t pid = fork();
     if (pid < 0) {
-        return error_set(error, "no process for %s: %s", process->title, strerror(errno));
+        return error_set(error, "cannot start %s: %s", process->title, strerror(errno));
     }
     if (pid == 0) {
         become_it(process, parent);

@@ -42,7 +42,7 @@ static void say_exit(const struct playground_process *process, int status, struc
         buffer_printf(out, "%s was killed by signal %d (%s)", process->title, WTERMSIG(status),
                       strsignal(WTERMSIG(status)));
     } else {
-        buffer_printf(out, "%s ended with exit status %d", process->title, WEXITSTATUS(status));
+        buffer_printf(out, "%s exited with status %d", process->title, WEXITSTATUS(status));
     }
 }
 
@@ -113,7 +113,7 @@ void playground_stop_all(struct playground_processes *processes)
         /* A second Ctrl-C means: now. */
         bool impatient = playground_wait_signal(processes, STOP_PAUSE_MS);
         if (!killed && (impatient || clock_now_ns() > until_ns)) {
-            fputs("holdfast playground: what has not stopped is killed\n", stderr);
+            fputs("holdfast playground: killing the remaining processes\n", stderr);
             signal_all(processes, adopted, SIGKILL);
             killed = true;
         }

@@ -59,10 +59,10 @@ bool playground_find_program(enum playground_program which, const char *given,
 {
     const char *name = places[which][0];
     if (given != NULL) {
-        return use(given, program) || error_set(error, "%s is no program", given);
+        return use(given, program) || error_set(error, "%s is not an executable file", given);
     }
     return find_beside_this(which, program) || find_on_path(name, program) ||
            error_set(error,
-                     "%s was found neither beside this program nor on the PATH; name it with --%s",
+                     "cannot find %s next to this program or on the PATH; specify it with --%s",
                      name, name);
 }

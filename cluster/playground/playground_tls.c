@@ -41,7 +41,7 @@ static bool find(const char *directory, const char *name, char certs[PATH_MAX],
                  struct cert_paths *authority, struct cert_paths *own, struct error *error)
 {
     if (snprintf(certs, PATH_MAX, "%s/certs", directory) >= PATH_MAX) {
-        return error_set(error, "the path of the directory is too long");
+        return error_set(error, "the directory path is too long");
     }
     return cert_files_find(certs, CERT_AUTHORITY, authority, error) &&
            cert_files_find(certs, name, own, error);

@@ -1,8 +1,8 @@
-# Completion of `holdfast` in bash. The command itself knows what may stand at the cursor.
+# bash completion for holdfast. The candidates come from `holdfast --complete`.
 
 _holdfast() {
     local words=() word
-    # bash cuts "--output=json" into three words: the value comes behind its option either way.
+    # bash splits "--output=json" into three words; drop the "=" so that the value follows its option.
     for word in "${COMP_WORDS[@]:1:COMP_CWORD}"; do
         [ "$word" = = ] || words+=("$word")
     done

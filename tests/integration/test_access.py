@@ -382,11 +382,11 @@ class Changes(AccessCase):
             self.assertEqual(holdfast("stock", "set", "a", node.id, endpoints=node.client_address, environment=token).returncode, 0)
         refused = holdfast("stock", "get", "a", endpoints=self.cluster.endpoints)
         self.assertNotEqual(refused.returncode, 0)
-        self.assertIn("no token was shown: --token-file FILE or HOLDFAST_TOKEN has one", refused.stderr)
+        self.assertIn("no token was sent: use --token-file FILE or set HOLDFAST_TOKEN", refused.stderr)
         refused = holdfast("cluster", "snapshot", endpoints=self.cluster.endpoints)
         self.assertIn("--token-file", refused.stderr)
         refused = holdfast("stock", "set", "a", "1", endpoints=self.cluster.endpoints, environment={"HOLDFAST_TOKEN": "wrong"})
-        self.assertIn("the token shown is that of HOLDFAST_TOKEN", refused.stderr)
+        self.assertIn("the token was read from HOLDFAST_TOKEN", refused.stderr)
 
     def test_a_gateway_shows_its_token_and_takes_a_new_one(self):
         self.set_user("gateway", Grant(role=Grant.SELL), Grant(role=Grant.STOCK))

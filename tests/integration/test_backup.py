@@ -223,7 +223,7 @@ class Refusals(BackupCase):
         before = sorted(path.name for path in good.rglob("*"))
         taken = holdfast("backup", good, endpoints=self.cluster.endpoints)
         self.assertEqual(taken.returncode, 2)
-        self.assertIn("is there already", taken.stderr)
+        self.assertIn("already exists", taken.stderr)
         self.assertEqual(sorted(path.name for path in good.rglob("*")), before)
         node = self.new_cluster(1).nodes[0]
         node.data.mkdir()

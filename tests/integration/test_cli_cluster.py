@@ -23,7 +23,7 @@ class Cluster(ClusterCase):
         told = self.holdfast("settings", "default-ttl=1h", "longest_ttl=2h", "--actor", "anna").stdout
         try:
             self.assertRegex(told, r"^OK, .*\ndefault_ttl: 30m -> 1h\nlongest_ttl: 7d -> 2h\n$")
-            self.assertIn("\ndefault_ttl: 1h, as before\n", self.holdfast("settings", "default-ttl=60m").stdout)
+            self.assertIn("\ndefault_ttl: 1h (unchanged)\n", self.holdfast("settings", "default-ttl=60m").stdout)
             self.assertEqual(value("default_ttl"), 3_600_000)
             self.assertRegex(self.holdfast("settings").stdout, r"default_ttl +1h +30m(.*\n)+last changed .* by anna\n$")
             long = self.json_line("order", "reserve", "cli-set-1", "cli-set=1", "--ttl", "3h", status=REFUSED)
@@ -165,8 +165,8 @@ class NoAnswer(CommandCase):
             node.kill()
         for verb, told in (("stock get apple", True), ("stock set apple 1", False)):
             run = self.run_holdfast(*verb.split(), "--timeout", f"{slowed(2):.0f}s", status=UNREACHED, endpoints=cluster.endpoints)
-            self.assertIn("No quorum: 1 of 3 voters answers", run.stderr)
-            self.assertEqual("; to read from any one node: --stale\n" in run.stderr, told, verb)
+            self.assertIn("No quorum: 1 of 3 voters reachable", run.stderr)
+            self.assertEqual("; to read without a leader, use --stale\n" in run.stderr, told, verb)
         self.assertIn(" 10 ", self.run_holdfast("stock", "get", "apple", "--stale", endpoints=cluster.endpoints).stdout)
 
     def test_outcome_unknown(self):

@@ -41,10 +41,10 @@ class Orders(ClusterCase):
         self.assertResult(self.json_line("order", "release", "cli-1", status=REFUSED), "ORDER_DEDUCTED")
         self.assertResult(self.json_line("order", "release", "cli-never"), "OK", existed=False)
         said = self.holdfast("order", "release", "cli-mistyped").stdout
-        self.assertEqual(said, "OK, the order is RELEASED; it had not been reserved, and a Reserve that comes later is refused\n")
+        self.assertEqual(said, "OK, the order is RELEASED; the order was not reserved, and a later reservation with this id will be refused\n")
         self.assertResult(self.json_line("order", "reserve", "cli-mistyped", "cli-order=1", status=REFUSED), "ORDER_RELEASED")
         self.holdfast("order", "reserve", "cli-known", "cli-order=1")
-        for said in ("OK, the order is RELEASED\n", "OK (it had been done before), the order is RELEASED\n"):
+        for said in ("OK, the order is RELEASED\n", "OK (already applied), the order is RELEASED\n"):
             self.assertEqual(self.holdfast("order", "release", "cli-known").stdout, said)
         self.assertResult(self.json_line("order", "deduct", "cli-nowhere", status=REFUSED), "ORDER_NOT_FOUND")
         missing = self.json_line("order", "get", "cli-nowhere", status=REFUSED)
@@ -110,10 +110,10 @@ class Orders(ClusterCase):
     def test_batch_that_can_not_be_read(self):
         self.holdfast("stock", "set", "cli-bad", "5")
         good = "stock adjust cli-bad +1 --reason RECEIVE"
-        for line, word in (("stock adjust cli-bad", "+N|-N"), ("stock get cli-bad", "no single change"), ("playground", "no single change"),
-                           ("stock adjsut cli-bad 1", "no verb"), ("stock set 'cli-bad 1", "quote"), ("[1]", "no string"), (f"{good} -o json", "--output"),
+        for line, word in (("stock adjust cli-bad", "+N|-N"), ("stock get cli-bad", "cannot be used in a batch"), ("playground", "cannot be used in a batch"),
+                           ("stock adjsut cli-bad 1", "unknown command"), ("stock set 'cli-bad 1", "quote"), ("[1]", "not a string"), (f"{good} -o json", "--output"),
                            ("stock set cli-bad 1 --help", "--help"), ("transfer ship t cli-bad=1 --to 1", "to itself"),
-                           ("count post c", "--incomplete"), ("count submit c cli-bad=1 --counted-at 0:00", "the second"), ("order reserve o cli-bad=x", "cli-bad")):  # fmt: skip
+                           ("count post c", "--incomplete"), ("count submit c cli-bad=1 --counted-at 0:00", "must include seconds"), ("order reserve o cli-bad=x", "cli-bad")):  # fmt: skip
             told = self.batch(good, line, good, status=USAGE).stderr
             self.assertRegex(told, r"(?m)^holdfast batch: standard input:2: .*" + re.escape(word), line)
             self.assertIn("nothing was changed", told)

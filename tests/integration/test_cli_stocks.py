@@ -30,7 +30,7 @@ class Stocks(ClusterCase):
         self.assertResult(self.json_line("stock", "adjust", "cli-none", "1", "--reason", "RECEIVE", status=REFUSED), "SKU_NOT_FOUND")
         self.assertResult(self.json_line("stock", "set", "cli-apple", "1", "--expected-version", "99", status=REFUSED), "VERSION_MISMATCH")
         self.json_line("stock", "set", "cli-apple", "3", "--warehouse", "2")
-        for said in ("OK, a new stock", "OK", "OK"):  # the same number again makes nothing new
+        for said in ("OK, new stock level", "OK", "OK"):  # the same number again makes nothing new
             self.assertEqual(self.holdfast("stock", "set", "cli-new", "3").stdout.splitlines()[0], said)
 
         got = self.json_lines("stock", "get", "cli-apple", "cli-none", status=REFUSED)
@@ -54,13 +54,13 @@ class Stocks(ClusterCase):
         self.holdfast("stock", "set", "cli-shelf", "10")
         kept = self.json_line("stock", "policy", "cli-shelf", "--safety-stock", "4")
         self.assertEqual([kept["stock"][name] for name in ("available", "safety_stock", "low_stock_threshold")], [6, 4, 0])
-        self.assertIn("OK, 4 kept back from sale, low with 6 available", self.holdfast("stock", "policy", "cli-shelf", "--low-stock", "6").stdout)
+        self.assertIn("OK, safety stock: 4, low-stock threshold: 6", self.holdfast("stock", "policy", "cli-shelf", "--low-stock", "6").stdout)
         self.assertEqual(self.json_line("stock", "get", "cli-shelf")["stock"]["safety_stock"], 4)
         alarm = self.json_lines("stock", "history", "cli-shelf")[-1]
         self.assertEqual([alarm[name] for name in ("op", "available", "low_stock_threshold", "safety_stock")], ["LOW_STOCK", 6, 6, 4])
-        self.assertRegex(self.holdfast("stock", "history", "cli-shelf").stdout, r"LOW_STOCK +10 +0 +6 available, low from 6 on\n$")
+        self.assertRegex(self.holdfast("stock", "history", "cli-shelf").stdout, r"LOW_STOCK +10 +0 +6 available \(low-stock threshold: 6\)\n$")
         for shown in (("get", "cli-shelf"), ("list", "--low")):
-            self.assertRegex(self.holdfast("stock", *shown).stdout, r"cli-shelf +1 +10 +0 +6 +1  low, 4 kept back\n")
+            self.assertRegex(self.holdfast("stock", *shown).stdout, r"cli-shelf +1 +10 +0 +6 +1  low, 4 safety stock\n")
         self.holdfast("order", "reserve", "cli-shelf-1", "cli-shelf=7", status=REFUSED)
         self.holdfast("stock", "set", "cli-plenty", "10")
         low = [stock["sku"] for stock in self.json_lines("stock", "list", "--low")]
@@ -78,7 +78,7 @@ class Stocks(ClusterCase):
             self.assertResult(asked, "AWAITS_APPROVAL")
             number = asked["adjustment"]
             said = self.holdfast("stock", "set", "cli-much", "30", "--actor", "tom", status=REFUSED).stdout
-            self.assertRegex(said, rf"^AWAITS_APPROVAL: .*; they say: holdfast stock approve {number + 1}\n")
+            self.assertRegex(said, rf"^AWAITS_APPROVAL: .*; to approve it, they run: holdfast stock approve {number + 1}\n")
             self.assertRegex(self.holdfast("stock", "waiting").stdout, rf"(?m)^ *{number} +cli-much +1 +100 +-60 .* tom +DAMAGE$")
             (first, second) = self.json_lines("stock", "waiting")
             self.assertEqual([first[name] for name in ("adjustment", "set", "change", "on_hand", "request_id")], [number, False, -60, 100, "cli-much-1"])
@@ -90,7 +90,7 @@ class Stocks(ClusterCase):
             self.assertEqual(done["stock"]["on_hand"], 35)
             again = self.json_line("stock", "adjust", "cli-much", "-60", "--reason", "DAMAGE", "--actor", "tom", "--request-id", "cli-much-1")
             self.assertResult(again, "OK", replayed=True)
-            self.assertIn("not done", self.holdfast("stock", "reject", number + 1, "--actor", "mia", "--reason", "MISCOUNTED").stdout)
+            self.assertIn("adjustment rejected", self.holdfast("stock", "reject", number + 1, "--actor", "mia", "--reason", "MISCOUNTED").stdout)
             gone = self.holdfast("stock", "approve", number + 1, "--actor", "mia", status=REFUSED).stdout
             self.assertRegex(gone, r"^ADJUSTMENT_NOT_FOUND: .*holdfast stock waiting\n")
             self.assertEqual(self.json_lines("stock", "waiting"), [])
@@ -100,7 +100,7 @@ class Stocks(ClusterCase):
         self.assertEqual([done[name] for name in ("op", "on_hand_change", "actor", "approved_by")], ["ADJUST", -60, "tom", "mia"])
         self.assertEqual([refused[name] for name in ("op", "on_hand_change", "actor", "reason", "requested", "asked_by")],
                          ["REJECTED", 0, "mia", "MISCOUNTED", -70, "tom"])
-        self.assertRegex(self.holdfast("stock", "history", "cli-much").stdout, r"REJECTED +35 +0 +-70, asked for by tom, MISCOUNTED\n")
+        self.assertRegex(self.holdfast("stock", "history", "cli-much").stdout, r"REJECTED +35 +0 +-70, requested by tom, MISCOUNTED\n")
         self.assertRegex(self.holdfast("stock", "history", "cli-much", "--wide").stdout, r"tom +approved by mia, DAMAGE\n")
         self.holdfast("stock", "approve", "none", status=USAGE)
 
@@ -111,7 +111,7 @@ class Stocks(ClusterCase):
         try:
             for _ in range(2):  # the same import again does not ask for it once more
                 told = self.holdfast("import", path, status=REFUSED, environment={"HOLDFAST_ACTOR": "tom"})
-                self.assertIn("is not set yet", told.stdout + told.stderr)
+                self.assertIn("is pending approval", told.stdout + told.stderr)
                 (waiting,) = self.json_lines("stock", "waiting")
                 self.assertEqual((waiting["sku"], waiting["change"]), ("cli-many", 500))
             self.holdfast("stock", "approve", waiting["adjustment"], "--actor", "mia")
@@ -121,9 +121,9 @@ class Stocks(ClusterCase):
 
     def test_presale(self):
         self.holdfast("stock", "set", "cli-soon", "2")
-        self.assertIn("10 sold before they are there", self.holdfast("stock", "policy", "cli-soon", "--backorder-limit", "10").stdout)
+        self.assertIn("backorder limit: 10", self.holdfast("stock", "policy", "cli-soon", "--backorder-limit", "10").stdout)
         self.holdfast("stock", "check", "cli-soon=12", status=REFUSED)
-        self.assertEqual(self.holdfast("stock", "check", "cli-soon=12", "--allow-backorder").stdout, "all of it is available, or may be promised\n")
+        self.assertEqual(self.holdfast("stock", "check", "cli-soon=12", "--allow-backorder").stdout, "all lines are available or can be backordered\n")
         short = self.json_line("stock", "check", "cli-soon=13", "--allow-backorder", status=REFUSED)
         self.assertEqual(short["failed_lines"][0]["available"], 12)
         self.holdfast("order", "reserve", "cli-soon-1", "cli-soon=5", status=REFUSED)
@@ -161,7 +161,7 @@ class Stocks(ClusterCase):
         self.holdfast("order", "reserve", "cli-few-2", "cli-few=3")
         self.assertIn("--force", self.holdfast("stock", "set", "cli-few", "3", status=REFUSED).stdout)
         self.assertEqual(self.json_line("stock", "set", "cli-few", "3", "--force")["stock"]["overcommitted"], 2)
-        self.assertRegex(self.holdfast("stock", "get", "cli-few").stdout, r"cli-few +1 +3 +5 +0 +2  2 missing for orders\n")
+        self.assertRegex(self.holdfast("stock", "get", "cli-few").stdout, r"cli-few +1 +3 +5 +0 +2  2 overcommitted\n")
         self.assertIn("cli-few", [stock["sku"] for stock in self.json_lines("stock", "list", "--overcommitted")])
         self.assertEqual([order["order_id"] for order in self.json_lines("order", "list", "--sku", "cli-few")], ["cli-few-1", "cli-few-2"])
         self.holdfast("order", "deduct", "cli-few-2")  # whoever pays first has it
@@ -177,7 +177,7 @@ class Stocks(ClusterCase):
         first = self.holdfast(*ask, status=REFUSED).stdout.splitlines()[0]
         again = self.holdfast(*ask, status=REFUSED).stdout.splitlines()[0]
         self.assertRegex(first, "^INSUFFICIENT_STOCK: .")
-        self.assertEqual(again, first.replace(": ", " (as this request id was answered before): ", 1))
+        self.assertEqual(again, first.replace(": ", " (stored result for this request id): ", 1))
 
     def test_stock_list_goes_to_the_end(self):
         leader = self.cluster.leader().stubs.ledger
@@ -230,13 +230,13 @@ class Stocks(ClusterCase):
         self.assertEqual([got[name] for name in ("verdict", "on_hand", "reserved", "available", "incoming")], ["OK", 15, 3, 7, 4320])
         self.assertEqual([(place["stock"]["warehouse"], place["disabled"]) for place in got["places"]], [(1, False), (88, True)])
         self.assertEqual(set(got["places"][0]["stock"]), STOCK_KEYS)
-        self.assertRegex(self.holdfast("stock", "get", "cli-sum", "--all-warehouses").stdout, r"cli-sum +88 +5 +0 +0  takes no new holds\ncli-sum +all +15 +3 +7")
+        self.assertRegex(self.holdfast("stock", "get", "cli-sum", "--all-warehouses").stdout, r"cli-sum +88 +5 +0 +0  new holds disabled\ncli-sum +all +15 +3 +7")
         promised = [self.json_line("stock", "promise", "cli-sum", "--by", by)["promisable"] for by in ("now", "tomorrow", "1d", "4d", "9999-01-01", "2001-01-01 07:00")]
         self.assertEqual(promised, [7, 27, 27, 327, 327, 7])
         self.assertRegex(self.holdfast("stock", "promise", "cli-sum", "--by", "1d").stdout, r"cli-sum +all +7 +20 +27  4,000 undated\n(.*\n)+cli-sum +1  no date +4,000\ncli-sum +1  \d{4}-.* 20\n$")
         missing = self.json_lines("stock", "promise", "cli-sum", "cli-none", "--by", "1d", status=REFUSED)
         self.assertEqual([sum["verdict"] for sum in missing], ["OK", "SKU_NOT_FOUND"])
-        self.assertIn("no warehouse has", self.holdfast("stock", "get", "cli-none", "--all-warehouses", status=REFUSED).stderr)
+        self.assertIn("does not exist in any warehouse", self.holdfast("stock", "get", "cli-none", "--all-warehouses", status=REFUSED).stderr)
         for wrong in (("promise", "cli-sum"), ("promise", "cli-sum", "--by", "friday"), ("get", "cli-sum", "--all-warehouses", "--warehouse", "2")):
             self.holdfast("stock", *wrong, status=USAGE)
 

@@ -79,7 +79,7 @@ class Tables(harness.TestCase):
         self.assertEqual(self.holdfast("count", "open", "all-of-9", "--warehouse", "9"), "OK, SKUs to count: 0\n")
 
     def test_what_is_promised_already(self):
-        self.assertShows("stock promise LAMP-OAK-001 --by 2d", "SKU WAREHOUSE AVAILABLE NOW ARRIVING PROMISED CAN BE PROMISED",
+        self.assertShows("stock promise LAMP-OAK-001 --by 2d", "SKU WAREHOUSE AVAILABLE NOW ARRIVING PROMISED PROMISABLE",
                          "LAMP-OAK-001 1 0 20 4 16", "LAMP-OAK-001 all 0 20 4 16")
         self.assertNotIn(" PROMISED  ", self.holdfast("stock", "promise", "TEAPOT-BLUE", "--by", "2d"))
 
@@ -89,11 +89,11 @@ class Tables(harness.TestCase):
         self.holdfast("stock", "policy", "COMES-LATER", "--backorder-limit", "9")
         self.assertRegex(self.holdfast("order", "reserve", "WEB-2026-200", "COMES-LATER=1", "--allow-backorder"), f"^OK, the order is ACTIVE, held until {UNTIL}\n$")
         self.assertRegex(self.holdfast("order", "reserve", "WEB-2026-201", "COMES-LATER=2", "--allow-backorder").splitlines()[0],
-                         f"^OK, the order is ACTIVE, held until {UNTIL}; if the goods may come later: holdfast order extend WEB-2026-201 --ttl TIME$")
+                         f"^OK, the order is ACTIVE, held until {UNTIL}; if the backorder may arrive later, run: holdfast order extend WEB-2026-201 --ttl TIME$")
         self.assertRegex(self.holdfast("order", "reserve", "WEB-2026-202", "COMES-LATER=2", "--allow-backorder", "--ttl", "20d").splitlines()[0],
                          f"^OK, the order is ACTIVE, held until {UNTIL}$")
         self.assertNotIn("\nwaits", self.holdfast("order", "get", "WEB-2026-200"))
-        self.assertIn("\nwaits     for 2 units until it expires; to wait longer: order extend --ttl\n", self.holdfast("order", "get", "WEB-2026-201"))
+        self.assertIn("\npending   2 backordered units; to wait longer, use order extend --ttl\n", self.holdfast("order", "get", "WEB-2026-201"))
 
 
 if __name__ == "__main__":

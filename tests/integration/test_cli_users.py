@@ -14,20 +14,20 @@ class Users(ClusterCase):
         return next((each for each in self.json_lines("user", "list") if each["user"] == name), None)
 
     def test_users(self):
-        self.assertEqual(self.holdfast("user", "set", "shop", "sell", "stock@2:TEA:x@3", "--remark", "web").stdout, "OK, shop may: sell, stock@2:TEA:x@3\n")
+        self.assertEqual(self.holdfast("user", "set", "shop", "sell", "stock@2:TEA:x@3", "--remark", "web").stdout, "OK, shop has roles: sell, stock@2:TEA:x@3\n")
         shop = self.user("shop")
         self.assertEqual(shop["grants"], [{"role": "SELL", "sku_prefix": "", "warehouse": 0}, {"role": "STOCK", "sku_prefix": "TEA:x@3", "warehouse": 2}])
         self.assertEqual((shop["remark"], shop["tokens"]), ("web", []))
-        self.assertRegex(self.holdfast("user", "list").stdout, r"USER +MAY .*\n(.*\n)*shop +sell, stock@2:TEA:x@3 +web\n")
+        self.assertRegex(self.holdfast("user", "list").stdout, r"USER +ROLES .*\n(.*\n)*shop +sell, stock@2:TEA:x@3 +web\n")
         self.assertResult(self.json_line("user", "set", "shop", "read"), "OK")
         self.assertEqual(self.user("shop")["grants"], [{"role": "READ", "sku_prefix": "", "warehouse": 0}])
-        self.assertIn("shop may: nothing", self.holdfast("user", "set", "shop").stdout)
+        self.assertIn("shop has roles: none", self.holdfast("user", "set", "shop").stdout)
         self.assertResult(self.json_line("user", "remove", "shop"), "OK")
         self.assertResult(self.json_line("user", "remove", "shop", status=REFUSED), "USER_NOT_FOUND")
         self.assertIsNone(self.user("shop"))
 
     def test_wrong_words(self):
-        for grant, said in (("sel", "did you mean sell?"), ("boss", "read, sell, stock, admin"), ("sell:", "names no SKUs"), ("sell@0", "the warehouse"),
+        for grant, said in (("sel", "did you mean sell?"), ("boss", "read, sell, stock or admin"), ("sell:", "has an empty SKU prefix"), ("sell@0", "the warehouse"),
                             ("admin:x", "leave out sku_prefix and warehouse"), ("sell:" + "x" * 256, "longer than 255 bytes")):
             self.assertIn(said, self.holdfast("user", "set", "wrong", grant, status=USAGE).stderr)
         self.holdfast("user", "set", "wrong", *["sell"] * 17, status=USAGE)

@@ -53,10 +53,10 @@ class Warehouses(ClusterCase):
         self.assertEqual([there["on_hand"], there["incoming"]], [0, 6])
         for line, names_none in (("cli-sent=1@6", True), ("cli-sent=7", False)):
             told = self.holdfast("transfer", "receive", "cli-ship", line, status=REFUSED).stdout
-            self.assertEqual("a line names the warehouse that it comes from" in told, names_none, told)
-            self.assertEqual("for what came besides: holdfast stock adjust" in told, not names_none, told)
+            self.assertEqual("each line must name its source warehouse" in told, names_none, told)
+            self.assertEqual("to record surplus units, use holdfast stock adjust" in told, not names_none, told)
         told = self.holdfast("transfer", "receive", "cli-ship", "cli-sent=2").stdout
-        self.assertRegex(told, r"^OK, taken in\nSKU +FROM WAREHOUSE +ON ITS WAY\ncli-sent +1 +4\n$")
+        self.assertRegex(told, r"^OK, received\nSKU +FROM WAREHOUSE +IN TRANSIT\ncli-sent +1 +4\n$")
         transfer = self.json_line("transfer", "list", "cli-ship")
         self.assertEqual(transfer["lines"], [{"sku": "cli-sent", "warehouse": 1, "quantity": 4}])
         self.assertEqual([transfer[name] for name in ("to_warehouse", "from_outside", "actor")], [6, False, "ann"])
@@ -70,15 +70,15 @@ class Warehouses(ClusterCase):
         self.holdfast("transfer", "list", "cli-ship", status=REFUSED)
         # A slip makes a stock that nobody wanted: so it is said that there was none.
         told = self.holdfast("transfer", "ship", "cli-delivery", "cli-bought=9", "--to", "6", "--from-outside").stdout
-        self.assertRegex(told, r"\na new stock in warehouse 6: cli-bought\n$")
+        self.assertRegex(told, r"\nnew stock level in warehouse 6: cli-bought\n$")
         self.assertNotIn("new stock", self.holdfast("transfer", "ship", "cli-more", "cli-bought=9", "--to", "6", "--from-outside").stdout)
-        self.assertIn("a new stock in warehouse 66: cli-sent\n", self.holdfast("stock", "transfer", "cli-sent=1", "--to", "66").stdout)
+        self.assertIn("new stock level in warehouse 66: cli-sent\n", self.holdfast("stock", "transfer", "cli-sent=1", "--to", "66").stdout)
         self.assertRegex(self.holdfast("transfer", "list", "cli-delivery").stdout, r"cli-bought +outside +9\n")
         self.holdfast("transfer", "receive", "cli-delivery")
         lines = [f"cli-many-{number:02}=1" for number in range(23)]
         self.holdfast("transfer", "ship", "cli-long", *lines, "--to", "6", "--from-outside")
         told = self.holdfast("transfer", "receive", "cli-long", lines[0]).stdout
-        self.assertRegex(told, r"\ncli-many-20 +outside +1\nand 2 lines more; to see them: holdfast transfer list cli-long\n$")
+        self.assertRegex(told, r"\ncli-many-20 +outside +1\nand 2 more lines; to see them, run: holdfast transfer list cli-long\n$")
         self.assertEqual(self.json_line("stock", "get", "cli-bought", "--warehouse", "6")["stock"]["on_hand"], 9)
 
     def test_count(self):
@@ -95,10 +95,10 @@ class Warehouses(ClusterCase):
         count, cup, _ = self.json_lines("count", "show", "cli-count")
         self.assertEqual([count[name] for name in ("state", "whole", "reason")], ["OPEN", False, "yearly"])
         self.assertEqual([cup[name] for name in ("expected", "counted", "difference", "on_hand", "actor")], [10, 9, -1, 9, "ann"])
-        self.assertIn("SKUs that differ: 2; units too many: 0, missing: 4\n", self.holdfast("count", "show", "cli-count", "--different").stdout)
+        self.assertIn("SKUs with differences: 2; surplus units: 0, missing units: 4\n", self.holdfast("count", "show", "cli-count", "--different").stdout)
 
         refused = self.holdfast("count", "post", "cli-count", status=REFUSED)  # one was not counted
-        self.assertIn("SKUs that nobody has counted: 1; nothing was posted.", refused.stderr)
+        self.assertIn("uncounted SKUs: 1; nothing was posted.", refused.stderr)
         self.assertEqual(self.json_line("stock", "get", "cli-cup")["stock"]["on_hand"], 9)
         posted = self.json_line("count", "post", "cli-count", "--incomplete", "--request-id", "cli-post")
         self.assertEqual(posted["count"], {"lines": 3, "counted": 2, "posted": 2})
@@ -118,8 +118,8 @@ class Warehouses(ClusterCase):
         self.holdfast("count", "open", "cli-count-3", "--warehouse", "79")
         self.holdfast("count", "submit", "cli-count-3", "cli-far-a=5")
         self.holdfast("count", "post", "cli-count-3", "cli-far-a")
-        self.assertIn("nobody has counted: 2;", self.holdfast("count", "post", "cli-count-3", status=REFUSED).stderr)
-        self.assertIn("\nnot counted, and as they were: 2\n", self.holdfast("count", "post", "cli-count-3", "--incomplete").stdout)
+        self.assertIn("uncounted SKUs: 2;", self.holdfast("count", "post", "cli-count-3", status=REFUSED).stderr)
+        self.assertIn("\nSKUs not counted and left unchanged: 2\n", self.holdfast("count", "post", "cli-count-3", "--incomplete").stdout)
         self.holdfast("count", "open", "cli-count-4", "cli-cup")
         self.holdfast("count", "submit", "cli-count-4", "cli-cup=8")
         self.holdfast("count", "post", "cli-count-4")

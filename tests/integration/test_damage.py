@@ -215,7 +215,7 @@ class Containment(DamageTest):
         run = self.holdfast(cluster, "backup", cluster.directory / "copy", "-o", "json")
         self.assertEqual(json.loads(run.stdout)["node_id"], leader.id)
         for node in tables:
-            self.assertIn(f"the copy from node {node.id} is not sound", run.stderr)
+            self.assertIn(f"the backup from node {node.id} is corrupt", run.stderr)
         self.assert_verify_names(cluster, tables)
         self.assert_serves(cluster)
 

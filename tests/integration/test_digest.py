@@ -174,7 +174,7 @@ class Digest(harness.TestCase):
         self.assertEqual(verdict["wrong"], [victim.id])
         self.assertNotEqual(nodes[victim.id]["digest"], nodes[victim.id]["recomputed_digest"])
         self.assertGreater(nodes[victim.id]["violation_count"], 0)
-        for what in ("violation: ", "the digest that it keeps is ", "differs: at log index "):
+        for what in ("violation: ", "its stored digest is ", "differs: at log index "):
             self.assertIn(f"node {victim.id} ({victim.client_address}): {what}", words)
         # Once that stock is changed, it shows in the digest.
         self.write_until_it_stops(victim)

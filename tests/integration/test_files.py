@@ -92,11 +92,11 @@ class Stocks(FilesCase):
         path = self.write("there.csv", "sku,on_hand\nthere-a,6\nthere-b,5\nthere-c,1\n")
         figures, words = self.figures(path, status=REFUSED)
         self.assertEqual(figures, told(3, created=1, refused=2))
-        self.assertIn(f"{path}: line 2: there-a has 4 on hand already, and stays so; to set it to 6: --overwrite\n", words)
+        self.assertIn(f"{path}: line 2: there-a already has 4 on hand; to set it to 6, use --overwrite\n", words)
         figures, words = self.figures(path, "--overwrite", "--dry-run", status=REFUSED)
         self.assertEqual(figures, told(3, changed=1, unchanged=1, refused=1))
         self.assertIn("line 2: there-a has 4 on hand, and would be set to 6\n", words)
-        held = "line 3: there-b has 7 units held for orders, more than 5: release or deduct orders, or write a higher number\n"
+        held = "line 3: there-b has 7 units reserved, more than 5; release or deduct orders, or use a higher quantity\n"
         self.assertIn(held, words)
         for changed in (1, 0):
             figures, words = self.figures(path, "--overwrite", status=REFUSED)
@@ -118,11 +118,11 @@ class Stocks(FilesCase):
         for options in (("--dry-run",), ()):
             figures, words = self.figures(path, *options, status=REFUSED)
             self.assertEqual(figures, told(1, refused=1))
-            self.assertIn("line 2: old-a is retired, and stays so; to sell it again: --overwrite\n", words)
+            self.assertIn("line 2: old-a is retired; to reactivate it, use --overwrite\n", words)
         self.assertEqual(self.stocks("old-"), {})
         figures, words = self.figures(path, "--overwrite", "--dry-run")
         self.assertEqual(figures, told(1, changed=1))
-        self.assertIn("line 2: old-a is retired, and would be sold again\n", words)
+        self.assertIn("line 2: old-a is retired, and would be reactivated\n", words)
         self.assertEqual(self.figures(path, "--overwrite")[0], told(1, changed=1))
         self.assertEqual(self.stocks("old-"), {("old-a", 1): (3, 0)})
 
@@ -152,7 +152,7 @@ class Stocks(FilesCase):
         self.assertEqual({line["sku"]: (line["expected"], line["counted"]) for line in lines if line["sku"] != "counted-x"},
                          {"counted-a": (10, 9), "counted-b": (10, 0)})
         late = self.write("late.jsonl", '{"sku": "counted-c", "counted": 11, "counted_at": "' + now + '", "warehouse": 2}\n')
-        self.assertIn("of warehouse 2", self.holdfast("count", "submit", "counted", "--file", late, status=USAGE).stderr)
+        self.assertIn("is for warehouse 2", self.holdfast("count", "submit", "counted", "--file", late, status=USAGE).stderr)
         self.holdfast("count", "cancel", "counted")
         self.assertIn("COUNT_CLOSED", self.holdfast("count", "submit", "counted", "--file", path, "--counted-at", "now", status=REFUSED).stderr)
 
@@ -165,7 +165,7 @@ class Stocks(FilesCase):
         path = self.write("minute.csv", f"sku,counted,counted_at\nminute-a,9,{changed}Z\nminute-b,9,{self.time_ahead(60)}\n")
         run = self.holdfast("count", "submit", "minute", "--file", path, "-o", "json", status=REFUSED)
         self.assertEqual(json.loads(run.stdout), {"skus": 2, "submitted": 1, "refused": 1})
-        self.assertIn("line 2: minute-a was sold or moved within the minute of its counted_at", run.stderr)
+        self.assertIn("line 2: minute-a was sold or moved in the same minute as its counted_at", run.stderr)
         # On the command line all is refused.
         run = self.holdfast("count", "submit", "minute", "minute-a=9", "--counted-at", changed + "Z", status=REFUSED)
         self.assertIn(": minute-a; nothing was submitted", run.stderr)
@@ -180,7 +180,7 @@ class Stocks(FilesCase):
         for dry_run in (("--dry-run",), ()):
             figures, words = self.figures(path, "--overwrite", *dry_run, status=REFUSED)
             self.assertEqual(figures, told(3, created=1, changed=1, refused=1))
-            self.assertIn("line 3: version-b has changed since the file was written, to 9 on hand, and stays so", words)
+            self.assertIn("line 3: version-b has changed since the export and now has 9 on hand", words)
         self.assertEqual(self.stocks("version-"), {("version-a", 1): (12, 0), ("version-b", 1): (9, 0), ("version-c", 1): (3, 0)})
         # 0 is the version of a stock that is not there.
         figures, words = self.figures(self.write("new.csv", "sku,on_hand,version\nversion-a,5,0\n"), "--overwrite", status=REFUSED)
@@ -192,8 +192,8 @@ class Stocks(FilesCase):
         rows = "".join(f"bad-{number},{number}\n" for number in range(50)) + "".join(f"bad-{number},six\n" for number in range(50, 80))
         run = self.holdfast("import", self.write("bad.csv", "sku,on_hand\n" + rows), status=USAGE)
         self.assertEqual(run.stdout, "")
-        self.assertIn('bad.csv: line 52: on_hand "six" is not a whole number, as 12 or -12 is\n', run.stderr)
-        self.assertRegex(run.stderr, r"and 10 lines more\n.*30 lines can't be taken; nothing was changed\n$")
+        self.assertIn('bad.csv: line 52: on_hand "six" is not a whole number\n', run.stderr)
+        self.assertRegex(run.stderr, r"and 10 more lines\n.*30 invalid lines; nothing was changed\n$")
         self.assertEqual(run.stderr.count("\n"), 22)
         for text in ("sku,price\nbad-1,3\n", "sku,on_hand,safety_stock\nbad-1,3,-1\n", "", "[1,2]\n"):
             self.holdfast("import", self.write("bad.csv", text), status=USAGE)
@@ -247,7 +247,7 @@ class Policies(FilesCase):
             self.holdfast("stock", "set", sku, "10")
             self.holdfast("stock", "policy", sku, "--low-stock", "4", "--safety-stock", "1")
         path = self.write("shelf.csv", "sku,on_hand,low_stock_threshold,safety_stock\nshelf-a,10,4,0\nshelf-b,10,,\nshelf-c,12,6,1\n")
-        stays = "line 2: shelf-a has low_stock_threshold 4 and safety_stock 1 already, and stays so; for low_stock_threshold 4 and safety_stock 0: --overwrite\n"
+        stays = "line 2: shelf-a already has low_stock_threshold 4 and safety_stock 1; to set low_stock_threshold 4 and safety_stock 0, use --overwrite\n"
         for options in (("--dry-run",), ()):
             figures, words = self.figures(path, *options, status=REFUSED)
             self.assertEqual(figures, told(3, unchanged=1, refused=2))
@@ -271,10 +271,10 @@ class Holds(FilesCase):
         # The stock list comes first; whoever forgets it can mend that.
         figures, words = self.figures(path, status=REFUSED)
         self.assertEqual(figures, told_holds(4, 3, ended=1, refused=2))
-        self.assertIn("line 3: order held-2 is left out: its hold ended 2026-01-01", words)
-        self.assertIn("line 2: order held-1: held-a has no stock, or is retired: import the stock list first\n", words)
+        self.assertIn("line 3: order held-2 skipped: its hold expired at 2026-01-01", words)
+        self.assertIn("line 2: order held-1: held-a has no stock level or is retired; import the stock list first\n", words)
         self.figures(self.write("held.csv", "sku,on_hand\nheld-a,5\nheld-b,5\n"))
-        short = "line 5: order held-3: 9 of held-b are needed, and "
+        short = "line 5: order held-3: 9 of held-b requested, but "
         for options in (("--dry-run",), ()):
             figures, words = self.figures(path, *options, status=REFUSED)
             self.assertEqual(figures, told_holds(4, 3, held=1, ended=1, refused=1))
@@ -296,14 +296,14 @@ class Holds(FilesCase):
         for options in (("--dry-run",), ()):
             figures, words = self.figures(path, *options, status=REFUSED)
             self.assertEqual(figures, told_holds(1, 1, refused=1))
-            self.assertIn("order gone-1: gone-a has no stock, or is retired: import the stock list first\n", words)
+            self.assertIn("order gone-1: gone-a has no stock level or is retired; import the stock list first\n", words)
 
     def test_a_hold_without_an_end(self):
         self.holdfast("stock", "set", "open-a", "9")
         path = self.write("open.csv", f"order,sku,quantity,since\nopen-1,open-a,2,{self.time_ahead(-7200)}\n")
         figures, words = self.figures(path)
         self.assertEqual(figures, told_holds(1, 1, ended=1))
-        self.assertIn("; for longer holds: --ttl\n", words)
+        self.assertIn("; for longer holds, use --ttl\n", words)
         self.assertEqual(self.figures(path, "--ttl", "3h")[0], told_holds(1, 1, held=1))
 
     def test_orders_that_are_there(self):
@@ -318,8 +318,8 @@ class Holds(FilesCase):
             for options in (("--dry-run",), ()):
                 figures, words = self.figures(path, *options, status=REFUSED)
                 self.assertEqual(figures, told_holds(5, 5, held=held, unchanged=unchanged, refused=2), options)
-                self.assertIn("order here-paid: is here already, and is DEDUCTED\n", words)
-                self.assertIn("order here-other: is here already, with other lines, and stays as it is\n", words)
+                self.assertIn("order here-paid: already exists and is DEDUCTED\n", words)
+                self.assertIn("order here-other: already exists with different lines and was not changed\n", words)
         self.assert_held_until("here-long")
 
     def test_an_order_that_is_there_stays(self):
@@ -329,7 +329,7 @@ class Holds(FilesCase):
         for options in (("--dry-run",), ()):
             figures, words = self.figures(path, *options, status=REFUSED)
             self.assertEqual(figures, told_holds(1, 1, refused=1))
-            self.assertIn("order kept-1: is here already, with other lines, and stays as it is\n", words)
+            self.assertIn("order kept-1: already exists with different lines and was not changed\n", words)
         self.assertEqual(self.stocks("kept-"), {("kept-a", 1): (9, 2)})
 
 
@@ -414,7 +414,7 @@ class Exports(harness.TestCase):
         holdfast(second, "warehouse", "put", 2, "--enable")
         counts, words = figures(path, status=REFUSED)
         self.assertEqual(counts, [2, 0, 0, 1, 1])
-        self.assertIn("line 1: warehouse 2 is there already, otherwise, and stays so", words)
+        self.assertIn("line 1: warehouse 2 already exists with different values; to change it", words)
         counts, words = figures(path, "--overwrite", "--dry-run")
         self.assertEqual(counts, [2, 0, 1, 1, 0])
         self.assertIn("would be changed", words)
@@ -423,10 +423,10 @@ class Exports(harness.TestCase):
         bad = directory / "bad.csv"
         bad.write_text(f"warehouse,enabled,name\n3,perhaps,x\n4,yes,{'y' * 256}\n5,no,\n5,no,\n0,1,\n")
         words = holdfast(second, "import", bad, status=USAGE).stderr
-        for each in ("is neither yes nor no", "longer than 255 bytes", "stands on line 4 already", "line 6", "nothing was changed"):
+        for each in ("must be yes or no", "longer than 255 bytes", "is a duplicate of line 4", "line 6", "nothing was changed"):
             self.assertIn(each, words)
         bad.write_text("sku,warehouse,enabled\nTEAPOT,3,1\n")
-        self.assertIn("stands in a list of warehouses", holdfast(second, "import", bad, status=USAGE).stderr)
+        self.assertIn("is not allowed in a list of warehouses", holdfast(second, "import", bad, status=USAGE).stderr)
         self.assertEqual(listed(second), listed(first))
 
     def content(self, stock):
@@ -481,7 +481,7 @@ class Exports(harness.TestCase):
         run("stock", "set", "c", 1)
         run("export", "history", directory / "2.jsonl", "--json", "--after", directory / "1.csv")
         told = run("export", "history", directory / "3.csv", "--after", directory / "2.jsonl").stderr
-        self.assertRegex(told, "nothing has changed since .*2.jsonl: no file was written\n$")
+        self.assertRegex(told, "no changes since .*2.jsonl; no file was written\n$")
         self.assertFalse((directory / "3.csv").exists())
         run("stock", "adjust", "=a", 1, "--reason", "RECEIVE")
         run("export", "history", directory / "3.csv", "--after", directory / "2.jsonl")
@@ -494,7 +494,7 @@ class Exports(harness.TestCase):
         parts = [(row["sku"], int(row["log_index"]), int(row["sub"])) for row in [*rows("1.csv"), *second, *rows("3.csv")]]
         self.assertEqual(sorted(parts), sorted((row["sku"], int(row["log_index"]), int(row["sub"])) for row in rows("all.csv")))
         # The last file is not to be lost, nor taken for what it isn't.
-        self.assertIn("can't take its place", run("export", "history", directory / "1.csv", "--after", directory / "1.csv", status=USAGE).stderr)
+        self.assertIn("would overwrite the --after file", run("export", "history", directory / "1.csv", "--after", directory / "1.csv", status=USAGE).stderr)
         run("export", "stock", directory / "stock.csv")
         run("export", "history", "--after", directory / "stock.csv", status=USAGE)
         self.assertEqual(len(rows("1.csv")), 2)

@@ -49,7 +49,7 @@ class MembershipCase(harness.TestCase):
         self.assertFalse(node.serving())
         self.assertEqual(node.status(5).removed_index, index)
         status = holdfast("cluster", "status", endpoints=node.client_address).stdout
-        self.assertRegex(status, f"^Node {node.id} was removed from the cluster|^Node \\d+ leads")
+        self.assertRegex(status, f"^Node {node.id} was removed from the cluster|^Node \\d+ is (reported as )?the leader")
         self.assertIn("REMOVED", status)
         return index
 

@@ -282,8 +282,8 @@ class Verbs(harness.TestCase):
         before = self.cluster.leader().id
         out = self.verb("transfer-leader").stdout
         self.assertNotEqual(self.cluster.leader().id, before)
-        self.assertIn(f"node {self.cluster.leader().id} leads, in term", out)
-        self.assertIn("leads already", self.verb("transfer-leader", self.cluster.leader().id).stdout)
+        self.assertIn(f"node {self.cluster.leader().id} is the leader (term", out)
+        self.assertIn("is already the leader", self.verb("transfer-leader", self.cluster.leader().id).stdout)
         self.assertIn("node 9 is no member", self.verb("transfer-leader", "9", status=1).stderr)
         for arguments in (("transfer-leader", "0"), ("transfer-leader", "one"), ("transfer-leader", "1", "2"), ("remove",), ("add", "4"), ("promote", "-1")):
             self.verb(*arguments, status=2)
@@ -294,10 +294,10 @@ class Verbs(harness.TestCase):
         self.cluster = self.open_cluster(3)
         leader = self.cluster.leader()
         leader.stubs.ledger.SetStock(set_stock("sku", 5))
-        self.assertIn("no member", self.verb("remove", "9").stdout)
+        self.assertIn("is not a member", self.verb("remove", "9").stdout)
         run = self.verb("remove", leader.id, endpoints=self.cluster.endpoints)
-        self.assertIn(f"node {leader.id} led", run.stderr)
-        self.assertIn(f"node {leader.id} is no member any more; 2 voters are left", run.stdout)
+        self.assertIn(f"transferred leadership from node {leader.id} ", run.stderr)
+        self.assertIn(f"node {leader.id} was removed; 2 voters are left", run.stdout)
         left = [node for node in self.cluster.nodes if node is not leader]
         endpoints = ",".join(node.client_address for node in left)
         rows = self.rows(endpoints=endpoints)
@@ -328,9 +328,9 @@ class Verbs(harness.TestCase):
         run = self.verb("add", node.id, node.peer_address)
         self.assertIn("node 4 is a member: STANDBY", run.stdout)
         self.assertIn("already", self.verb("add", node.id, node.peer_address).stdout)
-        self.assertIn("is not heard from", self.verb("promote", node.id, "--timeout", "300ms", status=1).stderr)
-        self.assertIn("not heard from yet: waiting", self.verb("promote", node.id, "--timeout", "4s", status=1).stderr)
-        self.assertEqual(self.rows()["4"]["STATE"], "UNREACHED")
+        self.assertIn("has not contacted the leader", self.verb("promote", node.id, "--timeout", "300ms", status=1).stderr)
+        self.assertIn("waiting for node 4 to contact the leader", self.verb("promote", node.id, "--timeout", "4s", status=1).stderr)
+        self.assertEqual(self.rows()["4"]["STATE"], "UNREACHABLE")
         words = next(line for line in run.stdout.splitlines() if "holdfastd --id" in line).split()
         self.assertEqual(words[0], "holdfastd")
         told = dict(zip(words[1::2], words[2::2]))
@@ -339,19 +339,19 @@ class Verbs(harness.TestCase):
         node.told = [word for pair in told.items() for word in pair]
         node.start()
         cluster.is_member(node)
-        self.assertIn("node 4 has a vote, one of 4", self.verb("promote", node.id).stdout)
+        self.assertIn("node 4 is a voter (voters: 4)", self.verb("promote", node.id).stdout)
         # Of four voters three must elect it: it has heard of the other two with the log, and connects to them.
         wait_until(lambda: sum(member.connected for member in node.status(5).members) == 4, lambda: f"not connected: {node.status(5)}", 20)
-        self.assertIn("node 4 leads", self.verb("transfer-leader", node.id).stdout)
+        self.assertIn("node 4 is the leader", self.verb("transfer-leader", node.id).stdout)
         cluster.wait_ready()
         self.assertEqual(self.rows()["4"]["STATE"], "LEADER")
-        self.assertIn("node 4 led", self.verb("remove", node.id).stderr)
+        self.assertIn("transferred leadership from node 4 ", self.verb("remove", node.id).stderr)
         cluster.is_no_member(node)
         cluster.check_sound()
 
     def test_promote_of_a_voter_and_of_nobody(self):
         self.cluster = self.open_cluster(3)
-        self.assertIn("node 2 has a vote already, one of 3", self.verb("promote", "2").stdout)
+        self.assertIn("node 2 is already a voter (voters: 3)", self.verb("promote", "2").stdout)
         self.assertIn("node 9 is no member", self.verb("promote", "9", status=1).stderr)
         self.assertIn("node 9 is no member", self.verb("promote", "9", "--no-wait", status=1).stderr)
 
@@ -373,7 +373,7 @@ class Verbs(harness.TestCase):
         gone, other = self.cluster.followers()
         gone.kill()
         run = self.verb("status", endpoints=other.client_address)
-        self.assertIn("UNREACHED", run.stdout)
+        self.assertIn("UNREACHABLE", run.stdout)
         self.assertIn(gone.client_address, run.stderr)
         lines = self.json_verb("status", endpoints=other.client_address)
         self.assertEqual(sorted(line["endpoint"] for line in lines), sorted(node.client_address for node in self.cluster.nodes))
@@ -383,7 +383,7 @@ class Verbs(harness.TestCase):
         began = time.monotonic()
         run = self.verb("status", "--timeout", "2s", endpoints=self.cluster.endpoints)
         self.assertLess(time.monotonic() - began, 2 * 2)
-        self.assertEqual(run.stdout.count("UNREACHED"), 2, run.stdout)
+        self.assertEqual(run.stdout.count("UNREACHABLE"), 2, run.stdout)
         other.resume()
 
 

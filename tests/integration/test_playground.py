@@ -87,7 +87,7 @@ class Playground(CommandCase):
             # Once more it says that the node runs, and leaves its pid file, by which the playground stops it.
             running = (directory / "node-2.pid").read_text()
             second = subprocess.run(["sh", directory / "node-2.command"], capture_output=True, text=True, check=False)
-            self.assertEqual((second.returncode, second.stderr), (1, f"node 2 runs already, as process {running}"))
+            self.assertEqual((second.returncode, second.stderr), (1, f"node 2 is already running as process {running}"))
             self.assertEqual((directory / "node-2.pid").read_text(), running)
 
             process.terminate()
@@ -192,7 +192,7 @@ class Playground(CommandCase):
         with self.free_base() as base:
             process, log = self.start(base, "--dir", directory, "--nodes", "1", "--gateway-port", base + 6)
             self.assertEqual(process.wait(seconds(60)), REFUSED, log.read_text())
-            self.assertIn("the gateway ended with exit status 2; the end of its log:", log.read_text())
+            self.assertIn("the gateway exited with status 2; last lines of its log:", log.read_text())
             self.assertIn("no-such-option", log.read_text())
             self.assertEqual(self.processes(directory), [])
 

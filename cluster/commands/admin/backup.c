@@ -206,7 +206,7 @@ static enum copy_end copy_from(struct backup_run *run, const struct node_answer 
 static enum copy_end check_copy(struct backup_run *run)
 {
     struct error error;
-    struct ticker ticker = {.what = "the copy is checked"};
+    struct ticker ticker = {.what = "verifying the backup"};
     ticker_begin(&ticker);
     bool good = backup_check(run->program, run->directory.part, &run->facts, &error);
     ticker_end(&ticker);
@@ -214,14 +214,15 @@ static enum copy_end check_copy(struct backup_run *run)
         return COPY_DONE;
     }
     if (error.kind != ERROR_DAMAGED) {
-        verb_fail(run->verb, EXIT_CODE_REFUSED, "cannot check the copy from node %" PRIu64 ": %s",
-                  run->backup->node_id, error.text);
+        verb_fail(run->verb, EXIT_CODE_REFUSED,
+                  "cannot verify the backup from node %" PRIu64 ": %s", run->backup->node_id,
+                  error.text);
         return COPY_FAILED;
     }
     run->has_unsound_copy = true;
     fprintf(stderr,
-            "warning: the copy from node %" PRIu64 " is not sound and was discarded: %s. "
-            "To check that node, run: holdfast cluster verify\n",
+            "warning: the backup from node %" PRIu64
+            " is corrupt and was discarded: %s. To check that node, run: holdfast cluster verify\n",
             run->backup->node_id, error.text);
     return COPY_NOT_HERE;
 }
@@ -277,12 +278,12 @@ static void tell_refusals(struct backup_run *run)
         verb_fail_node(run->verb, refusal->endpoint, refusal->verdict, refusal->message, "");
     }
     if (run->has_unsound_copy) {
-        verb_fail(run->verb, EXIT_CODE_REFUSED, "no node gave a sound copy");
+        verb_fail(run->verb, EXIT_CODE_REFUSED, "no node provided a valid backup");
         run->verb->exit_code = EXIT_CODE_REFUSED; /* takes precedence over unreachable nodes */
     } else if (run->refusal_count == 0) {
         verb_fail(run->verb, EXIT_CODE_UNREACHED,
-                  run->node_id != 0 ? "node %" PRId64 " does not answer, or is no member"
-                                    : "no node answered; see: holdfast cluster status",
+                  run->node_id != 0 ? "node %" PRId64 " is unreachable or is not a member"
+                                    : "cannot reach any node; see: holdfast cluster status",
                   run->node_id);
     }
 }
@@ -388,27 +389,28 @@ int verb_backup(int argc, char **argv)
          .value_name = "ID",
          .min = 1,
          .max = UINT32_MAX,
-         .help = "from this node; else from one that does not lead"},
+         .help = "Node to copy from (default: a follower)"},
         {.kind = OPTION_TEXT,
          .name = "holdfastd",
          .target = &program,
          .value_name = "PROGRAM",
          .max = PATH_MAX,
-         .help = "the node's program, which checks the copy; else the one beside this one, or on "
-                 "the PATH"},
+         .help = "Path to holdfastd, which verifies the backup (default: next to this program, "
+                 "then $PATH)"},
         {.kind = OPTION_END}};
     struct command_syntax syntax = {
         .verb = "backup",
         .operands = "DIR",
-        .summary = "Copies the whole ledger, as it is after one log entry, into a new directory, "
-                   "and checks the copy. All nodes go on serving.",
-        .details =
-            "The copy has all that was acknowledged before. It is written to DIR.part, and called "
-            "DIR only when it is whole and sound: exit 0. If a copy is not sound, the next node is "
-            "tried. Exit 1: no copy is sound, 2: this machine "
-            "could not take it, 3: no node could give it.\n\n"
-            "Any endpoint will do: it tells where the others are. `holdfastd --check-backup DIR` "
-            "checks a backup again, `holdfastd --restore DIR` begins a new cluster with it.",
+        .summary = "Write a consistent backup of the ledger to a new directory and verify it. The "
+                   "cluster stays online.",
+        .details = "The backup contains every change acknowledged before it started. It is written "
+                   "to DIR.part and renamed to DIR once it is complete and verified. If "
+                   "verification fails, the next node is tried. The exit status is 1 if no copy is "
+                   "valid, 2 after a local error, and 3 if no node could provide a copy.\n\n"
+                   "Any endpoint is enough to find the other nodes. To verify a backup again, run "
+                   "`holdfastd --check-backup DIR`. To start a new cluster from it, run `holdfastd "
+                   "--restore DIR`.",
+        .examples = "holdfast backup /var/backups/holdfast/monday\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,
@@ -421,7 +423,7 @@ int verb_backup(int argc, char **argv)
     if (playground_find_program(PLAYGROUND_HOLDFASTD, program, run.program, &error)) {
         run_backup(&run);
     } else {
-        verb_fail(&verb, EXIT_CODE_USAGE, "the copy could not be checked: %s", error.text);
+        verb_fail(&verb, EXIT_CODE_USAGE, "cannot verify backups: %s", error.text);
     }
     return verb_end(&verb);
 }

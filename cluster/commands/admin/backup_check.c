@@ -43,7 +43,7 @@ static bool start(const char *program, const char *directory, int output, pid_t 
     int code = posix_spawn(pid, program, &actions, NULL, argv, environment);
     posix_spawn_file_actions_destroy(&actions);
     free((void *)environment);
-    return code == 0 || error_set(error, "%s can't be started: %s", program, strerror(code));
+    return code == 0 || error_set(error, "cannot start %s: %s", program, strerror(code));
 }
 
 /* The value after the name; "": there is none. */
@@ -83,14 +83,14 @@ bool backup_check(const char *program, const char *directory, struct backup_fact
     int status = 0;
     *facts = (struct backup_facts){0};
     if (pipe2(ends, O_CLOEXEC) != 0) {
-        return error_set(error, "no pipe: %s", strerror(errno));
+        return error_set(error, "cannot create a pipe: %s", strerror(errno));
     }
     bool started = start(program, directory, ends[1], &pid, error);
     close(ends[1]);
     FILE *output = fdopen(ends[0], "r");
     if (!started || output == NULL) {
         close(ends[0]);
-        return started ? error_set(error, "no memory for a pipe") : false;
+        return started ? error_set(error, "cannot open a pipe: out of memory") : false;
     }
     read_facts(output, facts, &finding);
     fclose(output);
@@ -101,7 +101,7 @@ bool backup_check(const char *program, const char *directory, struct backup_fact
     }
     return finding.text[0] != '\0'
                ? error_refuse(error, ERROR_DAMAGED, "%s", finding.text)
-               : error_set(error, "%s did not tell, and ended with %s %d", program,
+               : error_set(error, "%s ended without a result (%s %d)", program,
                            WIFSIGNALED(status) ? "signal" : "exit status",
                            WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
 }

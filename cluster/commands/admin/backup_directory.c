@@ -21,7 +21,7 @@
 
 static bool fail(struct error *error, const char *path, const char *what)
 {
-    return error_set(error, "%s can't be %s: %s", path, what, strerror(errno));
+    return error_set(error, "cannot %s %s: %s", what, path, strerror(errno));
 }
 
 static char *join(const char *a, const char *separator, const char *b)
@@ -54,7 +54,7 @@ static bool remove_files(int directory_fd, const char *path, struct error *error
         closedir(directory);
     }
     errno = code;
-    return removed || fail(error, path, "emptied");
+    return removed || fail(error, path, "empty");
 }
 
 static void close_file(struct backup_directory *directory)
@@ -79,33 +79,31 @@ bool backup_directory_clear(struct backup_directory *directory, struct error *er
 static bool take_place(const struct backup_directory *directory, struct error *error)
 {
     if (access(directory->path, F_OK) == 0) {
-        return error_set(error,
-                         "%s is there already: a backup gets a directory of its own, which is not "
-                         "there yet",
+        return error_set(error, "%s already exists; a backup requires a new directory",
                          directory->path);
     }
-    return errno == ENOENT || fail(error, directory->path, "looked at");
+    return errno == ENOENT || fail(error, directory->path, "access");
 }
 
 static bool open_part(struct backup_directory *directory, struct error *error)
 {
     if (mkdir(directory->part, 0700) != 0 && errno != EEXIST) {
-        return fail(error, directory->part, "made");
+        return fail(error, directory->part, "create");
     }
     directory->fd = open(directory->part, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (directory->fd < 0) {
-        return fail(error, directory->part, "opened");
+        return fail(error, directory->part, "open");
     }
     if (flock(directory->fd, LOCK_EX | LOCK_NB) != 0) {
         return errno == EWOULDBLOCK
                    ? error_set(error, "another backup is being written to %s", directory->part)
-                   : fail(error, directory->part, "locked");
+                   : fail(error, directory->part, "lock");
     }
     if (mkdirat(directory->fd, BACKUP_STATE, 0700) != 0 && errno != EEXIST) {
-        return fail(error, directory->part, "written to");
+        return fail(error, directory->part, "write to");
     }
     directory->state_fd = openat(directory->fd, BACKUP_STATE, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    return (directory->state_fd >= 0 || fail(error, directory->part, "opened")) &&
+    return (directory->state_fd >= 0 || fail(error, directory->part, "open")) &&
            backup_directory_clear(directory, error);
 }
 
@@ -164,13 +162,13 @@ static bool create(struct backup_directory *directory, int directory_fd, const c
     close_file(directory);
     directory->file = join(directory->part, "/", name);
     directory->file_fd = openat(directory_fd, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    return directory->file_fd >= 0 || fail(error, directory->file, "made");
+    return directory->file_fd >= 0 || fail(error, directory->file, "create");
 }
 
 bool backup_directory_begin(struct backup_directory *directory, const char *name,
                             struct error *error)
 {
-    return (is_plain(name) || error_set(error, "the node names a file that no state has")) &&
+    return (is_plain(name) || error_set(error, "the node sent an invalid file name")) &&
            create(directory, directory->state_fd, name, error);
 }
 
@@ -180,7 +178,7 @@ bool backup_directory_write(struct backup_directory *directory, struct bytes dat
     while (data.len > 0) {
         ssize_t written = write(directory->file_fd, data.data, data.len);
         if (written < 0 && errno != EINTR) {
-            return fail(error, directory->file, "written");
+            return fail(error, directory->file, "write");
         }
         if (written > 0) {
             data = bytes_of(data.data + written, data.len - (size_t)written);
@@ -191,7 +189,7 @@ bool backup_directory_write(struct backup_directory *directory, struct bytes dat
 
 bool backup_directory_end(struct backup_directory *directory, struct error *error)
 {
-    bool ended = fsync(directory->file_fd) == 0 || fail(error, directory->file, "written");
+    bool ended = fsync(directory->file_fd) == 0 || fail(error, directory->file, "write");
     close_file(directory);
     return ended;
 }
@@ -210,7 +208,7 @@ static bool sync_parent(const char *path, struct error *error)
 {
     char *copy = memory_strdup(path);
     int fd = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    bool synced = (fd >= 0 && fsync(fd) == 0) || fail(error, path, "made durable");
+    bool synced = (fd >= 0 && fsync(fd) == 0) || fail(error, path, "sync");
     if (fd >= 0) {
         close(fd);
     }
@@ -221,10 +219,10 @@ static bool sync_parent(const char *path, struct error *error)
 bool backup_directory_keep(struct backup_directory *directory, struct error *error)
 {
     if (fsync(directory->state_fd) != 0 || fsync(directory->fd) != 0) {
-        return fail(error, directory->part, "made durable");
+        return fail(error, directory->part, "sync");
     }
     if (rename(directory->part, directory->path) != 0) {
-        return fail(error, directory->path, "made");
+        return fail(error, directory->path, "create");
     }
     free(directory->part);
     directory->part = NULL; /* it is none any more */

@@ -19,7 +19,7 @@ bool cert_files_find(const char *directory, const char *name, struct cert_paths 
         snprintf(paths->certificate, sizeof paths->certificate, "%s/%s.crt", directory, name);
     int key = snprintf(paths->key, sizeof paths->key, "%s/%s.key", directory, name);
     return (certificate < PATH_MAX && key < PATH_MAX) ||
-           error_set(error, "the path of the directory is too long");
+           error_set(error, "the directory path is too long");
 }
 
 static bool is_there(const char *path)
@@ -44,7 +44,7 @@ static bool read_file(const char *path, struct buffer *out, struct error *error)
     out->len = fread(buffer_reserve(out, LIMIT_PEM_BYTES), 1, LIMIT_PEM_BYTES, file);
     bool is_read = ferror(file) == 0;
     fclose(file);
-    return is_read || error_set(error, "%s could not be read", path);
+    return is_read || error_set(error, "cannot read %s", path);
 }
 
 bool cert_files_make_authority(const char *directory, int days, struct cert_paths *made,
@@ -53,17 +53,16 @@ bool cert_files_make_authority(const char *directory, int days, struct cert_path
     const struct tls_wish wish = {.holder = TLS_AUTHORITY, .name = "Holdfast CA", .days = days};
     struct tls_pair pair = {0};
     if (mkdir(directory, 0755) != 0 && errno != EEXIST) {
-        return error_set(error, "%s could not be made: %s", directory, strerror(errno));
+        return error_set(error, "cannot create %s: %s", directory, strerror(errno));
     }
     if (!cert_files_find(directory, CERT_AUTHORITY, made, error)) {
         return false;
     }
     if (is_there(made->certificate) || is_there(made->key)) {
-        return error_set(
-            error,
-            "%s has a CA already, and all that it has signed needs it; for another one "
-            "take another directory",
-            directory);
+        return error_set(error,
+                         "%s already contains a CA, which existing certificates depend on; use "
+                         "another directory for a new CA",
+                         directory);
     }
     bool done = tls_issue(&wish, NULL, &pair, error) && write_pair(made, &pair, error);
     tls_pair_free(&pair);
@@ -79,8 +78,8 @@ bool cert_files_read_authority(const char *directory, struct tls_pair *authority
     }
     if (!is_there(paths.key)) {
         return error_set(error,
-                         "%s is not there: make a CA with `holdfast cert ca`, or go where it was "
-                         "made",
+                         "%s not found; create a CA with `holdfast cert ca`, or use --dir to "
+                         "select an existing one",
                          paths.key);
     }
     return read_file(paths.certificate, &authority->certificate, error) &&
@@ -96,9 +95,9 @@ bool cert_files_make(const char *directory, const char *name, const struct tls_w
         return false;
     }
     if (strcmp(name, CERT_AUTHORITY) == 0 || (!replaces && is_there(made->certificate))) {
-        return error_set(error, "%s is there already%s", made->certificate,
-                         strcmp(name, CERT_AUTHORITY) == 0 ? ", and is the CA's"
-                                                           : "; to replace it: --overwrite");
+        return error_set(error, "%s already exists%s", made->certificate,
+                         strcmp(name, CERT_AUTHORITY) == 0 ? " and belongs to the CA"
+                                                           : "; to replace it, use --overwrite");
     }
     bool done = cert_files_read_authority(directory, &authority, error) &&
                 tls_issue(wish, &authority, &pair, error) && write_pair(made, &pair, error);

@@ -27,19 +27,19 @@ struct cert_wish {
      .target = &(wish).directory,                                                                  \
      .value_name = "DIR",                                                                          \
      .max = PATH_MAX,                                                                              \
-     .help = "where the CA is, and the files go; else " DEFAULT_DIRECTORY},                        \
+     .help = "Directory for the CA and certificates (default: " DEFAULT_DIRECTORY ")"},            \
         {.kind = OPTION_NUMBER,                                                                    \
          .name = "days",                                                                           \
          .target = &(wish).days,                                                                   \
          .value_name = "N",                                                                        \
          .min = 1,                                                                                 \
          .max = MOST_DAYS,                                                                         \
-         .help = "how long the certificate is good"}
+         .help = "Validity period in days"}
 #define CERT_OVERWRITE(wish)                                                                       \
     {.kind = OPTION_FLAG,                                                                          \
      .name = "overwrite",                                                                          \
      .target = &(wish).replaces,                                                                   \
-     .help = "replace the files; programs that use them take the new ones by themselves"}
+     .help = "Replace existing files; running programs reload them automatically"}
 
 static void show(struct verb *verb, const struct cert_paths *made, const struct cert_wish *wish)
 {
@@ -54,7 +54,7 @@ static void show(struct verb *verb, const struct cert_paths *made, const struct 
         json_object_end(&json);
     } else {
         char end[TIME_TEXT_BYTES];
-        buffer_printf(&line, "%s and %s, good until %.10s", made->certificate, made->key,
+        buffer_printf(&line, "%s and %s, valid until %.10s", made->certificate, made->key,
                       time_text(end_ms, end));
     }
     verb_print_line(&line);
@@ -71,10 +71,11 @@ int verb_cert_ca(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "cert ca",
         .operands = "",
-        .summary = "Makes a CA of your own, ca.crt and ca.key, which signs the certificates of "
-                   "nodes and clients.",
-        .details = "Every node and client needs ca.crt. Whoever has ca.key can make certificates "
-                   "that all of them believe: keep it off the nodes.",
+        .summary = "Create a certificate authority (ca.crt and ca.key) for signing node and client "
+                   "certificates.",
+        .details = "Every node and client needs ca.crt. Anyone with ca.key can issue trusted "
+                   "certificates, so do not store it on the nodes.",
+        .examples = "holdfast cert ca --dir certs\n",
         .options = options,
     };
     if (!verb_begin(&verb, &syntax, argc, argv)) {
@@ -130,11 +131,12 @@ int verb_cert_node(int argc, char **argv)
 {
     const struct command_syntax syntax = {
         .verb = "cert node",
-        .summary = "Makes a node's certificate and key, HOST.crt and HOST.key, signed by the CA.",
-        .details = "Give every name and address by which clients and other nodes reach this node, "
-                   "the one of --advertise-client first: they connect only where they find it in "
-                   "the certificate. Nodes believe each other by it, so give it to nothing else: "
-                   "a gateway has its own (cert gateway).",
+        .summary = "Create a node certificate and key (HOST.crt and HOST.key), signed by the CA.",
+        .details = "List every host name and IP address that clients and peers use to reach the "
+                   "node, starting with the one in --advertise-client. Connections to any other "
+                   "name fail verification. Nodes authenticate each other with this certificate, "
+                   "so do not use it for anything else. For a gateway, use cert gateway.",
+        .examples = "holdfast cert node db1.example.com 10.0.0.11\n",
     };
     return make_for_hosts(argc, argv, syntax, TLS_NODE, "node");
 }
@@ -143,11 +145,13 @@ int verb_cert_gateway(int argc, char **argv)
 {
     const struct command_syntax syntax = {
         .verb = "cert gateway",
-        .summary = "Makes a gateway's certificate and key, HOST.crt and HOST.key, signed by the "
-                   "CA.",
-        .details = "For its --server-cert and --server-key. Give every name and address by which "
-                   "the shop's services reach it. Nodes take it for no node's, and for no "
-                   "client's: one that they ask for is made by `holdfast cert client`.",
+        .summary = "Create a gateway server certificate and key (HOST.crt and HOST.key), signed by "
+                   "the CA.",
+        .details = "Use the files for the gateway's --server-cert and --server-key. List every "
+                   "host name and IP address that your services use to reach it. Nodes do not "
+                   "accept this certificate from a peer or a client. If they require client "
+                   "certificates, also run `holdfast cert client`.",
+        .examples = "holdfast cert gateway gateway.example.com\n",
     };
     return make_for_hosts(argc, argv, syntax, TLS_SERVER, "gateway");
 }
@@ -163,9 +167,10 @@ int verb_cert_client(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "cert client",
         .operands = "NAME",
-        .summary = "Makes a client's certificate and key, NAME.crt and NAME.key, signed by the CA.",
-        .details = "For nodes that require one (--client-certs). The name says who it is: a "
-                   "service, or a person.",
+        .summary = "Create a client certificate and key (NAME.crt and NAME.key), signed by the CA.",
+        .details = "Clients need a certificate if the nodes run with --client-certs. NAME "
+                   "identifies the service or person.",
+        .examples = "holdfast cert client shop --days 90\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,
@@ -177,11 +182,10 @@ int verb_cert_client(int argc, char **argv)
     const struct tls_wish client = {.holder = TLS_CLIENT, .name = name, .days = (int)wish.days};
     if (name[0] == '\0' || name[0] == '.' || strchr(name, '/') != NULL ||
         strlen(name) > LIMIT_COMMON_NAME || !bytes_is_text(bytes_of_string(name))) {
-        verb_fail(
-            &verb, EXIT_CODE_USAGE,
-            "'%.100s' is no name of a client: 1 to %d bytes of UTF-8, without '/', and no dot "
-            "in front",
-            name, LIMIT_COMMON_NAME);
+        verb_fail(&verb, EXIT_CODE_USAGE,
+                  "invalid client name '%.100s': use 1 to %d bytes of UTF-8, without '/' or a "
+                  "leading dot",
+                  name, LIMIT_COMMON_NAME);
     } else if (cert_files_make(wish.directory, name, &client, wish.replaces, &made, &error)) {
         show(&verb, &made, &wish);
     } else {

@@ -208,7 +208,7 @@ static bool wait_until_ready(struct verb *verb, const struct survey *founders,
         }
     } while (clock_now_ns() < end_ns);
     return verb_fail(verb, EXIT_CODE_UNREACHED,
-                     "cluster %s was created, but not all of its nodes serve yet. Check that they "
+                     "cluster %s was created, but not all of its nodes are ready. Check that they "
                      "reach each other's peer addresses, and see: holdfast cluster status",
                      cluster_id);
 }
@@ -245,14 +245,15 @@ int verb_cluster_init(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "cluster init",
         .operands = "",
-        .summary = "Creates a new cluster from empty nodes that were started with --join, and "
-                   "waits until it serves.",
+        .summary = "Initialize a new cluster from empty nodes that were started with --join, and "
+                   "wait until it is ready.",
         .details =
             "Run it once for each cluster. The nodes are those in the join list of the first "
             "endpoint that answers, and get the ids 1, 2, ... in that order. The command changes "
             "nothing if one of them does not answer (exit 3) or already belongs to a cluster (exit "
             "1). If it is interrupted, run it again: it completes the same cluster.\n\nIf access "
             "control is on, use the token in the nodes' admin-token file.",
+        .examples = "holdfast cluster init --endpoints db1.example.com:7070\n",
         .options = options,
     };
     struct survey founders = {0};

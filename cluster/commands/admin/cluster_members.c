@@ -44,8 +44,7 @@ bool members_read_id(struct verb *verb, uint64_t *id)
 {
     struct error error;
     int64_t number;
-    if (!parse_number("the node's id", verb->arguments.operands[0], 1, UINT32_MAX, &number,
-                      &error)) {
+    if (!parse_number("the node id", verb->arguments.operands[0], 1, UINT32_MAX, &number, &error)) {
         return verb_misused(verb, error.text);
     }
     *id = (uint64_t)number;
@@ -56,11 +55,9 @@ bool members_read_id(struct verb *verb, uint64_t *id)
 void members_fail(struct verb *verb, hf_verdict verdict, const char *message)
 {
     if (verdict == HF_OUTCOME_UNKNOWN || verdict == HF_CLOSED) {
-        verb_fail(
-            verb, EXIT_CODE_OUTCOME_UNKNOWN,
-            "%s; to learn what became of it, run the same command again: what is done already "
-            "is not done twice",
-            verdict == HF_CLOSED ? "interrupted" : message);
+        verb_fail(verb, EXIT_CODE_OUTCOME_UNKNOWN,
+                  "%s; to get the result, run the same command again (it is safe to retry)",
+                  verdict == HF_CLOSED ? "interrupted" : message);
     } else {
         verb_fail_unanswered(verb, verdict, message, NULL);
     }
@@ -107,12 +104,12 @@ static void print_added(const hf_membership *membership, uint64_t id, const char
             role = hf_member_role_name(membership->members[i].role);
         }
     }
-    printf("node %" PRIu64 " is a member%s: %s\n", id, membership->unchanged ? " already" : "",
+    printf("node %" PRIu64 " is%s a member: %s\n", id, membership->unchanged ? " already" : "",
            role);
-    printf("start it with an empty directory:\n"
-           "  holdfastd --id %" PRIu64 " --data DIR --cluster-id %s --peer-address %s "
-           "--client-address HOST:PORT%s%s\n"
-           "and give it its vote when it has caught up:\n"
+    printf("start it with an empty data directory:\n"
+           "  holdfastd --id %" PRIu64
+           " --data DIR --cluster-id %s --peer-address %s --client-address HOST:PORT%s%s\n"
+           "then promote it to a voter:\n"
            "  holdfast cluster promote %" PRIu64 "\n",
            id, membership->cluster_id, peer_address,
            membership->shared_options[0] != '\0' ? " " : "", membership->shared_options, id);
@@ -128,14 +125,15 @@ int verb_cluster_add(int argc, char **argv)
          .target = &empty_node,
          .value_name = "HOST:PORT",
          .max = LIMIT_ADDRESS_BYTES,
-         .help = "the client address of the new node, if it already runs with --join and waits"},
+         .help = "Client address of the new node, if it is already running with --join"},
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "cluster add",
         .operands = "ID PEER_ADDRESS",
-        .summary = "Makes a new node a member without a vote, and prints the command that starts "
-                   "it. PEER_ADDRESS is where the other nodes reach it.",
+        .summary = "Add a node as a standby (non-voting member) and print the command that starts "
+                   "it. PEER_ADDRESS is the address at which the other nodes reach it.",
+        .examples = "holdfast cluster add 4 db4.example.com:7071\n",
         .options = options,
         .operands_min = 2,
         .operands_max = 2,
@@ -199,23 +197,21 @@ static void tell_not_ready(struct verb *verb, uint64_t id, enum standby standby,
     switch (standby) {
     case STANDBY_SILENT:
         verb_fail(verb, EXIT_CODE_REFUSED,
-                  "node %" PRIu64 " is not heard from: is it started, with the address that it was "
-                  "added with?",
+                  "node %" PRIu64 " has not contacted the leader; check that it is running at the "
+                  "peer address it was added with",
                   id);
         break;
     case STANDBY_BEHIND:
         verb_fail(verb, EXIT_CODE_REFUSED,
-                  "node %" PRIu64 " still lacks %s %s; it goes on catching up: ask again, or with "
-                  "a longer --timeout",
+                  "node %" PRIu64
+                  " is still %s %s behind; try again later, or use a longer --timeout",
                   id, readable_number((int64_t)lacks, entries),
                   readable_words(lacks, "entry", "entries"));
         break;
     case STANDBY_UNKNOWN:
     case STANDBY_READY:
     case STANDBY_NONE:
-        verb_fail(verb, EXIT_CODE_UNREACHED,
-                  "no node that answered leads; see: holdfast cluster "
-                  "status");
+        verb_fail(verb, EXIT_CODE_UNREACHED, "cannot reach a leader; see: holdfast cluster status");
         break;
     }
 }
@@ -225,12 +221,12 @@ static void tell_waiting(uint64_t id, enum standby standby)
 {
     if (standby == STANDBY_SILENT) {
         fprintf(stderr,
-                "holdfast cluster promote: node %" PRIu64 " is not heard from yet: waiting; is it "
-                "started, with the address that it was added with?\n",
+                "holdfast cluster promote: waiting for node %" PRIu64
+                " to contact the leader; check that it is running at the peer address it was added "
+                "with\n",
                 id);
     } else if (standby == STANDBY_UNKNOWN) {
-        fputs("holdfast cluster promote: no node that answers leads yet: waiting; see: holdfast "
-              "cluster status\n",
+        fputs("holdfast cluster promote: waiting for a leader; see: holdfast cluster status\n",
               stderr);
     }
 }
@@ -264,7 +260,7 @@ static bool wait_until_close(struct verb *verb, uint64_t id, uint64_t end_ms, bo
         }
         if (standby == STANDBY_BEHIND) {
             char entries[READABLE_BYTES];
-            progress_line("node %" PRIu64 " lacks %s %s", id,
+            progress_line("node %" PRIu64 " is %s %s behind", id,
                           readable_number((int64_t)lacks, entries),
                           readable_words(lacks, "entry", "entries"));
         } else if (looks == LOOKS_IN_SILENCE) {
@@ -289,7 +285,7 @@ static bool promote(struct verb *verb, uint64_t id, bool may_ask_again)
     } else if (verb->output == OUTPUT_JSON) {
         members_print_json(membership);
     } else {
-        printf("node %" PRIu64 " has a vote%s, one of %zu\n", id,
+        printf("node %" PRIu64 " is%s a voter (voters: %zu)\n", id,
                membership->unchanged ? " already" : "", voters_of(membership));
     }
     hf_free(membership);
@@ -319,17 +315,18 @@ int verb_cluster_promote(int argc, char **argv)
         {.kind = OPTION_FLAG,
          .name = "no-wait",
          .target = &no_wait,
-         .help = "ask once, and don't wait until the node has caught up"},
+         .help = "Try once, without waiting for the node to catch up"},
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "cluster promote",
         .operands = "ID",
-        .summary = "Waits until the node has caught up, and gives it its vote.",
-        .details = "It waits until the node has all but the last few hundred entries, for "
-                   "--timeout at most. Where the leader still refuses, because the node's data "
-                   "directory is not registered yet or another change is on its way, it is asked "
-                   "again for about five seconds.",
+        .summary = "Promote a standby to a voter once it has caught up.",
+        .details = "Waits up to --timeout until the node is within a few hundred log entries of "
+                   "the leader. If the leader then refuses the promotion because the node's data "
+                   "directory is not registered yet or another membership change is in progress, "
+                   "the command retries for about five seconds.",
+        .examples = "holdfast cluster promote 4\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,
@@ -359,7 +356,7 @@ static void print_leader(struct verb *verb, const hf_leadership *leadership)
         verb_print_line(&line);
         buffer_free(&line);
     } else {
-        printf("node %" PRIu64 " leads%s, in term %" PRIu64 "\n", leadership->leader_id,
+        printf("node %" PRIu64 " is%s the leader (term %" PRIu64 ")\n", leadership->leader_id,
                leadership->unchanged ? " already" : "", leadership->term);
     }
 }
@@ -385,8 +382,8 @@ int verb_cluster_transfer_leader(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "cluster transfer-leader",
         .operands = "[ID]",
-        .summary = "Has the leader hand over: to this voter, or to the one that has most of the "
-                   "log.",
+        .summary = "Transfer leadership to voter ID, or to the most up-to-date voter.",
+        .examples = "holdfast cluster transfer-leader 2\n",
         .options = options,
         .operands_min = 0,
         .operands_max = 1,
@@ -435,7 +432,7 @@ static bool hand_over_from(struct verb *verb, uint64_t id)
     if (verdict != HF_OK) {
         members_fail(verb, verdict, leadership->message);
     } else {
-        fprintf(stderr, "node %" PRIu64 " led: node %" PRIu64 " leads now\n", id,
+        fprintf(stderr, "transferred leadership from node %" PRIu64 " to node %" PRIu64 "\n", id,
                 leadership->leader_id);
     }
     hf_free(leadership);
@@ -447,11 +444,11 @@ static void print_removed(struct verb *verb, const hf_membership *membership, ui
     if (verb->output == OUTPUT_JSON) {
         members_print_json(membership);
     } else if (membership->unchanged) {
-        printf("node %" PRIu64 " is no member\n", id);
+        printf("node %" PRIu64 " is not a member\n", id);
     } else {
         size_t voters = voters_of(membership);
-        printf("node %" PRIu64 " is no member any more; %zu %s left. Stop it if it still runs; "
-               "a new node in its place needs an id of its own\n",
+        printf("node %" PRIu64 " was removed; %zu %s left. Stop it if it is still running. A "
+               "replacement node needs a new id.\n",
                id, voters, readable_words(voters, "voter is", "voters are"));
     }
 }
@@ -487,7 +484,9 @@ int verb_cluster_remove(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "cluster remove",
         .operands = "ID",
-        .summary = "Takes a node out of the cluster; where it leads, it hands over first.",
+        .summary =
+            "Remove a node from the cluster. If it is the leader, leadership is transferred first.",
+        .examples = "holdfast cluster remove 3\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,

@@ -23,7 +23,7 @@ static bool take_hosts(struct verb *verb, const struct ports *ports, struct foun
 {
     struct error error;
     if (ports->client == ports->peer) {
-        return verb_misused(verb, "clients and nodes need a port each");
+        return verb_misused(verb, "--client-port and --peer-port must differ");
     }
     for (int i = 0; i < verb->arguments.operand_count; i++) {
         const char *host = verb->arguments.operands[i];
@@ -34,7 +34,7 @@ static bool take_hosts(struct verb *verb, const struct ports *ports, struct foun
         for (int before = 0; before < i; before++) {
             if (strcasecmp(founding->clients[before].host, founding->clients[i].host) == 0) {
                 return verb_fail(verb, EXIT_CODE_USAGE,
-                                 "%s is there twice: each node needs a machine of its own", host);
+                                 "%s is listed twice; each node needs its own host", host);
             }
         }
     }
@@ -74,8 +74,8 @@ static void print_nodes(const struct founding *founding)
 static void print_commands(const struct founding *founding)
 {
     struct buffer text = {0};
-    buffer_printf(&text, "# To each machine, which has the package holdfastd, its files; then it "
-                         "can start:\n");
+    buffer_printf(
+        &text, "# Install the holdfastd package on each host, then copy its files and start it:\n");
     for (size_t i = 0; i < founding->count; i++) {
         const struct address *node = &founding->clients[i];
         bool bracketed = node->kind == ADDRESS_IPV6;
@@ -107,33 +107,34 @@ int verb_cluster_prepare(int argc, char **argv)
          .target = &founding.directory,
          .value_name = "DIR",
          .max = PATH_MAX / 2,
-         .help = "where the files go, which must not be there"},
+         .help = "Output directory, which must not exist"},
         {.kind = OPTION_NUMBER,
          .name = "client-port",
          .target = &ports.client,
          .value_name = "N",
          .min = 1,
          .max = UINT16_MAX,
-         .help = "where clients connect"},
+         .help = "Port for client connections"},
         {.kind = OPTION_NUMBER,
          .name = "peer-port",
          .target = &ports.peer,
          .value_name = "N",
          .min = 1,
          .max = UINT16_MAX,
-         .help = "where the other nodes connect"},
+         .help = "Port for connections between nodes"},
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "cluster prepare",
         .operands = "HOST...",
-        .summary = "Writes all files that new nodes need to found a cluster, with TLS and a first "
-                   "token, and prints the commands that bring them to their machines.",
-        .details =
-            "HOST is the name or address of a node's machine, as clients and the other nodes reach "
-            "it. Three are usual: one may fail.\n\nThe directory also has the CA's key and the "
-            "token, which may do everything: keep it as you keep passwords. More certificates are "
-            "made there with `holdfast cert node` and `cert client`, and --dir.",
+        .summary = "Generate the configuration, TLS certificates and admin token for a new "
+                   "cluster, and print the commands that deploy them.",
+        .details = "Each HOST is the name or IP address at which clients and peers reach a node. "
+                   "Three nodes are typical and tolerate one failure.\n\n"
+                   "The directory also contains the CA key and the admin token, so keep it secret. "
+                   "To issue more certificates, run `holdfast cert node` or `holdfast cert client` "
+                   "with --dir.",
+        .examples = "holdfast cluster prepare db1.example.com db2.example.com db3.example.com\n",
         .options = options,
         .operands_min = 1,
         .operands_max = LIMIT_NODES,

@@ -325,13 +325,13 @@ int verb_cluster_replace(int argc, char **argv)
          .target = &replacement.endpoint,
          .value_name = "HOST:PORT",
          .max = LIMIT_ADDRESS_BYTES,
-         .help = "the client address of the empty node, if it is not at the old node's address"},
+         .help = "Client address of the empty node, if it is not at the old node's address"},
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "cluster replace",
         .operands = "ID",
-        .summary = "Replaces a member that has lost its data with the empty node that waits at its "
+        .summary = "Replace a member that has lost its data with the empty node that waits at its "
                    "address.",
         .details =
             "The empty node must run with --join. The command removes member ID, adds the empty "
@@ -339,6 +339,8 @@ int verb_cluster_replace(int argc, char **argv)
             "The old data directory cannot be used afterwards, so first check that the disk is "
             "lost and has not merely failed to mount. If the command is interrupted, run it "
             "again.\n\nIf access control is on, use the token in the nodes' admin-token file.",
+        .examples = "holdfast cluster replace 3\n"
+                    "holdfast cluster replace 3 --node db4.example.com:7070\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,

@@ -61,9 +61,11 @@ int verb_cluster_snapshot(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "cluster snapshot",
         .operands = "",
-        .summary = "Has each endpoint take a snapshot now, of all that it has applied, and trim "
-                   "its log after it. Exit 3 if one did not.",
-        .details = "Nodes do so by themselves; this is for an operator who wants a short log now.",
+        .summary = "Take a snapshot on each endpoint now and truncate its log. Exits with status 3 "
+                   "if any endpoint fails.",
+        .details =
+            "Nodes take snapshots automatically. Use this command to shorten the log immediately.",
+        .examples = "holdfast cluster snapshot --endpoints db1.example.com:7070\n",
         .options = options,
     };
     struct endpoints endpoints;

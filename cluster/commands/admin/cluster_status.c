@@ -30,7 +30,7 @@ static void print_json(const struct nodes *nodes)
         } else {
             json_object_begin(&json);
             json_field_text(&json, "endpoint", "");
-            json_field_text(&json, "error", "no node knows where this one's clients connect");
+            json_field_text(&json, "error", "its client address is unknown");
             json_field_uint(&json, "node_id", answer->node_id);
             json_object_end(&json);
         }
@@ -87,10 +87,10 @@ static void tell_unreached(struct verb *verb, const struct nodes *nodes,
         snprintf(who, sizeof who, "%s", answer->endpoint);
     }
     if (member != NULL && member->heard) {
-        snprintf(seen, sizeof seen, "; the leader heard from it %" PRIu64 ".%" PRIu64 " s ago",
+        snprintf(seen, sizeof seen, "; last contact with the leader %" PRIu64 ".%" PRIu64 " s ago",
                  member->last_contact_ms / 1000, member->last_contact_ms / 100 % 10);
     } else if (member != NULL) {
-        snprintf(seen, sizeof seen, "; the leader has not heard from it");
+        snprintf(seen, sizeof seen, "; it has not contacted the leader");
     }
     verb_fail_node(verb, who, answer->status->verdict, answer->status->message, seen);
 }
@@ -101,9 +101,9 @@ static void tell_not_asked(struct verb *verb, const struct nodes *nodes, uint64_
     const hf_status *leader = nodes_leader(nodes);
     const hf_member *member = leader != NULL ? member_of(leader, node_id) : NULL;
     bool is_unheard = member != NULL && !member->heard;
-    verb_fail(verb, EXIT_CODE_UNREACHED, "node %" PRIu64 " was not asked: %s", node_id,
-              is_unheard ? "no node has heard from it yet; is it started?"
-                         : "no node knows where its clients connect");
+    verb_fail(verb, EXIT_CODE_UNREACHED, "cannot query node %" PRIu64 ": %s", node_id,
+              is_unheard ? "it has not contacted the cluster yet; check that it is running"
+                         : "its client address is unknown");
 }
 
 /* Nothing where the node has nothing to say. */
@@ -153,7 +153,7 @@ static void tell_troubles(struct verb *verb, const struct nodes *nodes)
             warn_of_damage(answer);
             warn(answer, "warning: ", "",
                  answer->status->history_waits && answer->status->state == HF_SERVER_LEADER
-                     ? "changes of stocks that are too old are kept until they are exported: "
+                     ? "history past its retention period is kept until it is exported; run: "
                        "holdfast export history --done FILE"
                      : "");
         } else if (answer->status != NULL) {
@@ -213,8 +213,8 @@ static void suggest_upgrade(const struct nodes *nodes)
     const hf_status *leader = nodes_leader(nodes);
     if (leader != NULL && leader->ledger_version_ready > leader->ledger_version) {
         fprintf(stderr,
-                "every member is ready for ledger version %" PRIu32 " (it is %" PRIu32
-                " now): holdfast cluster upgrade\n",
+                "all members support ledger version %" PRIu32 " (current: %" PRIu32
+                "); run: holdfast cluster upgrade\n",
                 leader->ledger_version_ready, leader->ledger_version);
     }
 }
@@ -251,18 +251,16 @@ int verb_cluster_status(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "cluster status",
         .operands = "",
-        .summary = "Asks the endpoints, and the members that they tell of, how they are: a line "
-                   "for each. Exit 3 only if none of them answers.",
-        .details =
-            "The first line tells who leads, whether anything can be written, and which version "
-            "runs. What should not be overlooked stands on standard error: nodes that are "
-            "not reached, and why; that refuse commands; whose clock is off; states that "
-            "differ; damaged files.\n\n"
-            "LAG is what a node has still to apply of what is committed, DISK FREE what its "
-            "file system has left. With --wide: LOG is the entries that its log holds, LOG "
-            "SIZE what they take on disk, LAST CONTACT how long ago the leader heard from "
-            "it, CLUSTER the id of the cluster that it belongs to, which a new node needs to "
-            "join it.",
+        .summary = "Show the status of every endpoint and cluster member. Exits with status 3 only "
+                   "if no node responds.",
+        .details = "The first line shows the leader, whether writes are accepted, and the software "
+                   "version. Warnings go to standard error: unreachable nodes, nodes that refuse "
+                   "commands, clock skew, diverged state and damaged files.\n\n"
+                   "LAG is the number of committed entries that a node has not applied yet. DISK "
+                   "FREE is the free space on its file system. --wide adds LOG (entries in the "
+                   "log), LOG SIZE (their size on disk), LAST CONTACT (time since the last contact "
+                   "with the leader) and CLUSTER (the cluster id, which a new node needs to join).",
+        .examples = "holdfast cluster status --wide\n",
         .options = options,
     };
     struct endpoints endpoints;

@@ -41,16 +41,18 @@ int verb_cluster_upgrade(int argc, char **argv)
          .value_name = "N",
          .min = 1,
          .max = UINT16_MAX,
-         .help = "this version, and no newer one that all nodes know"},
+         .help = "Upgrade to this version instead of the newest supported one"},
         {.kind = OPTION_END}};
     struct command_syntax syntax = {
         .verb = "cluster upgrade",
         .operands = "",
-        .summary = "Raises the ledger to the newest version that every node knows: after it no "
-                   "older release can run. Exit 1 if a node is not ready for it.",
-        .details = "The ledger's version says what commands mean. While a member does not know "
-                   "the new one, or has not told, the upgrade is refused, and the refusal names "
-                   "all of them. A new cluster begins with the newest version by itself.",
+        .summary = "Upgrade the ledger to the newest version that every node supports. Older "
+                   "releases cannot run afterwards. Exits with status 1 if a node is not ready.",
+        .details =
+            "The ledger version determines how commands are applied. If any member does not "
+            "support the new version or has not reported its version, the upgrade is refused and "
+            "those members are listed. A new cluster starts at the newest version automatically.",
+        .examples = "holdfast cluster upgrade\n",
         .options = options,
     };
     if (!verb_begin(&verb, &syntax, argc, argv)) {

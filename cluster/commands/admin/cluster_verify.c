@@ -96,7 +96,7 @@ static bool find_members(struct verify_run *run, const struct endpoints *endpoin
     if (is_outsider(authority)) {
         struct buffer line = {0};
         leadership_append(&line, &run->known);
-        verb_fail(run->verb, EXIT_CODE_UNREACHED, "no member answered. %.*s", (int)line.len,
+        verb_fail(run->verb, EXIT_CODE_UNREACHED, "cannot reach any member. %.*s", (int)line.len,
                   (const char *)line.data);
         buffer_free(&line);
         return false;
@@ -197,8 +197,8 @@ static void check_node(struct asked_node *node)
     }
     if (strcmp(found->digest, found->recomputed_digest) != 0) {
         snprintf(words, sizeof words,
-                 "the digest that it keeps is %.40s, but its records give %.40s: they were changed "
-                 "by something else than commands",
+                 "its stored digest is %.40s, but its records hash to %.40s: the records were "
+                 "modified outside the ledger",
                  found->digest, found->recomputed_digest);
         fail_node(node, "", words);
     }
@@ -239,14 +239,15 @@ static void tell_difference(struct asked_node *node, const struct asked_node *ot
 {
     const hf_verification *a = node->answer;
     const hf_verification *b = other->answer;
-    char words[400];
+    char words[440];
     snprintf(words, sizeof words,
              "at log index %" PRIu64 " its records (%" PRIu64 " %s, %" PRIu64 " %s, %" PRIu64
-             " %s) give digest %.40s, those of %s (%" PRIu64 ", %" PRIu64 ", %" PRIu64 ") %.40s",
-             a->applied_index, a->stocks, readable_words(a->stocks, "stock", "stocks"), a->orders,
-             readable_words(a->orders, "order", "orders"), a->history_rows,
+             " %s) have digest %.40s, but those of %s (%" PRIu64 ", %" PRIu64 ", %" PRIu64
+             ") have %.40s",
+             a->applied_index, a->stocks, readable_words(a->stocks, "stock level", "stock levels"),
+             a->orders, readable_words(a->orders, "order", "orders"), a->history_rows,
              readable_words(a->history_rows, "history row", "history rows"), a->recomputed_digest,
-             is_majority ? "most others" : "another node", b->stocks, b->orders, b->history_rows,
+             is_majority ? "the majority" : "another node", b->stocks, b->orders, b->history_rows,
              b->recomputed_digest);
     fail_node(node, "differs: ", words);
 }
@@ -299,7 +300,8 @@ static void compare(struct verify_run *run)
 static const char *reason_of(const struct asked_node *node)
 {
     if (node->endpoint[0] == '\0') {
-        return "no node has heard from it yet, so its client address is not known; is it started?";
+        return "it has not contacted the cluster yet, so its client address is unknown; check that "
+               "it is running";
     }
     return node->answer->message;
 }
@@ -402,12 +404,12 @@ static void print_verdict(struct verify_run *run)
         if (run->at_index != 0) {
             snprintf(at, sizeof at, "at log index %" PRIu64, run->at_index);
         } else {
-            snprintf(at, sizeof at, "where %s",
-                     readable_words(run->count, "it stands", "they stand"));
+            snprintf(
+                at, sizeof at, "at %s",
+                readable_words(run->count, "its current log index", "their current log indexes"));
         }
-        snprintf(text, sizeof text,
-                 "%s: of %zu %s %s, %zu equal and sound, %zu wrong, %zu not checked", verdict,
-                 run->count, readable_words(run->count, "node", "nodes"), at,
+        snprintf(text, sizeof text, "%s: %zu %s %s: %zu consistent, %zu failed, %zu not checked",
+                 verdict, run->count, readable_words(run->count, "node", "nodes"), at,
                  run->count - wrong - unchecked, wrong, unchecked);
         buffer_append(&line, text, strlen(text));
     }
@@ -428,8 +430,8 @@ static void judge(struct verify_run *run)
     }
     compare(run);
     if (run->at_index == 0) {
-        fprintf(stderr, "holdfast cluster verify: no leader is known: each node was read where it "
-                        "stands, and only those at one log index could be compared\n");
+        fprintf(stderr, "holdfast cluster verify: no leader is known, so each node was checked at "
+                        "its current log index; only nodes at the same index were compared\n");
     }
     print_verdict(run);
 }
@@ -440,8 +442,7 @@ static void verify_all(struct verb *verb, const struct endpoints *endpoints)
     run->verb = verb;
     if (find_members(run, endpoints)) {
         unsigned attempt = 0;
-        run->ticker.what = readable_words(run->count, "node has read and checked its state",
-                                          "nodes have read and checked their states");
+        run->ticker.what = readable_words(run->count, "node verified", "nodes verified");
         run->ticker.total = run->count;
         ticker_begin(&run->ticker);
         do {
@@ -467,18 +468,18 @@ int verb_cluster_verify(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "cluster verify",
         .operands = "",
-        .summary = "Has all members read their whole states at one log index and check them, and "
-                   "compares what they find. Exit 1 if anything is wrong, else 3 if a node was "
-                   "not checked.",
-        .details = "Any endpoint names the members. Each recomputes the digest of its state from "
-                   "the records, checks every invariant of the ledger, and verifies the checksums "
-                   "of its files on the disk, while it serves. The "
-                   "nodes that are wrong are named, and in what. The last line says EQUAL, "
-                   "INCOMPLETE (nothing wrong was found, and some nodes were not checked) or "
-                   "WRONG.\n\n"
-                   "To get to the index on a cluster where nobody writes, the leader writes some "
-                   "empty entries. Without a leader each node is read where it stands, and those "
-                   "at one index are compared.",
+        .summary =
+            "Verify the full state of every member at the same log index and compare the results. "
+            "Exits with status 1 if a problem is found, or 3 if a node could not be checked.",
+        .details =
+            "Any endpoint is enough to find the members. Each member stays online while it "
+            "recomputes its state digest, checks the ledger's invariants and verifies its file "
+            "checksums. Nodes that fail are listed with the reason. The last line reports EQUAL, "
+            "INCOMPLETE (no problem found, but some nodes were not checked) or WRONG.\n\n"
+            "On an idle cluster, the leader writes a few empty entries to reach the target index. "
+            "Without a leader, each node is checked at its current index, and only nodes at the "
+            "same index are compared.",
+        .examples = "holdfast cluster verify\n",
         .options = options,
     };
     struct endpoints endpoints;

@@ -172,5 +172,6 @@ bool founding_write(const struct founding *founding, struct error *error)
         return true;
     }
     struct error why = *error;
-    return error_set(error, "%s; %s is not complete: remove it", why.text, founding->directory);
+    return error_set(error, "%s; %s is incomplete, remove it before you retry", why.text,
+                     founding->directory);
 }

@@ -27,26 +27,28 @@ void leadership_append(struct buffer *line, const struct nodes *nodes)
     size_t voters = count_voters(nodes, false);
     size_t answered = count_voters(nodes, true);
     if (leader != NULL && leader->transferring_to != 0) {
-        buffer_printf(line, "Node %" PRIu64 " hands over to node %" PRIu64 "; commands wait",
+        buffer_printf(line,
+                      "Node %" PRIu64 " is transferring leadership to node %" PRIu64
+                      "; commands are queued",
                       leader->node_id, leader->transferring_to);
     } else if (leader != NULL) {
         bool refuses = leader->refuses[0] != '\0' || leader->read_only[0] != '\0';
-        buffer_printf(line, "Node %" PRIu64 " leads; commands are %s", leader->node_id,
-                      refuses ? "refused" : "taken");
+        buffer_printf(line, "Node %" PRIu64 " is the leader; commands are %s", leader->node_id,
+                      refuses ? "refused" : "accepted");
     } else if (is_outsider(authority)) {
-        buffer_printf(line, "Node %" PRIu64 " %s: ask one of the members", authority->node_id,
+        buffer_printf(line, "Node %" PRIu64 " %s; query a current member instead",
+                      authority->node_id,
                       authority->removed_index != 0 ? "was removed from the cluster"
-                                                    : "waits to be added to its cluster");
+                                                    : "is waiting to be added to its cluster");
     } else if (answered <= voters / 2) {
         size_t needed = voters / 2 + 1;
-        buffer_printf(line, "No quorum: %zu of %zu %s %s, %zu %s needed", answered, voters,
-                      readable_words(voters, "voter", "voters"),
-                      readable_words(voters == 1 ? 1 : answered, "answers", "answer"), needed,
-                      readable_words(needed, "is", "are"));
+        buffer_printf(line, "No quorum: %zu of %zu %s reachable, %zu needed", answered, voters,
+                      readable_words(voters, "voter", "voters"), needed);
     } else if (authority->leader_id != 0 && nodes_status_of(nodes, authority->leader_id) == NULL) {
-        buffer_printf(line, "Node %" PRIu64 " leads, as the others say; it does not answer here",
+        buffer_printf(line,
+                      "Node %" PRIu64 " is reported as the leader, but is unreachable from here",
                       authority->leader_id);
     } else {
-        buffer_printf(line, "No node leads yet: nothing can be written until one is elected");
+        buffer_printf(line, "No leader: writes are unavailable until one is elected");
     }
 }

@@ -34,8 +34,8 @@ static const char *value_text(const hf_setting *setting, int64_t value, char out
 
 static void print_table(const hf_settings *settings)
 {
-    static const char *const headings[] = {"SETTING", ">VALUE", ">DEFAULT", "+>LEAST",
-                                           "+>MOST",  "~",      NULL};
+    static const char *const headings[] = {"SETTING", ">VALUE", ">DEFAULT", "+>MIN",
+                                           "+>MAX",   "~",      NULL};
     struct table table;
     table_begin(&table, stdout, headings);
     for (size_t i = 0; i < settings->count; i++) {
@@ -107,8 +107,8 @@ static bool refuse_name(const hf_settings *settings, const char *name, struct er
         nearest = spelling_nearer(&spelling, known) ? known : nearest;
     }
     return nearest != NULL
-               ? error_set(error, "there is no setting \"%.80s\"; did you mean %s?", name, nearest)
-               : error_set(error, "there is no setting \"%.80s\"", name);
+               ? error_set(error, "unknown setting \"%.80s\"; did you mean %s?", name, nearest)
+               : error_set(error, "unknown setting \"%.80s\"", name);
 }
 
 static bool parse_switch(const char *name, const char *text, int64_t *value, struct error *error)
@@ -116,7 +116,7 @@ static bool parse_switch(const char *name, const char *text, int64_t *value, str
     bool on = strcmp(text, "yes") == 0 || strcmp(text, "on") == 0 || strcmp(text, "1") == 0;
     bool off = strcmp(text, "no") == 0 || strcmp(text, "off") == 0 || strcmp(text, "0") == 0;
     *value = on;
-    return on || off || error_set(error, "%s is yes or no, not \"%s\"", name, text);
+    return on || off || error_set(error, "%s must be yes or no, not \"%s\"", name, text);
 }
 
 /* Elsewhere a number alone counts seconds. Here people mean minutes, or days, and all orders would
@@ -126,7 +126,7 @@ static bool parse_span(const hf_setting *setting, const char *text, int64_t *val
 {
     bool has_unit = text[strspn(text, "0123456789")] != '\0';
     if (!has_unit && strtoll(text, NULL, 10) != 0) {
-        return error_set(error, "%s: %.20s of what? %.20ss, %.20sm, %.20sh or %.20sd",
+        return error_set(error, "%s: %.20s needs a unit: %.20ss, %.20sm, %.20sh or %.20sd",
                          setting->name, text, text, text, text, text);
     }
     return parse_duration_ms(setting->name, text, setting->least, setting->most, value, error);
@@ -150,7 +150,7 @@ static bool parse_value(const hf_setting *setting, const char *text, int64_t *va
     }
     if (has_word && isalpha((unsigned char)*text)) {
         size_t len = strlen(error->text);
-        snprintf(error->text + len, sizeof error->text - len, "; the word that it knows is %s",
+        snprintf(error->text + len, sizeof error->text - len, "; it also accepts %s",
                  setting->zero);
     }
     return false;
@@ -162,9 +162,10 @@ static bool parse_change(const hf_settings *settings, char *word, hf_setting_val
 {
     char *equals = strchr(word, '=');
     if (equals == NULL) {
-        return error_set(
-            error, "\"%.80s\" is no NAME=VALUE, as default_ttl=15m; without any, all are shown",
-            word);
+        return error_set(error,
+                         "\"%.80s\" is not of the form NAME=VALUE, such as default_ttl=15m; to "
+                         "show all settings, omit the arguments",
+                         word);
     }
     *equals = '\0';
     for (char *c = word; *c != '\0'; c++) {
@@ -191,8 +192,8 @@ static bool keeps_history(struct verb *verb, const hf_settings *settings,
         if (is_shorter) {
             char age[READABLE_BYTES];
             return verb_fail(verb, EXIT_CODE_USAGE,
-                             "changes of stocks that are older than %s would be removed for good; "
-                             "if they may go: --remove-history",
+                             "this would permanently delete history older than %s; to confirm, use "
+                             "--remove-history",
                              value_text(setting, change->value, age));
         }
     }
@@ -221,7 +222,7 @@ static void tell_changes(struct verb *verb, const hf_settings *before,
             buffer_printf(&line, "%s -> ", value_text(old, old->value, was));
         }
         buffer_printf(&line, "%s%s", value_text(new, new->value, is),
-                      old->value == new->value ? ", as before" : "");
+                      old->value == new->value ? " (unchanged)" : "");
         verb_print_line(&line);
     }
     buffer_free(&line);
@@ -268,31 +269,33 @@ int verb_settings(int argc, char **argv)
         {.kind = OPTION_FLAG,
          .name = "remove-history",
          .target = &may_remove,
-         .help = "a shorter history_retention is meant. A program needs no such word"},
+         .help = "Confirm a shorter history_retention (needed only at a terminal)"},
         {.kind = OPTION_TEXT,
          .name = "actor",
          .target = &request.command.actor,
-         .value_name = "WHO",
+         .value_name = "NAME",
          .max = LIMIT_TEXT_BYTES,
-         .help = "who changes them; else HOLDFAST_ACTOR, else USER"},
+         .help = "Actor to record (default: $HOLDFAST_ACTOR, then $USER)"},
         {.kind = OPTION_TEXT,
          .name = "reason",
          .target = &request.command.reason,
-         .value_name = "WHY",
+         .value_name = "REASON",
          .max = LIMIT_TEXT_BYTES,
-         .help = "with read_only=yes: why, for those who are refused"},
+         .help = "With read_only=yes, the reason returned to refused clients"},
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "settings",
         .operands = "[NAME=VALUE]...",
-        .summary = "Shows the numbers that the ledger goes by, or changes those that are named.",
-        .details = "With --wide: the least and the most that each can be.\n\n"
-                   "Values as default_ttl=1h, order_retention=365d, largest_adjustment=10000, "
-                   "history_retention=forever; a span of time needs its unit. They hold for all "
-                   "nodes, from one place in the log "
-                   "on. What was granted stays: a hold keeps its end. History that is older than a "
-                   "new history_retention goes at once, and does not come back.",
+        .summary = "Show the ledger settings, or change the given ones.",
+        .details =
+            "--wide adds the minimum and maximum of each setting.\n\n"
+            "Values look like default_ttl=1h, order_retention=365d, largest_adjustment=10000 or "
+            "history_retention=forever. Durations need a unit. A change takes effect on all nodes "
+            "at the same log index. Existing holds keep their expiry. Shortening history_retention "
+            "permanently deletes older history at once.",
+        .examples = "holdfast settings\n"
+                    "holdfast settings default_ttl=15m\n",
         .options = options,
         .operands_max = -1,
     };

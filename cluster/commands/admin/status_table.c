@@ -38,7 +38,7 @@ static void tabulate_role(struct table *table, const struct row *row)
     bool is_member =
         row->member != NULL && (row->status == NULL || row->status->removed_index == 0);
     table_text(table, is_member                   ? hf_member_role_name(row->member->role)
-                      : row->answer->node_id != 0 ? "NO MEMBER"
+                      : row->answer->node_id != 0 ? "NON-MEMBER"
                                                   : "-");
 }
 
@@ -49,19 +49,19 @@ static void tabulate_state(struct table *table, const struct row *row)
     const hf_status *status = row->status;
     const hf_fetching *fetching = status != NULL ? status->fetching : NULL;
     if (status == NULL) {
-        table_text(table, "UNREACHED");
+        table_text(table, "UNREACHABLE");
     } else if (status->removed_index != 0) {
         table_text(table, "REMOVED");
     } else if (status->state == HF_SERVER_LEADER && status->transferring_to != 0) {
-        table_text(table, "HANDS OVER");
+        table_text(table, "STEPPING DOWN");
     } else if (fetching != NULL && fetching->installing) {
-        table_text(table, "INSTALLS A STATE");
+        table_text(table, "INSTALLING SNAPSHOT");
     } else if (fetching != NULL) {
         uint64_t percent =
             fetching->bytes_total != 0
                 ? (uint64_t)(100.0 * (double)fetching->bytes_done / (double)fetching->bytes_total)
                 : 0;
-        snprintf(text, sizeof text, "FETCHES A STATE, %" PRIu64 " %%", percent);
+        snprintf(text, sizeof text, "RECEIVING SNAPSHOT %" PRIu64 "%%", percent);
         table_text(table, text);
     } else {
         table_text(table, hf_server_state_name(status->state));

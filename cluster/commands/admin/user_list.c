@@ -9,7 +9,7 @@
 #include "output/table.h"
 #include "user_words.h"
 
-static const char *const headings[] = {"USER",     "MAY",         "?LIMITS",  "?TOKENS",
+static const char *const headings[] = {"USER",     "ROLES",       "?LIMITS",  "?TOKENS",
                                        "+CHANGED", "+CHANGED BY", "?~REMARK", NULL};
 
 /* "9f86d081 until 2027-03-01 10:00:00, 1b4f0e98" */
@@ -21,7 +21,7 @@ static void append_tokens(struct buffer *out, const hf_user *user)
         buffer_printf(out, "%s%s", i > 0 ? ", " : "", token->id);
         if (token->expires_at_ms != 0) {
             bool is_over = token->expires_at_ms <= clock_wall_ms();
-            buffer_printf(out, is_over ? " ended %s" : " until %s",
+            buffer_printf(out, is_over ? " expired %s" : " until %s",
                           readable_local_time(token->expires_at_ms, time));
         }
     }
@@ -132,7 +132,8 @@ int verb_user_list(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "user list",
         .operands = "",
-        .summary = "Shows who may do what, and the ids of tokens.",
+        .summary = "List users with their roles, limits and token ids.",
+        .examples = "holdfast user list\n",
         .options = options,
     };
     if (!verb_begin(&verb, &syntax, argc, argv)) {

@@ -29,23 +29,24 @@ int verb_user_set(int argc, char **argv)
          .target = &limits_given,
          .value_name = "LIMITS",
          .max = LIMITS_TEXT_BYTES,
-         .help = "how much one may ask of a node, as \"100/s at-once=20, Reserve 50/s burst=100\""},
+         .help = "Rate limits per node, such as \"100/s at-once=20, Reserve 50/s burst=100\""},
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "user set",
         .operands = "USER [ROLE[@W][:PREFIX]]...",
-        .summary = "Makes a user, or says anew what one may do; without a ROLE: nothing.",
-        .details =
-            "read: ask for everything but users. sell: reserve, deduct and release, "
-            "and read. stock: set and adjust stocks, warehouses, transfers and counts, and read. "
-            "admin: everything.\n\n"
-            "@W bounds a role to warehouse W, :PREFIX to SKUs that begin so: stock@2:TEA. Tokens "
-            "stay as they are, and --remark is kept with the user.\n\n"
-            "--limits: calls a second, how many of them may come at once after a pause (burst), "
-            "and "
-            "how many may be under way (at-once); in all, and of a method that is named. Without "
-            "it, what the nodes have for everybody holds.",
+        .summary = "Create a user, or replace a user's roles and limits. A user without a ROLE has "
+                   "no permissions.",
+        .details = "The role read can read everything except users. sell can also reserve, deduct "
+                   "and release. stock can read, and can manage stock levels, warehouses, "
+                   "transfers and counts. admin can do everything.\n\n"
+                   "@W restricts a role to warehouse W, and :PREFIX to SKUs with that prefix, as "
+                   "in stock@2:TEA. Existing tokens are kept. --remark is stored with the user.\n\n"
+                   "--limits sets the calls per second, the burst size (burst) and the maximum "
+                   "number of concurrent calls (at-once), overall or for a named method. Without "
+                   "it, the nodes' default limits apply.",
+        .examples = "holdfast user set shop sell --limits 500/s\n"
+                    "holdfast user set anna stock@2\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1 + LIMIT_GRANTS,
@@ -82,7 +83,8 @@ int verb_user_remove(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "user remove",
         .operands = "USER",
-        .summary = "Removes a user, and all tokens of the user.",
+        .summary = "Remove a user and revoke all of the user's tokens.",
+        .examples = "holdfast user remove anna\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,
@@ -106,8 +108,9 @@ int verb_user_token_remove(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "user token remove",
         .operands = "USER ID",
-        .summary = "Removes a token: whoever shows it is nobody any more.",
-        .details = "ID is what `holdfast user list` shows, and not the token.",
+        .summary = "Revoke a token.",
+        .details = "ID is the token id shown by `holdfast user list`, not the token itself.",
+        .examples = "holdfast user token remove shop 3fa85f64\n",
         .options = options,
         .operands_min = 2,
         .operands_max = 2,
@@ -119,7 +122,8 @@ int verb_user_token_remove(int argc, char **argv)
     request.token_hash = verb.arguments.operands[1];
     if (strlen(request.token_hash) < TOKEN_SHOWN_DIGITS ||
         strspn(request.token_hash, "0123456789abcdef") != strlen(request.token_hash)) {
-        verb_misused(&verb, "ID is 8 digits of 0-9 and a-f, as `holdfast user list` shows it");
+        verb_misused(&verb,
+                     "ID must be 8 lowercase hexadecimal digits, as shown by `holdfast user list`");
     } else {
         change_run_request(&verb, &request);
     }
@@ -149,7 +153,7 @@ static void show_token(const struct verb *verb, const char *token, const char *h
     buffer_free(&line);
     if (verb->output == OUTPUT_TABLE) {
         stdout_flush();
-        verb_note(verb, "this token is shown once; its id is %s", id);
+        verb_note(verb, "save this token now, because it cannot be shown again; its id is %s", id);
     }
 }
 
@@ -170,7 +174,8 @@ static void add_token(struct verb *verb, hf_request *request)
     } else {
         verb_fail_unanswered(verb, verdict, result->message, NULL);
         if (result->may_have_executed) { /* nobody has seen it: nothing is lost with it */
-            verb_note(verb, "if `holdfast user list` shows a token %.8s, remove it; then try again",
+            verb_note(verb,
+                      "if `holdfast user list` shows the token %.8s, revoke it; then try again",
                       hash);
         }
     }
@@ -189,21 +194,23 @@ int verb_user_token_add(int argc, char **argv)
          .value_name = "TIME",
          .min = 1000,
          .max = LIMIT_TOKEN_DAYS * INT64_C(86400000),
-         .help = "how long it lasts, as 90d; else until it is removed"},
+         .help = "Lifetime of the token, such as 90d (default: no expiry)"},
         {.kind = OPTION_TEXT,
          .name = "actor",
          .target = &request.command.actor,
-         .value_name = "WHO",
+         .value_name = "NAME",
          .max = LIMIT_TEXT_BYTES,
-         .help = "who does it; else HOLDFAST_ACTOR, else USER"},
+         .help = "Actor to record (default: $HOLDFAST_ACTOR, then $USER)"},
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "user token add",
         .operands = "USER",
-        .summary = "Makes a token for a user, and shows it once: whoever shows it is the user.",
-        .details = "The cluster keeps its SHA-256 alone. A user can have 4 tokens, so that a new "
-                   "one is in use before the old one goes.",
+        .summary = "Create an access token for a user. The token is shown only once.",
+        .details =
+            "Anyone who has the token can act as the user. The cluster stores only its SHA-256 "
+            "hash. A user can have up to 4 tokens, so you can rotate them without downtime.",
+        .examples = "holdfast user token add shop --ttl 90d\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,
@@ -213,7 +220,7 @@ int verb_user_token_add(int argc, char **argv)
     }
     request.user = verb.arguments.operands[0];
     if (verb.request_id != NULL) {
-        verb_misused(&verb, "--request-id is of no use here: each call makes another token");
+        verb_misused(&verb, "--request-id is not supported: every call creates a new token");
     } else if (verb_connect(&verb)) {
         add_token(&verb, &request);
     }

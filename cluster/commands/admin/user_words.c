@@ -26,8 +26,9 @@ static bool parse_role(const char *word, hf_grant_role *role, struct error *erro
         nearest = spelling_nearer(&spelling, roles[i]) ? roles[i] : nearest;
     }
     return nearest != NULL
-               ? error_set(error, "there is no role \"%.40s\"; did you mean %s?", word, nearest)
-               : error_set(error, "there is no role \"%.40s\": read, sell, stock, admin", word);
+               ? error_set(error, "unknown role \"%.40s\"; did you mean %s?", word, nearest)
+               : error_set(error, "unknown role \"%.40s\"; expected read, sell, stock or admin",
+                           word);
 }
 
 bool parse_grant(char *word, hf_grant *grant, struct error *error)
@@ -38,7 +39,8 @@ bool parse_grant(char *word, hf_grant *grant, struct error *error)
         *colon = '\0';
         grant->sku_prefix = colon + 1;
         if (colon[1] == '\0') {
-            return error_set(error, "\"%.40s:\" names no SKUs; for all of them: %.40s", word, word);
+            return error_set(error, "\"%.40s:\" has an empty SKU prefix; for all SKUs, use %.40s",
+                             word, word);
         }
     }
     char *at = strchr(word, '@');
@@ -56,7 +58,7 @@ bool parse_grant(char *word, hf_grant *grant, struct error *error)
 void append_grants(struct buffer *out, const hf_grant *grants, size_t count)
 {
     if (count == 0) {
-        buffer_printf(out, "nothing");
+        buffer_printf(out, "none");
     }
     for (size_t i = 0; i < count; i++) {
         size_t role = (size_t)grants[i].role;
@@ -91,7 +93,7 @@ static bool parse_limit_word(char *word, hf_call_limit *limit, struct error *err
     size_t len = strlen(word);
     if (len > 2 && strcmp(word + len - 2, "/s") == 0) {
         word[len - 2] = '\0';
-        return parse_calls("calls a second", word, &limit->per_second, error);
+        return parse_calls("calls per second", word, &limit->per_second, error);
     }
     if (strncmp(word, "burst=", 6) == 0) {
         return parse_calls("burst", word + 6, &limit->burst, error);
@@ -101,8 +103,8 @@ static bool parse_limit_word(char *word, hf_call_limit *limit, struct error *err
     }
     if (limit->method != NULL || strspn(word, "0123456789=") > 0) {
         return error_set(error,
-                         "\"%.40s\" is no limit: 50/s, burst=100, at-once=10, after a method "
-                         "or none",
+                         "invalid limit \"%.40s\"; expected an optional method followed by values "
+                         "such as 50/s, burst=100 or at-once=10",
                          word);
     }
     limit->method = word;
@@ -119,7 +121,7 @@ bool parse_limits(char *text, hf_call_limit limits[LIMIT_CALL_LIMITS], size_t *c
         char *word_end;
         hf_call_limit limit = {0};
         if (*count == LIMIT_CALL_LIMITS) {
-            return error_set(error, "there are more than %d limits", LIMIT_CALL_LIMITS);
+            return error_set(error, "too many limits; the maximum is %d", LIMIT_CALL_LIMITS);
         }
         for (char *word = strtok_r(row, " ", &word_end); word != NULL;
              word = strtok_r(NULL, " ", &word_end)) {
@@ -128,7 +130,8 @@ bool parse_limits(char *text, hf_call_limit limits[LIMIT_CALL_LIMITS], size_t *c
             }
         }
         if (limit.per_second == 0 && limit.at_once == 0) {
-            return error_set(error, "a limit says how many: 50/s, or at-once=10");
+            return error_set(error,
+                             "a limit needs a rate or a concurrency, such as 50/s or at-once=10");
         }
         limits[(*count)++] = limit;
     }

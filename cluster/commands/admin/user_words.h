@@ -16,7 +16,7 @@
 
 /* Cuts the word, into which the prefix is a view. */
 bool parse_grant(char *word, hf_grant *grant, struct error *error);
-/* "sell, stock@2:TEA"; "nothing" */
+/* "sell, stock@2:TEA"; "none" */
 void append_grants(struct buffer *out, const hf_grant *grants, size_t count);
 
 /* "100/s burst=200 at-once=20, Reserve 50/s": how much one may ask of a node, in all and by method.

@@ -81,9 +81,9 @@ static bool take_moment(const struct run *run, const struct table_file *file, in
     *moment_ms = run->file->counted_at_ms;
     if (cell.len == 0) {
         return *moment_ms != 0 ||
-               table_file_refuse(file, COLUMN_SKU, error,
-                                 "was counted, and it is not said when: give --counted-at TIME, or "
-                                 "a column counted_at");
+               table_file_refuse(
+                   file, COLUMN_SKU, error,
+                   "has no count time; use --counted-at TIME or add a counted_at column");
     }
     return cell_time(cell, moment_ms, &why) ||
            table_file_refuse(file, COLUMN_COUNTED_AT, error, "%s", why.text);
@@ -102,16 +102,17 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
         return false;
     }
     if (cell_is_total(table_file_text(file, COLUMN_SKU)) && !run->file->form.exact_ids) {
-        return table_file_refuse(file, COLUMN_SKU, error,
-                                 "seems to be the sum of other rows: remove this one, or give "
-                                 "--exact-ids if it is a SKU");
+        return table_file_refuse(
+            file, COLUMN_SKU, error,
+            "looks like a total row; remove it, or use --exact-ids if it is a SKU");
     }
     row.sku = id_table_add(&run->skus, sku);
     if (row.sku < run->row_count) {
         struct row *first = &run->rows[row.sku];
         if (row.counted > LIMIT_QUANTITY - first->counted) {
             return table_file_refuse(file, COLUMN_COUNTED, error,
-                                     "is too much together with line %" PRIu64, first->line);
+                                     "exceeds the maximum quantity when added to line %" PRIu64,
+                                     first->line);
         }
         first->counted += row.counted;
         first->counted_at_ms =
@@ -151,8 +152,8 @@ static bool check_warehouses(const struct run *run)
         const struct row *row = &run->rows[i];
         if (row->warehouse != 0 && row->warehouse != run->warehouse) {
             return verb_fail(run->file->verb, EXIT_CODE_USAGE,
-                             "%s: line %" PRIu64 " is of warehouse %" PRId64
-                             ", and the count of warehouse %" PRIu32 "; nothing was submitted",
+                             "%s: line %" PRIu64 " is for warehouse %" PRId64
+                             ", but the count is for warehouse %" PRIu32 "; nothing was submitted",
                              run->import.name, row->line, row->warehouse, run->warehouse);
         }
     }
@@ -171,7 +172,7 @@ static bool check_count(struct run *run)
     if (verdict < 0) {
         verb_fail_unanswered(verb, verdict, list->message, NULL);
     } else if (verdict != HF_OK) {
-        verb_fail(verb, EXIT_CODE_REFUSED, "no count is called %s: holdfast count open",
+        verb_fail(verb, EXIT_CODE_REFUSED, "count %s not found; create it with holdfast count open",
                   run->file->count_id);
     } else {
         run->warehouse = list->items[0].warehouse;
@@ -287,10 +288,9 @@ static bool drop_moved(struct run *run)
                                            run->lines + part->first, part->count, moved);
         for (size_t k = part->count; answered && k > 0; k--) {
             if (moved[k - 1]) {
-                drop_line(
-                    run, part, part->first + k - 1,
-                    " was sold or moved within the minute of its counted_at, before the count "
-                    "or after it: count it again, or write the second, as 14:05:30");
+                drop_line(run, part, part->first + k - 1,
+                          " was sold or moved in the same minute as its counted_at; recount it, or "
+                          "include seconds, such as 14:05:30");
             }
         }
         if (part->count > 0) {
@@ -351,8 +351,8 @@ static void tell(struct run *run)
         stdout_flush();
         complaints_print(verb, &run->refused);
         verb_fail(verb, EXIT_CODE_REFUSED,
-                  "%s refused; when that is mended, submit the same file again: what is done stays "
-                  "as it is",
+                  "%s refused; fix the errors and submit the same file again (accepted lines are "
+                  "not applied twice)",
                   readable_number((int64_t)run->refused.count, count));
     }
 }

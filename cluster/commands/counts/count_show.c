@@ -52,7 +52,7 @@ static void show_counts(struct verb *verb, const char *only, struct reading *rea
         if (PAGES_TAKE(&pages, verdict, page)) {
             PAGES_PRINT(&pages, &table, page, tabulate_count, render_count);
         } else if (verdict > 0) {
-            verb_fail(verb, EXIT_CODE_REFUSED, "%s: no count of this id is there, or not any more",
+            verb_fail(verb, EXIT_CODE_REFUSED, "%s: the count does not exist or was purged",
                       hf_verdict_name(verdict));
         }
     }
@@ -70,7 +70,8 @@ int verb_count_list(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "count list",
         .operands = "",
-        .summary = "Shows the stocktakings of the last 90 days, open or not.",
+        .summary = "List the counts (stocktakes) of the last 90 days, open and closed.",
+        .examples = "holdfast count list\n",
         .options = options,
     };
     if (!verb_begin(&verb, &syntax, argc, argv)) {
@@ -107,7 +108,9 @@ static void tabulate_counted(struct table *table, const hf_counted_line *line)
     table_text(table,
                line->counted_at_ms != 0 ? readable_local_time(line->counted_at_ms, time) : "");
     table_text(table, line->actor);
-    table_text(table, line->posted ? "posted" : line->stale ? "changed since: count it again" : "");
+    table_text(table, line->posted  ? "posted"
+                      : line->stale ? "changed since counted; recount"
+                                    : "");
 }
 
 /* What a report comes to. Sums that outgrow a number stay at its end. */
@@ -173,7 +176,7 @@ static void tell_sums(const struct sums *sums)
         puts("no differences");
         return;
     }
-    printf("SKUs that differ: %s; units too many: %s, missing: %s\n",
+    printf("SKUs with differences: %s; surplus units: %s, missing units: %s\n",
            readable_number((int64_t)sums->different, different),
            readable_number(sums->surplus, surplus), readable_number(sums->shortage, shortage));
 }
@@ -189,23 +192,23 @@ int verb_count_show(int argc, char **argv)
         {.kind = OPTION_FLAG,
          .name = "different",
          .target = &different,
-         .help = "only SKUs of which something else was counted than expected"},
+         .help = "Show only SKUs whose counted quantity differs from the expected one"},
         {.kind = OPTION_FLAG,
          .name = "to-count",
          .target = &to_count,
-         .help = "those that nobody has counted yet"},
+         .help = "Show only SKUs that have not been counted"},
         READING_OPTION_TABLE(reading),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "count show",
         .operands = "COUNT",
-        .summary = "Shows what was expected and what was counted, by SKU. Exit 1 if there is no "
-                   "such count.",
-        .details =
-            "EXPECTED is what the stock had when it was counted, and DIFFERENCE what count "
-            "post adds to ON HAND NOW. With --wide: when each was counted. As JSON the first "
-            "line is the count.",
+        .summary = "Show the expected and counted quantity of each SKU in a count. Exits with "
+                   "status 1 if the count is not found.",
+        .details = "EXPECTED is the quantity on hand at the time of counting. DIFFERENCE is what "
+                   "count post adds to ON HAND NOW. --wide adds the time of counting. In JSON "
+                   "output, the first line describes the count.",
+        .examples = "holdfast count show aisle-7 --different\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,
@@ -214,7 +217,7 @@ int verb_count_show(int argc, char **argv)
         return verb.exit_code;
     }
     if (different && to_count) {
-        verb_misused(&verb, "--different and --to-count do not go together");
+        verb_misused(&verb, "--different and --to-count cannot be used together");
     } else if (take_count_id(&verb, &id) && verb_connect(&verb)) {
         struct sums sums = {0};
         reading_begin(&reading);

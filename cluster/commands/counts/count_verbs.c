@@ -16,8 +16,7 @@ bool take_count_id(struct verb *verb, const char **id)
 {
     struct error error;
     *id = verb->arguments.operands[0];
-    return check_id("the count's id", bytes_of_string(*id), &error) ||
-           verb_misused(verb, error.text);
+    return check_id("the count id", bytes_of_string(*id), &error) || verb_misused(verb, error.text);
 }
 
 /* The operands after the count as SKUs. One array to free. */
@@ -60,25 +59,26 @@ int verb_count_open(int argc, char **argv)
     hf_request request = HF_REQUEST(HF_OPEN_COUNT);
     int64_t warehouse = 0;
     const struct command_option options[] = {
-        WAREHOUSE_OPTION(warehouse, "which one is counted; else 1"),
+        WAREHOUSE_OPTION(warehouse, "Warehouse to count (default: 1)"),
         {.kind = OPTION_FLAG,
          .name = "strict",
          .target = &request.strict,
-         .help = "post nothing that has changed since it was counted"},
+         .help = "Do not post stock levels that changed after they were counted"},
         CHANGE_OPTION_TABLE(request.command),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "count open",
         .operands = "COUNT [SKU...]",
-        .summary = "Begins a stocktaking, of these SKUs or of a whole warehouse.",
-        .details =
-            "COUNT is a name of yours. People submit what they have counted, in any number of "
-            "parts (count submit); count show tells the differences, and what is still to be "
-            "counted; count post corrects the stocks. Until then nothing changes.\n\n"
-            "Goods go on to be sold, held and moved meanwhile: each shelf is held against what the "
-            "stock had when it was counted.\n\n"
-            "A count is kept for 90 days from when it was opened, whether it was posted or not.",
+        .summary = "Start a count (stocktake) of the given SKUs or of a whole warehouse.",
+        .details = "COUNT is an id that you choose. Record quantities with count submit, in any "
+                   "number of parts. Review differences and uncounted SKUs with count show. Stock "
+                   "levels change only when you run count post.\n\n"
+                   "Sales, holds and transfers continue during a count. Each counted quantity is "
+                   "compared with the quantity on hand at the time of counting.\n\n"
+                   "A count is kept for 90 days after it is opened, whether or not it is posted.",
+        .examples = "holdfast count open year-end --warehouse 2\n"
+                    "holdfast count open aisle-7 apple pear\n",
         .options = options,
         .operands_min = 1,
         .operands_max = -1,
@@ -107,7 +107,8 @@ int verb_count_cancel(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "count cancel",
         .operands = "COUNT",
-        .summary = "Ends a stocktaking; what was posted of it stays.",
+        .summary = "Cancel a count. Corrections that were already posted remain.",
+        .examples = "holdfast count cancel aisle-7\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,
@@ -135,8 +136,8 @@ static bool refuse_moved(struct verb *verb, const hf_line *lines, size_t count, 
     bool none = names.len == 0;
     if (!none) {
         verb_fail(verb, EXIT_CODE_REFUSED,
-                  "sold or moved within the minute of --counted-at, before the count or after it: "
-                  "%.*s; nothing was submitted: count them again, or tell the second, as 14:05:30",
+                  "sold or moved in the same minute as --counted-at: %.*s; nothing was submitted. "
+                  "Recount these SKUs, or include seconds, such as 14:05:30",
                   (int)names.len, (const char *)names.data);
     }
     buffer_free(&names);
@@ -154,8 +155,7 @@ static bool is_known_time(struct verb *verb, const hf_request *request)
     if (verb_is_collecting()) {
         return !counted_time_is_minute(request->counted_at_ms) ||
                verb_fail(verb, EXIT_CODE_USAGE,
-                         "--counted-at needs the second here, as 14:05:30: whether goods moved "
-                         "within the minute is not looked at in a batch");
+                         "in a batch, --counted-at must include seconds, such as 14:05:30");
     }
     hf_count_list *list;
     if (!verb_connect(verb)) {
@@ -208,18 +208,18 @@ int verb_count_submit(int argc, char **argv)
          .target = &file.path,
          .value_name = "FILE",
          .max = 4096,
-         .help = "take the lines from a table or JSON lines; - is standard input"},
+         .help = "Read the quantities from a CSV or JSON lines file; - means standard input"},
         {.kind = OPTION_TEXT,
          .name = "counted-at",
          .target = &moment,
          .value_name = "TIME",
          .max = 64,
-         .help = "when the shelves were looked at, as 14:05, 14:05:30 or \"2026-11-20 14:05\"; "
-                 "else now"},
+         .help =
+             "Time of counting, such as 14:05, 14:05:30 or \"2026-11-20 14:05\" (default: now)"},
         {.kind = OPTION_FLAG,
          .name = "add",
          .target = &request.add,
-         .help = "more of what was submitted before, from other shelves"},
+         .help = "Add to the quantities already submitted, such as for another shelf"},
         FORM_OPTION_TABLE(file.form),
         CHANGE_OPTION_TABLE(request.command),
         {.kind = OPTION_END},
@@ -227,19 +227,20 @@ int verb_count_submit(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "count submit",
         .operands = "COUNT [SKU=N]...",
-        .summary = "Tells what was counted. A SKU that is submitted again takes the place of the "
-                   "first.",
+        .summary =
+            "Record counted quantities. Submitting a SKU again replaces its earlier quantity.",
         .details =
-            "Count all that lies there, what orders hold too; leave out what is sold and only "
-            "waits to be fetched. An empty shelf is SKU=0.\n\n"
-            "--counted-at matters where goods were sold or moved between the counting and now: a "
-            "number is held against what the stock had then. A minute is exact enough for stocks "
-            "that stood still in it; others are refused, for nobody can tell whether they were "
-            "counted before the sale or after it. Count these again, or tell the second.\n\n"
-            "A file has columns sku and counted, and may have counted_at and warehouse (Files, in "
-            "holdfast(1)). Each line must say when it was counted, by its column or by "
-            "--counted-at. Lines of one SKU are summed up, as of two shelves. The same file again "
-            "changes nothing.",
+            "Count every unit that is present, including reserved units. Exclude units that are "
+            "sold and awaiting pickup. For an empty shelf, submit SKU=0.\n\n"
+            "Use --counted-at if stock may have been sold or moved since you counted: the quantity "
+            "is compared with the stock level at that time. A time without seconds is refused for "
+            "a SKU that changed during that minute, because the change could have come before or "
+            "after the count. Recount it, or include seconds.\n\n"
+            "A file needs the columns sku and counted, and can have counted_at and warehouse (see "
+            "Files in holdfast(1)). Every row needs a time, from counted_at or --counted-at. Rows "
+            "with the same SKU are summed. Submitting the same file again changes nothing.",
+        .examples = "holdfast count submit aisle-7 apple=96 pear=0 --counted-at 14:05:30\n"
+                    "holdfast count submit year-end --file counted.csv\n",
         .options = options,
         .operands_min = 1,
         .operands_max = -1,
@@ -253,8 +254,8 @@ int verb_count_submit(int argc, char **argv)
     }
     bool has_lines = verb.arguments.operand_count > 1;
     if (has_lines == (file.path != NULL)) {
-        verb_misused(&verb, has_lines ? "SKU=N and --file do not go together"
-                                      : "what was counted? SKU=N, or --file FILE");
+        verb_misused(&verb, has_lines ? "SKU=N and --file cannot be used together"
+                                      : "missing quantities: specify SKU=N or --file FILE");
     } else if (has_lines) {
         bool is_now = moment == NULL || strcmp(moment, "now") == 0;
         request.counted_at_ms = is_now ? 0 : request.counted_at_ms; /* the ledger's */
@@ -298,18 +299,17 @@ static bool may_end(struct verb *verb, const hf_request *request, bool incomplet
         return true;
     }
     if (verb_is_collecting()) {
-        return incomplete ||
-               verb_fail(verb, EXIT_CODE_USAGE,
-                         "whether all was counted is not looked at in a batch: name the SKUs, or "
-                         "give --incomplete");
+        return incomplete || verb_fail(verb, EXIT_CODE_USAGE,
+                                       "a batch cannot check that all SKUs were counted; list the "
+                                       "SKUs, or use --incomplete");
     }
     if (!verb_connect(verb) || !find_missing(verb, request->count_id, missing)) {
         return false;
     }
     return missing->count == 0 || incomplete ||
            verb_fail(verb, EXIT_CODE_REFUSED,
-                     "SKUs that nobody has counted: %s; nothing was posted. To see them: holdfast "
-                     "count show %s --to-count; to end the count without them: --incomplete",
+                     "uncounted SKUs: %s; nothing was posted. To list them, run: holdfast count "
+                     "show %s --to-count; to close the count without them, use --incomplete",
                      count_missing_text(missing, number), request->count_id);
 }
 
@@ -338,22 +338,24 @@ int verb_count_post(int argc, char **argv)
         {.kind = OPTION_FLAG,
          .name = "incomplete",
          .target = &incomplete,
-         .help = "even if some were not counted: their stocks stay as they are"},
+         .help =
+             "Close the count even if some SKUs were not counted, leaving their stock unchanged"},
         CHANGE_OPTION_TABLE(request.command),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "count post",
         .operands = "COUNT [SKU...]",
-        .summary = "Corrects the stocks by what was counted, of these SKUs or of all, and then "
-                   "ends the count.",
+        .summary = "Apply the counted differences to the stock levels. Without SKUs, posts all of "
+                   "them and closes the count.",
         .details =
-            "See count show first. Where SKUs were not counted, --incomplete is needed to end the "
-            "count; what is named is posted in any case, and the count goes on. Each difference is "
-            "added to what the stock has now.\n\n"
-            "Less may be left than orders hold. These stocks are named, with what is held and "
-            "what is there: nothing more of them is sold, and the first orders that are paid get "
-            "what there is. To see whose they are: order list --sku SKU.",
+            "Review the differences with count show first. Each is added to the current quantity "
+            "on hand. Closing a count that has uncounted SKUs requires --incomplete. If you list "
+            "SKUs, only those are posted and the count stays open.\n\n"
+            "Posting can leave a SKU overcommitted, with fewer units on hand than reserved. Such "
+            "SKUs are listed. They accept no new orders, and the remaining units go to the orders "
+            "that are deducted first. To find the affected orders, run order list --sku SKU.",
+        .examples = "holdfast count post aisle-7\n",
         .options = options,
         .operands_min = 1,
         .operands_max = -1,
@@ -368,7 +370,8 @@ int verb_count_post(int argc, char **argv)
         post(&verb, &request);
         if (missing.count > 0 && verb.exit_code == EXIT_CODE_DONE && verb.output == OUTPUT_TABLE) {
             char number[READABLE_BYTES];
-            printf("not counted, and as they were: %s\n", count_missing_text(&missing, number));
+            printf("SKUs not counted and left unchanged: %s\n",
+                   count_missing_text(&missing, number));
         }
     }
     free(lines);

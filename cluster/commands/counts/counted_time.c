@@ -21,7 +21,9 @@ bool take_counted_time(struct verb *verb, const char *text, int64_t *time_ms)
                         text[strspn(text, "0123456789")] == '\0';
     return names_minute
                ? take_moment(verb, "--counted-at", text, MOMENT_PAST, time_ms)
-               : verb_misused(verb, "--counted-at is a time as 14:05, \"2026-11-20 14:05\" or now");
+               : verb_misused(
+                     verb,
+                     "--counted-at must be a time such as 14:05, \"2026-11-20 14:05\" or now");
 }
 
 bool counted_time_is_minute(int64_t time_ms)

@@ -146,7 +146,7 @@ int export_run(struct command_syntax *syntax, const struct command_option *own, 
         {.kind = OPTION_FLAG,
          .name = "json",
          .target = &export.as_json,
-         .help = "JSON lines in place of CSV; -o json is the same"},
+         .help = "Write JSON lines instead of CSV (same as -o json)"},
         READING_OPTION_TABLE(export.reading),
         own != NULL ? own[0] : none,
         own != NULL ? own[1] : none,
@@ -160,8 +160,8 @@ int export_run(struct command_syntax *syntax, const struct command_option *own, 
     }
     export.as_json = export.as_json || export.verb.output == OUTPUT_JSON;
     if (needs_file != NULL && *needs_file && !names_file(&export.verb)) {
-        verb_misused(&export.verb, "a FILE is needed: whether what goes elsewhere is safe, nobody "
-                                   "here can tell");
+        verb_misused(&export.verb,
+                     "--done requires a FILE, so that the export is known to be on disk");
     } else if (verb_connect(&export.verb) && open_output(&export)) {
         reading_begin(&export.reading);
         sheet_begin(&export.sheet, export.file.file != NULL ? export.file.file : stdout,
@@ -186,11 +186,13 @@ int verb_export_stock(int argc, char **argv)
 {
     struct command_syntax syntax = {
         .verb = "export stock",
-        .summary = "Writes all stocks, by SKU, then warehouse: to FILE, or to the output.",
+        .summary =
+            "Export all stock levels, sorted by SKU and warehouse, to FILE or standard output.",
         .details =
-            "The CSV opens in spreadsheets, and import reads it again (Files, in holdfast(1)). The "
-            "column log_index tells as of which index a row was read: rows of one page of 1,000 "
-            "have the same. FILE is replaced when all of it is there.",
+            "The CSV can be opened in a spreadsheet and read by import (see Files in holdfast(1)). "
+            "The log_index column is the index at which a row was read; it is the same within each "
+            "page of 1,000 rows. FILE is replaced only when the export is complete.",
+        .examples = "holdfast export stock stock.csv\n",
     };
     return export_run(&syntax, NULL, NULL, NULL, stock_columns, write_all, argc, argv);
 }

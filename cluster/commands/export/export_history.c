@@ -208,7 +208,8 @@ static void tell_done(struct export *export)
     if (verdict < 0) {
         verb_fail_unanswered(&export->verb, verdict, result->message, result);
     } else if (verdict != HF_OK) {
-        verb_fail(&export->verb, EXIT_CODE_REFUSED, "the file is written, but: %s: %s",
+        verb_fail(&export->verb, EXIT_CODE_REFUSED,
+                  "the file was written, but the export was not recorded in the ledger: %s: %s",
                   hf_verdict_name(verdict), result->message);
     }
     hf_free(result);
@@ -234,7 +235,7 @@ static bool read_place(struct export *export)
     }
     if (is_same_file(export, wanted->after)) {
         return verb_fail(&export->verb, EXIT_CODE_USAGE,
-                         "what comes after %s can't take its place: name another FILE",
+                         "the output would overwrite the --after file %s; choose another FILE",
                          wanted->after);
     }
     return history_place_read(wanted->after, &wanted->place, &error) ||
@@ -253,17 +254,14 @@ static void write_all(struct export *export)
     progress_clear();
     if (wanted->after != NULL && wanted->gone_until_ms != 0) {
         char time[READABLE_BYTES];
-        verb_note(&export->verb,
-                  "changes after %s and up to %s may be missing: they are no longer "
-                  "kept",
+        verb_note(&export->verb, "changes after %s and up to %s may be missing: they were purged",
                   wanted->after, readable_time(wanted->gone_until_ms, time));
     }
     /* The next one could not go on from a file without changes. */
     export->is_unneeded = wanted->after != NULL && export->rows == 0;
     if (export->is_unneeded && export->file.file != NULL &&
         export->verb.exit_code == EXIT_CODE_DONE) {
-        verb_note(&export->verb, "nothing has changed since %s: no file was written",
-                  wanted->after);
+        verb_note(&export->verb, "no changes since %s; no file was written", wanted->after);
     }
 }
 
@@ -274,25 +272,26 @@ int verb_export_history(int argc, char **argv)
         {.kind = OPTION_FLAG,
          .name = "done",
          .target = &wanted.done,
-         .help = "tell the ledger, once FILE is safe: history that waits for its export can end"},
+         .help = "Record the export in the ledger once FILE is on disk, so that history awaiting "
+                 "export can be purged"},
         {.kind = OPTION_TEXT,
          .name = "after",
          .target = &wanted.after,
          .value_name = "LAST",
          .max = 4096,
-         .help = "go on from this file of an earlier export; else all that is kept is written"},
+         .help = "Continue from this earlier export file (default: export all retained history)"},
     };
     struct command_syntax syntax = {
         .verb = "export history",
-        .summary = "Writes the changes of all stocks, oldest first for each: to FILE, or to the "
-                   "output.",
-        .details =
-            "Stocks come by SKU, then warehouse. log_index and sub tell the order of all "
-            "changes. FILE is replaced when all of it is there.\n\n"
-            "Each file has all changes that are kept, up to when it was begun. With --after "
-            "it has those that the last one lacks, each once: export history tuesday.csv "
-            "--after monday.csv. If there are none, no FILE is written, and the next one goes "
-            "on from the same.",
+        .summary = "Export the history of all stock levels to FILE or standard output.",
+        .details = "Rows are sorted by SKU and warehouse, then oldest first. The log_index and sub "
+                   "columns give the global order of changes. FILE is replaced only when the "
+                   "export is complete.\n\n"
+                   "An export contains all retained changes up to the time it started. With "
+                   "--after, it contains exactly the changes made since that earlier export. If "
+                   "there are none, no FILE is written; use the same --after file next time.",
+        .examples = "holdfast export history monday.csv\n"
+                    "holdfast export history tuesday.csv --after monday.csv\n",
     };
     return export_run(&syntax, own, &wanted, &wanted.done, history_columns, write_all, argc, argv);
 }

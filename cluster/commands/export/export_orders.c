@@ -77,16 +77,17 @@ int verb_export_orders(int argc, char **argv)
         {.kind = OPTION_FLAG,
          .name = "all",
          .target = &closed_too,
-         .help = "orders that are closed, and lines of which nothing is held, too"},
+         .help = "Include closed orders and lines that hold no units"},
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "export orders",
-        .summary = "Writes the lines that orders hold, by order, SKU and warehouse: to FILE, or to "
-                   "the output.",
-        .details =
-            "quantity is what is still held of a line, reserved what was ordered. import reads the "
-            "file again, as open holds. FILE is replaced when all of it is there.",
+        .summary = "Export the lines that orders hold, sorted by order, SKU and warehouse, to FILE "
+                   "or standard output.",
+        .details = "The quantity column is the units still held, and reserved is the units "
+                   "originally reserved. import reads the file as open holds. FILE is replaced "
+                   "only when the export is complete.",
+        .examples = "holdfast export orders holds.csv\n",
     };
     return export_run(&syntax, own, &closed_too, NULL, columns, write_all, argc, argv);
 }

@@ -50,9 +50,11 @@ int verb_export_warehouses(int argc, char **argv)
 {
     struct command_syntax syntax = {
         .verb = "export warehouses",
-        .summary = "Writes the warehouses that somebody has put, by number: to FILE, or to the "
-                   "output.",
-        .details = "import reads the file again. FILE is replaced when all of it is there.",
+        .summary =
+            "Export the registered warehouses, sorted by number, to FILE or standard output.",
+        .details =
+            "The file can be read by import. FILE is replaced only when the export is complete.",
+        .examples = "holdfast export warehouses warehouses.csv\n",
     };
     return export_run(&syntax, NULL, NULL, NULL, columns, write_all, argc, argv);
 }

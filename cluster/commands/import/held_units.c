@@ -81,7 +81,7 @@ void held_units_check(const struct held_units *held, struct complaints *complain
             append_name(&name, bytes_of_string(key.sku));
             error_set(&text,
                       "%s: line %" PRIu64 ": an order holds %.*s in warehouse %" PRIu32
-                      ", which the stock list does not have: add it there, with what is left of it",
+                      ", which is missing from the stock list; add it with its remaining quantity",
                       held->name, stock->line, (int)name.len, (const char *)name.data,
                       key.warehouse);
             complaints_add(complaints, stock->line, text.text);

@@ -63,17 +63,17 @@ static bool check_span(const struct reader *reader, const struct table_file *fil
     char now[READABLE_BYTES];
     if (since_ms > now_ms + AHEAD_MS) {
         return table_file_refuse(file, HOLD_SINCE, error,
-                                 "lies ahead of now, %s: is its zone right?",
+                                 "is in the future (it is now %s); check the time zone",
                                  readable_time(now_ms, now));
     }
     if (until_ms != 0 && until_ms < since_ms) {
-        return table_file_refuse(file, HOLD_UNTIL, error, "lies before since");
+        return table_file_refuse(file, HOLD_UNTIL, error, "is earlier than the start of the hold");
     }
     return left_ms <= LIMIT_TTL_DAYS * INT64_C(86400000) ||
-           table_file_refuse(file, end, error,
-                             "lies more than %d days ahead, which is the longest that an order can "
-                             "be held: write an earlier end",
-                             LIMIT_TTL_DAYS);
+           table_file_refuse(
+               file, end, error,
+               "is more than %d days ahead, the maximum hold duration; use an earlier expiry",
+               LIMIT_TTL_DAYS);
 }
 
 static bool take_span(const struct reader *reader, const struct table_file *file, struct span *span,
@@ -174,13 +174,14 @@ static bool take_lines(struct reader *reader, const struct head *head,
     const struct table_form form = {.exact_ids = reader->import->form->exact_ids};
     struct buffer lines = {0};
     if (!json_lines_of_list(table_file_text(file, HOLD_LIST), &lines)) {
-        return table_file_refuse(file, HOLD_LIST, error,
-                                 "is no list of objects such as [{\"goods_id\": 7, \"num\": 2}]");
+        return table_file_refuse(
+            file, HOLD_LIST, error,
+            "is not an array of objects such as [{\"goods_id\": 7, \"num\": 2}]");
     }
     struct bytes text = buffer_bytes(&lines);
     struct table_file *list = text.len == 0
                                   ? NULL
-                                  : table_file_open_source(bytes_source, &text, "its goods",
+                                  : table_file_open_source(bytes_source, &text, "the list of goods",
                                                            hold_line_columns, &form, error);
     bool good = list != NULL || lines.len == 0;
     while (good && list != NULL) {
@@ -257,13 +258,13 @@ static void check_orders(const struct hold_list *list, const struct import *impo
         const char *id = id_table_text(&list->ids, i);
         if (order->line_count > LIMIT_LINES) {
             import_complain(import, complaints, order->line,
-                            "order %.100s has more than %d lines: split it", id, LIMIT_LINES);
+                            "order %.100s has more than %d lines; split it", id, LIMIT_LINES);
         }
         for (size_t k = 0; k < order->line_count; k++) {
             const hf_line *line = &list->lines[order->first_line + k];
             if (line->quantity > LIMIT_QUANTITY) {
                 import_complain(import, complaints, order->line,
-                                "order %.100s: the quantities of %.100s add up beyond 2^53-1", id,
+                                "order %.100s: the total quantity of %.100s exceeds 2^53-1", id,
                                 line->sku);
             }
         }
@@ -276,7 +277,7 @@ static void tell(const struct import *import, const struct table_file *file)
                      table_file_column_name(file, HOLD_UNTIL) != NULL;
     char now[READABLE_BYTES];
     struct error words;
-    error_set(&words, "times without a zone are read as %s (--zone names another)",
+    error_set(&words, "times without a zone are read as %s (change this with --zone)",
               strrchr(readable_time(import->now_ms, now), ' ') + 1);
     import_tell_columns(import, file, "open holds", has_times ? words.text : NULL);
 }

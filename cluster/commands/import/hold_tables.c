@@ -108,11 +108,11 @@ bool hold_table_is_open(const struct table_file *file, bool *is_open, struct err
     *is_open = !is_deleted && (status == NULL || status->is_open);
     if (table_file_text(file, HOLD_CHANGE).len > 0) {
         return table_file_refuse(file, HOLD_CHANGE, error,
-                                 "stands in a history of changes, which does not tell what is held "
-                                 "now: export the table of open holds");
+                                 "indicates a change log, which does not show current holds; "
+                                 "export the table of open holds instead");
     }
     return status != NULL || word.len == 0 || is_deleted ||
-           table_file_refuse(file, HOLD_STATUS, error,
-                             "may mean a hold that is open or one that is not: export the open "
-                             "ones alone, without this column");
+           table_file_refuse(
+               file, HOLD_STATUS, error,
+               "is not a known hold status; export only the open holds, without this column");
 }

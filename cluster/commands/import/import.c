@@ -29,7 +29,7 @@ bool import_read_rows(struct table_file *file, row_taker take, void *user,
     while ((outcome = table_file_next(file, &error)) != TABLE_FILE_END) {
         bool good = outcome == TABLE_FILE_ROW && take(user, file, &error);
         if (outcome != TABLE_FILE_FAILED && ++count > LIMIT_CSV_ROWS) {
-            error_set(&error, "more than %u rows", LIMIT_CSV_ROWS);
+            error_set(&error, "the file has more than %u rows", LIMIT_CSV_ROWS);
             outcome = TABLE_FILE_FAILED;
             good = false;
         }
@@ -64,7 +64,7 @@ void import_refuse_file(const struct import *import, const struct complaints *co
         return;
     }
     complaints_print(import->verb, complaints);
-    verb_fail(import->verb, EXIT_CODE_USAGE, "%s lines can't be taken; nothing was changed",
+    verb_fail(import->verb, EXIT_CODE_USAGE, "%s invalid lines; nothing was changed",
               readable_number((int64_t)complaints->count, count));
 }
 
@@ -80,8 +80,8 @@ void import_tell_refused(const struct import *import, const struct complaints *c
     complaints_print(verb, complaints);
     verb_fail(verb, before != EXIT_CODE_DONE ? before : EXIT_CODE_REFUSED,
               import->dry_run ? "%s would be refused"
-                              : "%s refused; when that is mended, import the same file again: what "
-                                "is done stays as it is",
+                              : "%s refused; fix the errors and import the same file again "
+                                "(imported lines are not applied twice)",
               readable_number((int64_t)complaints->count, count));
 }
 
@@ -154,7 +154,8 @@ static void run(struct import *import, const char *path, const struct table_form
     }
     const struct import_kind *kind = kind_of(table_file_columns(file));
     if (import->held != NULL && !kind->takes_held) {
-        verb_fail(import->verb, EXIT_CODE_USAGE, "--held: %s is no stock list", import->name);
+        verb_fail(import->verb, EXIT_CODE_USAGE,
+                  "--held applies only to a stock list, and %s is not one", import->name);
     } else {
         kind->run(import, file);
     }
@@ -173,73 +174,72 @@ int verb_import(int argc, char **argv)
         {.kind = OPTION_FLAG,
          .name = "dry-run",
          .target = &import.dry_run,
-         .help = "tell what would be done, and change nothing"},
+         .help = "Show what would be done without changing anything"},
         {.kind = OPTION_FLAG,
          .name = "overwrite",
          .target = &import.overwrite,
-         .help = "change stocks, or warehouses, that are there already, too"},
+         .help = "Overwrite existing stock levels or warehouses"},
         {.kind = OPTION_TIME,
          .name = "ttl",
          .target = &import.ttl_ms,
          .value_name = "TIME",
          .min = 1,
          .max = LIMIT_TTL_DAYS * INT64_C(86400000),
-         .help = "how long holds last whose end the file does not tell"},
+         .help = "Duration of holds that have no expiry in the file"},
         {.kind = OPTION_TEXT,
          .name = "held",
          .target = &import.held,
          .value_name = "FILE",
          .max = PATH_MAX,
-         .help = "add what open holds have, where a stock list tells only what is left"},
+         .help = "File of open holds whose units are added, if the stock list has only available "
+                 "quantities"},
         {.kind = OPTION_TEXT,
          .name = "columns",
          .target = &form.columns,
          .value_name = "NAME,...",
          .max = 4096,
-         .help = "the names of the columns, of a file that begins with its first row"},
+         .help = "Column names for a file without a header"},
         {.kind = OPTION_TEXT,
          .name = "zone",
          .target = &zone,
          .value_name = "ZONE",
          .max = 64,
-         .help = "of times that name none: UTC, +08:00, Asia/Shanghai; else this machine's"},
+         .help = "Time zone for times without one, such as UTC, +08:00 or Asia/Shanghai (default: "
+                 "local)"},
         FORM_OPTION_TABLE(form),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "import",
         .operands = "FILE",
-        .summary = "Takes over a stock list, the open holds of another system, or warehouses, from "
-                   "a file.",
+        .summary = "Import stock levels, open holds or warehouses from a file.",
         .details =
-            "The file is a table or JSON lines (Files, in holdfast(1)). Its columns tell what it "
-            "is.\n\n"
-            "A stock list has sku and on_hand, and may have warehouse, low_stock_threshold, "
-            "safety_stock and backorder_limit (stock policy explains these three). Each line makes "
-            "a stock. "
-            "One that is there already stays as it is, and is named if it has other numbers; "
-            "with --overwrite it is set. Where the file has a column version, as exports do, "
-            "--overwrite leaves a stock that has changed since, so that nothing is lost that was "
-            "sold meanwhile.\n\n"
-            "Open holds have order, sku and quantity, and may have warehouse, since, and until or "
-            "ttl. Lines of one order may stand apart; it ends when the last of them does. Holds "
-            "that have ended are left out, and named. Without until and ttl, --ttl counts from "
+            "The file is CSV or JSON lines (see Files in holdfast(1)). Its columns determine what "
+            "is imported.\n\n"
+            "A stock list needs sku and on_hand, and can have warehouse, low_stock_threshold, "
+            "safety_stock and backorder_limit (see stock policy). Each row creates a stock level. "
+            "An existing stock level is reported if it differs, and is changed only with "
+            "--overwrite. If the file has a version column, as exports do, --overwrite skips stock "
+            "levels that have changed since, so no sales are lost.\n\n"
+            "Open holds need order, sku and quantity, and can have warehouse, since, and until or "
+            "ttl. The rows of an order need not be adjacent, and the order expires with its latest "
+            "row. Expired holds are skipped and reported. Without until or ttl, --ttl counts from "
             "since, or from now.\n\n"
-            "Tables of a shop's database are known by their usual names, as product_id and "
-            "available_stock; how they are read is told first (docs/guides/migrating.md). Where a "
-            "stock "
-            "list tells only what is left for sale, --held names the list of open holds, whose "
-            "units are added. Holds that are confirmed, cancelled or deleted there are left "
-            "out.\n\n"
-            "Warehouses have warehouse, a number, and enabled, and may have name, address, contact "
-            "and kind. One that is there already and otherwise stays as it is, and is named.\n\n"
-            "The whole file is checked before anything is changed. An import that was broken off "
-            "goes on when it is given again, and one that is given again when it was done changes "
-            "nothing, also if orders have changed the stocks since. With --overwrite that holds "
-            "for a day, after which the file is a new list; another --request-id makes it one at "
-            "once.\n\n"
-            "What the ledger refuses is named at the end, with what to do, and the exit status is "
-            "1. Then mend it, and import the same file again.",
+            "Common column names from shop databases, such as product_id and available_stock, are "
+            "recognized, and the mapping is printed first (see docs/guides/migrating.md). If a "
+            "stock list has only available quantities, use --held to add the units of open holds. "
+            "Confirmed, cancelled and deleted holds are skipped.\n\n"
+            "Warehouses need warehouse (a number) and enabled, and can have name, address, contact "
+            "and kind. An existing warehouse is reported if it differs, and is changed only with "
+            "--overwrite.\n\n"
+            "The whole file is validated before anything changes. To resume an interrupted import, "
+            "run it again. Repeating a completed import changes nothing, even if orders have "
+            "changed the stock since. With --overwrite, this is true for 24 hours; after that, or "
+            "with a different --request-id, the file counts as a new import.\n\n"
+            "Refused rows are listed at the end and the exit status is 1. Fix them and import the "
+            "same file again.",
+        .examples = "holdfast import stock.csv --dry-run\n"
+                    "holdfast import holds.csv --ttl 30m\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,

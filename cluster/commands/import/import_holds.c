@@ -49,11 +49,11 @@ void refuse_hold_line(struct holds_import *run, size_t item, const hf_line *line
     buffer_append(&name, "", 1);
     if (has_stock) {
         refuse_hold(run, item,
-                    "%" PRId64 " of %s are needed, and %" PRId64
-                    " available: add to the stock, or release other orders",
+                    "%" PRId64 " of %s requested, but %" PRId64
+                    " available; add stock or release other orders",
                     line->quantity, (const char *)name.data, available);
     } else {
-        refuse_hold(run, item, "%s has no stock, or is retired: import the stock list first",
+        refuse_hold(run, item, "%s has no stock level or is retired; import the stock list first",
                     (const char *)name.data);
     }
     buffer_free(&name);
@@ -114,13 +114,13 @@ static void refuse(struct holds_import *run, size_t item, const hf_result *resul
         }
         break;
     case HF_ORDER_CONFLICT:
-        refuse_hold(run, item, "is here already, with other lines, and stays as it is");
+        refuse_hold(run, item, "already exists with different lines and was not changed");
         return;
     case HF_ORDER_DEDUCTED:
     case HF_ORDER_RELEASED:
     case HF_ORDER_EXPIRED:
     case HF_ORDER_RETURNED:
-        refuse_hold(run, item, "is here already, and is %s",
+        refuse_hold(run, item, "already exists and is %s",
                     hf_order_state_name(result->order_state));
         return;
     default:
@@ -186,8 +186,8 @@ static bool check_ends(struct holds_import *run, uint64_t *log_index)
         if (held_order_end_ms(order, now_ms) - now_ms > longest_ms) {
             amount_print((uint64_t)longest_ms, amount_ms, longest, sizeof longest);
             import_complain(run->import, &bad, order->line,
-                            "its order would be held for longer than %s, which is the longest here "
-                            "(holdfast settings: %s): write an earlier end",
+                            "the hold would last longer than the maximum of %s (the setting %s); "
+                            "use an earlier expiry",
                             longest, order->may_be_old ? "longest_hold" : "longest_ttl");
         }
     }
@@ -231,9 +231,9 @@ static void sort_out(struct holds_import *run)
         struct buffer id = {0};
         run->ended++;
         append_name(&id, bytes_of_string(id_table_text(&run->list.ids, i)));
-        import_complain(import, &ended, order->line, "order %.*s is left out: its hold ended %s%s",
+        import_complain(import, &ended, order->line, "order %.*s skipped: its hold expired at %s%s",
                         (int)id.len, (const char *)id.data, readable_time(end_ms, time),
-                        order->is_assumed ? "; for longer holds: --ttl" : "");
+                        order->is_assumed ? "; for longer holds, use --ttl" : "");
         buffer_free(&id);
     }
     complaints_print(import->verb, &ended);

@@ -193,7 +193,7 @@ bool sending_run(const struct sending *sending)
     char count[READABLE_BYTES];
     return !run.failed ||
            verb_fail(sending->verb, run.failure_code,
-                     "stopped after %s of %s %s: %s; the same command again goes on from there",
+                     "stopped after %s of %s %s: %s; run the same command again to resume",
                      readable_number((int64_t)run.settled, settled),
                      readable_number((int64_t)sending->count, count), sending->what,
                      run.failure.text);

@@ -63,15 +63,15 @@ static void note(struct stocks_import *run, struct complaints *notes, size_t row
 static void refuse_existing(struct stocks_import *run, size_t row, const hf_stock *stock)
 {
     note(run, &run->refused, row,
-         "has %" PRId64 " on hand already, and stays so; to set it to %" PRId64 ": --overwrite",
+         "already has %" PRId64 " on hand; to set it to %" PRId64 ", use --overwrite",
          stock->on_hand, run->list.rows[row].on_hand);
 }
 
 static void refuse_held(struct stocks_import *run, size_t row, const hf_stock *stock)
 {
     note(run, &run->refused, row,
-         "has %" PRId64 " %s held for orders, more than %" PRId64
-         ": release or deduct orders, or write a higher number",
+         "has %" PRId64 " %s reserved, more than %" PRId64
+         "; release or deduct orders, or use a higher quantity",
          stock->reserved, readable_words((uint64_t)stock->reserved, "unit", "units"),
          run->list.rows[row].on_hand);
 }
@@ -79,11 +79,11 @@ static void refuse_held(struct stocks_import *run, size_t row, const hf_stock *s
 static void refuse_newer(struct stocks_import *run, size_t row, const hf_stock *stock)
 {
     if (stock == NULL) {
-        note(run, &run->refused, row, "has no stock here: to make one, leave its version empty");
+        note(run, &run->refused, row, "has no stock level; to create it, leave its version empty");
     } else {
         note(run, &run->refused, row,
-             "has changed since the file was written, to %" PRId64
-             " on hand, and stays so; to set it to %" PRId64 ", leave its version empty",
+             "has changed since the export and now has %" PRId64 " on hand; to set it to %" PRId64
+             ", leave its version empty",
              stock->on_hand, run->list.rows[row].on_hand);
     }
 }
@@ -98,7 +98,7 @@ static void note_policy(struct stocks_import *run, struct complaints *notes, siz
     import_policy_append(&is, wanted, present);
     import_policy_append(&to_be, wanted, wanted);
     note(run, notes, row,
-         refuses ? "has %.*s already, and stays so; for %.*s: --overwrite"
+         refuses ? "already has %.*s; to set %.*s, use --overwrite"
                  : "has %.*s, and would have %.*s",
          (int)is.len, (const char *)is.data, (int)to_be.len, (const char *)to_be.data);
     buffer_free(&is);
@@ -107,7 +107,7 @@ static void note_policy(struct stocks_import *run, struct complaints *notes, siz
 
 static void refuse_retired(struct stocks_import *run, size_t row)
 {
-    note(run, &run->refused, row, "is retired, and stays so; to sell it again: --overwrite");
+    note(run, &run->refused, row, "is retired; to reactivate it, use --overwrite");
 }
 
 /* ---- sending ---- */
@@ -240,7 +240,7 @@ static bool settle(void *user, struct turn turn, const hf_result *result)
         return settle_stock(run, turn, outcome_of(result));
     }
     if (result->verdict == HF_AWAITS_APPROVAL) { /* the same import again would not ask once more */
-        note(run, &run->refused, turn.item, "is not set yet: %s", result->message);
+        note(run, &run->refused, turn.item, "is pending approval: %s", result->message);
         return true;
     }
     if (result->verdict == HF_ALREADY_EXISTS && run->import->overwrite && turn.try == 1) {
@@ -274,7 +274,7 @@ static void foresee_change(struct stocks_import *run, size_t item, const hf_stoc
     struct import_policy present = import_policy_of(stock, details);
     run->changed++;
     if (details->retired) {
-        note(run, &run->changes, item, "is retired, and would be sold again");
+        note(run, &run->changes, item, "is retired, and would be reactivated");
     }
     if (stock->on_hand != row->on_hand) {
         note(run, &run->changes, item, "has %" PRId64 " on hand, and would be set to %" PRId64,
@@ -363,9 +363,9 @@ static bool check_policies(struct stocks_import *run)
     return run->knows_policies || first_set == NULL ||
            verb_fail(run->import->verb, EXIT_CODE_REFUSED,
                      "%s: line %" PRIu64
-                     ": low_stock_threshold, safety_stock and backorder_limit need ledger version "
-                     "%d, and this cluster's is %u: raise it (holdfast cluster upgrade), or remove "
-                     "these columns; nothing was changed",
+                     ": low_stock_threshold, safety_stock and backorder_limit require ledger "
+                     "version %d, but the cluster is at version %u; run holdfast cluster upgrade "
+                     "or remove these columns; nothing was changed",
                      run->import->name, first_set->line, IMPORT_POLICY_VERSION, version);
 }
 
@@ -381,7 +381,7 @@ static bool send(struct stocks_import *run)
     const struct sending sending = {
         .verb = run->import->verb,
         .count = count,
-        .what = readable_words(count, "stock", "stocks"),
+        .what = readable_words(count, "stock level", "stock levels"),
         .user = run,
         .make = make,
         .settle = settle,

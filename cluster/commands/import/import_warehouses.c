@@ -72,7 +72,7 @@ static bool take_enabled(const struct table_file *file, bool *enabled, struct er
         i++;
     }
     *enabled = i < count / 2;
-    return i < count || table_file_refuse(file, COLUMN_ENABLED, error, "is neither yes nor no");
+    return i < count || table_file_refuse(file, COLUMN_ENABLED, error, "must be yes or no");
 }
 
 static bool take_text(const struct table_file *file, size_t column, char **text,
@@ -96,9 +96,9 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
     int64_t number;
     char name[24];
     if (table_file_text(file, COLUMN_SKU).len != 0) {
-        return table_file_refuse(file, COLUMN_SKU, error,
-                                 "stands in a list of warehouses; a stock list has a column "
-                                 "on_hand");
+        return table_file_refuse(
+            file, COLUMN_SKU, error,
+            "is not allowed in a list of warehouses; a stock list needs an on_hand column");
     }
     if (!table_file_number(file, COLUMN_WAREHOUSE, 1, UINT32_MAX, &number, error) ||
         !take_enabled(file, &row.enabled, error)) {
@@ -108,8 +108,8 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
     uint32_t known = run->numbers.count;
     uint32_t at = id_table_add(&run->numbers, bytes_of_string(name));
     if (at != known) {
-        return table_file_refuse(file, COLUMN_WAREHOUSE, error,
-                                 "stands on line %" PRIu64 " already", run->rows[at].line);
+        return table_file_refuse(file, COLUMN_WAREHOUSE, error, "is a duplicate of line %" PRIu64,
+                                 run->rows[at].line);
     }
     row.warehouse = (uint32_t)number;
     run->rows = memory_realloc(run->rows, (known + 1) * sizeof *run->rows);
@@ -172,8 +172,8 @@ static bool settle(struct warehouses_import *run, const struct warehouse_row *ro
     }
     if (there != NULL && !import->overwrite) {
         import_complain(import, &run->refused, row->line,
-                        "warehouse %" PRIu32 " is there already, otherwise, and stays so; to "
-                        "change it: --overwrite",
+                        "warehouse %" PRIu32
+                        " already exists with different values; to change it, use --overwrite",
                         row->warehouse);
         return true;
     }
@@ -182,7 +182,7 @@ static bool settle(struct warehouses_import *run, const struct warehouse_row *ro
     }
     if (there != NULL) {
         import_complain(import, &run->changes, row->line,
-                        "warehouse %" PRIu32 " is there already, and would be changed",
+                        "warehouse %" PRIu32 " already exists and would be changed",
                         row->warehouse);
     }
     ++*count;

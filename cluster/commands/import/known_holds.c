@@ -82,10 +82,10 @@ static bool settle(struct holds_import *run, size_t item, const struct known *kn
         }
         return !run->import->dry_run;
     case KNOWN_OTHER:
-        refuse_hold(run, item, "is here already, with other lines, and stays as it is");
+        refuse_hold(run, item, "already exists with different lines and was not changed");
         return false;
     case KNOWN_CLOSED:
-        refuse_hold(run, item, "is here already, and is %s", hf_order_state_name(known->state));
+        refuse_hold(run, item, "already exists and is %s", hf_order_state_name(known->state));
         return false;
     }
     return true;

@@ -101,7 +101,7 @@ static bool read_command(struct batch *batch, char *line)
     const struct verb_entry *entry = verbs_find(count, words, &verb_words);
     if (entry == NULL) {
         return refuse_line(batch,
-                           "no verb of holdfast; a line begins as in: stock adjust apple +5");
+                           "unknown command; expected a line such as: stock adjust apple +5");
     }
     snprintf(where, sizeof where, "holdfast batch: %s:%" PRIu32, batch->file, batch->line);
     enum exit_code code = verb_collect(entry->run, count - verb_words, words + verb_words, where,
@@ -133,14 +133,14 @@ static bool read_commands(struct batch *batch)
         batch->bad_lines += !read_command(batch, line);
         if (batch->bad_lines == BAD_LINES) {
             return verb_fail(batch->verb, EXIT_CODE_USAGE,
-                             "the lines that follow were not looked at; nothing was changed");
+                             "too many errors, skipping the remaining lines; nothing was changed");
         }
     }
     if (batch->bad_lines > 0) {
         return verb_fail(batch->verb, EXIT_CODE_USAGE, "nothing was changed");
     }
     if (batch->count == 0) {
-        verb_fail(batch->verb, EXIT_CODE_USAGE, "%s: no line has a change", batch->file);
+        verb_fail(batch->verb, EXIT_CODE_USAGE, "%s contains no commands", batch->file);
         return false;
     }
     return true;
@@ -161,11 +161,12 @@ static bool read_text(struct batch *batch, const char *path)
         return verb_fail(batch->verb, EXIT_CODE_USAGE, "%s: %s", batch->file, error.text);
     }
     if (len > 0) {
-        return verb_fail(batch->verb, EXIT_CODE_USAGE,
-                         "%s is larger than the changes of one call may be", batch->file);
+        return verb_fail(batch->verb, EXIT_CODE_USAGE, "%s exceeds the maximum size of a batch",
+                         batch->file);
     }
     if (memchr(batch->text.data, 0, batch->text.len) != NULL) {
-        return verb_fail(batch->verb, EXIT_CODE_USAGE, "%s is no text: it has NULs", batch->file);
+        return verb_fail(batch->verb, EXIT_CODE_USAGE,
+                         "%s is not a text file: it contains NUL bytes", batch->file);
     }
     buffer_append(&batch->text, "", 1);
     return true;
@@ -264,17 +265,16 @@ int verb_batch(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "batch",
         .operands = "FILE",
-        .summary =
-            "Makes the changes that the lines of a file name, all of them or none. Exit 1 if "
-            "one is refused, which is told.",
-        .details = "Each line is a verb that changes one thing, as it stands after holdfast: stock "
-                   "adjust \"TEA SET\" +2 --reason BUNDLE. Quotes are those of a shell, and "
-                   "nothing is expanded. A program may write a line as a list in JSON instead: "
-                   "[\"stock\", \"adjust\", \"TEA SET\", \"+2\", \"--reason\", "
-                   "\"BUNDLE\"]. Empty lines, and those that begin with #, are passed over; with "
-                   "- as FILE they come from standard input.\n\n"
-                   "The lines are judged in their order, each as the ones before have left things. "
-                   "The same file under the same --request-id is done once.",
+        .summary = "Apply the commands in a file atomically: all succeed or none does. Exits with "
+                   "status 1 and reports the command if one is refused.",
+        .details = "Each line is a command that makes one change, without the word holdfast: stock "
+                   "adjust \"TEA SET\" +2 --reason BUNDLE. Quoting follows shell rules, but "
+                   "nothing is expanded. A line can also be a JSON array: [\"stock\", \"adjust\", "
+                   "\"TEA SET\", \"+2\", \"--reason\", \"BUNDLE\"]. Empty lines and lines that "
+                   "start with # are ignored. If FILE is -, standard input is read.\n\n"
+                   "Commands are evaluated in order, and each sees the effects of the previous "
+                   "ones. The same file with the same --request-id is applied only once.",
+        .examples = "holdfast batch changes.txt --request-id bundle-42\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,

@@ -127,8 +127,8 @@ int verb_order_history(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "order history",
         .operands = "ORDER",
-        .summary = "Shows everything that happened to an order, over all of its SKUs, oldest "
-                   "first.",
+        .summary = "Show all changes of an order, across its SKUs, oldest first.",
+        .examples = "holdfast order history order-1\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,

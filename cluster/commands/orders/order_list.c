@@ -72,40 +72,42 @@ int verb_order_list(int argc, char **argv)
          .target = &state,
          .value_name = "S",
          .choices = states,
-         .help = "active, deducted, released, expired, returned or any"},
+         .help = "Filter by state: active, deducted, released, expired, returned or any"},
         {.kind = OPTION_TEXT,
          .name = "sku",
          .target = &filter.sku,
          .value_name = "SKU",
          .max = LIMIT_ID_BYTES,
-         .help = "only orders that name it"},
-        WAREHOUSE_OPTION(warehouse, "with --sku: in this warehouse; else in any"),
+         .help = "Show only orders that contain this SKU"},
+        WAREHOUSE_OPTION(warehouse, "With --sku, match only this warehouse (default: any)"),
         {.kind = OPTION_TIME,
          .name = "expires-within",
          .target = &within_ms,
          .value_name = "TIME",
          .min = 1,
          .max = INT64_C(24) * 3600 * 1000 * LIMIT_TTL_DAYS,
-         .help = "only open orders whose hold ends so soon"},
+         .help = "Show only active orders that expire within this time"},
         READING_OPTION_TABLE(reading),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "order list",
         .operands = "",
-        .summary = "Shows the open orders, those whose hold ends next first; or others, by their "
-                   "ids.",
-        .details = "All but the open orders are looked through one by one: with millions of them "
-                   "that takes its time.",
+        .summary =
+            "List active orders, earliest expiry first. Orders in other states are listed by id.",
+        .details = "Listing any state other than active scans all orders, which is slow if there "
+                   "are millions.",
+        .examples = "holdfast order list --expires-within 5m\n"
+                    "holdfast order list --sku apple --state any\n",
         .options = options,
     };
     if (!verb_begin(&verb, &syntax, argc, argv)) {
         return verb.exit_code;
     }
     if (warehouse != 0 && filter.sku == NULL) {
-        verb_misused(&verb, "--warehouse is given without --sku");
+        verb_misused(&verb, "--warehouse requires --sku");
     } else if (within_ms != 0 && state != HF_STATE_ACTIVE) {
-        verb_misused(&verb, "--expires-within is for open orders: leave --state out");
+        verb_misused(&verb, "--expires-within applies only to active orders; omit --state");
     } else if (verb_connect(&verb)) {
         filter.state = (hf_order_state)state;
         filter.warehouse = (uint32_t)warehouse;

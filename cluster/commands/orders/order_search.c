@@ -57,7 +57,7 @@ bool order_search_run(const struct order_search *search)
                                    .failure = HF_OK};
     }
     progress_show(0, search->count,
-                  readable_words(search->count, "order looked for", "orders looked for"));
+                  readable_words(search->count, "order checked", "orders checked"));
     nodes_ask_each(look_through, shares, SHARES, sizeof shares[0]);
     progress_clear();
     for (size_t i = 0; i < SHARES; i++) {

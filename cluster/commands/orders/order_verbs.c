@@ -21,9 +21,9 @@
 #define TTL_MINUTES      WORDS_OF(DEFAULT_TTL_MINUTES) "m"
 
 static const char ttl_help[] =
-    "how long to hold, as 15m (a number alone counts seconds), at most " TTL_DAYS
-    ", with --allow-backorder " HOLD_DAYS "; else " TTL_MINUTES
-    "; holdfast settings shows if these are other numbers here";
+    "Hold duration, such as 15m; a plain number means seconds. Unless changed with holdfast "
+    "settings, the maximum is " TTL_DAYS " (with --allow-backorder, " HOLD_DAYS
+    ") and the default is " TTL_MINUTES;
 
 static bool take_order_id(struct verb *verb, const char **order_id)
 {
@@ -68,17 +68,19 @@ struct places {
      .target = &(request).replaces,                                                                \
      .value_name = "ORDER",                                                                        \
      .max = LIMIT_ID_BYTES,                                                                        \
-     .help = "another order, a cart, that ends with this: what it holds counts as free"},          \
+     .help = "Replace this order, such as a cart; the units it holds count as available"},         \
         {.kind = OPTION_TEXT,                                                                      \
          .name = "sources",                                                                        \
          .target = &(places).sources,                                                              \
          .value_name = "W,W",                                                                      \
          .max = LIMIT_ID_BYTES,                                                                    \
-         .help = "lines that name no warehouse come from the first of these that has them all"},   \
+         .help = "Fill lines without a warehouse from the first of these warehouses that has "     \
+                 "them all"},                                                                      \
         {.kind = OPTION_FLAG,                                                                      \
          .name = "split",                                                                          \
          .target = &(request).split,                                                               \
-         .help = "with --sources: where none has all, each line from the first that has it"}
+         .help = "With --sources, if no warehouse has all lines, fill each line from the first "   \
+                 "that has it"}
 
 /* An order that nobody has reserved is released for good: its Reserve, if it was only late, is then
  * refused. Programs count on that. A person has mostly mistyped the id: so it is looked for first.
@@ -92,8 +94,8 @@ static bool is_known(struct verb *verb, const char *order_id, const char *otherw
     verb_wait(verb);
     hf_verdict verdict = verb_waited(verb, hf_get_order(verb->client, order_id, NULL, &order));
     if (verdict == HF_ORDER_NOT_FOUND) {
-        verb_fail(verb, EXIT_CODE_REFUSED, "no order %s is known, and nothing was done; %s",
-                  order_id, otherwise);
+        verb_fail(verb, EXIT_CODE_REFUSED, "order %s not found; nothing was changed; %s", order_id,
+                  otherwise);
     } else if (verdict < 0) {
         verb_fail_unanswered(verb, verdict, order->message, NULL);
     }
@@ -111,22 +113,22 @@ static int run_order_places(struct verb *verb, hf_request *request, struct place
             return verb_end(verb);
         }
         if (warehouse != 0) {
-            verb_misused(verb, "--warehouse and --sources both say where the lines come from");
+            verb_misused(verb, "--warehouse and --sources cannot be used together");
             return verb_end(verb);
         }
         request->sources = places->list.warehouses;
         request->source_count = places->list.count;
     }
     if (request->set_lines && request->command.add_lines) {
-        verb_misused(verb, "--add-lines adds to an order, --set-lines edits it: one of the two");
+        verb_misused(verb, "--add-lines and --set-lines cannot be used together");
         return verb_end(verb);
     }
     if (request->split && places->sources == NULL) {
-        verb_misused(verb, "--split needs --sources: the warehouses to take the lines from");
+        verb_misused(verb, "--split requires --sources");
         return verb_end(verb);
     }
     if (request->replaces != NULL && verb_is_watched(verb) &&
-        !is_known(verb, request->replaces, "to go on without it, leave out --replaces")) {
+        !is_known(verb, request->replaces, "to continue without it, omit --replaces")) {
         return verb_end(verb);
     }
     return run_order_request(verb, request, warehouse);
@@ -149,31 +151,33 @@ int verb_order_reserve(int argc, char **argv)
         {.kind = OPTION_FLAG,
          .name = "add-lines",
          .target = &request.command.add_lines,
-         .help = "the order may have other lines: add these"},
+         .help = "Add these lines to the order if it already exists"},
         {.kind = OPTION_FLAG,
          .name = "set-lines",
          .target = &request.set_lines,
-         .help = "edit the order: it is to hold exactly these lines; what was sold of it stays"},
+         .help = "Replace the lines that the order holds with these; sold units are not affected"},
         {.kind = OPTION_FLAG,
          .name = "allow-backorder",
          .target = &request.allow_backorder,
          .help =
-             "what is not there may be promised, as far as stock policy --backorder-limit goes"},
+             "Backorder missing units, up to the limit set with stock policy --backorder-limit"},
         PLACES_OPTION_TABLE(request, places),
-        WAREHOUSE_OPTION(warehouse, "of the lines that name none; else 1"),
+        WAREHOUSE_OPTION(warehouse, "Warehouse for lines that do not name one (default: 1)"),
         CHANGE_OPTION_TABLE(request.command),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "order reserve",
         .operands = "ORDER SKU=QTY[@WAREHOUSE]...",
-        .summary = "Holds all lines of the order, or none of them.",
+        .summary = "Reserve stock for an order. Either all lines are held or none is.",
         .details =
-            "The hold ends after --ttl; time in which the cluster has no leader does not "
-            "count. The same order again, with the same lines, is held once, and from then on "
-            "for at least the --ttl that is given.\n\n"
-            "With --allow-backorder the answer names the units that the order waits for. They are "
-            "its own as soon as they come, the oldest order's first, and can be sold then.",
+            "The hold expires after --ttl. Time during which the cluster has no leader does not "
+            "count. Reserving the same order again with the same lines holds no more units, but "
+            "keeps the hold for at least the given --ttl from now.\n\n"
+            "With --allow-backorder, the output lists the backordered units. Arriving stock fills "
+            "backorders automatically, oldest order first, and the units can then be deducted.",
+        .examples = "holdfast order reserve order-1 apple=3 pear=1 --ttl 15m\n"
+                    "holdfast order reserve order-2 apple=3 --sources 2,1\n",
         .options = options,
         .operands_min = 2,
         .operands_max = -1,
@@ -192,15 +196,17 @@ int verb_order_sell(int argc, char **argv)
     int64_t warehouse = 0;
     const struct command_option options[] = {
         PLACES_OPTION_TABLE(request, places),
-        WAREHOUSE_OPTION(warehouse, "of the lines that name none; else 1"),
+        WAREHOUSE_OPTION(warehouse, "Warehouse for lines that do not name one (default: 1)"),
         CHANGE_OPTION_TABLE(request.command),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "order sell",
         .operands = "ORDER SKU=QTY[@WAREHOUSE]...",
-        .summary = "Sells all lines of a new order at once, or none of them.",
-        .details = "Nothing is held before. An order that is held already is sold by order deduct.",
+        .summary =
+            "Sell a new order in one step, without a hold. Either all lines are sold or none is.",
+        .details = "To sell an order that is already reserved, use order deduct.",
+        .examples = "holdfast order sell receipt-1 apple=2\n",
         .options = options,
         .operands_min = 2,
         .operands_max = -1,
@@ -222,20 +228,19 @@ int verb_order_extend(int argc, char **argv)
          .value_name = "TIME",
          .min = 1,
          .max = LONGEST_TTL_MS,
-         .help = "how long from now on, as 15m (a number alone counts seconds), at most " TTL_DAYS
-                 ", or " HOLD_DAYS " while it waits for units; needed"},
+         .help = "New hold duration from now, such as 15m; a plain number means seconds. The "
+                 "maximum is " TTL_DAYS ", or " HOLD_DAYS " with open backorders (required)"},
         CHANGE_OPTION_TABLE(command),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "order extend",
         .operands = "ORDER",
-        .summary = "Holds the order for longer, as while a payment takes its time.",
-        .details =
-            "One that is held for longer anyway keeps its end. An order is held for " WORDS_OF(
-                DEFAULT_LONGEST_HOLD_DAYS) " days at most from when it was made. Both numbers are "
-                                           "settings, and holdfast settings shows if they are "
-                                           "others here.",
+        .summary = "Extend the hold of an order, for example while a payment is pending.",
+        .details = "A hold is never shortened. An order can be held for at most " WORDS_OF(
+            DEFAULT_LONGEST_HOLD_DAYS) " days after its creation. This limit and the maximum --ttl "
+                                       "can be changed with holdfast settings.",
+        .examples = "holdfast order extend order-1 --ttl 1h\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,
@@ -244,7 +249,7 @@ int verb_order_extend(int argc, char **argv)
         return verb.exit_code;
     }
     if (command.ttl_ms == 0) {
-        verb_misused(&verb, "--ttl is missing: for how long is the order to be held?");
+        verb_misused(&verb, "--ttl is required");
         return verb_end(&verb);
     }
     return run_order_command(&verb, &command, 0);
@@ -259,20 +264,23 @@ int verb_order_deduct(int argc, char **argv)
         {.kind = OPTION_FLAG,
          .name = "final",
          .target = &command.final,
-         .help = "with lines: release the rest"},
+         .help = "Release the rest of the order after deducting the given lines"},
         {.kind = OPTION_FLAG,
          .name = "reacquire",
          .target = &command.reacquire,
-         .help = "a late payment, after the hold has expired or was released: sell what its end "
-                 "gave back, if it is still there"},
-        WAREHOUSE_OPTION(warehouse, "of the lines that name none; else 1"),
+         .help = "If the hold has expired or was released, sell the freed units if they are still "
+                 "available (for late payments)"},
+        WAREHOUSE_OPTION(warehouse, "Warehouse for lines that do not name one (default: 1)"),
         CHANGE_OPTION_TABLE(command),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "order deduct",
         .operands = "ORDER [SKU=QTY[@WAREHOUSE]]...",
-        .summary = "Turns the order's hold into a sale: these lines, or everything that is held.",
+        .summary = "Turn an order's hold into a sale. Deducts the given lines, or everything that "
+                   "the order holds.",
+        .examples = "holdfast order deduct order-1\n"
+                    "holdfast order deduct order-2 apple=2 --final\n",
         .options = options,
         .operands_min = 1,
         .operands_max = -1,
@@ -290,7 +298,7 @@ static int run_end_of_order(struct verb *verb, const hf_command *command, int64_
     bool is_whole = verb->arguments.operand_count == 1;
     if (is_whole && !unseen && verb_is_watched(verb) &&
         !is_known(verb, verb->arguments.operands[0],
-                  "to have a Reserve refused that comes later: --unseen")) {
+                  "to release it anyway and refuse a later reservation, use --unseen")) {
         return verb_end(verb);
     }
     return run_order_command(verb, command, warehouse);
@@ -300,8 +308,8 @@ static int run_end_of_order(struct verb *verb, const hf_command *command, int64_
     {.kind = OPTION_FLAG,                                                                          \
      .name = "unseen",                                                                             \
      .target = &(variable),                                                                        \
-     .help = "an order that nobody has reserved yet, too: its Reserve is then refused. A "         \
-             "program needs no such word"}
+     .help = "Accept an unknown order id and refuse a later reservation for it (needed only at a " \
+             "terminal)"}
 
 int verb_order_cancel(int argc, char **argv)
 {
@@ -316,8 +324,9 @@ int verb_order_cancel(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "order cancel",
         .operands = "ORDER",
-        .summary = "Calls the order off, whatever has become of it: what it holds is given back, "
-                   "and what was sold of it is on hand again.",
+        .summary = "Cancel an order in any state. Held units are released and sold units are "
+                   "returned to stock.",
+        .examples = "holdfast order cancel order-1 --reason CUSTOMER\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,
@@ -336,19 +345,21 @@ int verb_order_release(int argc, char **argv)
     bool unseen = false;
     const struct command_option options[] = {
         UNSEEN_OPTION(unseen),
-        WAREHOUSE_OPTION(warehouse, "of the lines that name none; else 1"),
+        WAREHOUSE_OPTION(warehouse, "Warehouse for lines that do not name one (default: 1)"),
         CHANGE_OPTION_TABLE(command),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "order release",
         .operands = "ORDER [SKU=QTY[@WAREHOUSE]]...",
-        .summary = "Gives back what the order holds: these lines, or everything.",
-        .details = "An order that nobody has reserved yet is released, too: its Reserve, if it "
-                   "was only late, is then refused, so that nothing stays held. A program that "
-                   "gives up on an order can count on that. Somebody at a terminal has mostly "
-                   "mistyped the id, so there the order is looked for first, and --unseen is "
-                   "needed for one that is not known.",
+        .summary = "Release an order's hold. Releases the given lines, or everything that the "
+                   "order holds.",
+        .details = "Releasing an unknown order succeeds and causes a later reservation with that "
+                   "id to be refused. A client that abandons an order can therefore be sure that "
+                   "nothing stays held. At a terminal, an unknown id is usually a typo, so it is "
+                   "refused unless you use --unseen.",
+        .examples = "holdfast order release order-1\n"
+                    "holdfast order release order-2 apple=1\n",
         .options = options,
         .operands_min = 1,
         .operands_max = -1,
@@ -370,8 +381,9 @@ int verb_order_return(int argc, char **argv)
          .target = &request.hold_again,
          .value_name = "ORDER",
          .max = LIMIT_ID_BYTES,
-         .help = "a shipment that failed: hold the same units at once, for a new order of this id"},
-        WAREHOUSE_OPTION(warehouse, "of the lines that name none; else 1"),
+         .help = "Immediately hold the returned units for a new order with this id, such as after "
+                 "a failed shipment"},
+        WAREHOUSE_OPTION(warehouse, "Warehouse for lines that do not name one (default: 1)"),
         CHANGE_OPTION_TABLE(request.command),
         {.kind = OPTION_END},
     };
@@ -379,9 +391,10 @@ int verb_order_return(int argc, char **argv)
         .verb = "order return",
         .operands = "ORDER [SKU=QTY[@WAREHOUSE]]...",
         .summary =
-            "Takes back what was sold: these lines, or everything that has not come back yet.",
-        .details = "The units are on hand again, and the order goes on to be what it was: what is "
-                   "closed stays closed. Of each line at most what was deducted can come back.",
+            "Return sold units to stock. Returns the given lines, or everything not yet returned.",
+        .details = "A return does not reopen a closed order. For each line, you can return at most "
+                   "the quantity that was deducted.",
+        .examples = "holdfast order return order-1 apple=1\n",
         .options = options,
         .operands_min = 1,
         .operands_max = -1,
@@ -426,9 +439,9 @@ static void print_what_it_waits_for(const hf_order *order)
     for (size_t i = 0; i < order->line_count; i++) {
         units += order->backordered[i];
     }
-    snprintf(text, sizeof text, "for %s %s until it expires; to wait longer: order extend --ttl",
+    snprintf(text, sizeof text, "%s backordered %s; to wait longer, use order extend --ttl",
              readable_number(units, number), readable_words((uint64_t)units, "unit", "units"));
-    print_order_fact("waits", units > 0 ? text : NULL);
+    print_order_fact("pending", units > 0 ? text : NULL);
 }
 
 static void print_order_table(const hf_order *order)
@@ -467,7 +480,8 @@ int verb_order_get(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "order get",
         .operands = "ORDER",
-        .summary = "Shows an order: its state and, line by line, what became of its units.",
+        .summary = "Show the state of an order and the quantities of each line.",
+        .examples = "holdfast order get order-1\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,

@@ -42,10 +42,11 @@ int verb_stock_waiting(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "stock waiting",
         .operands = "",
-        .summary = "Shows the changes of stocks that wait until another person approves them, the "
-                   "oldest first.",
-        .details = "CHANGE is what each adds to the stock, whatever was sold meanwhile; ON HAND is "
-                   "what was there when it was asked for. They wait for 7 days.",
+        .summary = "List pending adjustments, which need another person's approval, oldest first.",
+        .details = "CHANGE is the quantity that approval adds to the stock level, regardless of "
+                   "sales in the meantime. ON HAND is the quantity at the time of the request. "
+                   "Pending adjustments expire after 7 days.",
+        .examples = "holdfast stock waiting\n",
         .options = options,
     };
     if (!verb_begin(&verb, &syntax, argc, argv)) {
@@ -75,7 +76,7 @@ static int decide(struct command_syntax *syntax, hf_command_kind kind, int argc,
     if (!verb_begin(&verb, syntax, argc, argv)) {
         return verb.exit_code;
     }
-    if (!parse_number("the adjustment's number", verb.arguments.operands[0], 1, INT64_MAX, &number,
+    if (!parse_number("the adjustment number", verb.arguments.operands[0], 1, INT64_MAX, &number,
                       &error)) {
         verb_misused(&verb, error.text);
         return verb_end(&verb);
@@ -90,10 +91,10 @@ int verb_stock_approve(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "stock approve",
         .operands = "NUMBER",
-        .summary = "What another person has asked for, and waits, is done now.",
-        .details =
-            "Units that were sold or moved since stay so: its difference is added to what is "
-            "there now. holdfast stock waiting has the numbers.",
+        .summary = "Approve and apply a pending adjustment that another person requested.",
+        .details = "The difference is added to the current quantity, so sales and transfers since "
+                   "the request are preserved. To find NUMBER, run holdfast stock waiting.",
+        .examples = "holdfast stock approve 17\n",
         .operands_min = 1,
         .operands_max = 1,
     };
@@ -105,7 +106,9 @@ int verb_stock_reject(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "stock reject",
         .operands = "NUMBER",
-        .summary = "What waits is not done. Who has asked for it can take it back so, too.",
+        .summary =
+            "Reject a pending adjustment. The requester can also use this command to withdraw it.",
+        .examples = "holdfast stock reject 17 --remark \"recount first\"\n",
         .operands_min = 1,
         .operands_max = 1,
     };

@@ -54,8 +54,8 @@ void history_rows_end(struct history_rows *rows)
     if (rows->incomplete_until_ms != 0) {
         stdout_flush();
         verb_note(verb,
-                  "changes up to %s may be missing: they are no longer kept, or were made before "
-                  "the ledger was raised to version 2, and then stand in the history of each SKU",
+                  "changes up to %s may be missing: they were purged, or they predate ledger "
+                  "version 2 and appear only in each SKU's own history",
                   readable_time(rows->incomplete_until_ms, time));
     }
 }

@@ -20,9 +20,8 @@ static void fail_missing(struct verb *verb, const hf_past_stock *stock)
         return;
     }
     append_name(&name, bytes_of_string(stock->sku));
-    verb_fail(verb, EXIT_CODE_REFUSED,
-              "%.*s: %s: nothing was known of it at that time; it is known since %s", (int)name.len,
-              (const char *)name.data, hf_verdict_name(stock->verdict),
+    verb_fail(verb, EXIT_CODE_REFUSED, "%.*s: %s: no data for that time; its history starts at %s",
+              (int)name.len, (const char *)name.data, hf_verdict_name(stock->verdict),
               readable_time(stock->created_at_ms, time));
     buffer_free(&name);
 }

@@ -13,7 +13,7 @@
      .target = &(target_),                                                                         \
      .value_name = "TIME",                                                                         \
      .max = LIMIT_TEXT_BYTES,                                                                      \
-     .help = "as it was then, " MOMENT_HELP "; a day: as it began"}
+     .help = "Show stock as of this time, " MOMENT_HELP "; a date means the start of that day"}
 
 /* keys NULL: all that there were; then only those of the filter's warehouse and SKUs. The verb is
  * connected. */

@@ -99,30 +99,32 @@ int verb_stock_history(int argc, char **argv)
          .value_name = "N",
          .min = 1,
          .max = LIMIT_QUERY_ITEMS,
-         .help = "the newest N changes alone"},
+         .help = "Show only the newest N changes"},
         PERIOD_OPTION_TABLE(period),
         {.kind = OPTION_TEXT,
          .name = "actor",
          .target = &run.filter.actor,
          .value_name = "NAME",
          .max = LIMIT_TEXT_BYTES,
-         .help = "only what this actor did"},
+         .help = "Include only changes made by this actor"},
         {.kind = OPTION_FLAG,
          .name = "newest-first",
          .target = &run.newest_first,
-         .help = "the newest change comes first"},
-        WAREHOUSE_OPTION(warehouse, "the warehouse; else 1, or without a SKU any"),
+         .help = "Show the newest change first"},
+        WAREHOUSE_OPTION(warehouse, "Warehouse (default: 1 with a SKU, otherwise all)"),
         READING_OPTION_TABLE(run.reading),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "stock history",
         .operands = "[SKU]",
-        .summary = "Shows the changes of one SKU in one warehouse, or of all, oldest first.",
-        .details = "What changed since nine: holdfast stock history --since 9:00.\n\nON HAND and "
-                   "HELD tell by how many units they changed, AFTER how many there were then, W "
-                   "the warehouse, where it is not 1. Times are those of this machine's zone. With "
-                   "--wide: ACTOR, and AFTER of many SKUs, too.",
+        .summary = "Show the changes of one stock level, or of all, oldest first.",
+        .details =
+            "CHANGE is the change in units on hand and HELD is the change in reserved units. ON "
+            "HAND and RESERVED are the quantities after the change. WH is the warehouse, if it is "
+            "not 1. Times are local. --wide adds ACTOR and, without a SKU, ON HAND and RESERVED.",
+        .examples = "holdfast stock history apple --last 20\n"
+                    "holdfast stock history --since 9:00\n",
         .options = options,
         .operands_max = 1,
     };

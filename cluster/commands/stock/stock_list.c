@@ -120,8 +120,8 @@ static bool take_on_hand(const struct reader *reader, const struct table_file *f
     *on_hand += held;
     return (*on_hand >= 0 && *on_hand <= LIMIT_QUANTITY) ||
            table_file_refuse(file, COLUMN_ON_HAND, error,
-                             "and %" PRId64 " that orders hold make %" PRId64
-                             " on hand, which can't be: correct the stock",
+                             "plus %" PRId64 " reserved gives %" PRId64
+                             " on hand, which is out of range; correct the quantity",
                              held, *on_hand);
 }
 
@@ -151,9 +151,9 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
         return false;
     }
     if (cell_is_total(table_file_text(file, COLUMN_SKU)) && !reader->exact_ids) {
-        return table_file_refuse(file, COLUMN_SKU, error,
-                                 "seems to be the sum of other rows: remove this one, or give "
-                                 "--exact-ids if it is a SKU");
+        return table_file_refuse(
+            file, COLUMN_SKU, error,
+            "looks like a total row; remove it, or use --exact-ids if it is a SKU");
     }
     uint32_t known = list->keys.count;
     uint32_t number = stock_keys_add(&list->keys, sku, (uint32_t)warehouse);
@@ -167,11 +167,11 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
         list->content = hash128_add(
             list->content, hash_of_row(&row, bytes_of_string(id_table_text(&list->keys, number))));
     }
-    return is_new || table_file_refuse(file, COLUMN_SKU, error,
-                                       "stands on line %" PRIu64
-                                       " already: leave one of the two, with the sum if it is "
-                                       "stored in two places",
-                                       list->rows[number].line);
+    return is_new ||
+           table_file_refuse(file, COLUMN_SKU, error,
+                             "is a duplicate of line %" PRIu64
+                             "; keep one row, with the sum if the SKU is stored in two places",
+                             list->rows[number].line);
 }
 
 /* ---- what is held ---- */
@@ -192,14 +192,14 @@ static void tell(const struct reader *reader, const struct import *import,
     const char *name = table_file_column_name(file, COLUMN_ON_HAND);
     struct buffer text = {0};
     if (reader->held != NULL) {
-        buffer_printf(&text, "on_hand is %s and what orders hold in %s", name, reader->held->name);
+        buffer_printf(&text, "on_hand is %s plus the units held in %s", name, reader->held->name);
     } else if (reader->adds_held) {
-        buffer_printf(&text, "on_hand is %s and %s", name,
+        buffer_printf(&text, "on_hand is %s plus %s", name,
                       table_file_column_name(file, COLUMN_HELD));
     } else if (!is_whole(name)) {
         buffer_printf(&text,
-                      "on_hand is %s: if that lacks what open orders hold, name their list with "
-                      "--held",
+                      "on_hand is %s; if that excludes reserved units, pass the file of open holds "
+                      "with --held",
                       name);
     }
     buffer_append(&text, "", 1);
@@ -216,7 +216,7 @@ static bool refuse_held(const struct reader *reader, const struct import *import
         return false;
     }
     import_complain(import, complaints, table_file_line(file),
-                    "%s tells what orders hold, too: leave --held out",
+                    "%s already accounts for reserved units; omit --held",
                     reader->adds_held ? table_file_column_name(file, COLUMN_HELD) : name);
     return true;
 }

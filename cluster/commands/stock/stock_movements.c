@@ -73,18 +73,18 @@ int verb_stock_movements(int argc, char **argv)
          .target = &filter.actor,
          .value_name = "NAME",
          .max = LIMIT_TEXT_BYTES,
-         .help = "only what this actor did"},
-        WAREHOUSE_OPTION(warehouse, "the warehouse; else 1, or without a SKU any"),
+         .help = "Include only changes made by this actor"},
+        WAREHOUSE_OPTION(warehouse, "Warehouse (default: 1 with a SKU, otherwise all)"),
         READING_OPTION_TABLE(reading),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "stock movements",
         .operands = "[SKU]",
-        .summary = "Sums up the changes of one SKU, or of each, by their kinds.",
-        .details = "How many changes there were, and how many units they brought (+) and took (-). "
-                   "With --wide: the least, the most and the mean of one change. Yesterday: "
-                   "--since yesterday --until today.",
+        .summary = "Summarize the changes of one SKU, or of every SKU, by operation.",
+        .details = "Shows the number of changes and the units added (+) and removed (-), on hand "
+                   "and held. --wide adds the minimum, maximum and mean size of a change.",
+        .examples = "holdfast stock movements --since yesterday --until today\n",
         .options = options,
         .operands_max = 1,
     };

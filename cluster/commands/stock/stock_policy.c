@@ -19,7 +19,7 @@ int verb_stock_policy(int argc, char **argv)
          .value_name = "N",
          .min = 0,
          .max = LIMIT_QUANTITY,
-         .help = "keep so many units back from sale; 0: none"},
+         .help = "Units to withhold from sale; 0 means none"},
         {.kind = OPTION_NUMBER,
          .name = "low-stock",
          .target = &request.low_stock_threshold,
@@ -27,7 +27,7 @@ int verb_stock_policy(int argc, char **argv)
          .value_name = "N",
          .min = 0,
          .max = LIMIT_QUANTITY,
-         .help = "with so many available, or fewer, the stock is low: stock list --low shows it"},
+         .help = "Report low stock (stock list --low) when at most N units are available"},
         {.kind = OPTION_NUMBER,
          .name = "backorder-limit",
          .target = &request.backorder_limit,
@@ -35,9 +35,8 @@ int verb_stock_policy(int argc, char **argv)
          .value_name = "N",
          .min = 0,
          .max = LIMIT_QUANTITY,
-         .help = "promise up to so many units before they are there: order reserve "
-                 "--allow-backorder; 0: none"},
-        WAREHOUSE_OPTION(warehouse, "the warehouse; else 1"),
+         .help = "Maximum units that can be backordered; 0 disables backorders"},
+        WAREHOUSE_OPTION(warehouse, "Warehouse (default: 1)"),
         CHANGE_OPTION_TABLE(request.command),
         {.kind = OPTION_END},
     };
@@ -45,10 +44,10 @@ int verb_stock_policy(int argc, char **argv)
         .verb = "stock policy",
         .operands = "SKU",
         .summary =
-            "Keeps units of a stock back from sale, says from how many on it is low, and how "
-            "many may be sold before they are there.",
-        .details = "What is not given stays as it is. Orders can't hold what is kept back; stock "
-                   "set and stock adjust can take it.",
+            "Set the safety stock, low-stock threshold and backorder limit of a stock level.",
+        .details = "Omitted values are not changed. Orders cannot reserve safety stock, but stock "
+                   "set and stock adjust can remove it.",
+        .examples = "holdfast stock policy apple --safety-stock 5 --low-stock 20\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,
@@ -59,7 +58,8 @@ int verb_stock_policy(int argc, char **argv)
     request.command.warehouse = (uint32_t)warehouse;
     if (!request.has_safety_stock && !request.has_low_stock_threshold &&
         !request.has_backorder_limit) {
-        verb_misused(&verb, "one of --safety-stock, --low-stock and --backorder-limit is needed");
+        verb_misused(
+            &verb, "at least one of --safety-stock, --low-stock and --backorder-limit is required");
     } else if (take_sku(&verb, 0, &request.command.sku)) {
         change_run_request(&verb, &request);
     }
@@ -72,16 +72,17 @@ int verb_stock_retire(int argc, char **argv)
     hf_command command = {.kind = HF_RETIRE_SKU};
     int64_t warehouse = 0;
     const struct command_option options[] = {
-        WAREHOUSE_OPTION(warehouse, "the warehouse; else 1"),
+        WAREHOUSE_OPTION(warehouse, "Warehouse (default: 1)"),
         CHANGE_OPTION_TABLE(command),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "stock retire",
         .operands = "SKU",
-        .summary = "Takes a SKU out of a warehouse's range: nothing of it is sold any more.",
-        .details = "What orders hold stays theirs. Lists leave the stock out; stock get and stock "
-                   "history go on to show it, and stock set brings it back.",
+        .summary = "Retire a SKU in a warehouse, so that it is no longer sold there.",
+        .details = "Existing holds remain valid. Lists omit a retired stock level, but stock get "
+                   "and stock history still show it. To reactivate it, use stock set.",
+        .examples = "holdfast stock retire apple --warehouse 2\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,

@@ -82,9 +82,8 @@ static void render_sum(struct json *json, const hf_stock_sum *sum, const hf_stoc
 
 static const char *const sum_headings[] = {"SKU",        ">WAREHOUSE", ">ON HAND", ">RESERVED",
                                            ">AVAILABLE", "~",          NULL};
-static const char *const promise_headings[] = {"SKU",       ">WAREHOUSE", ">AVAILABLE NOW",
-                                               ">ARRIVING", "?>PROMISED", ">CAN BE PROMISED",
-                                               "~",         NULL};
+static const char *const promise_headings[] = {
+    "SKU", ">WAREHOUSE", ">AVAILABLE NOW", ">ARRIVING", "?>PROMISED", ">PROMISABLE", "~", NULL};
 
 static void append_units(struct buffer *out, int64_t units, const char *what)
 {
@@ -101,19 +100,19 @@ static void tabulate_remark(struct table *table, const hf_stock_place *place, in
 {
     struct buffer remark = {0};
     if (place != NULL && place->disabled) {
-        buffer_printf(&remark, "takes no new holds");
+        buffer_printf(&remark, "new holds disabled");
     }
     if (place != NULL && place->details->retired) {
         buffer_printf(&remark, "%sretired", remark.len > 0 ? ", " : "");
     }
-    append_units(&remark, place != NULL ? place->details->safety_stock : 0, "kept back");
-    append_units(&remark, place != NULL ? place->details->overcommitted : 0, "missing for orders");
+    append_units(&remark, place != NULL ? place->details->safety_stock : 0, "safety stock");
+    append_units(&remark, place != NULL ? place->details->overcommitted : 0, "overcommitted");
     if (promises) {
         append_units(&remark, overdue, "overdue");
         append_units(&remark, undated, "undated");
     } else {
         append_units(&remark, place != NULL ? place->details->backordered : 0, "backordered");
-        append_units(&remark, incoming, "coming");
+        append_units(&remark, incoming, "incoming");
     }
     buffer_append(&remark, "", 1);
     table_text(table, (const char *)remark.data);
@@ -203,7 +202,7 @@ static void print_sums(struct verb *verb, const hf_stock_sums *sums, bool promis
             tabulate_sum(&table, sum, promises);
             found = true;
         } else {
-            verb_fail(verb, EXIT_CODE_REFUSED, "%s: %s: no warehouse has a stock of this SKU",
+            verb_fail(verb, EXIT_CODE_REFUSED, "%s: %s: the SKU does not exist in any warehouse",
                       sum->sku, hf_verdict_name(sum->verdict));
         }
     }
@@ -249,20 +248,19 @@ int verb_stock_promise(int argc, char **argv)
          .target = &by,
          .value_name = "WHEN",
          .max = LIMIT_TEXT_BYTES,
-         .help = "for when, " MOMENT_AHEAD_HELP "; needed"},
+         .help = "Time by which the units are needed, " MOMENT_AHEAD_HELP " (required)"},
         READING_OPTION_TABLE(reading),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "stock promise",
         .operands = "SKU...",
-        .summary =
-            "Tells how many units can be promised for a later time, in each warehouse and in "
-            "all together. Exit 1 if a SKU is missing.",
-        .details = "That is what is available now, and what transfers and deliveries are expected "
-                   "to bring until then, less what was PROMISED already: units that orders wait "
-                   "for. What is overdue, or has no date, is not counted, but shown. Nothing is "
-                   "held.",
+        .summary = "Show how many units are available to promise by a future time, per warehouse "
+                   "and in total. Exits with status 1 if a SKU is not found.",
+        .details = "PROMISABLE is the units available now, plus transfers and deliveries due by "
+                   "that time, minus backorders (PROMISED). Overdue and undated arrivals are shown "
+                   "but not counted. Nothing is reserved.",
+        .examples = "holdfast stock promise apple --by tomorrow\n",
         .options = options,
         .operands_min = 1,
         .operands_max = LIMIT_SUMMED_SKUS,
@@ -272,8 +270,9 @@ int verb_stock_promise(int argc, char **argv)
     }
     size_t count = (size_t)verb.arguments.operand_count;
     const char **skus = memory_alloc(count * sizeof *skus);
-    bool good = by != NULL ? take_moment(&verb, "--by", by, MOMENT_AHEAD, &by_ms)
-                           : verb_misused(&verb, "--by is needed: for when, as 2d or tomorrow");
+    bool good = by != NULL
+                    ? take_moment(&verb, "--by", by, MOMENT_AHEAD, &by_ms)
+                    : verb_misused(&verb, "--by is required, such as --by 2d or --by tomorrow");
     for (size_t i = 0; good && i < count; i++) {
         good = take_sku(&verb, (int)i, &skus[i]);
     }

@@ -19,16 +19,18 @@ int verb_stock_transfer(int argc, char **argv)
          .value_name = "W",
          .min = 1,
          .max = UINT32_MAX,
-         .help = "where they go; needed"},
-        WAREHOUSE_OPTION(warehouse, "where the lines are that name none; else 1"),
+         .help = "Destination warehouse (required)"},
+        WAREHOUSE_OPTION(warehouse, "Source warehouse for lines that do not name one (default: 1)"),
         CHANGE_OPTION_TABLE(request.command),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "stock transfer",
         .operands = "SKU=QTY[@WAREHOUSE]...",
-        .summary = "Moves units from one warehouse to another, at once: all lines, or none.",
-        .details = "What orders hold stays where it is, and so does what is kept back from sale.",
+        .summary =
+            "Move units to another warehouse immediately. Either all lines are moved or none is.",
+        .details = "Reserved units and safety stock cannot be moved.",
+        .examples = "holdfast stock transfer apple=10@1 --to 2\n",
         .options = options,
         .operands_min = 1,
         .operands_max = -1,
@@ -37,7 +39,7 @@ int verb_stock_transfer(int argc, char **argv)
         return verb.exit_code;
     }
     if (to == 0) {
-        verb_misused(&verb, "--to is needed: the warehouse that they go to");
+        verb_misused(&verb, "--to is required: specify the destination warehouse");
         return verb_end(&verb);
     }
     request.to_warehouse = (uint32_t)to;

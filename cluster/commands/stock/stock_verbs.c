@@ -40,8 +40,8 @@ static bool take_count(struct verb *verb, const char *sku, int64_t *quantity)
     const char *word = verb->arguments.operands[1];
     if ((*word == '+' || *word == '-') && word[1] != '\0') {
         return verb_fail(verb, EXIT_CODE_USAGE,
-                         "%s is a change, and set takes how many units there are; to change them: "
-                         "holdfast stock adjust %s %s --reason WHY",
+                         "%s is a relative change, but stock set takes the total on hand; use: "
+                         "holdfast stock adjust %s %s --reason REASON",
                          word, sku, word);
     }
     return take_quantity(verb, 1, 0, quantity);
@@ -65,7 +65,7 @@ static bool means_its_name(struct verb *verb, const hf_command *command)
         struct buffer hint = {0};
         warehouse_append_hint(&hint, command->sku);
         verb_fail(verb, EXIT_CODE_USAGE,
-                  "no SKU is called %s%.*s; to make a new one of that name: --warehouse 1",
+                  "SKU %s not found%.*s; to create a SKU with that name, add --warehouse 1",
                   command->sku, (int)hint.len, (const char *)hint.data);
         buffer_free(&hint);
     } else if (verdict != HF_OK) {
@@ -85,7 +85,7 @@ static int run_stock_change(struct command_syntax *syntax, hf_command_kind kind,
     int64_t warehouse = 0;
     int64_t version = 0;
     struct command_option options[CHANGE_OPTIONS + 4] = {
-        WAREHOUSE_OPTION(warehouse, "the warehouse; else 1"),
+        WAREHOUSE_OPTION(warehouse, "Warehouse (default: 1)"),
         {.kind = OPTION_NUMBER,
          .name = "expected-version",
          .target = &version,
@@ -93,18 +93,18 @@ static int run_stock_change(struct command_syntax *syntax, hf_command_kind kind,
          .value_name = "V",
          .min = 0,
          .max = INT64_MAX,
-         .help = "refuse unless the stock has this version; 0: is new"},
+         .help = "Fail unless the stock level has this version; 0 means that it must not exist"},
         CHANGE_OPTION_TABLE(*command),
         {.kind = OPTION_END},
         {.kind = OPTION_END},
     };
     bool adjusts = kind == HF_ADJUST_STOCK;
     if (!adjusts) {
-        options[CHANGE_OPTIONS + 2] =
-            (struct command_option){.kind = OPTION_FLAG,
-                                    .name = "force",
-                                    .target = &request.force,
-                                    .help = "even if orders hold more: they can't all be had then"};
+        options[CHANGE_OPTIONS + 2] = (struct command_option){
+            .kind = OPTION_FLAG,
+            .name = "force",
+            .target = &request.force,
+            .help = "Allow a quantity below the reserved units, leaving the stock overcommitted"};
     }
     syntax->options = options;
     if (!verb_begin(&verb, syntax, argc, argv)) {
@@ -118,9 +118,9 @@ static int run_stock_change(struct command_syntax *syntax, hf_command_kind kind,
     command->warehouse = (uint32_t)warehouse;
     command->expected_version = (uint64_t)version;
     if (adjusts && command->quantity == 0) {
-        verb_misused(&verb, "a change by 0 is none");
+        verb_misused(&verb, "the adjustment must not be 0");
     } else if (adjusts && command->reason == NULL) {
-        verb_misused(&verb, "--reason is needed: RECEIVE, ADJUST, DAMAGE, RETURN, ...");
+        verb_misused(&verb, "--reason is required, such as RECEIVE, ADJUST, DAMAGE or RETURN");
     } else if (adjusts || means_its_name(&verb, command)) {
         change_run_request(&verb, &request);
     }
@@ -132,7 +132,9 @@ int verb_stock_set(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "stock set",
         .operands = "SKU N",
-        .summary = "Sets how many units are on hand; creates the stock where there is none.",
+        .summary = "Set the number of units on hand. Creates the stock level if it does not exist.",
+        .examples = "holdfast stock set apple 100\n"
+                    "holdfast stock set apple 40 --warehouse 2\n",
         .operands_min = 2,
         .operands_max = 2,
     };
@@ -144,7 +146,9 @@ int verb_stock_adjust(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "stock adjust",
         .operands = "SKU +N|-N",
-        .summary = "Adds units to a stock, or takes them from it. --reason is needed.",
+        .summary = "Add units to a stock level, or remove units from it. Requires --reason.",
+        .examples = "holdfast stock adjust apple +20 --reason RECEIVE\n"
+                    "holdfast stock adjust apple -2 --reason DAMAGE --remark \"dropped crate\"\n",
         .operands_min = 2,
         .operands_max = 2,
     };
@@ -172,7 +176,8 @@ void fail_missing_stock(struct verb *verb, const char *sku, hf_verdict verdict)
     if (warehouse_seems_named(sku)) {
         warehouse_append_hint(&text, sku);
     } else {
-        buffer_printf(&text, "; to see where it lies: holdfast stock get SKU --all-warehouses");
+        buffer_printf(&text,
+                      "; to search all warehouses, run: holdfast stock get SKU --all-warehouses");
     }
     verb_fail(verb, EXIT_CODE_REFUSED, "%.*s", (int)text.len, (const char *)text.data);
     buffer_free(&text);
@@ -243,11 +248,11 @@ int verb_stock_get(int argc, char **argv)
     const char *at = NULL;
     int64_t at_ms;
     const struct command_option options[] = {
-        WAREHOUSE_OPTION(warehouse, "the warehouse; else 1"),
+        WAREHOUSE_OPTION(warehouse, "Warehouse (default: 1)"),
         {.kind = OPTION_FLAG,
          .name = "all-warehouses",
          .target = &all_warehouses,
-         .help = "in each warehouse that has it, and in all together"},
+         .help = "Show every warehouse that has the SKU, and the total"},
         AT_OPTION(at),
         READING_OPTION_TABLE(reading),
         {.kind = OPTION_END},
@@ -255,7 +260,10 @@ int verb_stock_get(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "stock get",
         .operands = "SKU...",
-        .summary = "Shows stocks, all as they were at one log index. Exit 1 if one is missing.",
+        .summary = "Show stock levels, all read at the same log index. Exits with status 1 if one "
+                   "is not found.",
+        .examples = "holdfast stock get apple pear\n"
+                    "holdfast stock get apple --all-warehouses\n",
         .options = options,
         .operands_min = 1,
         .operands_max = -1,
@@ -271,10 +279,10 @@ int verb_stock_get(int argc, char **argv)
         good = take_sku(&verb, (int)i, &keys[i].sku);
     }
     if (good && all_warehouses && warehouse != 0) {
-        good = verb_misused(&verb, "--warehouse and --all-warehouses say different things");
+        good = verb_misused(&verb, "--warehouse and --all-warehouses cannot be used together");
     }
     if (good && all_warehouses && at != NULL) {
-        good = verb_misused(&verb, "--all-warehouses is about now: name a --warehouse with --at");
+        good = verb_misused(&verb, "--all-warehouses cannot be used with --at; use --warehouse");
     }
     if (good && verb_connect(&verb)) {
         if (at != NULL) {
@@ -340,18 +348,18 @@ int verb_stock_list(int argc, char **argv)
         {.kind = OPTION_FLAG,
          .name = "low",
          .target = &filter.low_only,
-         .help = "only those with no more available than their policy says, or nothing"},
+         .help = "Show only stock that is at or below its low-stock threshold, or sold out"},
         {.kind = OPTION_FLAG,
          .name = "overcommitted",
          .target = &filter.overcommitted_only,
-         .help = "only those of which orders hold more than is there"},
+         .help = "Show only stock with more units reserved than on hand"},
         {.kind = OPTION_TEXT,
          .name = "sku-prefix",
          .target = &filter.sku_prefix,
          .value_name = "TEXT",
          .max = LIMIT_ID_BYTES,
-         .help = "only SKUs that begin so"},
-        WAREHOUSE_OPTION(warehouse, "only this warehouse; else all"),
+         .help = "Show only SKUs with this prefix"},
+        WAREHOUSE_OPTION(warehouse, "Show only this warehouse (default: all)"),
         AT_OPTION(at),
         READING_OPTION_TABLE(reading),
         {.kind = OPTION_END},
@@ -359,7 +367,9 @@ int verb_stock_list(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "stock list",
         .operands = "",
-        .summary = "Shows all stocks, by SKU, then warehouse.",
+        .summary = "List stock levels, sorted by SKU and warehouse.",
+        .examples = "holdfast stock list --low\n"
+                    "holdfast stock list --warehouse 2 --at yesterday\n",
         .options = options,
     };
     if (!verb_begin(&verb, &syntax, argc, argv)) {
@@ -367,9 +377,9 @@ int verb_stock_list(int argc, char **argv)
     }
     filter.warehouse = (uint32_t)warehouse;
     if (filter.low_only && filter.overcommitted_only) {
-        verb_misused(&verb, "--low and --overcommitted do not go together");
+        verb_misused(&verb, "--low and --overcommitted cannot be used together");
     } else if ((filter.low_only || filter.overcommitted_only) && at != NULL) {
-        verb_misused(&verb, "--low and --overcommitted are about now, and not about a past time");
+        verb_misused(&verb, "--low and --overcommitted cannot be used with --at");
     } else if (take_moment(&verb, "--at", at, MOMENT_PAST, &at_ms) && verb_connect(&verb)) {
         if (at != NULL) {
             show_past_stocks(&verb, at_ms, NULL, 0, &filter, &reading);
@@ -394,8 +404,8 @@ static void print_availability(const struct verb *verb, const hf_order_check *ch
         return;
     }
     if (availability->failed_line_count == 0) {
-        puts(check->allow_backorder ? "all of it is available, or may be promised"
-                                    : "all of it is available");
+        puts(check->allow_backorder ? "all lines are available or can be backordered"
+                                    : "all lines are available");
         return;
     }
     struct table table;
@@ -413,25 +423,26 @@ int verb_stock_check(int argc, char **argv)
     hf_order_check check = HF_ORDER_CHECK;
     struct reading reading = {0};
     const struct command_option options[] = {
-        WAREHOUSE_OPTION(warehouse, "of the lines that name none; else 1"),
+        WAREHOUSE_OPTION(warehouse, "Warehouse for lines that do not name one (default: 1)"),
         {.kind = OPTION_TEXT,
          .name = "replaces",
          .target = &check.replaces,
          .value_name = "ORDER",
          .max = LIMIT_ID_BYTES,
-         .help = "what this order holds, a cart, counts as free"},
+         .help = "Count the units held by this order, such as a cart, as available"},
         {.kind = OPTION_FLAG,
          .name = "allow-backorder",
          .target = &check.allow_backorder,
-         .help = "what may be promised before it is there counts, too"},
+         .help = "Count units that can be backordered as available"},
         READING_OPTION_TABLE(reading),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "stock check",
         .operands = "SKU=QTY[@WAREHOUSE]...",
-        .summary = "Tells whether all of this is available at one log index; holds nothing. Exit "
-                   "1 if some of it isn't.",
+        .summary = "Check whether all lines are available, at one log index, without reserving "
+                   "them. Exits with status 1 if any line is not.",
+        .examples = "holdfast stock check apple=3 pear=1@2\n",
         .options = options,
         .operands_min = 1,
         .operands_max = -1,

@@ -41,7 +41,7 @@ static void print_what_is_left(struct verb *verb, const char *transfer_id)
     verb_wait(verb);
     hf_verdict verdict = verb_waited(verb, hf_get_transfer(verb->client, transfer_id, NULL, &list));
     if (verdict == HF_TRANSFER_STATE) {
-        puts("nothing of it is on its way any more");
+        puts("the transfer is complete");
     } else if (verdict == HF_OK) {
         const hf_transfer *transfer = &list->items[0];
         print_lines(transfer, LINES_SHOWN);
@@ -49,7 +49,7 @@ static void print_what_is_left(struct verb *verb, const char *transfer_id)
             size_t more = transfer->line_count - LINES_SHOWN;
             char number[READABLE_BYTES];
             struct buffer line = {0};
-            buffer_printf(&line, "and %s %s more; to see them: holdfast transfer list ",
+            buffer_printf(&line, "and %s more %s; to see them, run: holdfast transfer list ",
                           readable_number((int64_t)more, number),
                           readable_words(more, "line", "lines"));
             append_name(&line, bytes_of_string(transfer_id));
@@ -94,27 +94,30 @@ int verb_transfer_ship(int argc, char **argv)
          .value_name = "W",
          .min = 1,
          .max = UINT32_MAX,
-         .help = "where they go; needed"},
+         .help = "Destination warehouse (required)"},
         {.kind = OPTION_FLAG,
          .name = "from-outside",
          .target = &request.from_outside,
-         .help = "a delivery: no stock of ours gets less"},
+         .help = "Record a supplier delivery, which has no source warehouse"},
         {.kind = OPTION_TEXT,
          .name = "expected",
          .target = &expected,
          .value_name = "WHEN",
          .max = LIMIT_TEXT_BYTES,
-         .help = "when they are to be there, " MOMENT_AHEAD_HELP},
-        WAREHOUSE_OPTION(warehouse, "where the lines are that name none; else 1"),
+         .help = "Expected arrival time, " MOMENT_AHEAD_HELP},
+        WAREHOUSE_OPTION(warehouse, "Source warehouse for lines that do not name one (default: 1)"),
         CHANGE_OPTION_TABLE(request.command),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "transfer ship",
         .operands = "TRANSFER SKU=QTY[@WAREHOUSE]...",
-        .summary = "Sends units on their way to another warehouse, or expects a delivery.",
-        .details = "They leave their stocks at once, and are incoming for those of the warehouse "
-                   "that they go to until transfer receive takes them in.",
+        .summary = "Ship units to another warehouse, or record an expected supplier delivery.",
+        .details = "The units leave the source warehouse immediately. They count as incoming at "
+                   "the destination until you run transfer receive.",
+        .examples =
+            "holdfast transfer ship truck-1 apple=20@1 --to 2\n"
+            "holdfast transfer ship po-1001 apple=500 --to 1 --from-outside --expected 3d\n",
         .options = options,
         .operands_min = 2,
         .operands_max = -1,
@@ -123,7 +126,7 @@ int verb_transfer_ship(int argc, char **argv)
         return verb.exit_code;
     }
     if (to == 0) {
-        verb_misused(&verb, "--to is needed: the warehouse that they go to");
+        verb_misused(&verb, "--to is required: specify the destination warehouse");
         return verb_end(&verb);
     }
     if (!take_moment(&verb, "--expected", expected, MOMENT_AHEAD, &request.expected_at_ms)) {
@@ -139,16 +142,19 @@ int verb_transfer_receive(int argc, char **argv)
     hf_request request = HF_REQUEST(HF_RECEIVE_TRANSFER);
     int64_t warehouse = 0;
     const struct command_option options[] = {
-        WAREHOUSE_OPTION(warehouse, "where the lines came from that name none; else 1"),
+        WAREHOUSE_OPTION(warehouse, "Source warehouse for lines that do not name one (default: 1)"),
         CHANGE_OPTION_TABLE(request.command),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "transfer receive",
         .operands = "TRANSFER [SKU=QTY[@WAREHOUSE]]...",
-        .summary = "Takes in what was on its way: these lines, or everything.",
-        .details = "A line names the warehouse that it came from; a delivery's names none. After a "
-                   "part of it the rest is shown. What does not come at all: transfer cancel.",
+        .summary = "Receive a transfer: the given lines, or everything still in transit.",
+        .details = "Each line names its source warehouse, except in a supplier delivery. After a "
+                   "partial receipt, the outstanding lines are shown. If they will never arrive, "
+                   "use transfer cancel.",
+        .examples = "holdfast transfer receive truck-1\n"
+                    "holdfast transfer receive po-1001 apple=200\n",
         .options = options,
         .operands_min = 1,
         .operands_max = -1,
@@ -170,7 +176,9 @@ int verb_transfer_cancel(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "transfer cancel",
         .operands = "TRANSFER",
-        .summary = "What has not come yet is back where it was; a delivery is expected no more.",
+        .summary = "Cancel the rest of a transfer. Units not yet received go back to their source "
+                   "warehouse; for a supplier delivery, they are no longer expected.",
+        .examples = "holdfast transfer cancel po-1001\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,
@@ -202,7 +210,7 @@ static void show_transfers(struct verb *verb, const char *only, struct reading *
                 print_lines(&page->items[0], SIZE_MAX);
             }
         } else if (verdict > 0) {
-            verb_fail(verb, EXIT_CODE_REFUSED, "%s: nothing is on its way under this id",
+            verb_fail(verb, EXIT_CODE_REFUSED, "%s: no open transfer has this id",
                       hf_verdict_name(verdict));
         }
     }
@@ -221,8 +229,10 @@ int verb_transfer_list(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "transfer list",
         .operands = "[TRANSFER]",
-        .summary = "Shows what is on its way; of one transfer its lines, too. Exit 1 if nothing is "
-                   "on its way under its id.",
+        .summary = "List open transfers, or show one transfer with its lines. Exits with status 1 "
+                   "if no open transfer has that id.",
+        .examples = "holdfast transfer list\n"
+                    "holdfast transfer list truck-1\n",
         .options = options,
         .operands_max = 1,
     };

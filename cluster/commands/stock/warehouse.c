@@ -34,12 +34,14 @@ bool parse_sources(const char *text, struct source_list *out, struct error *erro
         size_t length = strcspn(next, ",");
         int64_t warehouse;
         if (out->count == LIMIT_SOURCES) {
-            return error_set(error, "--sources names more than %d warehouses", LIMIT_SOURCES);
+            return error_set(error, "--sources lists more than %d warehouses", LIMIT_SOURCES);
         }
         snprintf(one, sizeof one, "%.*s", (int)length, next);
         if (length >= sizeof one ||
             !parse_number("a warehouse", one, 0, UINT32_MAX, &warehouse, error)) {
-            return error_set(error, "--sources is \"%s\": warehouses with commas between, as 2,1",
+            return error_set(error,
+                             "--sources: invalid value \"%s\"; expected comma-separated warehouse "
+                             "numbers, such as 2,1",
                              text);
         }
         out->warehouses[out->count++] = (uint32_t)warehouse;
@@ -54,9 +56,9 @@ bool warehouse_seems_named(const char *sku)
 
 static void append_meaning(struct buffer *out, const struct reading_of_sku *parts)
 {
-    buffer_printf(out, "; for warehouse %" PRId64 " of ", parts->warehouse);
+    buffer_printf(out, "; for ");
     append_name(out, parts->sku);
-    buffer_printf(out, ": ");
+    buffer_printf(out, " in warehouse %" PRId64 ", use ", parts->warehouse);
 }
 
 void warehouse_append_hint(struct buffer *out, const char *sku)

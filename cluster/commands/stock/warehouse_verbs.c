@@ -35,27 +35,30 @@ int verb_warehouse_put(int argc, char **argv)
     hf_request request = HF_REQUEST(HF_PUT_WAREHOUSE);
     bool disable = false;
     const struct command_option options[] = {
-        TEXT_OPTION("name", request.name, "NAME", "what it is called"),
-        TEXT_OPTION("address", request.address, "WHERE", "where it is"),
-        TEXT_OPTION("contact", request.contact, "WHO", "whom to ask"),
-        TEXT_OPTION("kind", request.warehouse_kind, "KIND", "STORE, RETURNS, ...: a word of yours"),
+        TEXT_OPTION("name", request.name, "NAME", "Name of the warehouse"),
+        TEXT_OPTION("address", request.address, "ADDRESS", "Postal address"),
+        TEXT_OPTION("contact", request.contact, "NAME", "Contact person"),
+        TEXT_OPTION("kind", request.warehouse_kind, "KIND",
+                    "Free-form type, such as STORE or RETURNS"),
         {.kind = OPTION_FLAG,
          .name = "enable",
          .target = &request.enabled,
-         .help = "orders can hold its stock again"},
+         .help = "Allow new holds"},
         {.kind = OPTION_FLAG,
          .name = "disable",
          .target = &disable,
-         .help = "orders can't hold its stock any more; what they hold stays theirs"},
+         .help = "Refuse new holds; existing holds remain valid"},
         CHANGE_OPTION_TABLE(request.command),
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "warehouse put",
         .operands = "W",
-        .summary = "Says what warehouse W is called, and whether orders can hold its stock.",
-        .details = "What is not given stays as it is; an empty text clears it. A warehouse needs "
-                   "no such word to have stock.",
+        .summary = "Register or update warehouse W, or enable or disable new holds in it.",
+        .details = "Omitted fields are not changed, and an empty value clears a field. A warehouse "
+                   "can have stock without being registered.",
+        .examples = "holdfast warehouse put 2 --name Berlin --kind STORE\n"
+                    "holdfast warehouse put 2 --disable\n",
         .options = options,
         .operands_min = 1,
         .operands_max = 1,
@@ -65,7 +68,7 @@ int verb_warehouse_put(int argc, char **argv)
     }
     request.has_enabled = request.enabled || disable;
     if (request.enabled && disable) {
-        verb_misused(&verb, "--enable and --disable are opposites");
+        verb_misused(&verb, "--enable and --disable cannot be used together");
     } else if (take_warehouse(&verb, &request.command.warehouse)) {
         change_run_request(&verb, &request);
     }
@@ -90,7 +93,8 @@ static void show_warehouses(struct verb *verb, uint32_t only, struct reading *re
         if (PAGES_TAKE(&pages, verdict, page)) {
             PAGES_PRINT(&pages, &table, page, tabulate_warehouse, render_warehouse);
         } else if (verdict > 0) {
-            verb_fail(verb, EXIT_CODE_REFUSED, "%s: nobody has put warehouse %u; it takes holds",
+            verb_fail(verb, EXIT_CODE_REFUSED,
+                      "%s: warehouse %u is not registered; it accepts holds by default",
                       hf_verdict_name(verdict), only);
         }
     }
@@ -109,7 +113,9 @@ int verb_warehouse_list(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "warehouse list",
         .operands = "[W]",
-        .summary = "Shows the warehouses that somebody has put, or this one. Exit 1 if it is none.",
+        .summary = "List registered warehouses, or show warehouse W. Exits with status 1 if W is "
+                   "not registered.",
+        .examples = "holdfast warehouse list\n",
         .options = options,
         .operands_max = 1,
     };

@@ -46,8 +46,9 @@ static void on_signal(int number)
 
 /* ---- what is shown ---- */
 
-static const char *const headings[] = {
-    "TIME", "OP", "SKU", ">W", ">ON HAND", "+>AFTER", ">HELD", "+>AFTER", "~ORDER, REASON", NULL};
+static const char *const headings[] = {"TIME",           "OP",        "SKU",   ">WH",
+                                       ">CHANGE",        "+>ON HAND", ">HELD", "+>RESERVED",
+                                       "~ORDER, REASON", NULL};
 
 static void tabulate_change(struct table *table, const hf_event *event)
 {
@@ -133,7 +134,7 @@ static bool wait_on(struct watch_run *run, const hf_event *event)
         return false;
     }
     if (run->position[0] != '\0' && !run->told_lost && waited_ms >= 1000) {
-        verb_note(run->verb, "no node serves the events now (%s); trying again", event->message);
+        verb_note(run->verb, "the change feed is unavailable (%s); retrying", event->message);
         run->told_lost = true;
     }
     return true;
@@ -182,7 +183,7 @@ static void follow(struct watch_run *run)
     table_free(&run->table);
     if (run->position[0] != '\0') {
         stdout_flush();
-        verb_note(run->verb, "to go on from here: --from %s", run->position);
+        verb_note(run->verb, "to resume, use: --from %s", run->position);
     }
     free(run->position);
 }
@@ -203,7 +204,7 @@ static bool is_op(int op)
 static bool refuse_op(struct verb *verb, const char *word, size_t len)
 {
     struct buffer text = {0};
-    buffer_printf(&text, "--op: \"%.*s\" is none of ", (int)len, word);
+    buffer_printf(&text, "--op: invalid value \"%.*s\"; expected one of ", (int)len, word);
     for (int op = 1; op <= LAST_OP; op++) {
         if (is_op(op)) {
             buffer_printf(&text, "%s%s", op > 1 ? ", " : "", op_name(op));
@@ -229,7 +230,7 @@ static bool take_ops(struct watch_run *run, const char *text)
             return refuse_op(run->verb, at, len);
         }
         if (run->options.op_count == LIMIT_WATCHED) {
-            return verb_misused(run->verb, "--op names too many");
+            return verb_misused(run->verb, "--op lists too many operations");
         }
         run->ops[run->options.op_count++] = (hf_history_op)op;
         at = at[len] == ',' ? at + len + 1 : NULL;
@@ -246,8 +247,7 @@ static bool take_expiring(struct watch_run *run)
         is_named = is_named || run->ops[i] == HF_OP_EXPIRING;
     }
     if (run->options.expiring_ahead_ms == 0) {
-        return !is_named ||
-               verb_misused(run->verb, "--op expiring needs --expiring: how long before the end");
+        return !is_named || verb_misused(run->verb, "--op expiring requires --expiring TIME");
     }
     if (run->options.op_count > 0 && !is_named && run->options.op_count < LIMIT_WATCHED) {
         run->ops[run->options.op_count++] = HF_OP_EXPIRING;
@@ -267,55 +267,58 @@ int verb_watch(int argc, char **argv)
          .target = &run.options.position,
          .value_name = "POSITION",
          .max = INT64_C(2) * LIMIT_PAGE_TOKEN_BYTES,
-         .help = "after the event that had this position"},
+         .help = "Resume after the event at this position"},
         {.kind = OPTION_FLAG,
          .name = "from-oldest",
          .target = &run.options.from_oldest,
-         .help = "from the first change that is kept; else from now on"},
+         .help = "Start at the oldest retained change instead of now"},
         {.kind = OPTION_TEXT,
          .name = "sku-prefix",
          .target = &run.options.sku_prefix,
          .value_name = "TEXT",
          .max = LIMIT_ID_BYTES,
-         .help = "SKUs that begin so, too"},
-        WAREHOUSE_OPTION(warehouse, "only this warehouse"),
+         .help = "Also watch SKUs with this prefix"},
+        WAREHOUSE_OPTION(warehouse, "Show only this warehouse"),
         {.kind = OPTION_TEXT,
          .name = "op",
          .target = &ops,
          .value_name = "OP,...",
          .max = LIMIT_ID_BYTES,
-         .help = "only such events, as low_stock,recovered"},
+         .help = "Show only these operations, such as low_stock,recovered"},
         {.kind = OPTION_TEXT,
          .name = "order",
          .target = &run.options.order_id,
          .value_name = "ORDER",
          .max = LIMIT_ID_BYTES,
-         .help = "only what happens to this order"},
+         .help = "Show only events of this order"},
         {.kind = OPTION_TIME,
          .name = "expiring",
          .target = &run.options.expiring_ahead_ms,
          .value_name = "TIME",
          .min = 1,
          .max = INT64_C(24) * 3600 * 1000 * LIMIT_TTL_DAYS,
-         .help = "also orders whose hold ends so soon"},
+         .help = "Also report holds that expire within this time"},
         {.kind = OPTION_NUMBER,
          .name = "exit-after",
          .target = &run.exit_after,
          .value_name = "N",
          .min = 1,
          .max = INT64_MAX,
-         .help = "end after N events; else at Ctrl-C"},
+         .help = "Exit after N events (default: run until Ctrl-C)"},
         {.kind = OPTION_END},
     };
     struct command_syntax syntax = {
         .verb = "watch",
         .operands = "[SKU]...",
-        .summary = "Follows what happens in the ledger, live: all of it, or these SKUs.",
+        .summary = "Stream changes as they happen, for all SKUs or the given ones.",
         .details =
-            "At the end it prints the position to go on from with --from, on standard error; as "
-            "JSON each line has one. Whoever keeps it with each event gets each event once, "
-            "whatever happens to the nodes or to this program.\n\nA line of JSON with a position "
-            "alone says that nothing which fits has happened up to there.",
+            "On exit, the position to resume from with --from is printed to standard error. In "
+            "JSON output, every line has a position. A consumer that stores it with each event "
+            "receives every event exactly once, even if nodes or this program fail.\n\n"
+            "A JSON line with only a position means that no matching event occurred up to that "
+            "position.",
+        .examples = "holdfast watch apple pear\n"
+                    "holdfast watch --op low_stock,recovered -o json\n",
         .options = options,
         .operands_max = LIMIT_WATCHED,
     };
@@ -328,7 +331,7 @@ int verb_watch(int argc, char **argv)
     run.options.warehouses = warehouses;
     run.options.warehouse_count = warehouse != 0;
     if (run.options.from_oldest && run.options.position != NULL) {
-        verb_misused(&verb, "--from and --from-oldest are both given");
+        verb_misused(&verb, "--from and --from-oldest cannot be used together");
     } else if (take_ops(&run, ops) && take_expiring(&run) && verb_connect(&verb)) {
         follow(&run);
     }

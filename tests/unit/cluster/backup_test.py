@@ -60,7 +60,7 @@ class Backup(unittest.TestCase):
         self.assertEqual(self.target.stat().st_mode & 0o777, 0o700)
         again = self.run_backup()
         self.assertEqual(again.returncode, 2)
-        self.assertIn("is there already", again.stderr)
+        self.assertIn("already exists", again.stderr)
 
     def test_another_node_takes_over(self):
         run = self.run_backup(STAND_IN_BACKUP=" 104 -102")
@@ -71,23 +71,23 @@ class Backup(unittest.TestCase):
         run = self.run_backup(STAND_IN_BACKUP=" 104 -102 101")
         self.expect_nothing(run, 3, "127.0.0.1:104: its disk is nearly full")
         self.assertIn("127.0.0.1:102: it is gone", run.stderr)
-        self.expect_nothing(self.run_backup("--node", "3"), 3, "node 3 does not answer")
+        self.expect_nothing(self.run_backup("--node", "3"), 3, "node 3 is unreachable")
 
     def test_a_copy_that_is_not_sound_is_not_kept(self):
         self.check_with('echo "sound           no: stock A: reserved 1, orders hold 2"; exit 1')
-        self.expect_nothing(self.run_backup(), 1, "not sound and was discarded: stock A: reserved 1")
+        self.expect_nothing(self.run_backup(), 1, "is corrupt and was discarded: stock A: reserved 1")
         self.check_with("kill -9 $$")
-        self.expect_nothing(self.run_backup(), 1, "ended with signal 9")
+        self.expect_nothing(self.run_backup(), 1, "ended without a result (signal 9)")
 
     def test_the_next_node_is_tried_after_a_copy_that_is_not_sound(self):
         self.check_with('[ "$(cat "$2/state/CURRENT")" != 104 ] || { echo "sound           no: a.sst is damaged"; exit 1; }')
         run = self.run_backup("-o", "json")
         self.assertEqual(run.returncode, 0, run.stderr)
-        self.assertIn("the copy from node 4 is not sound and was discarded: a.sst is damaged", run.stderr)
+        self.assertIn("the backup from node 4 is corrupt and was discarded: a.sst is damaged", run.stderr)
         self.assertEqual(json.loads(run.stdout)["node_id"], 2)
 
     def test_a_name_that_leads_elsewhere(self):
-        self.expect_nothing(self.run_backup(STAND_IN_BACKUP="/104"), 2, "a file that no state has")
+        self.expect_nothing(self.run_backup(STAND_IN_BACKUP="/104"), 2, "an invalid file name")
 
     def test_what_an_interrupted_one_left(self):
         left = self.place / "monday.part" / "state"
@@ -113,7 +113,7 @@ class Backup(unittest.TestCase):
         self.checker.unlink()
         run = self.run_backup()
         self.assertEqual(run.returncode, 2)
-        self.assertIn("is no program", run.stderr)
+        self.assertIn("is not an executable file", run.stderr)
         self.assertEqual(list(self.place.iterdir()), [])
 
 

@@ -31,7 +31,7 @@ class Cluster(unittest.TestCase):
         self.assertEqual(lines[1]["error"], "connection refused")
         result = self.run_on("status", 9, form="table")
         self.assertIn(b"ALARM: node 1: they differ", result.stderr)
-        self.assertIn(b"warning: node 1: changes of stocks that are too old are kept until they are exported", result.stderr)
+        self.assertIn(b"warning: node 1: history past its retention period is kept until it is exported", result.stderr)
         result = self.run_on("status", 2, 4)
         self.assertEqual(result.returncode, 3)
         self.assertIn(b"holdfast playground", result.stderr)
@@ -42,13 +42,13 @@ class Cluster(unittest.TestCase):
         self.assertEqual([(line["node_id"], line["applied_index"]) for line in lines_of(result)[:-1]], [(1, 76), (2, 76), (3, 76)])
         result = self.verify(1, leader=1, form="table")
         self.assertEqual(result.returncode, 0)
-        self.assertIn(b"EQUAL: of 1 node at log index 76, 1 equal and sound, 0 wrong, 0 not checked\n", result.stdout)
+        self.assertIn(b"EQUAL: 1 node at log index 76: 1 consistent, 0 failed, 0 not checked\n", result.stdout)
 
     def test_a_node_that_differs_is_named(self):
         result = self.verify(1, 3, 5, leader=1)
         self.assertEqual((result.returncode, lines_of(result)[-1]["wrong"], lines_of(result)[-1]["verdict"]), (1, [3], "WRONG"))
         self.assertIn(b"node 3 (127.0.0.1:5): differs: at log index 76 its records", result.stderr)
-        self.assertIn(b"give digest bb, those of most others (0, 0, 0) aa", result.stderr)
+        self.assertIn(b"have digest bb, but those of the majority (0, 0, 0) have aa", result.stderr)
         # Of two, nobody knows which one is right; a node that is not reached changes nothing of it.
         result = self.verify(1, 5, 2, leader=1)
         self.assertEqual((result.returncode, lines_of(result)[-1]["wrong"], lines_of(result)[-1]["unchecked"]), (1, [1, 2], [3]))
@@ -61,7 +61,7 @@ class Cluster(unittest.TestCase):
         self.assertIn(b"node 2 (127.0.0.1:7): violation: on_hand of", result.stderr)
         result = self.verify(1, 15, 3, leader=1)
         self.assertEqual((result.returncode, lines_of(result)[-1]["wrong"]), (1, [2]))
-        self.assertIn(b"the digest that it keeps is cc, but its records give aa", result.stderr)
+        self.assertIn(b"its stored digest is cc, but its records hash to aa", result.stderr)
 
     def test_nodes_that_are_not_reached_are_listed(self):
         for ports in ((1, 3, 2), (1, 3, 0)):
@@ -108,7 +108,7 @@ class Cluster(unittest.TestCase):
             for verb in ("status", "verify"):
                 result = self.run_on(verb, port)
                 self.assertEqual(result.returncode, 3)
-                self.assertIn(b"what nodes may ask for: --tls-ca, --tls-cert and --tls-key, --token-file", result.stderr)
+                self.assertIn(b"the nodes may require --tls-ca, --tls-cert and --tls-key, or --token-file", result.stderr)
                 self.assertNotIn(b"playground", result.stderr)
 
     def test_status_finds_the_members(self):
@@ -116,45 +116,45 @@ class Cluster(unittest.TestCase):
         result = self.run_on("status", 102, form="table")
         self.assertEqual(result.returncode, 0)
         headline, _, *rows = result.stdout.decode().splitlines()
-        self.assertEqual(headline, "Node 1 leads; commands are taken. Version 0.")
+        self.assertEqual(headline, "Node 1 is the leader; commands are accepted. Version 0.")
         rows = [line.split() for line in rows]
         self.assertEqual([row[:3] for row in rows], [
-            ["1", "VOTER", "LEADER"], ["2", "VOTER", "FOLLOWER"], ["3", "VOTER", "UNREACHED"], ["4", "STANDBY", "FOLLOWER"]])
+            ["1", "VOTER", "LEADER"], ["2", "VOTER", "FOLLOWER"], ["3", "VOTER", "UNREACHABLE"], ["4", "STANDBY", "FOLLOWER"]])
         self.assertEqual([row[-1] for row in rows], ["127.0.0.1:101", "127.0.0.1:102", "unknown", "127.0.0.1:104"])
         self.assertIn("6,000", rows[3])  # what it lags behind
         self.assertLessEqual(max(map(len, result.stdout.splitlines())), 80)
         wide = holdfast("cluster", "status", "--wide", "--endpoints", "127.0.0.1:102").stdout.decode().splitlines()
         self.assertEqual(re.split("  +", wide[1]), ["NODE", "ROLE", "STATE", "TERM", "COMMIT", "APPLIED", "LAG", "LOG", "LOG SIZE", "DISK FREE",
                                                     "LAST CONTACT", "VERSION", "CLUSTER", "ADDRESS"])
-        self.assertIn(b"node 3 was not asked", result.stderr)
+        self.assertIn(b"cannot query node 3", result.stderr)
         lines = lines_of(self.run_on("status", 102))
         self.assertEqual([line["endpoint"] for line in lines], ["127.0.0.1:102", "127.0.0.1:101", "", "127.0.0.1:104"])
         self.assertEqual((lines[2]["node_id"], "error" in lines[2]), (3, True))
         # Who is given and is no member has a line too.
         result = self.run_on("status", 102, 106, 2, form="table")
-        self.assertEqual(result.stdout.count(b"NO MEMBER"), 1, result.stdout)
-        self.assertEqual(result.stdout.splitlines()[-1].split()[:3], [b"?", b"-", b"UNREACHED"])
+        self.assertEqual(result.stdout.count(b"NON-MEMBER"), 1, result.stdout)
+        self.assertEqual(result.stdout.splitlines()[-1].split()[:3], [b"?", b"-", b"UNREACHABLE"])
 
     def test_status_says_what_stands_still(self):
         members = {"STAND_IN_MEMBERS": "1,2,4"}
         result = self.run_on("status", 1, form="table", **members)
-        self.assertEqual(result.stdout.decode().splitlines()[0], "No quorum: 1 of 3 voters answers, 2 are needed. Version 0.")
+        self.assertEqual(result.stdout.decode().splitlines()[0], "No quorum: 1 of 3 voters reachable, 2 needed. Version 0.")
         self.assertIn(b"node 2 (127.0.0.1:2): connection refused\n", result.stderr)
         status = self.run_on("status", 1, form="table", STAND_IN_MEMBERS="2")
-        self.assertEqual(status.stdout.decode().splitlines()[0], "No quorum: 0 of 1 voter answers, 1 is needed. Version 0.")
+        self.assertEqual(status.stdout.decode().splitlines()[0], "No quorum: 0 of 1 voter reachable, 1 needed. Version 0.")
         members = {"STAND_IN_MEMBERS": "1,3,4"}
-        self.assertIn(b"No node leads yet", self.run_on("status", 1, form="table", **members).stdout)
-        self.assertIn(b"Node 1 leads; commands are taken.", self.run_on("status", 3, form="table", STAND_IN_LEADER="1", **members).stdout)
+        self.assertIn(b"No leader: writes are unavailable", self.run_on("status", 1, form="table", **members).stdout)
+        self.assertIn(b"Node 1 is the leader; commands are accepted.", self.run_on("status", 3, form="table", STAND_IN_LEADER="1", **members).stdout)
 
     def test_who_is_no_member_knows_no_cluster(self):
         """It would take the others for silent, and nothing that is compared for equal."""
-        for outsider, word in (("removed", b"ode 1 was removed from the cluster: ask one of the members"),
-                               ("waits", b"ode 1 waits to be added to its cluster: ask one of the members")):
+        for outsider, word in (("removed", b"ode 1 was removed from the cluster; query a current member instead"),
+                               ("waits", b"ode 1 is waiting to be added to its cluster; query a current member instead")):
             environment = {"STAND_IN_MEMBERS": "1,2,4", "STAND_IN_OUTSIDER": outsider}
             status = self.run_on("status", 1, form="table", **environment)
             self.assertEqual(status.returncode, 0)
             self.assertIn(word, status.stdout.splitlines()[0])
-            self.assertIn(b"NO MEMBER", status.stdout.splitlines()[2])
+            self.assertIn(b"NON-MEMBER", status.stdout.splitlines()[2])
             # Those that were members with it need not be any more.
             self.assertEqual((len(status.stdout.splitlines()), status.stderr), (3, b""))
             verify = self.run_on("verify", 1, form="table", **environment)
@@ -171,7 +171,7 @@ class Cluster(unittest.TestCase):
 
     def test_status_suggests_the_upgrade(self):
         """When the leader has heard from every member that it knows a newer version."""
-        word = b"every member is ready for ledger version 2 (it is 1 now): holdfast cluster upgrade\n"
+        word = b"all members support ledger version 2 (current: 1); run: holdfast cluster upgrade\n"
         members = {"STAND_IN_MEMBERS": "1,3,17"}
         self.assertIn(word, self.run_on("status", 3, form="table", STAND_IN_LEADER="1", STAND_IN_READY="1", **members).stderr)
         self.assertNotIn(word, self.run_on("status", 3, form="table", STAND_IN_LEADER="1", **members).stderr)
@@ -206,10 +206,10 @@ class Cluster(unittest.TestCase):
         self.assertEqual(self.members("promote", "4", "--no-wait").returncode, 1)
         result = self.members("promote", "4", "--timeout", "20s")
         self.assertEqual((result.returncode, result.stderr), (0, b""), result)
-        self.assertIn(b"node 4 has a vote, one of 4", result.stdout)
+        self.assertIn(b"node 4 is a voter (voters: 4)", result.stdout)
         result = self.members("promote", "4", "--timeout", "500ms", STAND_IN_STUCK="1")
         self.assertEqual(result.returncode, 1)
-        self.assertIn(b"still lacks 6,000 entries", result.stderr)
+        self.assertIn(b"is still 6,000 entries behind", result.stderr)
         result = self.members("promote", "4", "--timeout", "20s", STAND_IN_REFUSALS="2")
         self.assertEqual((result.returncode, result.stderr), (0, b""), result)
         result = self.members("promote", "4", "--timeout", "2s", STAND_IN_REFUSALS="1000")
@@ -226,14 +226,14 @@ class Cluster(unittest.TestCase):
         self.assertIn(b"2 voters are left", result.stdout)
         result = self.members("remove", "1")
         self.assertEqual(result.returncode, 0, result.stderr)
-        self.assertIn(b"node 1 led: node 2 leads now", result.stderr)
-        self.assertIn(b"is no member", self.members("remove", "9").stdout)
+        self.assertIn(b"transferred leadership from node 1 to node 2", result.stderr)
+        self.assertIn(b"is not a member", self.members("remove", "9").stdout)
 
     def test_transfer_leader(self):
         answer = lines_of(self.members("transfer-leader", "-o", "json"))[0]
         self.assertEqual(answer, {"leader_id": 2, "term": 4, "leader_client_address": "", "unchanged": False})
-        self.assertIn(b"node 3 leads, in term 4", self.members("transfer-leader", "3").stdout)
-        self.assertIn(b"leads already", self.members("transfer-leader", "1").stdout)
+        self.assertIn(b"node 3 is the leader (term 4)", self.members("transfer-leader", "3").stdout)
+        self.assertIn(b"is already the leader", self.members("transfer-leader", "1").stdout)
         self.assertEqual(self.members("transfer-leader", "4").returncode, 1)
 
     def test_upgrade(self):

@@ -7,6 +7,7 @@ import itertools
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import signal
 import socket
@@ -99,12 +100,34 @@ class Help(unittest.TestCase):
         self.assertEqual(holdfast("help", "stock").stdout, holdfast("stock", "--help").stdout)
         self.assertLessEqual(max(map(len, holdfast("help").stdout.decode().splitlines())), 80)
         for unknown, list in (("frobnicate", "help"), ("stock frobnicate", "help stock")):
-            words = f'holdfast: no verb "{unknown}"; all there are: holdfast {list}\n'
+            words = f'holdfast: unknown command "{unknown}"; to list the commands, run: holdfast {list}\n'
             self.assertEqual(holdfast("help", *unknown.split()).stderr.decode(), words)
             self.assertEqual(holdfast(*unknown.split()).stderr.decode(), words)
         # A default is what the verb begins with, and nobody writes it down besides.
-        self.assertRegex(holdfast("help", "bench").stdout, rb"--clients C +independent callers \(default: 64\)")
+        self.assertRegex(holdfast("help", "bench").stdout, rb"--clients C +Number of independent clients \(default: 64\)")
         self.assertIn("10s, 2m (default: 3s)", " ".join(holdfast("help", "cluster", "status").stdout.decode().split()))
+
+    def test_overview_is_grouped_by_topic(self):
+        groups = [group.splitlines() for group in holdfast("help").stdout.decode().split("\n\n")[1:-1]]
+        topics = {title: [line[2:].split("  ")[0] for line in lines] for title, *lines in groups}
+        self.assertEqual([verb for verbs in topics.values() for verb in verbs], VERBS)
+        for title in topics:
+            self.assertRegex(title, r"^[A-Z].*:$")
+        self.assertEqual(topics["Orders:"], [verb for verb in VERBS if verb.startswith("order ")])
+        self.assertIn("backup", topics["Cluster administration:"])
+
+    def test_every_verb_has_examples_with_existing_options(self):
+        page = MANUAL_PAGE.read_text(encoding="utf-8").replace("\\-", "-").splitlines()
+        for verb in VERBS:
+            text = holdfast("help", *verb.split()).stdout.decode()
+            examples = text.partition("\nExamples:\n")[2].partition("\n\n")[0].splitlines()
+            self.assertTrue(examples, f"{verb} has no example")
+            options = {name for pair in re.findall(r"^ {2,6}(?:(-.), )?(--[a-z-]+)", text, re.MULTILINE) for name in pair}
+            for example in examples:
+                self.assertRegex(example, rf"^  holdfast {verb}( |$)")
+                used = {word.partition("=")[0] for word in shlex.split(example) if re.match(r"--?[A-Za-z]", word)}
+                self.assertEqual(used - options, set(), example)
+                self.assertIn(example.strip(), page)
 
     def test_did_you_mean(self):
         for words, meant in (("stock lst", "stock list"), ("stokc set", "stock set"), ("reserve o a=1", "order reserve"), ("playgruond", "playground"),
@@ -112,10 +135,10 @@ class Help(unittest.TestCase):
                              ("stok", "stock"), ("help clutser", "cluster"), ("stock export", "export stock"), ("stock import a.csv", "import")):
             result = holdfast(*words.split())
             self.assertEqual((result.returncode, result.stdout), (2, b""), words)
-            self.assertRegex(result.stderr.decode(), rf'^holdfast: no verb "[a-z ]+"; did you mean "{meant}"\?\n$')
+            self.assertRegex(result.stderr.decode(), rf'^holdfast: unknown command "[a-z ]+"; did you mean "{meant}"\?\n$')
         for words in ("cluster rm", "x", "stock frobnicate", "stock"):
             self.assertNotIn(b"did you mean", holdfast(*words.split()).stderr, words)
-        self.assertIn(b"options stand after the verb", holdfast("--endpoints", "a:1", "stock", "list").stderr)
+        self.assertIn(b"options must follow the command", holdfast("--endpoints", "a:1", "stock", "list").stderr)
         for option, meant in (("--endpoint", "endpoints"), ("--json", "output json"), ("--expect", "expected-version"), ("--acotr=x", "actor"), ("--hlep", "help")):
             self.assertIn(f"did you mean --{meant}?".encode(), holdfast("stock", "set", "a", "1", option).stderr)
         for option in ("--zzz", "-x"):
@@ -189,8 +212,8 @@ class Certificates(unittest.TestCase):
         return (result.stdout or result.stderr).decode()
 
     def test_a_ca_signs_for_nodes_and_clients(self):
-        self.assertIn("make a CA with `holdfast cert ca`", self.cert("node", "10.0.0.1", code=2))
-        self.assertRegex(self.cert("ca"), r"ca\.crt and .*ca\.key, good until 20")
+        self.assertIn("create a CA with `holdfast cert ca`", self.cert("node", "10.0.0.1", code=2))
+        self.assertRegex(self.cert("ca"), r"ca\.crt and .*ca\.key, valid until 20")
         self.cert("node", "10.0.0.1", "node-1.shop")
         self.cert("gateway", "10.0.0.7", "shop-stock")
         self.cert("client", "orders")
@@ -201,8 +224,8 @@ class Certificates(unittest.TestCase):
     def test_nothing_is_replaced_unasked(self):
         self.cert("ca")
         before = (self.directory / "certs/ca.key").read_bytes()
-        self.assertIn("has a CA already", self.cert("ca", code=2))
-        self.assertIn("is the CA's", self.cert("client", "ca", "--overwrite", code=2))
+        self.assertIn("already contains a CA", self.cert("ca", code=2))
+        self.assertIn("belongs to the CA", self.cert("client", "ca", "--overwrite", code=2))
         self.assertEqual((self.directory / "certs/ca.key").read_bytes(), before)
         self.cert("client", "orders")
         before = (self.directory / "certs/orders.crt").read_bytes()
@@ -213,13 +236,13 @@ class Certificates(unittest.TestCase):
 
     def test_names_that_are_none(self):
         self.cert("ca")
-        self.assertIn("without a port", self.cert("node", "10.0.0.1:7070", code=2))
-        self.assertIn("is no name or address", self.cert("node", "10.0.0.1", "a/b", code=2))
-        self.assertIn("is no name of a client", self.cert("client", "../orders", code=2))
-        self.assertIn("is no name of a client", self.cert("client", "x" * 65, code=2))
+        self.assertIn("omit the port", self.cert("node", "10.0.0.1:7070", code=2))
+        self.assertIn("is not a valid host name or IP address", self.cert("node", "10.0.0.1", "a/b", code=2))
+        self.assertIn("invalid client name", self.cert("client", "../orders", code=2))
+        self.assertIn("invalid client name", self.cert("client", "x" * 65, code=2))
 
     def test_files_are_named_that_a_client_can_not_use(self):
-        for args, word in ((["--tls-ca", "/nowhere"], b"/nowhere: No such file"), (["--tls-cert", "/nowhere"], b"go with --tls-ca"),
+        for args, word in ((["--tls-ca", "/nowhere"], b"/nowhere: No such file"), (["--tls-cert", "/nowhere"], b"require --tls-ca"),
                            (["--tls-ca", "system", "--tls-cert", "x"], b"the key is missing")):
             result = holdfast("stock", "get", "a", *args)
             self.assertEqual(result.returncode, 2)
@@ -268,8 +291,8 @@ class Founding(unittest.TestCase):
         self.assertEqual(f"{token}\n", (self.directory / "new/node-1/admin.token").read_text())
 
     def test_what_is_wrong_makes_nothing(self):
-        for args, word in ((["10.0.0.1:7070"], "without a port"), (["0.0.0.0"], "is no name or address"), (["a.shop", "A.shop"], "is there twice"),
-                           (["10.0.0.1", "--peer-port", "7070"], "a port each"), ([f"10.0.0.{i}" for i in range(1, 11)], "too many")):
+        for args, word in ((["10.0.0.1:7070"], "omit the port"), (["0.0.0.0"], "is not a valid host name or IP address"), (["a.shop", "A.shop"], "is listed twice"),
+                           (["10.0.0.1", "--peer-port", "7070"], "must differ"), ([f"10.0.0.{i}" for i in range(1, 11)], "unexpected argument")):
             self.assertIn(word, self.prepare(*args, code=2))
             self.assertFalse((self.directory / "new").exists(), args)
         self.prepare("10.0.0.1")
@@ -287,17 +310,17 @@ class Usage(unittest.TestCase):
 
     def test_wrong_usage(self):
         for args, word in (
-                ([], b"usage: holdfast VERB"),
-                (["frobnicate"], b"no verb \"frobnicate\""),
-                (["stock"], b"usage: holdfast stock VERB [operand]"),
-                (["stock", "frobnicate"], b"no verb \"stock frobnicate\""),
-                (["set"], b"no verb"),
-                (["stock", "set"], b"SKU N is needed"),
-                (["stock", "set", "a"], b"SKU N is needed"),
-                (["stock", "set", "a", "1", "b"], b"one word too many"),
+                ([], b"usage: holdfast COMMAND"),
+                (["frobnicate"], b"unknown command \"frobnicate\""),
+                (["stock"], b"usage: holdfast stock COMMAND [argument]"),
+                (["stock", "frobnicate"], b"unknown command \"stock frobnicate\""),
+                (["set"], b"unknown command"),
+                (["stock", "set"], b"missing arguments: expected SKU N"),
+                (["stock", "set", "a"], b"missing arguments: expected SKU N"),
+                (["stock", "set", "a", "1", "b"], b"unexpected argument"),
                 (["stock", "set", "a", "x"], b"not a whole number\n"),
-                (["stock", "set", "a", "1,000"], b"not a whole number: write it in digits alone\n"),
-                (["stock", "set", "a", "-1"], b"holdfast stock adjust a -1 --reason WHY"),
+                (["stock", "set", "a", "1,000"], b"not a whole number; use digits only, without separators\n"),
+                (["stock", "set", "a", "-1"], b"holdfast stock adjust a -1 --reason REASON"),
                 (["order", "reserve", "o", "a=1", "--warehouse", "-1"], b"--warehouse"),
                 (["stock", "set", "a", "9007199254740992"], b"not between"),
                 (["stock", "set", "", "1"], b"the SKU is empty"),
@@ -310,41 +333,41 @@ class Usage(unittest.TestCase):
                 (["stock", "set", "a", "1", "--request-id", b"\xc0\x80"], b"--request-id is not valid UTF-8"),
                 (["stock", "set", "a", "1", "--timeout", "0"], b"--timeout"),
                 (["stock", "set", "a", "1", "--timeout", "11m"], b"--timeout"),
-                (["stock", "set", "a", "1", "-o", "xml"], b"none of table, json"),
+                (["stock", "set", "a", "1", "-o", "xml"], b"one of table, json"),
                 (["stock", "set", "a", "1", "-x"], b"unknown option -x"),
-                (["stock", "adjust", "a", "+5"], b"--reason is needed"),
-                (["stock", "adjust", "a", "0", "--reason", "R"], b"a change by 0"),
-                (["stock", "get"], b"SKU... is needed"),
+                (["stock", "adjust", "a", "+5"], b"--reason is required"),
+                (["stock", "adjust", "a", "0", "--reason", "R"], b"must not be 0"),
+                (["stock", "get"], b"missing arguments: expected SKU..."),
                 (["stock", "get", "a", ""], b"the SKU is empty"),
-                (["stock", "list", "a"], b"one word too many"),
+                (["stock", "list", "a"], b"unexpected argument"),
                 (["stock", "check", "a"], b"is not of the form"),
-                (["stock", "history", "a", "b"], b"one word too many"),
-                (["order", "reserve", "o"], b"is needed"),
+                (["stock", "history", "a", "b"], b"unexpected argument"),
+                (["order", "reserve", "o"], b"missing arguments"),
                 (["order", "reserve", "o", "a=0"], b"the quantity"),
                 (["order", "reserve", "o", "a=1", "b"], b"is not of the form"),
                 (["order", "reserve", "", "a=1"], b"the order id is empty"),
                 (["order", "reserve", "o", "a=1", "--ttl", "367d"], b"--ttl"),
                 (["order", "reserve", "o", "a=1", "--ttl", "soon"], b"not a duration"),
-                (["order", "deduct"], b"is needed"),
+                (["order", "deduct"], b"missing arguments"),
                 (["order", "release", "o", "a=1@x"], b"the warehouse"),
-                (["order", "get", "o", "p"], b"one word too many"),
-                (["replay"], b"FILE.csv[.gz] is needed"),
-                (["replay", "x.csv"], b"--stock is needed"),
+                (["order", "get", "o", "p"], b"unexpected argument"),
+                (["replay"], b"missing arguments: expected FILE.csv[.gz]"),
+                (["replay", "x.csv"], b"--stock is required"),
                 (["replay", "/nonexistent.csv", "--stock", "1"], b"/nonexistent.csv: No such file"),
                 (["replay", "x.csv", "--stock", "1", "--clients", "0"], b"--clients"),
                 (["replay", "x.csv", "--stock", "1", "--batch", "10001"], b"--batch"),
-                (["replay", "x.csv", "--stock", "1", "--batch", "10000", "--clients", "16000"], b"clients times batch"),
-                (["import"], b"FILE is needed"),
+                (["replay", "x.csv", "--stock", "1", "--batch", "10000", "--clients", "16000"], b"--clients times --batch"),
+                (["import"], b"missing arguments: expected FILE"),
                 (["import", "/nonexistent.csv"], b"/nonexistent.csv: No such file"),
                 (["import", "x.csv", "--ttl", "367d"], b"--ttl"),
-                (["export", "stock", "a", "b"], b"one word too many"),
-                (["cluster", "status", "x"], b"one word too many"),
-                (["bench", "--distribution", "normal"], b"none of uniform, zipf, hot"),
-                (["bench", "--clients", "16000", "--inflight", "2"], b"clients times inflight"),
+                (["export", "stock", "a", "b"], b"unexpected argument"),
+                (["cluster", "status", "x"], b"unexpected argument"),
+                (["bench", "--distribution", "normal"], b"one of uniform, zipf, hot"),
+                (["bench", "--clients", "16000", "--inflight", "2"], b"--clients times --inflight"),
                 (["bench", "--reads", "101"], b"--reads"),
-                (["playground", "--nodes", "2"], b"none of 1, 3"),
-                (["playground", "--port", "65535"], b"65535 is the last"),
-                (["playground", "--holdfastd", "/nonexistent"], b"/nonexistent is no program")):
+                (["playground", "--nodes", "2"], b"one of 1, 3"),
+                (["playground", "--port", "65535"], b"the highest port is 65535"),
+                (["playground", "--holdfastd", "/nonexistent"], b"/nonexistent is not an executable file")):
             with self.subTest(args=args):
                 self.assert_wrong(args, word)
 
@@ -353,7 +376,7 @@ class Usage(unittest.TestCase):
             with self.subTest(endpoints=endpoints):
                 self.assertEqual(holdfast("stock", "list", "--endpoints", endpoints, "--timeout", "300ms").returncode, 2)
         for endpoints in ("http://127.0.0.1:7070", "127.0.0.1:7070,https://127.0.0.1:7071/"):
-            self.assert_wrong(["stock", "list", "--endpoints", endpoints], b"has a URL: write HOST:PORT alone")
+            self.assert_wrong(["stock", "list", "--endpoints", endpoints], b"contains a URL; use HOST:PORT")
         self.assertEqual(holdfast("stock", "list", HOLDFAST_ENDPOINTS=b"\xff").returncode, 2)
         self.assertEqual(holdfast("stock", "list", "--help", HOLDFAST_ENDPOINTS=b"\xff").returncode, 0)
 
@@ -385,7 +408,7 @@ class NoCluster(unittest.TestCase):
             result = holdfast(*verb, "--endpoints", endpoint, "--timeout", "2500ms")
             self.assertGreater(time.monotonic() - start, 2.4)
             self.assertEqual((result.returncode, result.stderr.count(b"\n")), (3, 2), result.stderr)
-            self.assertIn(f"no node answers at {endpoint} yet: connection refused; trying for 2500ms\n".encode(), result.stderr)
+            self.assertIn(f"cannot reach any node at {endpoint} yet: connection refused; retrying for up to 2500ms\n".encode(), result.stderr)
 
     def test_a_person_is_not_kept_waiting(self):
         """Where every endpoint refuses, for three seconds; programs, and who says --timeout, have all the time that they had."""
@@ -394,12 +417,12 @@ class NoCluster(unittest.TestCase):
         status, shown = run_on_terminal([PROGRAM, "stock", "get", "a", "--endpoints", endpoint], environment())
         self.assertGreaterEqual(time.monotonic() - start, 3)
         self.assertEqual(status, 3)
-        self.assertTrue(shown.startswith(f"\rnobody listens at {endpoint} yet: connection refused\x1b[K"), shown)
+        self.assertTrue(shown.startswith(f"\rwaiting to connect to {endpoint}: connection refused\x1b[K"), shown)
         self.assertIn("--timeout 10s", shown)
         shown = run_on_terminal([PROGRAM, "stock", "get", "a", "--endpoints", endpoint, "--timeout", "200ms"], environment())[1]
-        self.assertNotIn("nobody listens", shown)
+        self.assertNotIn("waiting to connect", shown)
         shown = run_on_terminal([PROGRAM, "stock", "get", "a", "--endpoints", endpoint, "--timeout", "2500ms"], environment())[1]
-        self.assertIn(f"no node answers at {endpoint} yet: connection refused; trying for 2500ms\n", shown)
+        self.assertIn(f"cannot reach any node at {endpoint} yet: connection refused; retrying for up to 2500ms\n", shown)
 
     def test_a_cluster_that_is_starting(self):
         port = free_ports(1)
@@ -410,7 +433,7 @@ class NoCluster(unittest.TestCase):
         shown = run_on_terminal([PROGRAM, "stock", "get", "a", "--endpoints", f"127.0.0.1:{port}"], environment())[1]
         begin.join()
         servers[0].close()
-        self.assertIn("s: no answer yet from", shown)
+        self.assertIn("s: waiting for a response from", shown)
 
 
 class Playground(unittest.TestCase):
@@ -434,13 +457,13 @@ class Playground(unittest.TestCase):
             taken.listen()
             result = holdfast("playground", "--holdfastd", self.node_program("exit 0"), "--port", str(self.port))
         self.assertEqual((result.returncode, result.stdout), (2, b""))
-        self.assertIn(f"port {self.port + 3} can't be used: Address already in use".encode(), result.stderr)
+        self.assertIn(f"cannot use port {self.port + 3}: Address already in use".encode(), result.stderr)
 
     def test_a_node_that_dies_at_the_start(self):
         program = self.node_program("echo one; echo 'the data directory is cursed' >&2; exit 7\n")
         result = holdfast("playground", "--holdfastd", program, "--port", str(self.port), TMPDIR=str(self.top))
         self.assertEqual((result.returncode, result.stdout), (1, b""))
-        self.assertIn(b"ended with exit status 7", result.stderr)
+        self.assertIn(b"exited with status 7", result.stderr)
         self.assertIn(b"  the data directory is cursed\n", result.stderr)
         self.assertEqual(list(self.top.glob("holdfast-playground-*")), [], "the directory was left behind")
 
@@ -448,7 +471,7 @@ class Playground(unittest.TestCase):
         program = self.node_program("exec sleep 60\n")
         result = holdfast("playground", "--holdfastd", program, "--port", str(self.port), "--timeout", "1s", "--nodes", "1")
         self.assertEqual((result.returncode, result.stdout), (3, b""))
-        self.assertIn(b"no leader serves", result.stderr)
+        self.assertIn(b"no leader is ready", result.stderr)
 
     def start(self, *args, script="exec sleep 60\n"):
         process = subprocess.Popen([PROGRAM, "playground", "--holdfastd", self.node_program(script), "--dir",
@@ -507,7 +530,7 @@ class Playground(unittest.TestCase):
         self.assertIn(f"--nodes 1 --port {self.port}".encode(), result.stderr)
         result = holdfast("playground", "--holdfastd", program, "--dir", directory)
         self.assertEqual(result.returncode, 1)  # the node of exit status 9
-        self.assertIn(b"node 1 ended with exit status 9", result.stderr)
+        self.assertIn(b"node 1 exited with status 9", result.stderr)
 
     def test_the_nodes_get_their_options(self):
         process = self.start("--port", str(self.port), script="printf '%s\\n' \"$@\" >&2\nexec sleep 60\n")

@@ -90,7 +90,7 @@ class Replay(unittest.TestCase):
         self.assertEqual(result.returncode, 0, result.stderr)
         figures, stocks = expected_replay(text, stock)
         doubtful = doubtful_returns(text)
-        self.assertEqual(b"C at the beginning marks a return" in result.stderr, doubtful > 0, result.stderr)
+        self.assertEqual(b"the prefix C marks a return" in result.stderr, doubtful > 0, result.stderr)
         self.assertEqual(result.stderr.count(b"\n"), int(doubtful > 0), result.stderr)
         (got,) = lines_of(result)
         self.assertEqual({key: got[key] for key in figures}, figures)
@@ -150,7 +150,7 @@ class Replay(unittest.TestCase):
         self.assertEqual({key: got[key] for key in figures}, figures)
 
     def test_standard_input(self):
-        for text, status, word in ((made_orders(5, invoices=50), 0, b""), ("x\n", 2, b"standard input: line 1: no header")):
+        for text, status, word in ((made_orders(5, invoices=50), 0, b""), ("x\n", 2, b"standard input: line 1: missing header")):
             result = subprocess.run([PROGRAM, "replay", "-", "--stock", "9", "-o", "json"], input=text.encode(), capture_output=True, timeout=60, check=False)
             self.assertEqual(result.returncode, status, result.stderr)
             self.assertIn(word, result.stderr)
@@ -170,7 +170,7 @@ class Replay(unittest.TestCase):
             result = self.replay(text, "--stock", "9", STAND_IN_FAULT=fault)
             self.assertEqual(result.returncode, 1)
             self.assertEqual(result.stdout, b"")
-            self.assertRegex(result.stderr, b"order 2 exists already .*somebody has made it since this replay began")
+            self.assertRegex(result.stderr, b"order 2 already exists .*another client created it during this replay")
         self.assertEqual(self.stocks()["x"], (8, 0), "it went on after the failure")
 
     def assert_refused(self, text, words, *args, **env):
@@ -184,7 +184,7 @@ class Replay(unittest.TestCase):
 
     def test_stocks_that_are_there_stay_as_they_are(self):
         text = "time,invoice,stock_code,quantity\n" + "".join(f"t,1,sku-{number:06d},1\n" for number in range(9, 0, -1))
-        self.assert_refused(text, b"a stock already: sku-000004, sku-000003, sku-000002 and 1 more; ", "--stock", "7", STAND_IN_STOCKS="5")
+        self.assert_refused(text, b"already have stock levels: sku-000004, sku-000003, sku-000002 and 1 more; ", "--stock", "7", STAND_IN_STOCKS="5")
         result = self.replay(text, "--stock", "7", "--overwrite", STAND_IN_STOCKS="5")
         self.assertEqual(result.returncode, 0, result.stderr)
         self.assertEqual(self.stocks(), {"sku-000000": (0, 0)} | {f"sku-{number:06d}": (6, 0) for number in range(1, 10)})
@@ -192,11 +192,11 @@ class Replay(unittest.TestCase):
     def test_held_units_and_orders_that_are_there_are_never_overwritten(self):
         text = "time,invoice,stock_code,quantity\n" + "".join(f"t,{number},sku-000008,1\n" for number in range(40))
         hold = {"STAND_IN_STOCKS": "9", "STAND_IN_HOLD": "shop-1:sku-000008:5"}
-        self.assert_refused(text, b"5 units of sku-000008 are held for orders, more than --stock 4", "--stock", "4", "--overwrite", **hold)
+        self.assert_refused(text, b"5 units of sku-000008 are reserved, more than --stock 4", "--stock", "4", "--overwrite", **hold)
         self.assertEqual(self.stocks()["sku-000008"], (8, 5))
         self.assertEqual(self.replay(text, "--stock", "5", "--overwrite", **hold).returncode, 0)
         hold["STAND_IN_HOLD"] = "39:sku-000008:5"
-        self.assert_refused(text, b"orders of this file exist already: 39; ", "--stock", "50", "--overwrite", **hold)
+        self.assert_refused(text, b"orders in this file already exist: 39; ", "--stock", "50", "--overwrite", **hold)
 
     def test_a_dry_run_changes_nothing(self):
         text = made_orders(6)
@@ -210,7 +210,7 @@ class Replay(unittest.TestCase):
         self.assertTrue(all(on_hand == 0 for on_hand, _ in self.stocks().values()))
         result = self.replay("time,invoice,stock_code,quantity\nt,1,sku-000003,1\n", "--stock", "9", "--dry-run", STAND_IN_STOCKS="5")
         self.assertEqual((result.returncode, lines_of(result)[0]["existing_skus"]), (1, 1))
-        self.assertIn(b"give --overwrite", result.stderr)
+        self.assertIn(b"use --overwrite", result.stderr)
 
     def test_a_replay_after_a_retry_is_our_own(self):
         text = "time,invoice,stock_code,quantity\nt,1,x,1\nt,2,x,1\n"
@@ -237,9 +237,9 @@ class Replay(unittest.TestCase):
             self.assertIn(b"made-by-the-library", result.stderr)
 
     def test_a_bad_file_sends_nothing(self):
-        for text, word in ((b"time,invoice,stock_code,quantity\nt,1,x,1\nt,1,x\n", b"line 3: 3 cells"),
-                           (b"x\n", b"line 1: no header"), (b"", b"empty"),
-                           (b"time,invoice,stock_code,quantity\nt,1,x,9007199254740991\nt,1,x,1\n", b"add up beyond")):
+        for text, word in ((b"time,invoice,stock_code,quantity\nt,1,x,1\nt,1,x\n", b"line 3: the row has 3 cells"),
+                           (b"x\n", b"line 1: missing header"), (b"", b"empty"),
+                           (b"time,invoice,stock_code,quantity\nt,1,x,9007199254740991\nt,1,x,1\n", b"exceeds 2^53-1")):
             path = self.path("bad.csv")
             with open(path, "wb") as file:
                 file.write(text)
@@ -304,7 +304,7 @@ class Import(unittest.TestCase):
             result, state = self.run_import("sku,on_hand,safety_stock\na,1,0\nb,1,2\n", *options, **old)
             self.assertEqual((result.returncode, result.stdout), (1, b""), result.stderr)
             self.assertNotIn(" 1 0", state)
-            self.assertRegex(result.stderr, rb"list: line 3: .* ledger version 2, .* cluster's is 1: .*; nothing was changed\n$")
+            self.assertRegex(result.stderr, rb"list: line 3: .* ledger version 2, .* cluster is at version 1; .*; nothing was changed\n$")
         result, state = self.run_import("sku,on_hand,safety_stock\na,1,0\n", "--overwrite", **old)
         self.assertEqual((result.returncode, state), (0, "a 1 0\n"), result.stderr)
 
@@ -331,7 +331,7 @@ class Import(unittest.TestCase):
         for fault, status in (("UNREACHABLE", 3), ("OUTCOME_UNKNOWN", 4)):
             result, _ = self.run_import(text, STAND_IN_FAULT=f"{fault}:5")
             self.assertEqual((result.returncode, result.stdout), (status, b""))
-            self.assertRegex(result.stderr, rb"stopped after 9 of 10 stocks: no node answered .*; the same command again goes on from there\n$")
+            self.assertRegex(result.stderr, rb"stopped after 9 of 10 stock levels: no node answered .*; run the same command again to resume\n$")
 
     def test_a_bad_file_sends_nothing(self):
         result, state = self.run_import("sku,on_hand\na,1\nb,x\n")
@@ -340,9 +340,9 @@ class Import(unittest.TestCase):
 
     def test_a_header_that_fits_no_list(self):
         """What is missing is told of the list that it comes closest to; of one that could be any, of a stock list."""
-        for header, words in (("name,price", b"the names sku,on_hand is needed"), ("x", b"the names sku,on_hand is needed"),
+        for header, words in (("name,price", b"expected a line with the columns sku,on_hand above"), ("x", b"expected a line with the columns sku,on_hand above"),
                               ("product,qty", b"no column sku;"), ("sku,price", b"no column on_hand;"), ("order,qty", b"no column sku;"),
-                              ("warehouse,name", b"no column enabled;"), ('{"name": "x", "price": 1}', b"the object has no sku;")):
+                              ("warehouse,name", b"no column enabled;"), ('{"name": "x", "price": 1}', b"the object has no field sku;")):
             with self.subTest(header=header):
                 result, state = self.run_import(header + "\n")
                 self.assertEqual((result.returncode, result.stdout, state), (2, b"", None))
@@ -384,7 +384,7 @@ class ShopTables(unittest.TestCase):
         told, stocks, words = self.run_import(
             "id,product_id,available_stock,reserved_stock,version,low_stock_threshold\n1,8c1f,7,3,12,5\n2,99aa,-2,3,12,\n")
         self.assertEqual((told, stocks), ({"lines": 2, "created": 2}, {"8c1f": (10, 0), "99aa": (1, 0)}))
-        self.assertIn("; on_hand is available_stock and reserved_stock\n", words)
+        self.assertIn("; on_hand is available_stock plus reserved_stock\n", words)
         told, stocks, words = self.run_import("sku_id,available_stock,version\n1,-2,1\n", status=2)
         self.assertIn('available "-2" is not between 0', words)
 
@@ -401,7 +401,7 @@ class ShopTables(unittest.TestCase):
         stock = "id\tgoods\tstocks\tversion\tlock_stocks\talert_threshold\tdeleted_at\n1\t421\t10\t7\t2\t10\tNULL\n2\t422\t9\t7\t0\tNULL\tNULL\n"
         told, stocks, words = self.run_import(stock + f"3\t423\t9\t7\t0\tNULL\t{self.PAST}.475\n")
         self.assertEqual((told, stocks), ({"lines": 2, "created": 2, "left_out": 1}, {"421": (10, 0), "422": (9, 0)}))
-        self.assertIn("goods as sku, stocks as on_hand, alert_threshold as low_stock_threshold; on_hand is stocks: if that lacks what open", words)
+        self.assertIn("goods as sku, stocks as on_hand, alert_threshold as low_stock_threshold; on_hand is stocks; if that excludes reserved", words)
         told, stocks, words = self.run_import(self.LOCKS, STAND_IN_STOCKS="9")
         self.assertEqual((told, stocks["sku-000008"], stocks["sku-000005"]), ({"lines": 2, "orders": 1, "held": 1, "left_out": 4}, (8, 2), (5, 1)))
         self.assertIn("is read as open holds, with order_sn as order, lock_time as since; times without a zone are read as +00:00", words)
@@ -411,13 +411,13 @@ class ShopTables(unittest.TestCase):
         stock = "goods,stocks\nsku-000008,8\nsku-000005,0\n"
         told, stocks, words = self.run_import(stock, "--held", self.path("locks"))
         self.assertEqual((told, stocks), ({"lines": 2, "created": 2}, {"sku-000008": (10, 0), "sku-000005": (1, 0)}))
-        self.assertIn(f"on_hand is stocks and what orders hold in {self.path('locks')}\n", words)
+        self.assertIn(f"on_hand is stocks plus the units held in {self.path('locks')}\n", words)
         # What would be counted twice, or not at all, is refused, and so is a list that is none.
-        for text, said in (("goods,stocks\nsku-000008,8\n", "an order holds sku-000005 in warehouse 1, which the stock list does not have"),
-                           ("goods,available_stock,reserved_stock\nsku-000008,8,2\nsku-000005,1,1\n", "reserved_stock tells what orders hold, too: leave --held out"),
-                           ("goods,total_stock\nsku-000008,8\nsku-000005,1\n", "total_stock tells what orders hold, too: leave --held out"),
-                           (self.LOCKS, "is no stock list"),
-                           ("goods,stocks\nsku-000008,-3\nsku-000005,1\n", 'on_hand "-3" and 2 that orders hold make -1 on hand, which can\'t be')):
+        for text, said in (("goods,stocks\nsku-000008,8\n", "an order holds sku-000005 in warehouse 1, which is missing from the stock list"),
+                           ("goods,available_stock,reserved_stock\nsku-000008,8,2\nsku-000005,1,1\n", "reserved_stock already accounts for reserved units; omit --held"),
+                           ("goods,total_stock\nsku-000008,8\nsku-000005,1\n", "total_stock already accounts for reserved units; omit --held"),
+                           (self.LOCKS, "--held applies only to a stock list"),
+                           ("goods,stocks\nsku-000008,-3\nsku-000005,1\n", 'on_hand "-3" plus 2 reserved gives -1 on hand, which is out of range')):
             with self.subTest(said):
                 self.assertIn(said, self.run_import(text, "--held", self.path("locks"), status=2)[2])
         self.assertIn("no such file", self.run_import(stock, "--held", self.path("nowhere"), status=2)[2].lower())
@@ -429,14 +429,14 @@ class ShopTables(unittest.TestCase):
             f"1,sku-000008,o1,2,active,{self.SOON}+00,{self.PAST}.123456+00\n2,sku-000008,o2,1,confirmed,{self.SOON}+00,{self.PAST}+00\n"
             f"3,sku-000008,o3,1,cancelled,{self.SOON}+00,{self.PAST}+00\n4,sku-000008,o4,1,active,{self.PAST}+00,{self.PAST}+00\n", STAND_IN_STOCKS="9")
         self.assertEqual((told, stocks["sku-000008"]), ({"lines": 2, "orders": 2, "held": 1, "ended": 1, "left_out": 2}, (8, 2)))
-        self.assertIn("order o4 is left out: its hold ended", words)
+        self.assertIn("order o4 skipped: its hold expired at", words)
 
     def test_tables_that_are_none_of_them(self):
-        for text, said in (("goods,quantity,operation_type,order_sn\n1,2,lock,sn\n", "stands in a history of changes"),
-                           ("product_id,order_id,quantity,status\np,o,1,odd\n", 'status "odd" may mean'),
-                           ("order_sn,status,detail\nsn,1,lots\n", 'detail "lots" is no list of objects'),
-                           ('order_sn,detail\nsn,"[{""goods"": 1, ""num"": 0}]"\n', 'line 2: its goods: line 1: quantity "0" is not between'),
-                           ('order_sn,detail\nsn,"[{""goods"": 1}]"\n', "line 2: its goods: line 1: the object has no quantity")):
+        for text, said in (("goods,quantity,operation_type,order_sn\n1,2,lock,sn\n", "indicates a change log"),
+                           ("product_id,order_id,quantity,status\np,o,1,odd\n", 'status "odd" is not a known hold status'),
+                           ("order_sn,status,detail\nsn,1,lots\n", 'detail "lots" is not an array of objects'),
+                           ('order_sn,detail\nsn,"[{""goods"": 1, ""num"": 0}]"\n', 'line 2: the list of goods: line 1: quantity "0" is not between'),
+                           ('order_sn,detail\nsn,"[{""goods"": 1}]"\n', "line 2: the list of goods: line 1: the object has no field quantity")):
             with self.subTest(said):
                 told, stocks, words = self.run_import(text, status=2)
                 self.assertEqual((told, stocks), ({}, {}))
@@ -454,7 +454,7 @@ class ShopTables(unittest.TestCase):
             result.append((told.get("held", 0), told.get("ended", 0)))
         self.assertEqual(result, [(1, 0), (0, 1), (1, 0), (0, 1)])
         for zone in ("Asia/Nowhere", "+25:00", "../etc"):
-            self.assertIn("--zone: this machine knows no time zone", self.run_import(text, "--zone", zone, status=2)[2])
+            self.assertIn("--zone: unknown time zone", self.run_import(text, "--zone", zone, status=2)[2])
 
 
 class Numbers(unittest.TestCase):
@@ -468,20 +468,20 @@ class Numbers(unittest.TestCase):
         self.assertIn(words, result.stderr.decode())
 
     def test_lines_that_are_wrong(self):
-        for bad, words in ((21, "and 1 line more\n"), (22, "and 2 lines more\n")):
+        for bad, words in ((21, "and 1 more line\n"), (22, "and 2 more lines\n")):
             self.assert_told(words, ("import",), "sku,on_hand\n" + "a,x\n" * bad)
 
     def test_what_was_done_before_it_stopped(self):
-        for rows, words in ((1, "stopped after 0 of 1 stock: "), (2, "stopped after 1 of 2 stocks: ")):
+        for rows, words in ((1, "stopped after 0 of 1 stock level: "), (2, "stopped after 1 of 2 stock levels: ")):
             self.assert_told(words, ("import",), "sku,on_hand\n" + "".join(f"s{row},1\n" for row in range(rows)), STAND_IN_FAULT=f"UNREACHABLE:{rows}")
         for fault, words in (("OVERFLOW:4", "stopped after 1 order: "), ("OVERFLOW:2", "stopped after 0 orders: ")):
             self.assert_told(words, ("replay",), "time,invoice,stock_code,quantity\nt,1,x,1\nt,2,x,1\n", "--stock", "9", STAND_IN_FAULT=fault)
 
     def test_units(self):
         orders = "time,invoice,stock_code,quantity\nt,1,sku-000003,1\n"
-        for stock, words in (("1", "all of them to 1 unit, give"), ("2", "all of them to 2 units, give")):
+        for stock, words in (("1", "them all to 1 unit, use"), ("2", "them all to 2 units, use")):
             self.assert_told(words, ("replay",), orders, "--stock", stock, STAND_IN_STOCKS="5")
-        for held, words in (("1", "1 unit of sku-000003 is held"), ("2", "2 units of sku-000003 are held")):
+        for held, words in (("1", "1 unit of sku-000003 is reserved"), ("2", "2 units of sku-000003 are reserved")):
             self.assert_told(words, ("replay",), orders, "--stock", "0", "--overwrite", STAND_IN_STOCKS="5", STAND_IN_HOLD=f"shop:sku-000003:{held}")
 
     def test_skus_of_a_count(self):

@@ -63,16 +63,16 @@ CP1252 = CLEAN.replace("POST", "Crème brûlée").encode("cp1252")
 REFUSED = {
     "cp1252": (
         CP1252,
-        rb'line 4: stock_code "Cr\xe8me br\xfbl\xe9e" is not UTF-8: save the file as UTF-8, or name its code page',
+        rb'line 4: stock_code "Cr\xe8me br\xfbl\xe9e" is not valid UTF-8; save the file as UTF-8, or specify its encoding',
     ),
     "invoice-as-float": (
         orders(("1001", "MUG", "6"), ("1001.0", "MUG", "6")),
-        b'line 3: invoice "1001.0" is an id that a program has taken for a number',
+        b'line 3: invoice "1001.0" looks like an id that was converted to a number',
     ),
     "invoice-scientific": (
         orders(("5.36E+05", "MUG", "6"), ("5.36E+05", "MUG", "7")),
-        b'line 2: invoice "5.36E+05" is an id that a program has taken for a number',
+        b'line 2: invoice "5.36E+05" looks like an id that was converted to a number',
     ),
-    "thousands": (orders(("1001", "MUG", '"1,000"')), b'line 2: quantity "1,000" may mean 1000 or 1.000'),
-    "total-row": (f"{CLEAN}Total,,,136\n", b'line 8: no invoice in "Total,,,136"; write it, or remove the row'),
+    "thousands": (orders(("1001", "MUG", '"1,000"')), b'line 2: quantity "1,000" is ambiguous (1000 or 1.000)'),
+    "total-row": (f"{CLEAN}Total,,,136\n", b'line 8: missing invoice in "Total,,,136"; fill it in, or remove the row'),
 }

@@ -40,7 +40,7 @@ class Changes(unittest.TestCase):
 
     def test_tables(self):
         result = holdfast("stock", "set", "apple", "10")
-        self.assertEqual(result.stdout.decode(), "OK, a new stock\nSKU    WAREHOUSE  ON HAND  RESERVED  AVAILABLE  VERSION\n"
+        self.assertEqual(result.stdout.decode(), "OK, new stock level\nSKU    WAREHOUSE  ON HAND  RESERVED  AVAILABLE  VERSION\n"
                                                  "apple          1       10         0         10        1\n")
 
     def test_adjust_takes_signed_numbers(self):
@@ -59,7 +59,7 @@ class Changes(unittest.TestCase):
         for change in ("+7", "-3", "+0"):
             result = holdfast("stock", "set", "sku-000005", change, STAND_IN_STOCKS="9")
             self.assertEqual((result.returncode, result.stdout), (2, b""))
-            self.assertIn(f"holdfast stock adjust sku-000005 {change} --reason WHY".encode(), result.stderr)
+            self.assertIn(f"holdfast stock adjust sku-000005 {change} --reason REASON".encode(), result.stderr)
 
     def test_a_warehouse_has_one_name(self):
         """--warehouse, for every verb that takes SKUs; "apple@2" is a SKU like any other, and what else may be meant is told."""
@@ -70,45 +70,45 @@ class Changes(unittest.TestCase):
         result = holdfast("stock", "set", "apple@2", "5", "-o", "json")
         self.assertEqual((result.returncode, result.stderr, lines_of(result)[0]["stock"]["sku"]), (0, b"", "apple@2"))
         result = holdfast("stock", "set", "apple@2", "5")
-        self.assertEqual(result.stdout.splitlines()[0], b"OK, a new stock; for warehouse 2 of apple: --warehouse 2")
-        self.assertEqual(holdfast("stock", "set", "apple@2", "5", "--warehouse", "1").stdout.splitlines()[0], b"OK, a new stock")
-        self.assertIn(b"; for warehouse 2 of apple: --warehouse 2\n", holdfast("stock", "get", "apple@2").stderr)
-        self.assertIn(b"; for warehouse 2 of apple: --warehouse 2\n", holdfast("stock", "adjust", "apple@2", "1", "--reason", "R").stdout)
+        self.assertEqual(result.stdout.splitlines()[0], b"OK, new stock level; for apple in warehouse 2, use --warehouse 2")
+        self.assertEqual(holdfast("stock", "set", "apple@2", "5", "--warehouse", "1").stdout.splitlines()[0], b"OK, new stock level")
+        self.assertIn(b"; for apple in warehouse 2, use --warehouse 2\n", holdfast("stock", "get", "apple@2").stderr)
+        self.assertIn(b"; for apple in warehouse 2, use --warehouse 2\n", holdfast("stock", "adjust", "apple@2", "1", "--reason", "R").stdout)
         for plain in ("apple@", "@2", "apple@x", "apple@+2", "apple@-2", "apple@4294967296"):
             self.assertNotIn(b"--warehouse", holdfast("stock", "get", plain).stderr)
         # A person at a terminal is asked before there is a SKU of that name, and not after.
         status, shown = holdfast_watched("stock", "set", "apple@2", "5")
-        self.assertEqual((status, "for warehouse 2 of apple: --warehouse 2; to make a new one of that name: --warehouse 1" in shown), (2, True), shown)
+        self.assertEqual((status, "for apple in warehouse 2, use --warehouse 2; to create a SKU with that name, add --warehouse 1" in shown), (2, True), shown)
         self.assertEqual(holdfast_watched("stock", "set", "apple@2", "5", "--warehouse", "1")[0], 0)
         self.assertEqual(holdfast_watched("stock", "set", "apple@2", "5", "-o", "json")[0], 0)
 
     def test_what_was_done_before_and_by_which_attempt(self):
         """A verb whose own first attempt got no answer does not say that somebody else had done it."""
-        for fault, said in (("REPLAYED", b"OK (it had been done before)"), ("RETRIED", b"OK (an earlier attempt had done it)")):
+        for fault, said in (("REPLAYED", b"OK (already applied)"), ("RETRIED", b"OK (already applied; confirmed by a retry)")):
             result = holdfast("stock", "set", "x", "1", STAND_IN_FAULT=f"{fault}:1")
             self.assertEqual((result.returncode, result.stdout[:len(said)]), (0, said))
 
     def test_a_refusal_tells_the_way_out(self):
         for verb, verdict, way in (
-                (("stock", "adjust", "x", "1", "--reason", "R"), "SKU_NOT_FOUND", b"; for a new SKU: holdfast stock set\n"),
-                (("stock", "set", "x", "1", "--expected-version", "1"), "VERSION_MISMATCH", b"; there is no such stock\n"),
-                (("stock", "adjust", "x", "1", "--reason", "R"), "AWAITS_APPROVAL", b"; they say: holdfast stock approve 17\n"),
-                (("stock", "reject", "1"), "ADJUSTMENT_NOT_FOUND", b"; to see what does: holdfast stock waiting\n"),
-                (("order", "deduct", "o"), "ORDER_EXPIRED", b"; to sell it all the same, if stock allows: --reacquire\n"),
-                (("order", "release", "o"), "ORDER_DEDUCTED", b"; to take back what was sold: holdfast order return\n"),
-                (("order", "extend", "o", "--ttl", "1h"), "ORDER_EXPIRED", b"; to hold its lines again: holdfast order reserve, with another order id\n"),
-                (("order", "sell", "o", "x=1"), "ORDER_DEDUCTED", b"; to sell more: another order id\n"),
-                (("transfer", "ship", "t", "x=1", "--to", "2"), "ALREADY_EXISTS", b"; to see it: holdfast transfer list\n"),
-                (("transfer", "receive", "t"), "TRANSFER_STATE", b"; to see what is: holdfast transfer list\n"),
-                (("transfer", "cancel", "t"), "TRANSFER_STATE", b"; to see what is: holdfast transfer list\n")):
+                (("stock", "adjust", "x", "1", "--reason", "R"), "SKU_NOT_FOUND", b"; to create the stock level, use holdfast stock set\n"),
+                (("stock", "set", "x", "1", "--expected-version", "1"), "VERSION_MISMATCH", b"; the stock level does not exist\n"),
+                (("stock", "adjust", "x", "1", "--reason", "R"), "AWAITS_APPROVAL", b"; to approve it, they run: holdfast stock approve 17\n"),
+                (("stock", "reject", "1"), "ADJUSTMENT_NOT_FOUND", b"; to list pending adjustments, run: holdfast stock waiting\n"),
+                (("order", "deduct", "o"), "ORDER_EXPIRED", b"; to sell it anyway if stock is available, use --reacquire\n"),
+                (("order", "release", "o"), "ORDER_DEDUCTED", b"; to return sold units, use holdfast order return\n"),
+                (("order", "extend", "o", "--ttl", "1h"), "ORDER_EXPIRED", b"; to hold its lines again, use holdfast order reserve with a new order id\n"),
+                (("order", "sell", "o", "x=1"), "ORDER_DEDUCTED", b"; to sell more, use a new order id\n"),
+                (("transfer", "ship", "t", "x=1", "--to", "2"), "ALREADY_EXISTS", b"; to list open transfers, run: holdfast transfer list\n"),
+                (("transfer", "receive", "t"), "TRANSFER_STATE", b"; to list open transfers, run: holdfast transfer list\n"),
+                (("transfer", "cancel", "t"), "TRANSFER_STATE", b"; to list open transfers, run: holdfast transfer list\n")):
             self.assertIn(way, holdfast(*verb, STAND_IN_FAULT=f"{verdict}:1").stdout)
         # What was given already is no way out.
         self.assertNotIn(b"--reacquire", holdfast("order", "deduct", "o", "--reacquire", STAND_IN_FAULT="ORDER_RELEASED:1").stdout)
-        self.assertIn(b"; to change lines that it has: --set-lines\n", holdfast("order", "reserve", "o", "x=1", "--add-lines", STAND_IN_FAULT="ORDER_CONFLICT:1").stdout)
+        self.assertIn(b"; to change existing lines, use --set-lines\n", holdfast("order", "reserve", "o", "x=1", "--add-lines", STAND_IN_FAULT="ORDER_CONFLICT:1").stdout)
         self.assertRegex(holdfast("count", "submit", "open", "still=5", "--counted-at", "2020-11-20 7:35Z", STAND_IN_FAULT="COUNT_STALE:1").stdout,
-                         rb"; --counted-at is 2020-11-20 \d\d:35:00 ")
+                         rb"; --counted-at was read as 2020-11-20 \d\d:35:00 ")
         # There it was the other order that was sold.
-        self.assertNotIn(b"another order id", holdfast("order", "sell", "o", "x=1", "--replaces", "p", STAND_IN_FAULT="ORDER_DEDUCTED:1").stdout)
+        self.assertNotIn(b"a new order id", holdfast("order", "sell", "o", "x=1", "--replaces", "p", STAND_IN_FAULT="ORDER_DEDUCTED:1").stdout)
 
     def test_settings(self):
         """What the cluster tells of each makes the table, and what is understood of a change."""
@@ -122,20 +122,20 @@ class Changes(unittest.TestCase):
                          {"name": "largest_adjustment", "kind": "NUMBER", "value": 0, "default_value": 0, "least": 1, "most": 9007199254740991, "zero": "any", "about": "units"})
         for word, status, said in (
                 ("longest-ttl=5d", 0, ""), ("largest_adjustment=any", 0, ""), ("largest_adjustment=0", 0, ""), ("history_awaits_export=off", 0, ""),
-                ("longest_ttl", 2, 'is no NAME=VALUE, as default_ttl=15m; without any, all are shown'),
-                ("longest_tll=5d", 2, 'there is no setting "longest_tll"; did you mean longest_ttl?'),
+                ("longest_ttl", 2, 'is not of the form NAME=VALUE, such as default_ttl=15m; to show all settings, omit the arguments'),
+                ("longest_tll=5d", 2, 'unknown setting "longest_tll"; did you mean longest_ttl?'),
                 ("longest_ttl=0", 2, "longest_ttl: 0 is not between 1s and 366d"),
-                ("longest_ttl=15", 2, "longest_ttl: 15 of what? 15s, 15m, 15h or 15d"),
+                ("longest_ttl=15", 2, "longest_ttl: 15 needs a unit: 15s, 15m, 15h or 15d"),
                 ("history_retention=365", 2, "365d"),
-                ("largest_adjustment=none", 2, "not a whole number; the word that it knows is any"),
-                ("history_retention=always", 2, "; the word that it knows is forever"),
+                ("largest_adjustment=none", 2, "not a whole number; it also accepts any"),
+                ("history_retention=always", 2, "; it also accepts forever"),
                 ("largest_adjustment=-1", 2, "largest_adjustment"),
-                ("history_awaits_export=perhaps", 2, 'history_awaits_export is yes or no, not "perhaps"')):
+                ("history_awaits_export=perhaps", 2, 'history_awaits_export must be yes or no, not "perhaps"')):
             result = holdfast("settings", word)
             self.assertEqual((result.returncode, said in result.stderr.decode()), (status, True), (word, result))
         # What would be gone for good, a person at a terminal must have meant; a program is taken at its word.
         status, shown = holdfast_watched("settings", "history_retention=5d")
-        self.assertEqual((status, "older than 5d would be removed for good; if they may go: --remove-history" in shown), (2, True), shown)
+        self.assertEqual((status, "permanently delete history older than 5d; to confirm, use --remove-history" in shown), (2, True), shown)
         self.assertEqual(holdfast_watched("settings", "history_retention=5d", "--remove-history")[0], 0)
         self.assertEqual(holdfast_watched("settings", "history_retention=forever")[0], 0)
         self.assertEqual(holdfast("settings", "history_retention=5d").returncode, 0)
@@ -143,21 +143,21 @@ class Changes(unittest.TestCase):
     def test_users(self):
         """What users may do is told in the words by which it is said."""
         shown = holdfast("user", "list").stdout.decode()
-        self.assertRegex(shown, r"USER +MAY +LIMITS +TOKENS +REMARK\nann +sell, stock@2:TEA +100/s burst=200 at-once=20, Reserve 50/s +9f86d081 ended 1970-01-01 \S+, 1b4f0e98 +the shop\n$")
+        self.assertRegex(shown, r"USER +ROLES +LIMITS +TOKENS +REMARK\nann +sell, stock@2:TEA +100/s burst=200 at-once=20, Reserve 50/s +9f86d081 expired 1970-01-01 \S+, 1b4f0e98 +the shop\n$")
         self.assertRegex(holdfast("user", "list", "--wide").stdout.decode(), r"CHANGED +CHANGED BY +REMARK\n.* 1970-01-01 \S+ +root +the shop\n$")
         (ann,) = lines_of(holdfast("user", "list", "-o", "json"))
         self.assertEqual(ann["grants"][1], {"role": "STOCK", "sku_prefix": "TEA", "warehouse": 2})
         self.assertEqual(ann["tokens"][1], {"id": "1b4f0e98", "added_at": "1970-01-01T00:00:01.000Z"})
-        self.assertIn("ann may: sell, stock@2:TEA\n", holdfast("user", "set", "ann", "sell", "stock@2:TEA").stdout.decode())
+        self.assertIn("ann has roles: sell, stock@2:TEA\n", holdfast("user", "set", "ann", "sell", "stock@2:TEA").stdout.decode())
         result = holdfast("user", "set", "ann", "sell", "--limits", "500/s burst=2000, ListOrders at-once=2")
-        self.assertIn("ann may: sell; at most: 500/s burst=2000, ListOrders at-once=2\n", result.stdout.decode())
-        for words, status, said in (("100/s burst=200 at-once=20, Reserve 50/s", 0, ""), ("Reserve", 2, "a limit says how many"), ("Reserve 5/s 6", 2, '"6" is no limit'), ("0/s", 2, "calls a second")):
+        self.assertIn("ann has roles: sell; limits: 500/s burst=2000, ListOrders at-once=2\n", result.stdout.decode())
+        for words, status, said in (("100/s burst=200 at-once=20, Reserve 50/s", 0, ""), ("Reserve", 2, "a limit needs a rate"), ("Reserve 5/s 6", 2, 'invalid limit "6"'), ("0/s", 2, "calls per second")):
             result = holdfast("user", "set", "ann", "sell", "--limits", words)
             self.assertEqual((result.returncode, said in result.stderr.decode()), (status, True), (words, result))
         # A token that may have been taken is one that nobody has seen.
         unknown = holdfast("user", "token", "add", "ann", STAND_IN_FAULT="OUTCOME_UNKNOWN:1")
         self.assertEqual((unknown.returncode, unknown.stdout), (4, b""))
-        self.assertRegex(unknown.stderr.decode(), r"if `holdfast user list` shows a token [0-9a-f]{8}, remove it; then try again\n$")
+        self.assertRegex(unknown.stderr.decode(), r"if `holdfast user list` shows the token [0-9a-f]{8}, revoke it; then try again\n$")
         self.assertNotIn("hf_", unknown.stderr.decode())
 
     def test_when_shelves_were_counted(self):
@@ -170,7 +170,7 @@ class Changes(unittest.TestCase):
             result = holdfast("count", "submit", "open", *words.split(), "--counted-at", f"2020-11-20 {time}Z")
             self.assertEqual(result.returncode, status, (words, time, result.stderr))
             if status == 1:
-                self.assertRegex(result.stderr, rb"sold or moved within the minute .*: sold; nothing was submitted: count them again, or tell the second, as 14:05:30\n$")
+                self.assertRegex(result.stderr, rb"sold or moved in the same minute .*: sold; nothing was submitted. Recount these SKUs, or include seconds, such as 14:05:30\n$")
         self.assertEqual(holdfast("count", "submit", "closed", "sold=5", "--counted-at", "2020-11-20 07:35Z").returncode, 0)  # the ledger says so
         for time, status in (("now", 0), ("0:00:01", 0), ("10m", 2), ("today", 2), ("noon", 2)):
             self.assertEqual(holdfast("count", "submit", "open", "sold=5", "--counted-at", time).returncode, status, time)
@@ -179,23 +179,23 @@ class Changes(unittest.TestCase):
         """Where neither a stock nor an order shows it."""
         for verb, told in (
                 ("stock transfer x=1 --to 7", "moved to warehouse 7"),
-                ("transfer ship t x=1 --to 7", "on its way to warehouse 7 until transfer receive takes it in"),
-                ("transfer ship t x=1 --to 7 --from-outside", "expected in warehouse 7 until transfer receive takes it in"),
-                ("transfer receive t", "taken in"),
-                ("transfer cancel t", "what had not come is where it came from, or from outside expected no more"),
-                ("warehouse put 7 --enable", "orders can hold its stock"),
-                ("warehouse put 7 --disable", "orders can't hold its stock")):
+                ("transfer ship t x=1 --to 7", "in transit to warehouse 7 (complete it with holdfast transfer receive)"),
+                ("transfer ship t x=1 --to 7 --from-outside", "incoming to warehouse 7 (complete it with holdfast transfer receive)"),
+                ("transfer receive t", "received"),
+                ("transfer cancel t", "cancelled; outstanding units are back in their source warehouse, if they had one"),
+                ("warehouse put 7 --enable", "new holds are enabled"),
+                ("warehouse put 7 --disable", "new holds are disabled")):
             self.assertEqual(holdfast(*verb.split()).stdout.decode(), f"OK, {told}\n", verb)
-        self.assertEqual(holdfast("transfer", "receive", "t", "x=1").stdout, b"OK, taken in\nnothing of it is on its way any more\n")
+        self.assertEqual(holdfast("transfer", "receive", "t", "x=1").stdout, b"OK, received\nthe transfer is complete\n")
         self.assertRegex(holdfast("transfer", "ship", "t", "x=1", "--to", "7", "--expected", "2020-11-20").stdout,
-                         rb"; it is to be there by 2020-11-20 23:59:59 .*, which has passed: nothing of it is promised to anybody\n$")
-        self.assertNotIn(b"passed", holdfast("transfer", "ship", "t", "x=1", "--to", "7", "--expected", "1h").stdout)
+                         rb"; due 2020-11-20 23:59:59 .* \(overdue, so its units cannot be promised\)\n$")
+        self.assertNotIn(b"overdue", holdfast("transfer", "ship", "t", "x=1", "--to", "7", "--expected", "1h").stdout)
         self.assertEqual(holdfast("warehouse", "put", "7", "--name", "x").stdout, b"OK\n")
-        self.assertIn(b"OK, not sold any more; to bring it back: holdfast stock set\n", holdfast("stock", "retire", "sku-000005", STAND_IN_STOCKS="9").stdout)
+        self.assertIn(b"OK, retired; to reactivate it, use holdfast stock set\n", holdfast("stock", "retire", "sku-000005", STAND_IN_STOCKS="9").stdout)
 
     def test_a_known_order_with_other_lines(self):
         """Two things may have been meant: another order, or more SKUs for this one."""
-        hint = b"; to add lines of other SKUs to it: --add-lines; to change its lines: --set-lines\n"
+        hint = b"; use --add-lines to add other SKUs, or --set-lines to replace its lines\n"
         self.assertIn(hint, holdfast("order", "reserve", "o", "x=1", STAND_IN_FAULT="ORDER_CONFLICT:1").stdout)
         self.assertNotIn(hint, holdfast("order", "reserve", "o", "x=1", "--add-lines", STAND_IN_FAULT="ORDER_CONFLICT:1").stdout)
 
@@ -203,11 +203,11 @@ class Changes(unittest.TestCase):
         """It is released for good: what programs count on, and what a person mostly did not mean."""
         result = holdfast("order", "release", "typo")
         self.assertEqual((result.returncode, result.stdout),
-                         (0, b"OK, the order is RELEASED; it had not been reserved, and a Reserve that comes later is refused\n"))
+                         (0, b"OK, the order is RELEASED; the order was not reserved, and a later reservation with this id will be refused\n"))
         self.assertEqual(holdfast_watched("order", "release", "typo", "-o", "json")[0], 0)
         status, shown = holdfast_watched("order", "release", "typo")
-        self.assertEqual((status, shown.startswith("holdfast order release: no order typo is known, and nothing was done; ")), (1, True), shown)
-        self.assertIn("a Reserve that comes later is refused", holdfast_watched("order", "release", "typo", "--unseen")[1])
+        self.assertEqual((status, shown.startswith("holdfast order release: order typo not found; nothing was changed; ")), (1, True), shown)
+        self.assertIn("a later reservation with this id will be refused", holdfast_watched("order", "release", "typo", "--unseen")[1])
         known = {"STAND_IN_STOCKS": "9", "STAND_IN_HOLD": "known:sku-000005:2"}
         self.assertEqual(holdfast_watched("order", "release", "known", **known), (0, "OK, the order is RELEASED\n"))
 
@@ -216,24 +216,24 @@ class Changes(unittest.TestCase):
         for verb in ("reserve", "sell"):
             words = ("order", verb, "o", "sku-000005=1", "--replaces")
             status, shown = holdfast_watched(*words, "typo", STAND_IN_STOCKS="9")
-            self.assertEqual((status, shown), (1, f"holdfast order {verb}: no order typo is known, and nothing was done; to go on without it, leave out --replaces\n"))
+            self.assertEqual((status, shown), (1, f"holdfast order {verb}: order typo not found; nothing was changed; to continue without it, omit --replaces\n"))
             self.assertEqual(holdfast(*words, "typo", STAND_IN_STOCKS="9").returncode, 0)
             self.assertEqual(holdfast_watched(*words, "known", STAND_IN_STOCKS="9", STAND_IN_HOLD="known:sku-000005:2")[0], 0)
 
     def test_options_that_do_not_go_together(self):
-        for options, told in ((("--add-lines", "--set-lines"), b"one of the two\n"), (("--split",), b"--split needs --sources")):
+        for options, told in ((("--add-lines", "--set-lines"), b"cannot be used together\n"), (("--split",), b"--split requires --sources")):
             result = holdfast("order", "reserve", "o", "sku-000005=1", *options, STAND_IN_STOCKS="9")
             self.assertEqual((result.returncode, result.stdout), (2, b""))
             self.assertIn(told, result.stderr)
 
     def test_sources(self):
         words = ("order", "reserve", "o", "sku-000002=5", "--sources", "2,1")
-        told = b"; none of --sources has all lines: this is the first one, and --split takes each line from another\n"
+        told = b"; no warehouse in --sources can fill all lines (the first is shown); use --split to allow a different warehouse for each line\n"
         self.assertIn(told, holdfast(*words, STAND_IN_STOCKS="9").stdout)
-        self.assertIn(b"; none of --sources has enough: this is the first one\n", holdfast(*words, "--split", STAND_IN_STOCKS="9").stdout)
+        self.assertIn(b"; no warehouse in --sources has enough stock (the first is shown)\n", holdfast(*words, "--split", STAND_IN_STOCKS="9").stdout)
         result = holdfast(*words, "--warehouse", "2", STAND_IN_STOCKS="9")
         self.assertEqual((result.returncode, result.stdout), (2, b""))
-        self.assertIn(b"--warehouse and --sources both say where", result.stderr)
+        self.assertIn(b"--warehouse and --sources cannot be used together", result.stderr)
 
     def test_refusal(self):
         result = holdfast("order", "reserve", "o", "sku-000002=5", "-o", "json", STAND_IN_STOCKS="9")
@@ -257,12 +257,12 @@ class Changes(unittest.TestCase):
         self.assertIn(b"--request-id mine", result.stderr)
         result = holdfast("order", "reserve", "o", "x=1", STAND_IN_FAULT="OUTCOME_UNKNOWN:1")
         self.assertEqual(result.returncode, 4)
-        self.assertIn(b"run the same command again within a day with --request-id made-by-the-library", result.stderr)
+        self.assertIn(b"run the same command again within 24 hours with --request-id made-by-the-library", result.stderr)
 
     def test_unreachable(self):
         result = holdfast("stock", "set", "x", "1", "--endpoints", "127.0.0.1:2", STAND_IN_FAULT="UNREACHABLE:1")
         self.assertEqual((result.returncode, result.stdout), (3, b""))
-        self.assertEqual(result.stderr.decode(), "holdfast stock set: no node answered at 127.0.0.1:2: connection refused; "
+        self.assertEqual(result.stderr.decode(), "holdfast stock set: cannot reach any node at 127.0.0.1:2: connection refused; "
                                                  "is a cluster running? start one with: holdfast playground\n")
 
         # Somebody is there, so it is no use to start another cluster.
@@ -271,8 +271,8 @@ class Changes(unittest.TestCase):
         self.assertNotIn(b"playground", result.stderr)
         self.assertIn(b"see: holdfast cluster status", result.stderr)
         result = holdfast("stock", "set", "x", "1", "--endpoints", "127.0.0.1:1", STAND_IN_FAULT="UNREACHABLE:1", STAND_IN_MEMBERS="1,2,4")
-        self.assertEqual(result.stderr.decode(), "holdfast stock set: no node could do it, and nothing was changed. "
-                                                 "No quorum: 1 of 3 voters answers, 2 are needed; see: holdfast cluster status\n")
+        self.assertEqual(result.stderr.decode(), "holdfast stock set: the cluster is unavailable; nothing was changed. "
+                                                 "No quorum: 1 of 3 voters reachable, 2 needed; see: holdfast cluster status\n")
 
 
 class Reads(unittest.TestCase):
@@ -284,7 +284,7 @@ class Reads(unittest.TestCase):
         self.assertEqual((second["verdict"], second["stock"]["sku"]), ("SKU_NOT_FOUND", "nope"))
         result = holdfast("stock", "get", "sku-000003", "nope", STAND_IN_STOCKS="9")
         self.assertEqual(result.returncode, 1)
-        self.assertIn(b"; to see where it lies: holdfast stock get SKU --all-warehouses\n", result.stderr)
+        self.assertIn(b"; to search all warehouses, run: holdfast stock get SKU --all-warehouses\n", result.stderr)
         self.assertIn(b"nope", result.stderr)
 
     def test_orders_are_listed(self):
@@ -327,10 +327,10 @@ class Reads(unittest.TestCase):
         self.assertEqual([(row["log_index"], row["sku"], row["warehouse"]) for row in rows], [(9, "sku", 1), (8, "sku", 1), (7, "sku", 1)])
         rows = lines_of(holdfast("stock", "history", "--last", "2", "--newest-first", "-o", "json", STAND_IN_PAGES="3"))
         self.assertEqual([row["log_index"] for row in rows], [9, 8])
-        self.assertIn(b"may be missing: they are no longer kept, or", holdfast("stock", "history").stderr)
+        self.assertIn(b"may be missing: they were purged, or", holdfast("stock", "history").stderr)
         result = holdfast("stock", "history", "--since", "9:00")
         self.assertEqual((result.returncode, result.stderr), (0, b""))
-        self.assertEqual(result.stdout.splitlines()[0].split(), b"TIME SKU OP ON HAND HELD ORDER, REASON".split())  # nothing in the others
+        self.assertEqual(result.stdout.splitlines()[0].split(), b"TIME SKU OP CHANGE HELD ORDER, REASON".split())  # nothing in the others
         rows = lines_of(holdfast("order", "history", "o", "-o", "json", STAND_IN_PAGES="3"))
         self.assertEqual([row["log_index"] for row in rows], [7, 8, 9])
         # One of the first ledger version: its SKUs are asked, too, and what both tell is shown once.
@@ -339,7 +339,7 @@ class Reads(unittest.TestCase):
 
     def test_an_export_goes_on_from_a_file(self):
         """Of changes 7 and 8 it has 7, and what is no longer kept is told."""
-        for time, told in (("2026-11-20T07:35:00.125Z", b""), ("2026-11-19T00:00:00Z", b"may be missing: they are no longer kept\n")):
+        for time, told in (("2026-11-20T07:35:00.125Z", b""), ("2026-11-19T00:00:00Z", b"may be missing: they were purged\n")):
             with tempfile.NamedTemporaryFile("w", suffix=".csv") as file:
                 file.write(f"time,log_index,op\n{time},7,SET\n2020-01-01T00:00:00Z,3,SET\n")
                 file.flush()
@@ -356,7 +356,7 @@ class Reads(unittest.TestCase):
             self.assertEqual(result.returncode, 2, time)
             self.assertIn(b"--since: '" + time.encode(), result.stderr)
         for verb in (("stock", "get", "a", "--at"), ("stock", "movements", "--since")):
-            self.assertIn(b"'9999-01-01' lies ahead\n", holdfast(*verb, "9999-01-01").stderr, verb)  # tomorrow may be near
+            self.assertIn(b"'9999-01-01' is in the future\n", holdfast(*verb, "9999-01-01").stderr, verb)  # tomorrow may be near
         for words in (("stock", "history", "--until", "tomorrow"), ("stock", "movements", "--since", "17:00", "--until", "18:00"),
                       ("transfer", "ship", "t", "x=1", "--to", "2", "--expected", "tomorrow")):
             self.assertEqual(holdfast(*words).returncode, 0, words)
@@ -374,7 +374,7 @@ class Reads(unittest.TestCase):
             {"sku": "none", "warehouse": 1, "verdict": "SKU_NOT_FOUND", "on_hand": 0, "reserved": 0}]))
         result = holdfast("stock", "get", "not-yet", "--at", "2020-11-20 07:35Z")
         self.assertEqual(result.returncode, 1)
-        self.assertRegex(result.stderr, b"not-yet: SKU_NOT_FOUND: nothing was known of it at that time; it is known since 20.*:36:00 ")
+        self.assertRegex(result.stderr, b"not-yet: SKU_NOT_FOUND: no data for that time; its history starts at 20.*:36:00 ")
         self.assertEqual(len(holdfast("stock", "get", *(f"s{i}" for i in range(2500)), "--at", "1h").stdout.splitlines()), 2501)
         self.assertEqual([stock["sku"] for stock in lines_of(holdfast("stock", "list", "--at", "1h", "-o", "json"))], ["a", "b"])
         self.assertEqual(holdfast("stock", "list", "--at", "1h", "--low").returncode, 2)
@@ -384,9 +384,9 @@ class Reads(unittest.TestCase):
         rows = result.stdout.decode().splitlines()
         self.assertEqual((result.returncode, len(rows)), (0, 4))
         self.assertRegex(rows[1], r"SET +apple +1 +\+5 +5 +0 +\\x1b\[2J$")
-        self.assertRegex(rows[2], "5 available, low from 6 on$")
+        self.assertRegex(rows[2], "5 available \(low-stock threshold: 6\)$")
         self.assertRegex(rows[3], "EXPIRING +order-9, until 2025-11-20")
-        self.assertEqual(result.stderr, b"holdfast watch: to go on from here: --from p3\n")
+        self.assertEqual(result.stderr, b"holdfast watch: to resume, use: --from p3\n")
         lines = lines_of(holdfast("watch", "--exit-after", "3", "-o", "json"))
         self.assertEqual([line["position"] for line in lines], ["p0", "p1", "p2", "p3"])
         self.assertEqual([set(line) - {"position", "sku", "warehouse"} for line in lines], [set(), {"change"}, {"change"}, {"expiring"}])
@@ -395,11 +395,11 @@ class Reads(unittest.TestCase):
         for wrong in (["--from", "p", "--from-oldest"], ["--op", "nothing"], ["--op", "set,"], ["--op", "expiring"], ["--expiring", "367d"], ["--exit-after", "0"]):
             self.assertEqual(holdfast("watch", *wrong).returncode, 2, wrong)
         for unknown in ("nothing", "unrecognised"):  # the word for what has none
-            self.assertIn(f'--op: "{unknown}" is none of SET, EXPIRING\n'.encode(), holdfast("watch", "--op", f"set,{unknown}").stderr)
+            self.assertIn(f'--op: invalid value "{unknown}"; expected one of SET, EXPIRING\n'.encode(), holdfast("watch", "--op", f"set,{unknown}").stderr)
 
     def test_lines_are_as_long_as_the_terminal(self):
         """Where there is none, each row is one line, unless COLUMNS is set."""
-        alarm = "5 available, low from 6 on\n"
+        alarm = "5 available (low-stock threshold: 6)\n"
         self.assertEqual(holdfast_watched("watch", "--exit-after", "3")[1].count(alarm), 0)
         self.assertEqual(holdfast_watched("watch", "--exit-after", "3", columns=120)[1].count(alarm), 1)
         self.assertLessEqual(max(map(len, holdfast("watch", "--exit-after", "3", COLUMNS="80").stdout.splitlines())), 80)
@@ -460,25 +460,25 @@ class Waiting(unittest.TestCase):
     def test_a_call(self):
         status, shown = holdfast_watched("stock", "set", "x", "1", STAND_IN_SLOW="1500")
         self.assertEqual(status, 0)
-        self.assertRegex(shown, r"^\r1 s: no answer yet from 127.0.0.1:\d+\x1b\[K\r\x1b\[KOK, a new stock\n")
-        self.assertEqual(holdfast_watched("stock", "set", "x", "1")[1].count("no answer yet"), 0)
+        self.assertRegex(shown, r"^\r1 s: waiting for a response from 127.0.0.1:\d+\x1b\[K\r\x1b\[KOK, new stock level\n")
+        self.assertEqual(holdfast_watched("stock", "set", "x", "1")[1].count("waiting for a response"), 0)
         with socket.create_server(("127.0.0.1", 0)) as server:
             endpoint = f"127.0.0.1:{server.getsockname()[1]}"
             self.assertEqual(holdfast("stock", "set", "x", "1", "--endpoints", endpoint, STAND_IN_SLOW="1500").stderr, b"")
 
     def test_ctrl_c(self):
         """It ends the wait, and the identity of what may have been done is told; then the program ends by the signal, as shells expect."""
-        press = (b"no answer yet", b"\x03")
+        press = (b"waiting for a response", b"\x03")
         status, shown = holdfast_watched("stock", "adjust", "x", "5", "--reason", "R", press=press, STAND_IN_SLOW="60000")
         self.assertEqual(status, -signal.SIGINT)
-        self.assertIn("holdfast stock adjust: interrupted, and it may have been done; to learn what became of it, run the same command again within a "
-                      "day with --request-id made-by-the-library\n", shown)
+        self.assertIn("holdfast stock adjust: interrupted; the change may have been applied; to get the result, run the same command again within 24 "
+                      "hours with --request-id made-by-the-library\n", shown)
 
     def test_verify(self):
         environment = {"STAND_IN_SLOW": "1500", "STAND_IN_MEMBERS": "1,3,17", "STAND_IN_LEADER": "1"}
         status, shown = holdfast_watched("cluster", "verify", "--endpoints", "127.0.0.1:1", **environment)
         self.assertEqual(status, 0)
-        self.assertRegex(shown, r"\r1 s: \d of 3 nodes have read and checked their states\x1b\[K")
+        self.assertRegex(shown, r"\r1 s: \d of 3 nodes verified\x1b\[K")
         self.assertEqual(holdfast("cluster", "verify", "--endpoints", "127.0.0.1:1", **environment).stderr, b"")
 
     def test_counted_work(self):
@@ -511,7 +511,7 @@ class Bench(unittest.TestCase):
     def test_errors_are_counted_and_told(self):
         result = holdfast("bench", "--duration", "100ms", "--skus", "5", "-o", "json", STAND_IN_FAULT="UNREACHABLE:9")
         self.assertEqual((result.returncode, lines_of(result)[0]["errors"]), (0, 1))
-        self.assertIn(b"1 error, the first: UNREACHABLE", result.stderr)
+        self.assertIn(b"1 error; first error: UNREACHABLE", result.stderr)
         self.assertEqual(holdfast("bench", STAND_IN_FAULT="UNREACHABLE:1").returncode, 3)
 
 

@@ -119,17 +119,17 @@ static void wrong_options_are_named(void **state)
     assert_false(PARSE(&options, &out, &error, 0, 0, "--final=1"));
     assert_error(&error, "--final takes no value");
     assert_false(PARSE(&options, &out, &error, 0, 0, "--number"));
-    assert_error(&error, "--number needs a value");
+    assert_error(&error, "--number requires a value");
     assert_false(PARSE(&options, &out, &error, 0, 0, "--number", "6"));
     assert_error(&error, "--number: 6 is not between -5 and 5");
     assert_false(PARSE(&options, &out, &error, 0, 0, "--time", "2m"));
     assert_error(&error, "between 1ms and 1m");
     assert_false(PARSE(&options, &out, &error, 0, 0, "-o", "yaml"));
-    assert_error(&error, "\"yaml\" is none of table, json");
+    assert_error(&error, "invalid value \"yaml\"; expected one of table, json");
     assert_false(PARSE(&options, &out, &error, 0, 0, "--reason", ""));
     assert_error(&error, "--reason is empty");
     assert_false(PARSE(&options, &out, &error, 0, 0, "--reason=123456789"));
-    assert_error(&error, "9 bytes long, at most 8");
+    assert_error(&error, "9 bytes long; the maximum is 8");
     assert_false(PARSE(&options, &out, &error, 0, 0, "--reason", "\xff"));
     assert_error(&error, "not valid UTF-8");
 }
@@ -141,11 +141,11 @@ static void operands_are_counted(void **state)
     struct arguments out;
     struct error error;
     assert_false(parse(&options, &out, &error, 1, 2, 0, NULL));
-    assert_error(&error, "A B is needed, nothing is given");
+    assert_error(&error, "missing arguments: expected A B");
     assert_false(PARSE(&options, &out, &error, 2, 2, "1"));
-    assert_error(&error, "A B is needed, nothing follows \"1\"");
+    assert_error(&error, "missing arguments: expected A B, but nothing follows \"1\"");
     assert_false(PARSE(&options, &out, &error, 1, 2, "1", "2", "3"));
-    assert_error(&error, "\"3\" is one word too many");
+    assert_error(&error, "unexpected argument \"3\"");
     assert_true(PARSE(&options, &out, &error, 1, -1, "1", "2", "3"));
     assert_int_equal(out.operand_count, 3);
 }

@@ -58,7 +58,7 @@ static void the_same_words(void **state)
                          (long long)time_ms, expected);
             }
             if (!taken) {
-                assert_string_equal(error.text, "lies ahead");
+                assert_string_equal(error.text, "is in the future");
             }
         }
     }

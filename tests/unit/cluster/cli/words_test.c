@@ -33,7 +33,7 @@ static void a_person_types_words(void **state)
     check("'' \"\" a''b", "||ab|");
     check("\"a\\\"b\\c\" 'a\\b' a\\\\", "a\"b\\c|a\\b|a\\|");
     check("$HOME * a#b `x` a;b", "$HOME|*|a#b|`x`|a;b|");
-    check("it's", "a quote is not closed");
+    check("it's", "unterminated quote");
 }
 
 static void a_program_writes_a_list(void **state)
@@ -42,9 +42,9 @@ static void a_program_writes_a_list(void **state)
     check("[\"stock\", \"set\",\"TEA SET\",\"1\"]", "stock|set|TEA SET|1|");
     check(" [\"\", \"a\\\"b\", \"\\u00fc\"]", "|a\"b|\xc3\xbc|");
     check("[]", "");
-    check("[\"a\", 1]", "word 2 is no string: all words of a list stand in quotes");
+    check("[\"a\", 1]", "array element 2 is not a string; quote every element");
     check("[\"a\\u0000b\"]",
-          "no list in JSON: \\u0000 is not allowed without JSON_ALLOW_NUL near '\"a\\u0000b\"'");
+          "invalid JSON array: \\u0000 is not allowed without JSON_ALLOW_NUL near '\"a\\u0000b\"'");
 }
 
 int main(void)

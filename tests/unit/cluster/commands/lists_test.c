@@ -113,18 +113,18 @@ static void stocks_that_are_none(void **state)
     BAD_STOCKS("A,-1,,\n", 1, "x: line 2: on_hand \"-1\" is not between 0 and 9007199254740991");
     BAD_STOCKS("A,1,,\nB,six,,\nC,1,north,\n", 2,
                "x: line 4: warehouse \"north\" is not a whole number");
-    BAD_STOCKS("A,1,,\nB,1,,\nTotal,2,,\n", 1, "x: line 4: sku \"Total\" seems to be the sum");
-    BAD_STOCKS("A,1,,\nB,1,,\nA,2,1,\n", 1, "x: line 4: sku \"A\" stands on line 2 already");
+    BAD_STOCKS("A,1,,\nB,1,,\nTotal,2,,\n", 1, "x: line 4: sku \"Total\" looks like a total row");
+    BAD_STOCKS("A,1,,\nB,1,,\nA,2,1,\n", 1, "x: line 4: sku \"A\" is a duplicate of line 2");
     BAD_STOCKS("A,1,,\nB,1,,-3\n", 1, "x: line 3: safety_stock \"-3\" is not between");
-    BAD_STOCKS("A,1\n\"B,2\n", 1, "a quote is opened");
+    BAD_STOCKS("A,1\n\"B,2\n", 1, "unterminated quote");
     assert_complaints("{\"sku\":\"A\",\"stock\":1}\n{\"sku\":\"B\"}\n{\"sku\":\"B\"\n[1]\n",
-                      stock_kinds[0], 3, "x: line 4: one object a line is needed");
+                      stock_kinds[0], 3, "x: line 4: expected one JSON object per line");
     assert_complaints("{\"sku\":\"A\",\"stock\":1}\n{\"sku\":{\"id\":1},\"stock\":1}\n",
-                      stock_kinds[0], 1, "line 2: sku \"{\"id\":1}\" is an object or a list");
+                      stock_kinds[0], 1, "line 2: sku \"{\"id\":1}\" is an object or array");
     assert_complaints("{\"sku\":\" A\",\"stock\":1}\n", stock_kinds[0], 1,
-                      "sku \"A\" has blanks around it");
+                      "sku \"A\" has leading or trailing spaces");
     assert_complaints("{\"sku\":\"A\",\"stock\":1,\"qty\":1}\n", stock_kinds[0], 1,
-                      "line 1: two members mean on_hand");
+                      "line 1: two fields map to the column on_hand");
 }
 
 static void many_mistakes_are_counted_and_the_first_are_kept(void **state)
@@ -209,16 +209,18 @@ static void holds_that_are_none(void **state)
 {
     (void)state;
     BAD_HOLDS("1,A,0,,,\n", "quantity \"0\" is not between 1 and");
-    BAD_HOLDS("1,A,1,11/20/2026 07:00,,\n", "since \"11/20/2026 07:00\" is not a time such as");
-    BAD_HOLDS("1,A,1,2026-11-20 10:00Z,,\n", "since \"2026-11-20 10:00Z\" lies ahead of now");
-    BAD_HOLDS("1,A,1,2026-11-20 07:00Z,2026-11-20 06:00Z,\n", "until \"2026-11-20 06:00Z\" lies");
-    BAD_HOLDS("1,A,1,,2027-12-20 06:00Z,\n", "lies more than 366 days ahead");
-    BAD_HOLDS("1,A,1,,,soon\n", "ttl \"soon\" is no span of time such as");
+    BAD_HOLDS("1,A,1,11/20/2026 07:00,,\n", "since \"11/20/2026 07:00\" is not a valid time");
+    BAD_HOLDS("1,A,1,2026-11-20 10:00Z,,\n", "since \"2026-11-20 10:00Z\" is in the future");
+    BAD_HOLDS("1,A,1,2026-11-20 07:00Z,2026-11-20 06:00Z,\n",
+              "until \"2026-11-20 06:00Z\" is earlier than");
+    BAD_HOLDS("1,A,1,,2027-12-20 06:00Z,\n", "is more than 366 days ahead");
+    BAD_HOLDS("1,A,1,,,soon\n", "ttl \"soon\" is not a duration such as");
     assert_complaints("order,sku,quantity,status\n1,A,1,odd\n", hold_kinds[0], 1,
-                      "status \"odd\" may mean a hold that is open or one that is not");
+                      "status \"odd\" is not a known hold status");
     assert_complaints("order,sku,quantity,operation_type\n1,A,1,lock\n", hold_kinds[0], 1,
-                      "operation_type \"lock\" stands in a history of changes");
-    BAD_HOLDS("1,A,9007199254740991,,,\n1,A,1,,,\n1,A,1,,,\n", "line 2: order 1: the quantities");
+                      "operation_type \"lock\" indicates a change log");
+    BAD_HOLDS("1,A,9007199254740991,,,\n1,A,1,,,\n1,A,1,,,\n",
+              "line 2: order 1: the total quantity");
     struct buffer text = {0};
     buffer_printf(&text, "order,sku,quantity\n");
     for (int i = 0; i <= LIMIT_LINES; i++) {

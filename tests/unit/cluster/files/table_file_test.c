@@ -134,20 +134,22 @@ static void assert_refused(struct bytes text, const char *words)
 static void headers_that_are_none(void **state)
 {
     (void)state;
-    REFUSED("", "empty: not even a header");
-    REFUSED("\n \n", "empty: not even a header");
+    REFUSED("", "the file is empty");
+    REFUSED("\n \n", "the file is empty");
     REFUSED("MUG,6\n",
-            "line 1: no header: a line with the names stock_code,quantity is needed above "
+            "line 1: missing header: expected a line with the columns stock_code,quantity above "
             "the rows; found \"MUG,6\"");
     REFUSED("\nsku,quantity\n",
             "line 2: the header has no column stock_code; found \"sku,quantity\"");
     REFUSED("quantity,stock_code,Quantity\n", "line 1: the header has two columns quantity");
     const struct table_form named = {.columns = "stock_code,place,quantity"};
     const struct table_form short_named = {.columns = "stock_code,place"};
-    assert_refused_in(BYTES_LITERAL("MUG,6\n"), &named, "line 1: 3 names were given, and the row");
+    assert_refused_in(BYTES_LITERAL("MUG,6\n"), &named,
+                      "line 1: --columns lists 3 names, but the row");
     assert_refused_in(BYTES_LITERAL("MUG,6\n"), &short_named,
-                      "were given: the header has no column");
-    assert_refused_in(BYTES_LITERAL("{\"quantity\": 1}\n"), &named, "have names of their own");
+                      "--columns: the header has no column");
+    assert_refused_in(BYTES_LITERAL("{\"quantity\": 1}\n"), &named,
+                      "--columns cannot be used with JSON");
     REFUSED("PK\x03\x04rubbish", "save the sheet as CSV");
     REFUSED("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", "save the sheet as CSV");
 }
@@ -156,47 +158,51 @@ static void rows_that_are_none(void **state)
 {
     (void)state;
     REFUSED("stock_code\tquantity\nA\\\\B\t1\n",
-            "line 2: stock_code \"A\\\\B\" may have one backslash or");
-    REFUSED("stock_code\tquantity\nA\tNULL\n", "line 2: no quantity in");
-    REFUSED(HEADER "MUG,1\nMUG\n", "line 3: 1 cell, the header has 3: \"MUG\"");
-    REFUSED(HEADER "MUG,1", "line 2: 2 cells, the header has 3: \"MUG,1\"; is the file cut short?");
+            "line 2: stock_code \"A\\\\B\" may contain an escaped backslash");
+    REFUSED("stock_code\tquantity\nA\tNULL\n", "line 2: missing quantity in");
+    REFUSED(HEADER "MUG,1\nMUG\n", "line 3: the row has 1 cell, but the header has 3: \"MUG\"");
+    REFUSED(
+        HEADER "MUG,1",
+        "line 2: the row has 2 cells, but the header has 3: \"MUG,1\"; the file may be truncated");
     REFUSED(HEADER "MUG,1,000,x\n",
-            "line 2: 4 cells, the header has 3: \"MUG,1,000,x\"; a value with");
-    REFUSED("stock_code,quantity,\nMUG,1,000\n", "line 2: 3 cells, the header has 2");
-    REFUSED(HEADER "Total,,9\n", "line 2: no quantity in \"Total,,9\"; write it, or remove");
-    REFUSED(HEADER ",9,Total\n", "line 2: no stock_code in \",9,Total\"");
+            "line 2: the row has 4 cells, but the header has 3: \"MUG,1,000,x\"; quote any value");
+    REFUSED("stock_code,quantity,\nMUG,1,000\n",
+            "line 2: the row has 3 cells, but the header has 2");
+    REFUSED(HEADER "Total,,9\n", "line 2: missing quantity in \"Total,,9\"; fill it in, or remove");
+    REFUSED(HEADER ",9,Total\n", "line 2: missing stock_code in \",9,Total\"");
     REFUSED(HEADER "MUG,six,\n", "line 2: quantity \"six\" is not a whole number");
-    REFUSED(HEADER "MUG,\"1,000\",\n", "line 2: quantity \"1,000\" may mean 1000 or 1.000");
+    REFUSED(HEADER "MUG,\"1,000\",\n", "line 2: quantity \"1,000\" is ambiguous (1000 or 1.000)");
     REFUSED(HEADER "1.5E+06,1,\n",
-            "line 2: stock_code \"1.5E+06\" is an id that a program has taken");
-    REFUSED(HEADER "caf\xe9,1,\n", "line 2: stock_code \"caf\xe9\" is not UTF-8");
-    REFUSED(HEADER "M\0G,1,\n", "line 2: a NUL byte follows the text \"M\"");
-    REFUSED(HEADER "M\"G,1,\n", "line 2: a quote follows the text \"M\"; put the whole value in");
-    REFUSED(HEADER "\"M\"G,1,\n", "line 2: text follows the quoted value \"M\"; a quote inside");
-    REFUSED(HEADER "\"M\nG,1,\n", "line 2: a quote is opened in this record and never closed");
+            "line 2: stock_code \"1.5E+06\" looks like an id that was converted");
+    REFUSED(HEADER "caf\xe9,1,\n", "line 2: stock_code \"caf\xe9\" is not valid UTF-8");
+    REFUSED(HEADER "M\0G,1,\n", "line 2: NUL byte after \"M\"");
+    REFUSED(HEADER "M\"G,1,\n", "line 2: unexpected quote after \"M\"; quote the whole value");
+    REFUSED(HEADER "\"M\"G,1,\n",
+            "line 2: unexpected text after the quoted value \"M\"; double any quote");
+    REFUSED(HEADER "\"M\nG,1,\n", "line 2: unterminated quote in this record");
     /* Lines inside of quotes count for what comes after them. */
-    REFUSED(HEADER "MUG,1,\"a\n\nb\"\nMUG\n", "line 5: 1 cell");
+    REFUSED(HEADER "MUG,1,\"a\n\nb\"\nMUG\n", "line 5: the row has 1 cell");
 }
 
 static void objects_that_are_none(void **state)
 {
     (void)state;
     REFUSED("{\"stock_code\":\"MUG\"}\n",
-            "line 1: the object has no quantity; found \"{\"stock_code\":\"MUG\"}\"");
+            "line 1: the object has no field quantity; found \"{\"stock_code\":\"MUG\"}\"");
     REFUSED("[{\"stock_code\":\"MUG\",\"quantity\":1}]\n",
-            "line 1: one object a line is needed, as");
+            "line 1: expected one JSON object per line; convert");
 #define FIRST "{\"stock_code\":\"MUG\",\"quantity\":1}\n"
     REFUSED(FIRST "{\"stock_code\":\"CUP\"}\n",
-            "line 2: no quantity in \"{\"stock_code\":\"CUP\"}\"");
-    REFUSED(FIRST "\n{\"stock_code\":\"CUP\",\n", "line 3: no JSON object: ");
+            "line 2: missing quantity in \"{\"stock_code\":\"CUP\"}\"");
+    REFUSED(FIRST "\n{\"stock_code\":\"CUP\",\n", "line 3: invalid JSON: ");
     REFUSED(FIRST "{\"stock_code\":\"A\",\"stock_code\":\"B\",\"quantity\":1}\n",
-            "line 2: no JSON object");
+            "line 2: invalid JSON");
     REFUSED(FIRST "{\"stock_code\":\"A\",\"Stock Code\":\"B\",\"quantity\":1}\n",
-            "line 2: two members mean stock_code");
+            "line 2: two fields map to the column stock_code");
     REFUSED(FIRST "{\"stock_code\":\"A\",\"quantity\":1.5}\n",
             "line 2: quantity \"1.5\" is not a whole");
     REFUSED(FIRST "{\"stock_code\":\"A\",\"quantity\":99999999999999999999}\n",
-            "line 2: no JSON object: too");
+            "line 2: invalid JSON: too");
 }
 
 static void a_row_that_is_none_does_not_end_the_table(void **state)
@@ -248,7 +254,7 @@ static void records_are_bounded(void **state)
     buffer_printf(&text, HEADER "\"");
     memset(buffer_reserve(&text, LIMIT_CSV_RECORD_BYTES + 1), 'x', LIMIT_CSV_RECORD_BYTES + 1);
     text.len += LIMIT_CSV_RECORD_BYTES + 1;
-    assert_refused(buffer_bytes(&text), "line 2: longer than a record may be");
+    assert_refused(buffer_bytes(&text), "line 2: the record is longer than 64 KiB");
     buffer_clear(&text);
     buffer_printf(&text, HEADER);
     for (int i = 0; i < 300; i++) {
@@ -259,7 +265,7 @@ static void records_are_bounded(void **state)
     buffer_printf(&text, "{\"stock_code\":\"A\",\"quantity\":1}\n{\"stock_code\":\"");
     memset(buffer_reserve(&text, 3 * LIMIT_CSV_RECORD_BYTES), 'x', 3 * LIMIT_CSV_RECORD_BYTES);
     text.len += 3 * LIMIT_CSV_RECORD_BYTES;
-    assert_refused(buffer_bytes(&text), "line 2: longer than a line may be");
+    assert_refused(buffer_bytes(&text), "line 2: the line is longer than 64 KiB");
     buffer_free(&text);
 }
 

@@ -94,10 +94,11 @@ static void header_alone_is_a_file_without_orders(void **state)
 static void what_is_wrong_is_named(void **state)
 {
     (void)state;
-    assert_refused(BYTES_LITERAL(""), "orders.csv: empty");
-    assert_refused(BYTES_LITERAL("t,a,b,1\n"), "orders.csv: line 1: no header");
-    assert_refused(BYTES_LITERAL(HEADER "t,a,b,1\nt,a,b\n"), "line 3: 3 cells");
-    assert_refused(BYTES_LITERAL(HEADER "t,a,b,1\nt,,b,1\n"), "line 3: no invoice in \"t,,b,1\"");
+    assert_refused(BYTES_LITERAL(""), "orders.csv: the file is empty");
+    assert_refused(BYTES_LITERAL("t,a,b,1\n"), "orders.csv: line 1: missing header");
+    assert_refused(BYTES_LITERAL(HEADER "t,a,b,1\nt,a,b\n"), "line 3: the row has 3 cells");
+    assert_refused(BYTES_LITERAL(HEADER "t,a,b,1\nt,,b,1\n"),
+                   "line 3: missing invoice in \"t,,b,1\"");
     assert_refused(BYTES_LITERAL(HEADER "t,a,b,x\n"), "line 2: quantity \"x\" is not a whole");
     assert_refused(BYTES_LITERAL(HEADER "t,a,b,9007199254740992\n"), "is not between");
 }
@@ -112,7 +113,7 @@ static void long_ids_are_bounded(void **state)
     assert_true(read_orders(&orders, buffer_bytes(&text), &error));
     orders_free(&orders);
     buffer_printf(&text, "t,%0256d,b,1\n", 0);
-    assert_refused(buffer_bytes(&text), "is 256 bytes long, at most 255 are allowed");
+    assert_refused(buffer_bytes(&text), "is 256 bytes long; the maximum is 255");
     buffer_free(&text);
 }
 
@@ -194,7 +195,7 @@ static void a_file_cut_short_is_refused_wherever_it_is_cut(void **state)
     struct orders orders;
     struct error error = {0};
     assert_false(orders_read_file(&orders, path, &usual, &error));
-    assert_non_null(strstr(error.text, "cut short"));
+    assert_non_null(strstr(error.text, "truncated"));
     unlink(path);
     free(path);
     buffer_free(&gz);

@@ -151,9 +151,9 @@ static void sums_beyond_the_limit_are_refused(void **state)
     (void)state;
     assert_plan("t,1,x,9007199254740990\nt,1,x,1\n", "1: x=9007199254740991; skipped 0");
     assert_no_plan("t,1,x,9007199254740991\nt,1,x,1\n",
-                   "invoice 1: the quantities of x add up beyond 2^53-1");
+                   "invoice 1: the total quantity of x exceeds 2^53-1");
     assert_no_plan("t,C1,x,-9007199254740991\nt,C1,x,-1\n",
-                   "invoice C1: the quantities of x add up beyond 2^53-1");
+                   "invoice C1: the total quantity of x exceeds 2^53-1");
 }
 
 static void an_order_of_too_many_skus_is_refused_a_return_is_not(void **state)
@@ -175,7 +175,8 @@ static void an_order_of_too_many_skus_is_refused_a_return_is_not(void **state)
             assert_int_equal(plan.invoices[0].line_count, LIMIT_LINES + 1);
             replay_plan_free(&plan);
         } else {
-            assert_string_equal(error.text, "invoice 1 has 10001 SKUs, an order at most 10000");
+            assert_string_equal(error.text,
+                                "invoice 1 has 10001 SKUs; the maximum per order is 10000");
         }
         orders_free(&orders);
         buffer_free(&rows);

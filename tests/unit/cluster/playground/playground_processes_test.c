@@ -33,7 +33,7 @@ static void each_that_has_ended_is_told_of(void **state)
     assert_null(playground_reap(&processes, &text));
     buffer_append(&text, "", 1);
     assert_string_equal((const char *)text.data,
-                        "node 1 ended with exit status 5it ended with exit status 7");
+                        "node 1 exited with status 5it exited with status 7");
     buffer_free(&text);
 }
 
