@@ -52,6 +52,7 @@ node_sources = files(
   'recovery/restore.c',
   'requests/admission.c',
   'requests/call_limits.c',
+  'requests/cluster_guard.c',
   'requests/command_reader.c',
   'requests/decode_arena.c',
   'requests/forwarder.c',

@@ -231,7 +231,10 @@ void node_follow_leader(struct node *node)
     if (leader_id != 0 && leader_id != node->options->id && node->core.removed_index == 0) {
         address = transport_client_address(node->transport, leader_id);
     }
-    forwarder_set_leader(node->forwarder, address);
+    char identity[GUARD_IDENTITY_BYTES];
+    cluster_guard_format_identity(identity, node->core.cluster_id,
+                                  transport_incarnation(node->transport, leader_id));
+    forwarder_set_leader(node->forwarder, address, identity);
 }
 
 /* One line for each change of the leader: who led, who leads, and how long nobody did, from the
@@ -424,6 +427,7 @@ static void on_upkeep(uv_timer_t *timer)
 {
     struct node *node = timer->data;
     struct error error;
+    node_must("manifest", cluster_guard_learn(node, &error), &error);
     follow_health(node);
     node_follow_leader(node);
     node_must("replication", core_upkeep(&node->core, &error), &error);
@@ -447,6 +451,7 @@ static bool open_network(struct node *node, struct error *error)
     certificates_note_peer_address(&node->certificates, peer_address);
     const struct transport_config transport = {
         .cluster_id = node->core.cluster_id,
+        .predecessor_id = data_directory_predecessor(node->core.directory),
         .node_id = node->options->id,
         .incarnation = data_directory_incarnation(node->core.directory),
         .listen_address =
@@ -477,6 +482,7 @@ static bool open_network(struct node *node, struct error *error)
     bulk_sender_open(&node->bulk_sender, node->loop, node->options->snapshot_rate_bytes,
                      send_bulk_now, node);
     backup_service_open(node);
+    cluster_guard_open(node);
     char name[24];
     snprintf(name, sizeof name, "%" PRIu64, node->options->id);
     const struct rpc_server_config server = {
@@ -498,6 +504,8 @@ static bool open_network(struct node *node, struct error *error)
         .on_outcome = metrics_count_call,
         .admit = access_is_on(&node->access) ? access_admit : NULL,
         .is_node = peers_is_node,
+        .check_destination = cluster_guard_check,
+        .on_admitted = cluster_guard_label,
         .on_doubted = access_note_doubted,
         .let_go = caller_let_go,
         .count_in = node->call_limits != NULL ? call_limits_count_in : NULL,

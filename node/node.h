@@ -22,6 +22,7 @@
 #include "raft/transport.h"
 #include "refusals.h"
 #include "requests/admission.h"
+#include "requests/cluster_guard.h"
 #include "requests/decode_arena.h"
 #include "requests/forwarder.h"
 #include "rpc/server.h"
@@ -67,6 +68,7 @@ struct node {
     struct certificates certificates;
     struct rpc_server *server;
     struct forwarder *forwarder;
+    struct cluster_guard guard;
     struct admission *admission;
     struct access access;
     struct call_limits *call_limits; /* NULL: there are none */

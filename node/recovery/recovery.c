@@ -151,7 +151,8 @@ static bool open_new(struct recovery *recovery, struct error *error)
     const struct state_store *from = &recovery->old.applier.state;
     uint64_t applied_index;
     recovery->directory = data_directory_open(&options, error);
-    if (recovery->directory == NULL) {
+    if (recovery->directory == NULL ||
+        !data_directory_store_predecessor(recovery->directory, recovery->old.cluster_id, error)) {
         return false;
     }
     const char *path = data_directory_state_path(recovery->directory);

@@ -91,7 +91,9 @@ static bool make_directory(struct restore *restore, struct error *error)
         .new_incarnation = core_new_incarnation(random, build_ledger_version_known()),
     };
     restore->directory = data_directory_open(&options, error);
-    return restore->directory != NULL;
+    return restore->directory != NULL &&
+           data_directory_store_predecessor(restore->directory,
+                                            restore->copy.description.cluster_id, error);
 }
 
 /* It was empty before, and its lock is ours. */

@@ -6,9 +6,11 @@
 #include "forwarder.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "access/access.h"
+#include "cluster_guard.h"
 #include "rpc/client.h"
 #include "telemetry/call_trace.h"
 
@@ -17,6 +19,7 @@ struct target {
     struct target *next; /* former leaders that still have calls */
     struct rpc_client *client;
     char *address;
+    char identity[GUARD_IDENTITY_BYTES];
     bool closing;
 };
 
@@ -94,11 +97,13 @@ static void former_sweep(struct forwarder *forwarder)
     }
 }
 
-void forwarder_set_leader(struct forwarder *forwarder, const char *client_address)
+void forwarder_set_leader(struct forwarder *forwarder, const char *client_address,
+                          const char *identity)
 {
     const char *present = forwarder_leader(forwarder);
     if (forwarder->closing || (present == NULL && client_address == NULL) ||
-        (present != NULL && client_address != NULL && strcmp(present, client_address) == 0)) {
+        (present != NULL && client_address != NULL && strcmp(present, client_address) == 0 &&
+         strcmp(forwarder->leader->identity, identity) == 0)) {
         return;
     }
     if (forwarder->leader != NULL) {
@@ -120,8 +125,22 @@ void forwarder_set_leader(struct forwarder *forwarder, const char *client_addres
     }
     target->forwarder = forwarder;
     target->address = memory_strdup(client_address);
+    snprintf(target->identity, sizeof target->identity, "%s", identity);
     forwarder->open_targets++;
     forwarder->leader = target;
+}
+
+static void add_hint(const struct target *target, struct rpc_call *call)
+{
+    rpc_call_set_metadata(call, RPC_LEADER, target->address);
+    rpc_call_set_metadata(call, RPC_LEADER_ID, target->identity);
+}
+
+void forwarder_add_hint(const struct forwarder *forwarder, struct rpc_call *call)
+{
+    if (forwarder->leader != NULL) {
+        add_hint(forwarder->leader, call);
+    }
 }
 
 static void on_outcome(void *context, const struct rpc_outcome *outcome)
@@ -129,7 +148,7 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
     struct forwarded *forwarded = context;
     struct rpc_call *call = forwarded->call;
     if (outcome->status != RPC_UNAUTHENTICATED) { /* a stranger has no use for it */
-        rpc_call_set_metadata(call, METADATA_LEADER, forwarded->target->address);
+        add_hint(forwarded->target, call);
     }
     if (outcome->status == RPC_OK) {
         rpc_call_reply(call, outcome->body);
@@ -192,12 +211,13 @@ void forwarder_forward(struct forwarder *forwarder, struct rpc_call *call, struc
     forwarded->call = call;
     forwarded->is_read = is_read;
     char parent[TRACE_PARENT_BYTES + 1];
-    struct rpc_metadata metadata[4 + ACCESS_METADATA];
+    struct rpc_metadata metadata[5 + ACCESS_METADATA];
     struct buffer scratch = {0};
     const char *origin = rpc_call_origin(call);
     size_t metadata_count = access_hand_on(call, metadata, &scratch);
     metadata[metadata_count++] =
         (struct rpc_metadata){METADATA_FORWARDED, origin[0] != '\0' ? origin : "1"};
+    metadata[metadata_count++] = (struct rpc_metadata){RPC_EXPECT, forwarded->target->identity};
     if (rpc_call_was_sent_before(call)) {
         metadata[metadata_count++] = (struct rpc_metadata){RPC_PREVIOUS_ATTEMPTS, "1"};
     }

@@ -19,7 +19,6 @@
 #include "base/bytes.h"
 #include "rpc/server.h"
 
-#define METADATA_LEADER    "holdfast-leader"
 #define METADATA_FORWARDED "holdfast-forwarded"
 
 struct forwarder;
@@ -27,8 +26,12 @@ struct tls_context;
 
 /* `tls` outlives it; NULL: it speaks plain to other nodes. */
 struct forwarder *forwarder_new(uv_loop_t *loop, struct tls_context *tls);
-/* Where the leader is; NULL: nobody is known. Connections to others end when their calls have. */
-void forwarder_set_leader(struct forwarder *forwarder, const char *client_address);
+/* Where the leader is, and its identity (cluster_guard.h); a NULL address: nobody is known.
+ * Connections to others end when their calls have. */
+void forwarder_set_leader(struct forwarder *forwarder, const char *client_address,
+                          const char *identity);
+/* Adds the leader hint to the call's answer, if a leader is known. */
+void forwarder_add_hint(const struct forwarder *forwarder, struct rpc_call *call);
 const char *forwarder_leader(const struct forwarder *forwarder);
 /* `is_read`: a lost connection is UNAVAILABLE, for nothing can have changed. */
 void forwarder_forward(struct forwarder *forwarder, struct rpc_call *call, struct bytes message,

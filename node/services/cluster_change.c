@@ -58,10 +58,7 @@ static void end_failed(struct cluster_change *change, enum rpc_status status, co
 static void end_not_leading(struct cluster_change *change)
 {
     char words[256];
-    const char *leader = forwarder_leader(change->node->forwarder);
-    if (leader != NULL) {
-        rpc_call_set_metadata(change->call, METADATA_LEADER, leader);
-    }
+    forwarder_add_hint(change->node->forwarder, change->call);
     if (core_leads(&change->node->core)) {
         snprintf(words, sizeof words,
                  "this node leads, but not for long enough yet, or not much longer: nothing was "

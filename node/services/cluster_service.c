@@ -74,6 +74,7 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     Google__Protobuf__Timestamp ledger_time;
     Holdfast__V1__StatusResponse response = HOLDFAST__V1__STATUS_RESPONSE__INIT;
     response.cluster_id = cluster_id_text(cluster_id, node->core.cluster_id);
+    response.predecessor_cluster_id = node->guard.predecessor;
     response.node_id = node->options->id;
     response.version = (char *)(uintptr_t)HOLDFAST_VERSION;
     response.state = (Holdfast__V1__StatusResponse__State)status.state;

@@ -41,11 +41,11 @@ static void pass_on(struct node *node, struct rpc_call *call, struct bytes messa
                access_is_undecided(node, call)) {
         rpc_call_fail(call, RPC_UNAVAILABLE, "this node does not lead; nothing was executed");
     } else if (rpc_call_metadata(call, METADATA_FORWARDED) != NULL) {
-        rpc_call_set_metadata(call, METADATA_LEADER, leader);
+        forwarder_add_hint(node->forwarder, call);
         rpc_call_fail(call, RPC_UNAVAILABLE, "leadership has moved to %s; nothing was executed",
                       leader);
     } else if (!access_can_hand_on(node, call)) {
-        rpc_call_set_metadata(call, METADATA_LEADER, leader);
+        forwarder_add_hint(node->forwarder, call);
         rpc_call_fail(call, RPC_UNAVAILABLE,
                       "%s leads, and can't be told whose certificate this is, for nodes speak to "
                       "each other without TLS: call it directly, or start them with --tls dial; "

@@ -85,10 +85,7 @@ static void on_cancelled(void *context, struct rpc_call *call)
 static void refuse_not_leading(struct node *node, struct rpc_call *call)
 {
     char words[256];
-    const char *leader = forwarder_leader(node->forwarder);
-    if (leader != NULL) {
-        rpc_call_set_metadata(call, METADATA_LEADER, leader);
-    }
+    forwarder_add_hint(node->forwarder, call);
     node_describe_leader(node, words, sizeof words);
     rpc_call_fail(call, RPC_UNAVAILABLE, "%s", words);
 }

@@ -75,6 +75,7 @@ static bool decode_hello(const Hello *proto, struct hello *hello, struct error *
     *hello = (struct hello){
         .protocol_version = proto->protocol_version,
         .cluster_id = proto->cluster_id,
+        .predecessor_id = proto->predecessor_id,
         .node_id = proto->node_id,
         .to_node_id = proto->to_node_id,
         .incarnation = proto->incarnation,

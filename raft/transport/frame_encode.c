@@ -55,6 +55,7 @@ static Hello hello_to_proto(const struct hello *hello)
     Hello proto = HOLDFAST__PEER__V1__HELLO__INIT;
     proto.protocol_version = hello->protocol_version;
     proto.cluster_id = hello->cluster_id;
+    proto.predecessor_id = hello->predecessor_id;
     proto.node_id = hello->node_id;
     proto.to_node_id = hello->to_node_id;
     proto.incarnation = hello->incarnation;

@@ -29,7 +29,8 @@ struct hello {
     char client_address[LIMIT_ADDRESS_BYTES + 1]; /* empty: none */
     char peer_address[LIMIT_ADDRESS_BYTES + 1];   /* where to answer it; empty: as members do */
     uint32_t purpose;
-    bool checks_hosts; /* the sender understands member_hosts and temporary refusals */
+    uint64_t predecessor_id; /* 0: none, or unknown to the sender */
+    bool checks_hosts;       /* the sender understands member_hosts and temporary refusals */
 };
 
 #define MEMBER_HOSTS_BYTES ((size_t)LIMIT_NODES * (LIMIT_HOST_BYTES + 1))

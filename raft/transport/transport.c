@@ -42,6 +42,8 @@ bool transport_admits(struct transport *transport, const struct hello *theirs,
 void transport_keep_client_address(struct peer *peer, const struct hello *hello)
 {
     memcpy(peer->client_address, hello->client_address, sizeof peer->client_address);
+    peer->incarnation = hello->incarnation;
+    peer->predecessor_id = hello->predecessor_id;
 }
 
 /* ---- timers and the end of the turn ---- */
@@ -140,6 +142,7 @@ static bool copy_identity(struct transport *transport, const struct transport_co
     transport->self = (struct hello){
         .protocol_version = PEER_PROTOCOL_VERSION,
         .cluster_id = config->cluster_id,
+        .predecessor_id = config->predecessor_id,
         .node_id = config->node_id,
         .incarnation = config->incarnation,
         .checks_hosts = true,
@@ -265,6 +268,20 @@ const char *transport_client_address(const struct transport *transport, uint64_t
 {
     const struct peer *peer = transport_find_peer(transport, peer_id);
     return peer != NULL && peer->client_address[0] != '\0' ? peer->client_address : NULL;
+}
+
+uint64_t transport_incarnation(const struct transport *transport, uint64_t peer_id)
+{
+    const struct peer *peer = transport_find_peer(transport, peer_id);
+    return peer != NULL ? peer->incarnation : 0;
+}
+
+uint64_t transport_learn_predecessor(struct transport *transport)
+{
+    for (size_t i = 0; i < transport->peer_count && transport->self.predecessor_id == 0; i++) {
+        transport->self.predecessor_id = transport->peers[i].predecessor_id;
+    }
+    return transport->self.predecessor_id;
 }
 
 uint16_t transport_port(const struct transport *transport)

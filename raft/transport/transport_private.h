@@ -89,6 +89,8 @@ struct peer {
     struct bulk bulk;
 
     char client_address[LIMIT_ADDRESS_BYTES + 1]; /* from its last hello; empty: none yet */
+    uint64_t incarnation;                         /* from the same hello */
+    uint64_t predecessor_id;                      /* from the same hello */
 };
 
 TAILQ_HEAD(connection_list, connection);

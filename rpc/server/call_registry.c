@@ -112,6 +112,8 @@ struct call_registry *call_registry_new(const struct rpc_server_config *config, 
     registry->on_notice = config->on_notice;
     registry->on_outcome = config->on_outcome;
     registry->admit = config->admit;
+    registry->check_destination = config->check_destination;
+    registry->on_admitted = config->on_admitted;
     registry->on_doubted = config->on_doubted;
     registry->is_node = config->is_node;
     registry->let_go = config->let_go;

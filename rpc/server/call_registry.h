@@ -43,6 +43,10 @@ struct call_registry {
     void (*on_doubted)(void *context, const struct rpc_call *call,
                        const struct rpc_denial *doubt);          /* the same, or NULL */
     bool (*is_node)(void *context, struct tls_session *session); /* the same, or NULL */
+    bool (*check_destination)(void *context, const struct rpc_call *call,
+                              struct rpc_denial *denial); /* the same, or NULL */
+    void (*on_admitted)(void *context, struct rpc_call *call,
+                        const struct rpc_errand *errand); /* the same, or NULL */
     void (*let_go)(void *caller);
     bool (*count_in)(void *context, struct rpc_call *call, size_t method,
                      struct rpc_denial *denial); /* the same; NULL: nobody counts */

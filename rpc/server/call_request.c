@@ -253,8 +253,19 @@ static bool is_let_in(struct rpc_call *call)
     struct call_registry *registry = call->registry;
     struct rpc_denial denial = {.status = RPC_OK};
     struct rpc_errand errand = errand_of(call);
-    if (registry->admit == NULL || call->headers.too_large ||
+    if (call->headers.too_large) {
+        return true;
+    }
+    if (registry->check_destination != NULL &&
+        !registry->check_destination(registry->notice_context, call, &denial)) {
+        turn_away(call, &denial);
+        return false;
+    }
+    if (registry->admit == NULL ||
         registry->admit(registry->notice_context, call, &errand, &denial)) {
+        if (registry->on_admitted != NULL) {
+            registry->on_admitted(registry->notice_context, call, &errand);
+        }
         return true;
     }
     if (denial.status == RPC_OK) {

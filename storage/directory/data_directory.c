@@ -506,6 +506,22 @@ bool data_directory_store_snapshot(struct data_directory *directory,
     return store_record(directory, &next, error);
 }
 
+uint64_t data_directory_predecessor(const struct data_directory *directory)
+{
+    pthread_mutex_lock(directory->mutex);
+    uint64_t cluster_id = directory->manifest.predecessor_id;
+    pthread_mutex_unlock(directory->mutex);
+    return cluster_id;
+}
+
+bool data_directory_store_predecessor(struct data_directory *directory, uint64_t cluster_id,
+                                      struct error *error)
+{
+    struct manifest next = next_record(directory);
+    next.predecessor_id = cluster_id;
+    return store_record(directory, &next, error);
+}
+
 bool data_directory_begin_log(struct data_directory *directory, struct error *error)
 {
     if (data_directory_log_begun(directory)) {

@@ -14,7 +14,9 @@
 #define CRC_AT    8u
 #define CRC_BYTES 4u
 
-_Static_assert(LIMIT_CONFIGURATION_BYTES + 104 + 8 * LIMIT_LINEAGE <= MANIFEST_SLOT_BYTES,
+#define PREDECESSOR_AT (MANIFEST_SLOT_BYTES - 8)
+
+_Static_assert(LIMIT_CONFIGURATION_BYTES + 104 + 8 * LIMIT_LINEAGE <= PREDECESSOR_AT,
                "it must fit a slot");
 
 static uint32_t slot_crc(const uint8_t *slot)
@@ -47,9 +49,10 @@ void manifest_encode(const struct manifest *manifest, struct buffer *slot)
     for (uint32_t i = 0; i < manifest->lineage.count; i++) {
         write_u64(slot, manifest->lineage.ids[i]);
     }
-    size_t rest = MANIFEST_SLOT_BYTES - slot->len;
+    size_t rest = PREDECESSOR_AT - slot->len;
     memset(buffer_reserve(slot, rest), 0, rest);
     slot->len += rest;
+    write_u64(slot, manifest->predecessor_id);
     struct buffer crc_place = {.data = slot->data + CRC_AT, .len = 0, .capacity = CRC_BYTES};
     write_u32(&crc_place, slot_crc(slot->data));
 }
@@ -108,6 +111,8 @@ static enum slot_finding decode_slot(struct bytes slot, struct manifest *manifes
     manifest->term = read_u64(&in);
     manifest->voted_for = read_u64(&in);
     manifest->state_generation = read_u64(&in);
+    struct reader tail = reader_of(bytes_of(slot.data + PREDECESSOR_AT, 8));
+    manifest->predecessor_id = read_u64(&tail);
     return decode_snapshot(&in, &manifest->snapshot) && decode_lineage(&in, &manifest->lineage)
                ? SLOT_VALID
                : SLOT_BROKEN;

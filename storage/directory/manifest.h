@@ -10,7 +10,9 @@
  *                                   88 index of the snapshot's configuration u64,
  *                                   96 its length u32, 100 its bytes,
  *                                   after them: nodes that the state stems from: count u32, their
- *                                   ids u64 each; then zeros
+ *                                   ids u64 each; then zeros;
+ *                                 4088 id of the predecessor cluster u64 (0: none or unknown; a
+ *                                   release that does not know this field ignores it)
  *
  * crc = CRC-32C of the slot without the crc itself. Every format keeps magic, format and crc where
  * they are, and the slot's size, so that an older program can tell a newer record from a broken
@@ -48,6 +50,7 @@
 struct manifest {
     uint64_t sequence; /* grows with each record stored */
     uint64_t cluster_id;
+    uint64_t predecessor_id;
     uint64_t node_id;
     uint64_t incarnation;
     uint64_t term;

@@ -56,6 +56,7 @@ struct transport_tls {
 /* Copied by transport_open. */
 struct transport_config {
     uint64_t cluster_id;
+    uint64_t predecessor_id; /* the cluster that this one replaces; 0: none, or unknown */
     uint64_t node_id;
     uint64_t incarnation;
     const char *listen_address; /* host:port; IPv4, [IPv6] or a host name, of which every address is
@@ -144,6 +145,11 @@ bool transport_is_reached_from(const struct transport *transport, const char *ho
 /* The peer's client address as it said in its hello; NULL if not heard of yet. Valid until the loop
  * runs again. */
 const char *transport_client_address(const struct transport *transport, uint64_t peer_id);
+/* The incarnation in the same hello; 0 if there was none yet. */
+uint64_t transport_incarnation(const struct transport *transport, uint64_t peer_id);
+/* Returns the predecessor cluster: the configured one, or else one that an admitted peer has
+ * reported, which is then passed on in this node's hellos. 0: none is known. */
+uint64_t transport_learn_predecessor(struct transport *transport);
 /* The port that is listened on. */
 uint16_t transport_port(const struct transport *transport);
 

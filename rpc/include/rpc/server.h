@@ -175,6 +175,11 @@ struct rpc_server_config {
      * that will never see the call. */
     bool (*admit)(void *context, struct rpc_call *call, const struct rpc_errand *errand,
                   struct rpc_denial *denial);
+    /* Optional. Runs before `admit`; false refuses a request that was meant for another server. */
+    bool (*check_destination)(void *context, const struct rpc_call *call,
+                              struct rpc_denial *denial);
+    /* Optional. Runs when a request has been admitted, and may add headers to its answer. */
+    void (*on_admitted)(void *context, struct rpc_call *call, const struct rpc_errand *errand);
     /* A call hears what rpc_call_set_doubt has said, and no handler will see it. May be NULL. */
     void (*on_doubted)(void *context, const struct rpc_call *call, const struct rpc_denial *doubt);
     /* Returns whether a client's certificate belongs to a node. If NULL, none does. */

@@ -12,6 +12,15 @@
 /* In the answer to a call that was counted against a limit of its caller. */
 #define RPC_LIMITED_MARK "holdfast-limited"
 
+/* Metadata that keeps a client in its cluster. In replies: */
+#define RPC_CLUSTER     "holdfast-cluster"     /* the id of the answering node's cluster */
+#define RPC_PREDECESSOR "holdfast-predecessor" /* the id of the cluster that it replaces */
+#define RPC_LEADER      "holdfast-leader"      /* the leader hint: the leader's client address */
+#define RPC_LEADER_ID   "holdfast-leader-id"   /* the leader's identity, "CLUSTER.INCARNATION" */
+/* In requests: */
+#define RPC_EXPECT  "holdfast-expect"  /* a cluster id or an identity; any other node refuses */
+#define RPC_RETIRED "holdfast-retired" /* cluster ids, comma-separated; their nodes refuse */
+
 /* A call that a gRPC library has sent before carries this header, with how often (gRFC A6). */
 #define RPC_PREVIOUS_ATTEMPTS "grpc-previous-rpc-attempts"
 

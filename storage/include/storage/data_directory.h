@@ -54,6 +54,8 @@ bool data_directory_is_new(const struct data_directory *directory);
 /* Did this open find the state's directory? */
 bool data_directory_has_state(const struct data_directory *directory);
 uint64_t data_directory_cluster_id(const struct data_directory *directory);
+/* The cluster that this one was restored or forced from; 0: none, or not known yet. */
+uint64_t data_directory_predecessor(const struct data_directory *directory);
 uint64_t data_directory_incarnation(const struct data_directory *directory);
 uint64_t data_directory_term(const struct data_directory *directory);
 uint64_t data_directory_voted_for(const struct data_directory *directory);
@@ -74,6 +76,8 @@ const char *data_directory_state_path(const struct data_directory *directory);
 /* Term and vote (Raft rule 3). */
 bool data_directory_store_hard_state(struct data_directory *directory, uint64_t term,
                                      uint64_t voted_for, struct error *error);
+bool data_directory_store_predecessor(struct data_directory *directory, uint64_t cluster_id,
+                                      struct error *error);
 /* A snapshot of the state there is: newer than the last one, and reached by what the database has
  * flushed. After it the log may be trimmed. */
 bool data_directory_store_snapshot(struct data_directory *directory,

@@ -1,0 +1,83 @@
+/*
+ * cluster_guard.c - see cluster_guard.h. An unauthenticated caller learns no id here: it can only
+ * have one confirmed that it already knows.
+ */
+#include "cluster_guard.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "node.h"
+
+static void format_id(char text[GUARD_ID_BYTES], uint64_t id)
+{
+    snprintf(text, GUARD_ID_BYTES, "%016" PRIx64, id);
+}
+
+void cluster_guard_format_identity(char text[GUARD_IDENTITY_BYTES], uint64_t cluster_id,
+                                   uint64_t incarnation)
+{
+    snprintf(text, GUARD_IDENTITY_BYTES, "%016" PRIx64 ".%016" PRIx64, cluster_id, incarnation);
+}
+
+void cluster_guard_open(struct node *node)
+{
+    struct cluster_guard *guard = &node->guard;
+    uint64_t predecessor_id = data_directory_predecessor(node->core.directory);
+    format_id(guard->cluster, node->core.cluster_id);
+    cluster_guard_format_identity(guard->identity, node->core.cluster_id,
+                                  data_directory_incarnation(node->core.directory));
+    if (predecessor_id != 0) {
+        format_id(guard->predecessor, predecessor_id);
+    }
+}
+
+bool cluster_guard_learn(struct node *node, struct error *error)
+{
+    if (node->guard.predecessor[0] != '\0') {
+        return true;
+    }
+    uint64_t predecessor_id = transport_learn_predecessor(node->transport);
+    if (predecessor_id == 0) {
+        return true;
+    }
+    format_id(node->guard.predecessor, predecessor_id);
+    return data_directory_store_predecessor(node->core.directory, predecessor_id, error);
+}
+
+bool cluster_guard_check(void *context, const struct rpc_call *call, struct rpc_denial *denial)
+{
+    const struct cluster_guard *guard = &((const struct node *)context)->guard;
+    const char *expected = rpc_call_metadata(call, RPC_EXPECT);
+    const char *retired = rpc_call_metadata(call, RPC_RETIRED);
+    if (retired != NULL && strstr(retired, guard->cluster) != NULL) {
+        denial->status = RPC_UNAVAILABLE;
+        return error_set(&denial->why,
+                         "this node belongs to cluster %s, and the client has already used the "
+                         "cluster that replaced it; nothing was executed. Stop this node, or "
+                         "restart the client to use this cluster again",
+                         guard->cluster);
+    }
+    if (expected != NULL && strcmp(expected, guard->identity) != 0 &&
+        strcmp(expected, guard->cluster) != 0) {
+        denial->status = RPC_UNAVAILABLE;
+        return error_set(&denial->why,
+                         "the request was meant for another node or cluster; nothing was executed. "
+                         "Check that each node's --advertise-client address leads to that node");
+    }
+    return true;
+}
+
+void cluster_guard_label(void *context, struct rpc_call *call, const struct rpc_errand *errand)
+{
+    const struct node *node = context;
+    if (errand->method != SIZE_MAX && !access_is_undecided(node, call)) {
+        rpc_call_set_metadata(call, RPC_CLUSTER, node->guard.cluster);
+        if (node->guard.predecessor[0] != '\0') {
+            rpc_call_set_metadata(call, RPC_PREDECESSOR, node->guard.predecessor);
+        }
+    } else if (errand->is_health && rpc_call_metadata(call, RPC_EXPECT) != NULL) {
+        rpc_call_set_metadata(call, RPC_CLUSTER, node->guard.cluster);
+    }
+}
