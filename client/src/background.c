@@ -48,6 +48,7 @@ struct background {
     struct errand *errands; /* the last one first */
     char *authorization;    /* for the dispatch, if it is new; NULL: none */
     bool has_new_authorization;
+    bool ignores_hints;
     uv_async_t wake; /* sent under the lock, and not once closing has been seen */
 
     /* the loop's thread only */
@@ -80,6 +81,7 @@ static struct call *take_queue(struct background *client, struct errand **errand
     client->queue = NULL;
     client->queue_end = &client->queue;
     *closing = client->closing;
+    hints_ignore(&client->dispatch, client->ignores_hints);
     if (client->has_new_authorization) { /* before the calls that were given after it */
         free(client->dispatch.authorization);
         client->dispatch.authorization = client->authorization;
@@ -616,6 +618,20 @@ hf_verdict hf_client_set_token(hf_client *handle, const char *token)
     }
     pthread_mutex_unlock(&client->lock);
     return HF_OK;
+}
+
+void hf_client_set_leader_hints(hf_client *handle, bool follow)
+{
+    if (handle == NULL) {
+        return;
+    }
+    struct background *client = handle->background;
+    pthread_mutex_lock(&client->lock);
+    client->ignores_hints = !follow;
+    if (!client->closing) {
+        uv_async_send(&client->wake);
+    }
+    pthread_mutex_unlock(&client->lock);
 }
 
 hf_client *hf_client_for(hf_client *client, const hf_guest *guest)

@@ -23,8 +23,6 @@
 #include "guest.h"
 #include "rpc/client.h"
 
-#define LEADER_METADATA "holdfast-leader"
-
 /* So many requests of a kind are under way before others wait for their answers, */
 #define GATHER_UNDER_WAY 2
 /* and so long they wait at most. */
@@ -113,10 +111,8 @@ static struct rpc_client *open_connection(struct dispatch *dispatch, const char 
     return rpc_client_open(dispatch->loop, &config, error);
 }
 
-/* The entry of an address that nobody gave at the start, with its connection. NONE and a reason: no
- * such address, or no place. */
-static size_t find_endpoint(struct dispatch *dispatch, const char *address,
-                            enum endpoint_origin origin, struct error *error)
+size_t dispatch_find_endpoint(struct dispatch *dispatch, const char *address,
+                              enum endpoint_origin origin, struct error *error)
 {
     uint64_t now_ms = uv_now(dispatch->loop);
     void *dropped = NULL;
@@ -170,21 +166,6 @@ static void on_timer(uv_timer_t *timer)
         uint64_t pause_ms = first->pause_ends_ms > now_ms ? first->pause_ends_ms - now_ms : 0;
         int rc = uv_timer_start(timer, on_timer, pause_ms, 0);
         assert(rc == 0);
-    }
-}
-
-/* The node that answered may name the leader. A dying leader is still named by the others for a
- * while; endpoints_leader_named sees to that. */
-static void learn_leader(struct dispatch *dispatch, const struct rpc_outcome *outcome)
-{
-    const char *address = rpc_outcome_metadata(outcome, LEADER_METADATA);
-    if (address == NULL || address[0] == '\0') {
-        return;
-    }
-    struct error error; /* an address that is none, or no place: any node will do, it forwards */
-    size_t index = find_endpoint(dispatch, address, ENDPOINT_LEADER, &error);
-    if (index != ENDPOINT_NONE) {
-        endpoints_leader_named(&dispatch->endpoints, index, uv_now(dispatch->loop));
     }
 }
 
@@ -297,9 +278,10 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
 
     if (!dispatch->closing) {
         if (call->only_endpoint == NULL) { /* else it says nothing about where others should go */
+            hints_learn(dispatch, call->endpoint, outcome,
+                        last.class == ATTEMPT_NOT_EXECUTED || last.class == ATTEMPT_UNKNOWN);
             learn_endpoint(dispatch, call, last.class);
         }
-        learn_leader(dispatch, outcome);
         learn_limits(call, outcome);
     }
     endpoints_end(&dispatch->endpoints, call->endpoint); /* last: an entry in use is not dropped */
@@ -342,8 +324,11 @@ static uint64_t begin_attempt(struct call *call, size_t index, uint64_t now_ms)
 static void send_to(struct call *call, size_t index, uint64_t now_ms, rpc_callback done)
 {
     struct dispatch *dispatch = call->dispatch;
-    struct rpc_metadata metadata[GUEST_METADATA];
+    struct rpc_metadata metadata[GUEST_METADATA + HINTS_METADATA];
     size_t metadata_count = guest_tell(call->guest, dispatch->authorization, metadata);
+    if (call->only_endpoint == NULL) {
+        metadata_count += hints_metadata(dispatch, index, metadata + metadata_count);
+    }
     uint64_t until_ms = begin_attempt(call, index, now_ms);
     rpc_client_call(dispatch->endpoints.items[index].connection, call->path,
                     buffer_bytes(&call->request), until_ms, metadata, metadata_count, done, call);
@@ -434,8 +419,9 @@ static void send_gathered(struct dispatch *dispatch, struct gather *gather)
         until_ms = call_until_ms < until_ms ? call_until_ms : until_ms;
     }
     struct buffer request = {0};
-    struct rpc_metadata metadata[GUEST_METADATA];
+    struct rpc_metadata metadata[GUEST_METADATA + HINTS_METADATA];
     size_t metadata_count = guest_tell(guest, dispatch->authorization, metadata);
+    metadata_count += hints_metadata(dispatch, index, metadata + metadata_count);
     const char *path = gather_encode(together->first, &request);
     rpc_client_call(dispatch->endpoints.items[index].connection, path, buffer_bytes(&request),
                     until_ms, metadata, metadata_count, on_together_done, together);
@@ -505,7 +491,7 @@ static void attempt(struct call *call)
         return;
     }
     struct error error;
-    size_t index = find_endpoint(dispatch, call->only_endpoint, ENDPOINT_ASKED, &error);
+    size_t index = dispatch_find_endpoint(dispatch, call->only_endpoint, ENDPOINT_ASKED, &error);
     if (index == ENDPOINT_NONE) {
         end_without_answer(call, HF_INVALID_ARGUMENT, error.text);
         return;

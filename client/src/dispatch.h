@@ -22,6 +22,7 @@
 #include "client_call.h"
 #include "endpoints.h"
 #include "gather.h"
+#include "hints.h"
 #include "pauses.h"
 #include "retry.h"
 #include "rpc/client.h"
@@ -44,6 +45,7 @@ struct dispatch {
     bool closing;
     struct random random;
     struct endpoints endpoints;
+    struct hints hints;
     struct pauses pauses;
     struct gather gathers[GATHERED_KINDS]; /* calls that wait to leave */
     uv_timer_t gather_timer;               /* they leave at last */
@@ -59,6 +61,11 @@ bool dispatch_open(struct dispatch *dispatch, uv_loop_t *loop, const struct disp
  * until dispatch_flush, which follows the last of those that come at once. */
 void dispatch_begin(struct dispatch *dispatch, struct call *call);
 void dispatch_flush(struct dispatch *dispatch);
+
+/* The entry of an address that nobody gave at the start, with its connection. NONE and a reason: no
+ * such address, or no place. */
+size_t dispatch_find_endpoint(struct dispatch *dispatch, const char *address,
+                              enum endpoint_origin origin, struct error *error);
 
 /* Ends all calls with HF_CLOSED, from within, and lets go of every handle: the loop runs out of
  * them on its next turns. */

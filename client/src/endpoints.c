@@ -57,7 +57,12 @@ bool endpoints_init(struct endpoints *endpoints, const char *list, uint64_t rand
     return true;
 }
 
-static bool is_suspect(const struct endpoint *entry, uint64_t now_ms)
+bool endpoint_is_usable(const struct endpoint *entry)
+{
+    return entry->origin == ENDPOINT_GIVEN || entry->is_verified;
+}
+
+bool endpoint_is_suspect(const struct endpoint *entry, uint64_t now_ms)
 {
     return entry->suspect_until_ms > now_ms;
 }
@@ -70,10 +75,10 @@ static size_t choose_from(const struct endpoints *endpoints, size_t first, uint6
     for (size_t step = 0; step < endpoints->count; step++) {
         size_t index = (first + step) % endpoints->count;
         const struct endpoint *entry = &endpoints->items[index];
-        if (entry->origin == ENDPOINT_ASKED) {
+        if (!endpoint_is_usable(entry)) {
             continue;
         }
-        if (!is_suspect(entry, now_ms)) {
+        if (!endpoint_is_suspect(entry, now_ms)) {
             return index;
         }
         if (best == ENDPOINT_NONE ||
@@ -193,7 +198,8 @@ void endpoints_end(struct endpoints *endpoints, size_t index)
 void endpoints_leader_named(struct endpoints *endpoints, size_t index, uint64_t now_ms)
 {
     assert(index < endpoints->count && endpoints->items[index].origin != ENDPOINT_ASKED);
-    if (!is_suspect(&endpoints->items[index], now_ms)) {
+    const struct endpoint *entry = &endpoints->items[index];
+    if (entry->is_verified && !endpoint_is_suspect(entry, now_ms)) {
         endpoints->preferred = index;
     }
 }

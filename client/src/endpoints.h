@@ -6,7 +6,8 @@
  * for a while, which doubles with each further failure: it is not chosen while another can be, and
  * not preferred because somebody names it, for nodes go on naming a leader that has just died.
  *
- * Any node takes any call, so a wrong choice costs a detour and never an answer.
+ * Any node takes any call, so a wrong choice costs a detour and never an answer. That holds only
+ * within one cluster: an address from a leader hint is not chosen until it is verified (hints.h).
  *
  * Invariants: `preferred` is an entry; given endpoints are never dropped; at most
  * LIMIT_CLIENT_ENDPOINTS entries. Threads: one at a time. Clock: milliseconds, monotonic.
@@ -26,10 +27,15 @@ enum endpoint_origin {
     ENDPOINT_ASKED,  /* asked for its own status: never chosen for a call that any node may take */
 };
 
+#define ENDPOINT_IDENTITY_BYTES 64
+
 struct endpoint {
     char address[LIMIT_ADDRESS_BYTES + 1];
     enum endpoint_origin origin;
-    uint32_t failures; /* in a row */
+    bool is_verified; /* it is reachable and, unless it was given, known to be the hinted node */
+    bool is_probed;   /* a probe is in flight */
+    char identity[ENDPOINT_IDENTITY_BYTES + 1]; /* expected of a hinted node; else empty */
+    uint32_t failures;                          /* in a row */
     uint64_t failed_at_ms;
     uint64_t suspect_until_ms;
     uint64_t used_at_ms;
@@ -49,6 +55,10 @@ struct endpoints {
  * repeated address counts once. `random` picks the first to prefer, so that many clients spread. */
 bool endpoints_init(struct endpoints *endpoints, const char *list, uint64_t random,
                     struct error *error);
+
+/* May it get calls that any node can take? */
+bool endpoint_is_usable(const struct endpoint *entry);
+bool endpoint_is_suspect(const struct endpoint *entry, uint64_t now_ms);
 
 /* The endpoint for the next attempt. */
 size_t endpoints_choose(const struct endpoints *endpoints, uint64_t now_ms);
@@ -74,7 +84,8 @@ void endpoints_failed(struct endpoints *endpoints, size_t index, uint64_t began_
                       uint64_t now_ms);
 void endpoints_end(struct endpoints *endpoints, size_t index);
 
-/* A node names the entry as the leader: it is preferred from now on, unless it is suspect. */
+/* A node names the entry as the leader: it is preferred from now on, if it is verified and not
+ * suspect. */
 void endpoints_leader_named(struct endpoints *endpoints, size_t index, uint64_t now_ms);
 
 #endif

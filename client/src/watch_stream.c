@@ -124,8 +124,12 @@ static void on_done(void *context, const struct rpc_outcome *outcome)
         outcome->message[0] != '\0' ? outcome->message : rpc_status_text(outcome->status);
     watch->call = NULL;
     /* A reader that was too slow, or one too many, says nothing about the node. */
-    if (watch->state != STREAM_ENDED && last.class != ATTEMPT_REFUSED &&
-        last.class != ATTEMPT_OVERLOADED) {
+    bool has_failed = watch->state != STREAM_ENDED && last.class != ATTEMPT_REFUSED &&
+                      last.class != ATTEMPT_OVERLOADED;
+    if (watch->state != STREAM_ENDED) {
+        hints_learn(dispatch, watch->endpoint, outcome, has_failed);
+    }
+    if (has_failed) {
         endpoints_failed(&dispatch->endpoints, watch->endpoint, watch->attempt_began_ms,
                          uv_now(dispatch->loop));
     }
@@ -145,7 +149,7 @@ static void attempt(struct hf_watch *watch)
 {
     struct dispatch *dispatch = background_dispatch(watch->background);
     struct buffer message = {0};
-    struct rpc_metadata metadata[GUEST_METADATA];
+    struct rpc_metadata metadata[GUEST_METADATA + HINTS_METADATA];
     size_t metadata_count = guest_tell(watch->guest, dispatch->authorization, metadata);
     pthread_mutex_lock(&watch->lock);
     watch->wanted = 0; /* nobody sends what was asked for last */
@@ -162,6 +166,7 @@ static void attempt(struct hf_watch *watch)
     watch->endpoint =
         endpoints_choose_any(&dispatch->endpoints, random_next(&dispatch->random), now_ms);
     endpoints_begin(&dispatch->endpoints, watch->endpoint, now_ms);
+    metadata_count += hints_metadata(dispatch, watch->endpoint, metadata + metadata_count);
     buffer_append_bytes(&message, buffer_bytes(&watch->request));
     encode_watch_from(&message, (const char *)watch->position.data, watch->from_oldest);
     watch->call = rpc_client_call_stream(dispatch->endpoints.items[watch->endpoint].connection,

@@ -223,6 +223,17 @@ HF_API HF_MUST_CHECK hf_client *hf_client_open_tls(const hf_options *options, co
  * other characters than tokens have. hf_last_error tells. */
 HF_API HF_MUST_CHECK hf_verdict hf_client_set_token(hf_client *client, const char *token);
 
+/* Turns leader hints on (the default) or off, for all calls that begin afterwards.
+ *
+ * A follower forwards a command and reports the leader's address. With hints on, the client checks
+ * in the background that this address is reachable and leads to that leader, and then calls it
+ * directly. With hints off, it calls only its configured endpoints. Membership changes, leadership
+ * transfers and ledger upgrades are not forwarded, so they then need the leader among the
+ * endpoints.
+ *
+ * The setting is shared with the clients that hf_client_for has made from this one. */
+HF_API void hf_client_set_leader_hints(hf_client *client, bool follow);
+
 /* Ends every call under way with HF_CLOSED (callbacks are called, blocking calls return), waits for
  * those, and frees the client. No call may begin once this one has. Not from a callback. NULL is
  * fine. */
@@ -1421,6 +1432,8 @@ typedef struct hf_status {
     size_t damage_count;
     const hf_damage *damage;
     const char *repair;
+    /* The cluster that this one was restored or forced from; "": none. */
+    const char *predecessor_cluster_id;
 } hf_status;
 
 HF_API HF_MUST_CHECK hf_verdict hf_get_status(hf_client *client, const char *endpoint,

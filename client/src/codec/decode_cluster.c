@@ -37,6 +37,7 @@ static void fill_status(hf_status *status, struct arena *arena,
                         const Holdfast__V1__StatusResponse *reply)
 {
     status->cluster_id = decode_text(arena, reply->cluster_id);
+    status->predecessor_cluster_id = decode_text(arena, reply->predecessor_cluster_id);
     status->node_id = reply->node_id;
     status->incarnation = decode_text(arena, reply->incarnation);
     status->version = decode_text(arena, reply->version);

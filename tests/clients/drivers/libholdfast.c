@@ -410,6 +410,9 @@ static void open_client(json_t *id, json_t *line)
         say(json_incref(id), failure(HF_INVALID_ARGUMENT, hf_last_error()));
         return;
     }
+    if (json_is_false(json_object_get(open, "leaderHints"))) {
+        hf_client_set_leader_hints(client, false);
+    }
     say(json_incref(id),
         json_pack("{s:s, s:[s, s]}", "outcome", "ok", "lacks", "cancel", "absence"));
 }

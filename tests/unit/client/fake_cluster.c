@@ -22,6 +22,7 @@
 
 #define MAX_STEPS    64
 #define MAX_REQUESTS 65536
+#define CLUSTER_ID   "00000000000000a1"
 #define MAX_HELD     4096
 #define WAIT_SECONDS 10
 
@@ -331,7 +332,8 @@ static void on_request(void *context, struct rpc_call *call, struct bytes messag
     struct fake_node *node = context;
     struct fake_step step = record(node, call, message);
     if (step.leader != NULL) {
-        rpc_call_set_metadata(call, "holdfast-leader", step.leader);
+        rpc_call_set_metadata(call, RPC_LEADER, step.leader);
+        rpc_call_set_metadata(call, RPC_LEADER_ID, CLUSTER_ID);
     }
     if (step.is_limited) {
         rpc_call_set_metadata(call, RPC_LIMITED_MARK, "1");
@@ -393,6 +395,13 @@ static void write_address(struct fake_node *node, unsigned port)
              pid >> 8 & 255, pid & 255, port);
 }
 
+static void name_cluster(void *context, struct rpc_call *call, const struct rpc_errand *errand)
+{
+    (void)context;
+    (void)errand;
+    rpc_call_set_metadata(call, RPC_CLUSTER, CLUSTER_ID);
+}
+
 static void open_server(struct fake_node *node)
 {
     struct error error;
@@ -401,6 +410,7 @@ static void open_server(struct fake_node *node)
         .methods = METHODS,
         .method_count = sizeof(METHODS) / sizeof(METHODS[0]),
         .name = "1",
+        .on_admitted = name_cluster,
         .context = node,
     };
     node->server = rpc_server_open(&node->cluster->loop, &config, &error);

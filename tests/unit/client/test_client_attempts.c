@@ -342,7 +342,8 @@ static void a_node_that_hangs_does_not_eat_the_deadline(void **state)
     client_reopen(fixture, fake_cluster_endpoints(fixture->nodes));
     hf_call_options options = {.timeout_ms = 60000, .attempt_timeout_ms = 1000};
     int64_t began_ms = now_ms();
-    for (int i = 0; i < 10; i++) {
+    for (int i = 0; i < 10 || fake_cluster_count_of(fixture->nodes, 0) == 0; i++) {
+        assert_true(now_ms() - began_ms < 30000);
         hf_stock_list *list = NULL;
         assert_int_equal(hf_get_stock(fixture->client, "A", 1, &options, &list), HF_OK);
         assert_true(list->attempts <= 2);
@@ -509,16 +510,22 @@ static void a_node_that_cannot_serve_is_left(void **state)
     assert_in_range(fake_cluster_count(fixture->nodes), 20, 22);
 }
 
-static void a_named_leader_gets_the_next_call(void **state)
+static void a_named_leader_gets_the_calls(void **state)
 {
     struct client_fixture *fixture = *state; /* the client was given node 0 only */
     struct fake_step forwarded = {.leader = fake_cluster_address(fixture->nodes, 2)};
     fake_cluster_always(fixture->nodes, 0, forwarded);
-    for (int i = 0; i < 10; i++) {
+    int64_t began_ms = now_ms();
+    while (fake_cluster_count_of(fixture->nodes, 2) == 0) { /* until it is verified */
+        assert_int_equal(reserve(fixture, NULL), HF_OK);
+        assert_true(now_ms() - began_ms < 30000);
+    }
+    size_t forwarded_count = fake_cluster_count_of(fixture->nodes, 0);
+    for (int i = 0; i < 9; i++) {
         assert_int_equal(reserve(fixture, NULL), HF_OK);
     }
-    assert_int_equal(fake_cluster_count_of(fixture->nodes, 0), 1);
-    assert_int_equal(fake_cluster_count_of(fixture->nodes, 2), 9);
+    assert_int_equal(fake_cluster_count_of(fixture->nodes, 0), forwarded_count);
+    assert_int_equal(fake_cluster_count_of(fixture->nodes, 2), 10);
     /* it dies: back to the one that was given, which still names it */
     fake_cluster_stop(fixture->nodes, 2);
     for (int i = 0; i < 5; i++) {
@@ -674,7 +681,7 @@ int main(void)
         TEST(overload_is_told_at_once_where_that_is_wanted),
         TEST(another_endpoint_answers_for_one_that_is_down),
         TEST(a_node_that_cannot_serve_is_left),
-        TEST(a_named_leader_gets_the_next_call),
+        TEST(a_named_leader_gets_the_calls),
         TEST(a_refusing_node_may_name_the_leader),
         TEST(a_leader_that_is_no_address_is_ignored),
         TEST(one_node_is_asked_about_itself),

@@ -158,14 +158,22 @@ static void suspicion_is_capped_and_ends_with_an_answer(void **state)
     assert_int_equal(endpoints.items[0].suspect_until_ms, now_ms + 2 + CLIENT_SUSPECT_MIN_MS);
 }
 
+static void verified_leader(size_t index, uint64_t now_ms)
+{
+    endpoints.items[index].is_verified = true;
+    endpoints_leader_named(&endpoints, index, now_ms);
+}
+
 static void a_named_leader_is_preferred(void **state)
 {
     (void)state;
-    endpoints_leader_named(&endpoints, index_of("c:3"), 5);
+    verified_leader(index_of("c:3"), 5);
     assert_string_equal(chosen(5), "c:3");
     size_t index = endpoints_find(&endpoints, "d:4", ENDPOINT_LEADER, 6, &dropped);
     assert_int_equal(index, 3); /* it need not be among the given ones */
     endpoints_leader_named(&endpoints, index, 6);
+    assert_string_equal(chosen(6), "c:3"); /* not before it is verified */
+    verified_leader(index, 6);
     assert_string_equal(chosen(6), "d:4");
     fail_at("d:4", 6, 7);
     assert_string_equal(chosen(7), "a:1");
@@ -176,9 +184,9 @@ static void a_suspect_leader_is_not_believed_in(void **state)
 {
     (void)state;
     fail_at("a:1", 0, 10);
-    endpoints_leader_named(&endpoints, index_of("a:1"), 11);
+    verified_leader(index_of("a:1"), 11);
     assert_string_equal(chosen(11), "b:2");
-    endpoints_leader_named(&endpoints, index_of("a:1"), 10 + CLIENT_SUSPECT_MIN_MS);
+    verified_leader(index_of("a:1"), 10 + CLIENT_SUSPECT_MIN_MS);
     assert_string_equal(chosen(10 + CLIENT_SUSPECT_MIN_MS), "a:1");
 }
 
@@ -192,6 +200,8 @@ static void a_node_that_was_only_asked_gets_no_calls(void **state)
     assert_int_not_equal(endpoints_choose(&endpoints, 3), asked);
     /* until it turns out to be the leader */
     assert_int_equal(endpoints_find(&endpoints, "other:9", ENDPOINT_LEADER, 3, &dropped), asked);
+    assert_int_not_equal(endpoints_choose(&endpoints, 3), asked);
+    verified_leader(asked, 3);
     assert_int_equal(endpoints_choose(&endpoints, 3), asked);
     /* and it does not fall back */
     endpoints_find(&endpoints, "other:9", ENDPOINT_ASKED, 4, &dropped);
@@ -211,7 +221,7 @@ static void a_full_table_drops_what_is_unused_for_longest(void **state)
         endpoints.items[index].connection = &connections[i];
     }
     endpoints_begin(&endpoints, index_of("n:3"), 100); /* in use */
-    endpoints_leader_named(&endpoints, index_of("n:4"), 100);
+    verified_leader(index_of("n:4"), 100);
     size_t index = endpoints_find(&endpoints, "new:1", ENDPOINT_LEADER, 101, &dropped);
     assert_int_equal(index, 5);
     assert_ptr_equal(dropped, &connections[5]);

@@ -1,0 +1,261 @@
+/*
+ * hints.c - see hints.h. A failed probe only makes its endpoint suspect: no call waits for one.
+ */
+#include "hints.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "dispatch.h"
+#include "guest.h"
+#include "holdfast/v1/cluster.pb-c.h"
+#include "method.h"
+
+#define HEALTH_CHECK     "/grpc.health.v1.Health/Check"
+#define PROBE_TIMEOUT_MS 3000 /* for each step */
+
+struct probe {
+    struct dispatch *dispatch;
+    size_t target;
+    size_t source; /* gave the hint */
+    uint64_t generation;
+    uint64_t began_ms;
+};
+
+static struct endpoint *entry_at(struct dispatch *dispatch, size_t index)
+{
+    return &dispatch->endpoints.items[index];
+}
+
+/* Returns "" if the field is absent or malformed. */
+static const char *read_id(const struct rpc_outcome *outcome, const char *name, size_t max_len)
+{
+    const char *text = rpc_outcome_metadata(outcome, name);
+    size_t len = text != NULL ? strspn(text, "0123456789abcdef.") : 0;
+    return len >= CLUSTER_ID_DIGITS && len <= max_len && text[len] == '\0' ? text : "";
+}
+
+/* The nodes that need this write the cluster id first: field 1, 16 digits. */
+static bool read_status(const struct rpc_outcome *outcome, char cluster[CLUSTER_ID_DIGITS + 1])
+{
+    if (outcome->body.len < 2 + CLUSTER_ID_DIGITS ||
+        !bytes_begin_with(outcome->body, BYTES_LITERAL("\x0a\x10"))) {
+        return false;
+    }
+    memcpy(cluster, outcome->body.data + 2, CLUSTER_ID_DIGITS);
+    cluster[CLUSTER_ID_DIGITS] = '\0';
+    return strspn(cluster, "0123456789abcdef") == CLUSTER_ID_DIGITS;
+}
+
+/* ---- probes ---- */
+
+static bool is_current(const struct probe *probe)
+{
+    return !probe->dispatch->closing && probe->generation == probe->dispatch->hints.generation;
+}
+
+static void end_probe(struct probe *probe, bool is_verified)
+{
+    struct dispatch *dispatch = probe->dispatch;
+    struct endpoints *endpoints = &dispatch->endpoints;
+    uint64_t now_ms = uv_now(dispatch->loop);
+    if (is_current(probe) && is_verified) {
+        entry_at(dispatch, probe->target)->is_verified = true;
+        endpoints_leader_named(endpoints, probe->target, now_ms);
+    } else if (is_current(probe)) {
+        endpoints_failed(endpoints, probe->target, probe->began_ms, now_ms);
+    }
+    entry_at(dispatch, probe->target)->is_probed = false;
+    endpoints_end(endpoints, probe->target);
+    endpoints_end(endpoints, probe->source);
+    free(probe);
+}
+
+static bool is_expected(const struct probe *probe, const char *cluster)
+{
+    const char *identity = entry_at(probe->dispatch, probe->target)->identity;
+    return strncmp(identity, cluster, CLUSTER_ID_DIGITS) == 0;
+}
+
+static void ask_status(struct probe *probe, size_t index, rpc_callback done)
+{
+    struct dispatch *dispatch = probe->dispatch;
+    struct rpc_metadata metadata[GUEST_METADATA];
+    size_t count = guest_tell(NULL, dispatch->authorization, metadata);
+    rpc_client_call(entry_at(dispatch, index)->connection, METHOD_PATH(status), bytes_of(NULL, 0),
+                    uv_now(dispatch->loop) + PROBE_TIMEOUT_MS, metadata, count, done, probe);
+}
+
+static void on_target_status(void *context, const struct rpc_outcome *outcome)
+{
+    char cluster[CLUSTER_ID_DIGITS + 1];
+    end_probe(context, read_status(outcome, cluster) && is_expected(context, cluster));
+}
+
+static void on_health(void *context, const struct rpc_outcome *outcome)
+{
+    struct probe *probe = context;
+    const char *cluster = read_id(outcome, RPC_CLUSTER, CLUSTER_ID_DIGITS);
+    if (outcome->status != RPC_OK || !is_current(probe)) {
+        end_probe(probe, false);
+    } else if (entry_at(probe->dispatch, probe->target)->origin == ENDPOINT_GIVEN) {
+        end_probe(probe, true);
+    } else if (cluster[0] != '\0') {
+        end_probe(probe, is_expected(probe, cluster));
+    } else {
+        ask_status(probe, probe->target, on_target_status);
+    }
+}
+
+static void ask_health(struct probe *probe)
+{
+    struct dispatch *dispatch = probe->dispatch;
+    struct rpc_metadata metadata[HINTS_METADATA];
+    size_t count = hints_metadata(dispatch, probe->target, metadata);
+    rpc_client_call(entry_at(dispatch, probe->target)->connection, HEALTH_CHECK, bytes_of(NULL, 0),
+                    uv_now(dispatch->loop) + PROBE_TIMEOUT_MS, metadata, count, on_health, probe);
+}
+
+static void on_source_status(void *context, const struct rpc_outcome *outcome)
+{
+    struct probe *probe = context;
+    char cluster[CLUSTER_ID_DIGITS + 1];
+    if (is_current(probe) && read_status(outcome, cluster)) {
+        memcpy(entry_at(probe->dispatch, probe->target)->identity, cluster, sizeof cluster);
+        ask_health(probe);
+    } else {
+        end_probe(probe, false);
+    }
+}
+
+static void probe_if_due(struct dispatch *dispatch, size_t target, size_t source)
+{
+    struct endpoint *entry = entry_at(dispatch, target);
+    uint64_t now_ms = uv_now(dispatch->loop);
+    if (entry->is_verified || entry->is_probed || endpoint_is_suspect(entry, now_ms)) {
+        return;
+    }
+    struct probe *probe = memory_alloc(sizeof *probe);
+    *probe = (struct probe){dispatch, target, source, dispatch->hints.generation, now_ms};
+    entry->is_probed = true;
+    endpoints_begin(&dispatch->endpoints, target, now_ms);
+    endpoints_begin(&dispatch->endpoints, source, now_ms);
+    if (entry->origin != ENDPOINT_GIVEN && entry->identity[0] == '\0') {
+        ask_status(probe, source, on_source_status);
+    } else {
+        ask_health(probe);
+    }
+}
+
+/* ---- what replies report ---- */
+
+static void forget_hinted(struct dispatch *dispatch)
+{
+    dispatch->hints.generation++;
+    for (size_t i = 0; i < dispatch->endpoints.count; i++) {
+        struct endpoint *entry = entry_at(dispatch, i);
+        if (entry->origin != ENDPOINT_GIVEN) {
+            entry->is_verified = false;
+            entry->identity[0] = '\0';
+        }
+    }
+}
+
+static bool is_retired(const struct hints *hints, const char *cluster)
+{
+    return cluster[0] != '\0' && strstr(hints->retired, cluster) != NULL;
+}
+
+static void retire(struct hints *hints, const char *cluster)
+{
+    if (cluster[0] == '\0' || is_retired(hints, cluster)) {
+        return;
+    }
+    size_t slot = CLUSTER_ID_DIGITS + 1;
+    bool is_first = hints->retired[0] == '\0';
+    memmove(hints->retired + slot, hints->retired, sizeof hints->retired - slot);
+    memcpy(hints->retired, cluster, CLUSTER_ID_DIGITS);
+    hints->retired[CLUSTER_ID_DIGITS] = is_first ? '\0' : ',';
+    hints->retired[sizeof hints->retired - 1] = '\0';
+}
+
+static void follow_hint(struct dispatch *dispatch, size_t source, const struct rpc_outcome *outcome)
+{
+    const char *address = rpc_outcome_metadata(outcome, RPC_LEADER);
+    if (address == NULL || address[0] == '\0' || dispatch->hints.are_ignored) {
+        return;
+    }
+    struct error error; /* an invalid address or a full table: the other nodes forward */
+    size_t index = dispatch_find_endpoint(dispatch, address, ENDPOINT_LEADER, &error);
+    if (index == ENDPOINT_NONE || entry_at(dispatch, index)->is_probed) {
+        return;
+    }
+    struct endpoint *entry = entry_at(dispatch, index);
+    const char *identity = read_id(outcome, RPC_LEADER_ID, ENDPOINT_IDENTITY_BYTES);
+    bool is_known =
+        entry->is_verified && (identity[0] == '\0' || strcmp(identity, entry->identity) == 0);
+    if (entry->origin != ENDPOINT_GIVEN && !is_known) {
+        entry->is_verified = false;
+        snprintf(entry->identity, sizeof entry->identity, "%s", identity);
+    }
+    endpoints_leader_named(&dispatch->endpoints, index, uv_now(dispatch->loop));
+    probe_if_due(dispatch, index, source);
+}
+
+/* If the configured endpoints are down, no further hint will come: earlier ones are all there is.
+ */
+static void probe_earlier_hints(struct dispatch *dispatch, size_t failed)
+{
+    for (size_t i = 0; i < dispatch->endpoints.count; i++) {
+        if (i != failed && entry_at(dispatch, i)->identity[0] != '\0') {
+            probe_if_due(dispatch, i, i);
+        }
+    }
+}
+
+void hints_learn(struct dispatch *dispatch, size_t index, const struct rpc_outcome *outcome,
+                 bool has_failed)
+{
+    struct hints *hints = &dispatch->hints;
+    struct endpoint *entry = entry_at(dispatch, index);
+    const char *cluster = read_id(outcome, RPC_CLUSTER, CLUSTER_ID_DIGITS);
+    if (!endpoint_is_usable(entry) || is_retired(hints, cluster)) {
+        return; /* an attempt that began before the client knew better */
+    }
+    if (entry->origin == ENDPOINT_GIVEN) {
+        entry->is_verified = true;
+        if (cluster[0] != '\0' && strcmp(cluster, hints->cluster) != 0) {
+            memcpy(hints->cluster, cluster, sizeof hints->cluster);
+            forget_hinted(dispatch);
+        }
+    }
+    retire(hints, read_id(outcome, RPC_PREDECESSOR, CLUSTER_ID_DIGITS));
+    follow_hint(dispatch, index, outcome);
+    if (has_failed) {
+        /* A failure that names the cluster comes from the right node, during an election, say. */
+        entry->is_verified &= cluster[0] != '\0';
+        probe_earlier_hints(dispatch, index);
+    }
+}
+
+size_t hints_metadata(const struct dispatch *dispatch, size_t index, struct rpc_metadata *metadata)
+{
+    const struct endpoint *entry = &dispatch->endpoints.items[index];
+    size_t count = 0;
+    if (entry->identity[0] != '\0') {
+        metadata[count++] = (struct rpc_metadata){RPC_EXPECT, entry->identity};
+    }
+    if (dispatch->hints.retired[0] != '\0') {
+        metadata[count++] = (struct rpc_metadata){RPC_RETIRED, dispatch->hints.retired};
+    }
+    return count;
+}
+
+void hints_ignore(struct dispatch *dispatch, bool ignore)
+{
+    if (ignore && !dispatch->hints.are_ignored) {
+        forget_hinted(dispatch);
+    }
+    dispatch->hints.are_ignored = ignore;
+}
