@@ -182,7 +182,7 @@ func (call *call) try(ctx context.Context, reply any, options []grpc.CallOption)
 		}
 		return refused, ErrDenied
 	}
-	node := client.beginAttempt(call.isSpread, began)
+	node, attempt := client.beginAttempt(attempt, call.isSpread, began)
 	if node == nil {
 		return refused, ErrClosed
 	}
@@ -197,7 +197,7 @@ func (call *call) try(ctx context.Context, reply any, options []grpc.CallOption)
 	last, refusal := classify(statusCode(err), evidence{isMarked: isNodesOwn(err, trailer), isSent: from.Addr != nil})
 	call.told = toldPause(last, trailer)
 	call.keepWords(last, node.address, err)
-	client.endAttempt(node, last, began, ctx.Err() == context.Canceled, leaderOf(header, trailer))
+	client.endAttempt(node, last, began, ctx.Err() == context.Canceled, reportOf(header, trailer))
 	return last, refusal
 }
 
@@ -230,15 +230,6 @@ func isNodesOwn(err error, trailer metadata.MD) bool {
 	return len(trailer[metadataNode]) > 0 || (err != nil && strings.Contains(words(err), "nothing was executed"))
 }
 
-func leaderOf(parts ...metadata.MD) string {
-	for _, part := range parts {
-		if named := part[metadataLeader]; len(named) > 0 {
-			return named[0]
-		}
-	}
-	return ""
-}
-
 var errNoReply = errors.New("the answer is none of the ledger's: it has no verdict")
 
 // checkReply: the ledger never leaves a verdict out, so an empty reply must not read as success.
@@ -268,11 +259,12 @@ func (client *Client) pauseAfter(attempts int, told, left time.Duration) time.Du
 	return pauseAfter(attempts, told, left, client.random.Float64())
 }
 
-// anyNode is for a stream, which is not among the node's calls.
-func (client *Client) anyNode(now time.Time) *endpoint {
+// anyNode is for a stream, which is not among the node's calls. It also returns the context for the request.
+func (client *Client) anyNode(ctx context.Context, now time.Time) (*endpoint, context.Context) {
 	client.lock.Lock()
 	defer client.lock.Unlock()
-	return client.endpoints.chooseAny(now)
+	node := client.endpoints.chooseAny(now)
+	return node, guard(ctx, node.identity, client.endpoints.retired)
 }
 
 func (client *Client) heard(node *endpoint) {
@@ -281,44 +273,48 @@ func (client *Client) heard(node *endpoint) {
 	client.endpoints.hasAnswered(node)
 }
 
-func (client *Client) lost(node *endpoint, began time.Time) {
-	client.lock.Lock()
-	defer client.lock.Unlock()
-	client.endpoints.hasFailed(node, began, time.Now())
-}
-
-// beginAttempt returns the node to ask, or nil if the client is closed.
-func (client *Client) beginAttempt(isSpread bool, now time.Time) *endpoint {
+func (client *Client) endStream(node *endpoint, began time.Time, told report, hasFailed bool) {
 	client.lock.Lock()
 	defer client.lock.Unlock()
 	if client.isClosed {
-		return nil
+		return
+	}
+	now := time.Now()
+	client.learn(node, told, hasFailed, now)
+	if hasFailed {
+		client.endpoints.hasFailed(node, began, now)
+	}
+}
+
+// beginAttempt returns the node to ask, or nil if the client is closed, and the context for the request.
+func (client *Client) beginAttempt(ctx context.Context, isSpread bool, now time.Time) (*endpoint, context.Context) {
+	client.lock.Lock()
+	defer client.lock.Unlock()
+	if client.isClosed {
+		return nil, ctx
 	}
 	node := client.endpoints.choose(now)
 	if isSpread {
 		node = client.endpoints.chooseAny(now)
 	}
 	client.endpoints.begin(node, now)
-	return node
+	return node, guard(ctx, node.identity, client.endpoints.retired)
 }
 
 // endAttempt keeps what it tells about the node, and about the leader.
-func (client *Client) endAttempt(node *endpoint, last result, began time.Time, wasCancelled bool, leader string) {
+func (client *Client) endAttempt(node *endpoint, last result, began time.Time, wasCancelled bool, told report) {
 	client.lock.Lock()
 	defer client.lock.Unlock()
-	now := time.Now()
-	client.endpoints.end(node)
-	switch {
-	case client.isClosed:
+	defer client.endpoints.end(node)
+	hasFailed := last == notExecuted || last == inDoubt
+	if client.isClosed || (hasFailed && wasCancelled) { // by the caller, which says nothing about the node
 		return
-	case last == notExecuted || last == inDoubt:
-		if !wasCancelled { // by the caller, which says nothing about the node
-			client.endpoints.hasFailed(node, began, now)
-		}
-	default:
-		client.endpoints.hasAnswered(node)
 	}
-	if leader != "" {
-		client.endpoints.leaderIs(leader, now)
+	now := time.Now()
+	client.learn(node, told, hasFailed, now)
+	if hasFailed {
+		client.endpoints.hasFailed(node, began, now)
+	} else {
+		client.endpoints.hasAnswered(node)
 	}
 }

@@ -41,6 +41,10 @@ type Options struct {
 	Token TokenSource
 	// For what else gRPC can do, as interceptors that trace each attempt.
 	DialOptions []grpc.DialOption
+	// DisableLeaderHints restricts the client to the addresses given to Open; followers forward its commands. By
+	// default the client calls the leader directly, after it has verified in the background that the address in a
+	// follower's hint is reachable and leads to that leader.
+	DisableLeaderHints bool
 }
 
 // Client is for a whole process: any number of goroutines may use it at once. Its methods are those of the ledger.
@@ -75,6 +79,7 @@ func Open(addresses string, options Options) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("holdfast: %w", err)
 	}
+	table.ignoresHints = options.DisableLeaderHints
 	client.endpoints = table
 	client.LedgerClient = holdfastv1.NewLedgerClient((*connection)(client))
 	return client, nil

@@ -31,6 +31,13 @@ type endpoint struct {
 	failedAt     time.Time
 	suspectUntil time.Time
 	usedAt       time.Time
+	isVerified   bool   // it is reachable and, unless it was given, known to be the hinted node (hints.go)
+	isProbed     bool   // a probe is in flight
+	identity     string // expected of a hinted node
+}
+
+func (each *endpoint) isUsable() bool {
+	return each.isGiven || each.isVerified
 }
 
 // The caller holds a lock, and says what time it is.
@@ -39,6 +46,11 @@ type endpoints struct {
 	preferred *endpoint
 	dial      func(address string) (*grpc.ClientConn, error)
 	random    *rand.Rand
+
+	ignoresHints bool
+	cluster      string // as a configured endpoint last reported it
+	retired      string // cluster ids, comma-separated, newest first
+	generation   int    // grows when hinted addresses are forgotten
 }
 
 func checkAddress(address string) error {
@@ -116,13 +128,16 @@ func (table *endpoints) chooseAny(now time.Time) *endpoint {
 }
 
 func (table *endpoints) chooseFrom(first int, now time.Time) *endpoint {
-	best := table.all[first]
+	var best *endpoint
 	for step := range table.all {
 		each := table.all[(first+step)%len(table.all)]
+		if !each.isUsable() {
+			continue
+		}
 		if !each.suspectUntil.After(now) {
 			return each
 		}
-		if each.suspectUntil.Before(best.suspectUntil) {
+		if best == nil || each.suspectUntil.Before(best.suspectUntil) {
 			best = each
 		}
 	}
@@ -163,23 +178,36 @@ func (table *endpoints) hasFailed(each *endpoint, began, now time.Time) {
 	}
 }
 
-// leaderIs follows a node's word on who leads. An address that is none, or for which there is no place, changes nothing.
-func (table *endpoints) leaderIs(address string, now time.Time) {
-	if table.preferred.address == address || checkAddress(address) != nil {
-		return
+// leaderIs records a leader hint and returns its endpoint, or nil if the hint is ignored: for example because the address
+// is invalid or the table is full.
+func (table *endpoints) leaderIs(address, identity string, now time.Time) *endpoint {
+	if address == "" || table.ignoresHints || checkAddress(address) != nil {
+		return nil
 	}
 	named := table.find(address)
 	if named == nil {
 		if len(table.all) >= mostEndpoints && !table.dropOne() {
-			return
+			return nil
 		}
 		named = &endpoint{address: address, usedAt: now}
 		if table.add(named) != nil {
-			return
+			return nil
 		}
 	}
-	if !named.suspectUntil.After(now) {
-		table.preferred = named
+	if named.isProbed {
+		return nil
+	}
+	isKnown := named.isVerified && (identity == "" || identity == named.identity)
+	if !named.isGiven && !isKnown {
+		named.isVerified, named.identity = false, identity
+	}
+	table.prefer(named, now)
+	return named
+}
+
+func (table *endpoints) prefer(each *endpoint, now time.Time) {
+	if each.isVerified && !each.suspectUntil.After(now) {
+		table.preferred = each
 	}
 }
 

@@ -31,6 +31,27 @@ func (table *endpoints) expect(t *testing.T, now time.Time, address string) {
 	}
 }
 
+// verifiedLeaderIs is a hint whose probe succeeds at once.
+func (table *endpoints) verifiedLeaderIs(address string, now time.Time) {
+	if leader := table.leaderIs(address, "", now); leader != nil {
+		for _, each := range table.probeIfDue(nil, leader, leader, now) {
+			table.endProbe(each, true, now)
+		}
+	}
+}
+
+func TestOnlyRecentPredecessorsAreKept(t *testing.T) {
+	table := newTable(t, "a:1")
+	id := func(i int) string { return fmt.Sprintf("%016x", i) }
+	for i := 0; i <= maxRetired; i++ {
+		table.retire(id(i))
+		table.retire(id(i))
+	}
+	if table.isRetired(id(0)) || !table.isRetired(id(1)) || strings.Count(table.retired, ",") != maxRetired-1 {
+		t.Errorf("retired: %s", table.retired)
+	}
+}
+
 func TestAddresses(t *testing.T) {
 	if table := newTable(t, "a:1, b:2,a:1,[::1]:3"); len(table.all) != 3 || table.all[2].address != "[::1]:3" {
 		t.Errorf("%d addresses", len(table.all))
@@ -52,9 +73,9 @@ func TestANodeThatFailsIsNotAskedForAWhile(t *testing.T) {
 	a := table.find("a:1")
 	table.hasFailed(a, after(0), after(10))
 	table.expect(t, after(10), "b:1")
-	table.leaderIs("a:1", after(50)) // by a node that has not noticed
+	table.verifiedLeaderIs("a:1", after(50)) // by a node that has not noticed
 	table.expect(t, after(50), "b:1")
-	table.leaderIs("a:1", after(110))
+	table.verifiedLeaderIs("a:1", after(110))
 	table.expect(t, after(110), "a:1")
 
 	// Twice as long with each further failure, up to ten seconds, until it answers.
@@ -97,7 +118,7 @@ func TestLeadersAreKeptWhileThereIsRoom(t *testing.T) {
 	busy := "leader-0:1"
 	for i := 0; i < 3*mostEndpoints; i++ {
 		address := fmt.Sprintf("leader-%d:1", i)
-		table.leaderIs(address, after(i))
+		table.verifiedLeaderIs(address, after(i))
 		table.expect(t, after(i), address)
 		if address == busy {
 			table.begin(table.preferred, after(i))
@@ -114,7 +135,7 @@ func TestLeadersAreKeptWhileThereIsRoom(t *testing.T) {
 	table.end(table.find(busy))
 	before := table.preferred.address
 	for _, address := range []string{"nonsense", "", ":"} {
-		table.leaderIs(address, after(1000))
+		table.verifiedLeaderIs(address, after(1000))
 	}
 	table.expect(t, after(1000), before)
 }
@@ -122,11 +143,11 @@ func TestLeadersAreKeptWhileThereIsRoom(t *testing.T) {
 func TestNoPlaceForALeader(t *testing.T) {
 	table := newTable(t, "a:1")
 	for i := 1; i < mostEndpoints; i++ {
-		table.leaderIs(fmt.Sprintf("leader-%d:1", i), after(i))
+		table.verifiedLeaderIs(fmt.Sprintf("leader-%d:1", i), after(i))
 		table.begin(table.preferred, after(i))
 	}
 	before := table.preferred
-	table.leaderIs("one-more:1", after(1000))
+	table.verifiedLeaderIs("one-more:1", after(1000))
 	if table.preferred != before || table.find("one-more:1") != nil {
 		t.Error("calls are under way to all of them, and one was dropped")
 	}

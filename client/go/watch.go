@@ -139,9 +139,9 @@ func (w *watch) keep(event *holdfastv1.WatchEvent) {
 // begin asks a node.
 func (w *watch) begin() error {
 	w.began = time.Now()
-	w.node = w.client.anyNode(w.began)
 	ctx, cancel := context.WithCancel(w.ctx)
 	w.cancel = cancel
+	w.node, ctx = w.client.anyNode(ctx, w.began)
 	ctx, err := w.client.authorized(ctx)
 	if err != nil {
 		return err
@@ -166,7 +166,10 @@ func (w *watch) leave() {
 
 // giveUp ends an attempt, and the stream, if other nodes would say the same.
 func (w *watch) giveUp(err error) {
-	var trailer metadata.MD
+	var header, trailer metadata.MD
+	if w.events != nil {
+		header, _ = w.events.Header() // a stream that failed early has none
+	}
 	if _, isStatus := status.FromError(err); isStatus && w.events != nil { // else the stream has not ended, and has none yet
 		trailer = w.events.Trailer()
 	}
@@ -174,11 +177,9 @@ func (w *watch) giveUp(err error) {
 	w.failed++
 	last, refusal := classify(statusCode(err), evidence{isSent: true, isMarked: isNodesOwn(err, trailer)})
 	w.resume = time.Now().Add(w.client.pauseAfter(w.failed, toldPause(last, trailer), math.MaxInt64))
-	switch last {
-	case refused:
+	if last == refused {
 		w.ended = w.failure(refusal, err)
-	case overloaded: // a reader that was too slow, or one too many, says nothing about the node
-	default:
-		w.client.lost(w.node, w.began)
 	}
+	// A reader that was too slow, or one too many, says nothing about the node.
+	w.client.endStream(w.node, w.began, reportOf(header, trailer), last != refused && last != overloaded)
 }

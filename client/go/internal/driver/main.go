@@ -23,7 +23,10 @@ import (
 
 type line struct {
 	ID   int
-	Open *struct{ Endpoints, Token string }
+	Open *struct {
+		Endpoints, Token string
+		LeaderHints      *bool
+	}
 	Call string
 	// Of a call.
 	Request   json.RawMessage
@@ -117,7 +120,7 @@ func (d *driver) do(asked line) {
 }
 
 func (d *driver) open(asked line) {
-	options := holdfast.Options{}
+	options := holdfast.Options{DisableLeaderHints: asked.Open.LeaderHints != nil && !*asked.Open.LeaderHints}
 	if asked.Open.Token != "" {
 		options.Token = holdfast.Token(asked.Open.Token)
 	}
