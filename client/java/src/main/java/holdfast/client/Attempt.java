@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
  */
 abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.Listener<R> {
     private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
-    private static final Metadata.Key<String> LEADER = key("holdfast-leader");
     private static final Metadata.Key<String> NODE = key("holdfast-node");
     private static final Metadata.Key<String> PAUSE = key("grpc-retry-pushback-ms");
 
@@ -29,7 +28,8 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
     private final Endpoint endpoint;
     private final long beganAtMs = Nodes.nowMs();
     private final ClientCall<Q, R> call;
-    private final Metadata headers = new Metadata();
+    private final Metadata headers;
+    private final Metadata replyMetadata = new Metadata();
     private volatile boolean wasSent;
     private volatile boolean isGivenUp;
 
@@ -39,11 +39,8 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
      */
     Attempt(Nodes nodes, MethodDescriptor<Q, R> method, boolean anyNode, long timeoutMs) {
         this.nodes = nodes;
-        String token = tokenOf(nodes);
-        if (token != null) {
-            headers.put(AUTHORIZATION, "Bearer " + token);
-        }
-        endpoint = nodes.endpoints.begin(anyNode);
+        headers = credentials(nodes);
+        endpoint = nodes.endpoints.begin(anyNode, headers);
         CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(new Tracers());
         if (timeoutMs > 0) {
             options = options.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
@@ -96,7 +93,7 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
 
     @Override
     public final void onHeaders(Metadata reply) {
-        learnLeader(reply);
+        replyMetadata.merge(reply);
     }
 
     @Override
@@ -107,8 +104,8 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
             end = AttemptEnd.unanswered(true, complaint);
         }
         if (!isGivenUp) {
+            replyMetadata.merge(trailers);
             learn(end.kind);
-            learnLeader(trailers);
         }
         nodes.endpoints.end(endpoint);
         if (!isGivenUp) {
@@ -117,18 +114,27 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
     }
 
     private void learn(Kind kind) {
-        if (kind == Kind.NOT_EXECUTED || kind == Kind.UNKNOWN) {
+        boolean hasFailed = kind == Kind.NOT_EXECUTED || kind == Kind.UNKNOWN;
+        nodes.endpoints.learn(endpoint, new Report(replyMetadata), hasFailed).forEach(nodes::startProbe);
+        if (hasFailed) {
             nodes.endpoints.failed(endpoint, beganAtMs);
         } else {
             nodes.endpoints.answered(endpoint);
         }
     }
 
-    private void learnLeader(Metadata metadata) {
-        String leader = metadata.get(LEADER);
-        if (leader != null && Connections.isAddress(leader)) {
-            nodes.endpoints.leaderNamed(leader);
+    /**
+     * Returns request headers with the client's token, if it has one.
+     *
+     * @throws HoldfastException the token source has failed
+     */
+    static Metadata credentials(Nodes nodes) {
+        Metadata headers = new Metadata();
+        String token = tokenOf(nodes);
+        if (token != null) {
+            headers.put(AUTHORIZATION, "Bearer " + token);
         }
+        return headers;
     }
 
     private static String tokenOf(Nodes nodes) {
@@ -143,7 +149,7 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
         }
     }
 
-    private static Metadata.Key<String> key(String name) {
+    static Metadata.Key<String> key(String name) {
         return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
     }
 

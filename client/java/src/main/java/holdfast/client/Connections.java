@@ -23,6 +23,7 @@ final class Connections {
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final ChannelCredentials credentials;
     private final Executor executor;
+    private volatile boolean isClosed;
 
     Connections(ChannelCredentials credentials, Executor executor) {
         this.credentials = credentials;
@@ -32,7 +33,9 @@ final class Connections {
     /** Who asks for it has waited long enough: the library's own pauses after a failure are skipped. */
     ManagedChannel to(String address) {
         ManagedChannel channel = channels.computeIfAbsent(address, this::open);
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+        if (isClosed) { // a probe may open a channel while the client closes
+            channel.shutdownNow();
+        } else if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             channel.enterIdle();
         }
         return channel;
@@ -46,6 +49,7 @@ final class Connections {
     }
 
     void close() {
+        isClosed = true;
         channels.values().forEach(ManagedChannel::shutdownNow);
     }
 

@@ -1,5 +1,6 @@
 package holdfast.client;
 
+import io.grpc.Metadata;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -16,22 +17,40 @@ import java.util.function.LongSupplier;
  * while, which doubles with each further failure: it is not chosen while another can be, and not
  * preferred because somebody names it, for nodes go on naming a leader that has just died. Any node
  * takes any call, so a wrong choice costs a detour and never an answer.
+ *
+ * <p>That holds only within one cluster. Configured endpoints are trusted, but an address from a
+ * leader hint gets no calls until a background probe has verified it ({@link Prober}), and every later
+ * call to it names the expected node. A restored cluster names its predecessor; from then on every
+ * call lists the predecessor as retired. The wrong node refuses such a call.
  */
 final class Endpoints {
     static final int MOST_GIVEN = 16;
     static final int MOST = 32;
     static final long SUSPECT_MIN_MS = 100;
     static final long SUSPECT_MAX_MS = 10_000;
+    static final int MAX_RETIRED = 8;
+
+    private static final Metadata.Key<String> EXPECT = Attempt.key("holdfast-expect");
+    private static final Metadata.Key<String> RETIRED = Attempt.key("holdfast-retired");
 
     /** A node's address, and what became of the attempts there. */
     static final class Endpoint {
         final String address;
-        private final boolean isGiven;
+        final boolean isGiven;
         private int failures;
         private long failedAtMs;
         private long suspectUntilMs = Long.MIN_VALUE;
         private long usedAtMs;
         private int attempts;
+
+        /** It is reachable and, unless it was given, known to be the hinted node. */
+        private boolean isVerified;
+
+        /** A probe is in flight. */
+        private boolean isProbed;
+
+        /** Expected of a hinted node. */
+        private String identity = "";
 
         private Endpoint(String address, boolean isGiven) {
             this.address = address;
@@ -39,17 +58,46 @@ final class Endpoints {
         }
     }
 
+    /** One verification of an endpoint; its runner must call {@link #endProbe}. */
+    final class Probe {
+        final Endpoint target;
+        final Endpoint source;
+        final String retired = String.join(",", retiredClusters);
+        private final long beganInGeneration = generation;
+        private final long beganAtMs = clockMs.getAsLong();
+
+        /** Empty for a configured endpoint, and until an older source has been asked. */
+        String identity;
+
+        private Probe(Endpoint target, Endpoint source) {
+            this.target = target;
+            this.source = source;
+            identity = target.identity;
+        }
+    }
+
     private final List<Endpoint> all = new ArrayList<>();
     private final LongSupplier clockMs;
     private final Random random;
     private final Consumer<String> onDropped;
+    private final boolean followsHints;
     private Endpoint preferred;
+
+    /** As a configured endpoint last reported it. */
+    private String cluster = "";
+
+    /** Newest first. */
+    private final List<String> retiredClusters = new ArrayList<>();
+
+    /** Grows when hinted addresses are forgotten. */
+    private long generation;
 
     /**
      * @param given at least one, and at most MOST_GIVEN
      * @param onDropped is told of an address that is not used any more, under the lock
      */
-    Endpoints(LinkedHashSet<String> given, LongSupplier clockMs, Random random, Consumer<String> onDropped) {
+    Endpoints(LinkedHashSet<String> given, LongSupplier clockMs, Random random, Consumer<String> onDropped, boolean followsHints) {
+        this.followsHints = followsHints;
         given.forEach(address -> all.add(new Endpoint(address, true)));
         this.clockMs = clockMs;
         this.random = random;
@@ -62,12 +110,23 @@ final class Endpoints {
         return preferred.address;
     }
 
-    /** The endpoint for the next attempt, until {@link #end}: the preferred one, or any. */
-    synchronized Endpoint begin(boolean any) {
+    /** The endpoint for the next attempt, until {@link #end}: the preferred one, or any. Adds its guard to the headers. */
+    synchronized Endpoint begin(boolean any, Metadata headers) {
         Endpoint chosen = chooseFrom(any ? random.nextInt(all.size()) : all.indexOf(preferred));
         chosen.attempts++;
         chosen.usedAtMs = clockMs.getAsLong();
+        guard(headers, chosen.identity, String.join(",", retiredClusters));
         return chosen;
+    }
+
+    /** Adds the metadata that makes the wrong node refuse a request. */
+    static void guard(Metadata headers, String identity, String retired) {
+        if (!identity.isEmpty()) {
+            headers.put(EXPECT, identity);
+        }
+        if (!retired.isEmpty()) {
+            headers.put(RETIRED, retired);
+        }
     }
 
     synchronized void end(Endpoint endpoint) {
@@ -96,15 +155,105 @@ final class Endpoints {
         }
     }
 
-    /** A node names the leader, which need not be among those that were given. */
-    synchronized void leaderNamed(String address) {
+    /** Takes in the report of an attempt, and returns the probes that the caller must run. */
+    synchronized List<Probe> learn(Endpoint endpoint, Report report, boolean hasFailed) {
+        List<Probe> probes = new ArrayList<>();
+        if (!(endpoint.isGiven || endpoint.isVerified) || retiredClusters.contains(report.cluster)) {
+            return probes; // an attempt that began before the client knew better
+        }
+        if (endpoint.isGiven) {
+            endpoint.isVerified = true;
+            enterCluster(report.cluster);
+        }
+        retire(report.predecessor);
+        if (followsHints && !report.leader.isEmpty()) {
+            probes.addAll(leaderNamed(report.leader, report.leaderId, endpoint));
+        }
+        if (hasFailed) {
+            // A failure that names the cluster comes from the right node, for example during an election.
+            endpoint.isVerified &= !report.cluster.isEmpty();
+            // If the configured endpoints are down, no further hint will come: earlier ones are all there is.
+            for (Endpoint earlier : all) {
+                if (earlier != endpoint && !earlier.identity.isEmpty()) {
+                    probes.addAll(probeIfDue(earlier, earlier));
+                }
+            }
+        }
+        return probes;
+    }
+
+    /** Records a hint from the source. The leader need not be among the configured endpoints. */
+    synchronized List<Probe> leaderNamed(String address, String identity, Endpoint source) {
         Endpoint leader = all.stream().filter(each -> each.address.equals(address)).findFirst().orElse(null);
         if (leader == null && makeRoom()) {
             leader = new Endpoint(address, false);
             all.add(leader);
         }
-        if (leader != null && !isSuspect(leader)) {
-            preferred = leader;
+        if (leader == null || leader.isProbed) {
+            return List.of();
+        }
+        boolean isKnown = leader.isVerified && (identity.isEmpty() || identity.equals(leader.identity));
+        if (!leader.isGiven && !isKnown) {
+            leader.isVerified = false;
+            leader.identity = identity;
+        }
+        prefer(leader);
+        return probeIfDue(leader, source);
+    }
+
+    synchronized void endProbe(Probe probe, boolean isVerified) {
+        probe.target.isProbed = false;
+        end(probe.target);
+        end(probe.source);
+        if (probe.beganInGeneration != generation) {
+            return;
+        }
+        probe.target.identity = probe.identity;
+        if (isVerified) {
+            probe.target.isVerified = true;
+            prefer(probe.target);
+        } else {
+            failed(probe.target, probe.beganAtMs);
+        }
+    }
+
+    private List<Probe> probeIfDue(Endpoint target, Endpoint source) {
+        if (target.isVerified || target.isProbed || isSuspect(target)) {
+            return List.of();
+        }
+        target.isProbed = true;
+        target.usedAtMs = clockMs.getAsLong();
+        target.attempts++;
+        source.attempts++;
+        return List.of(new Probe(target, source));
+    }
+
+    private void prefer(Endpoint endpoint) {
+        if (endpoint.isVerified && !isSuspect(endpoint)) {
+            preferred = endpoint;
+        }
+    }
+
+    private void enterCluster(String reported) {
+        if (reported.isEmpty() || reported.equals(cluster)) {
+            return;
+        }
+        cluster = reported;
+        generation++;
+        for (Endpoint each : all) {
+            if (!each.isGiven) {
+                each.isVerified = false;
+                each.identity = "";
+            }
+        }
+    }
+
+    private void retire(String predecessor) {
+        if (!predecessor.isEmpty() && !retiredClusters.contains(predecessor)) {
+            retiredClusters.add(0, predecessor);
+            if (retiredClusters.size() > MAX_RETIRED) {
+                retiredClusters.remove(MAX_RETIRED);
+            }
         }
     }
 
@@ -117,6 +266,9 @@ final class Endpoints {
         Endpoint best = null;
         for (int step = 0; step < all.size(); step++) {
             Endpoint each = all.get((first + step) % all.size());
+            if (!each.isGiven && !each.isVerified) {
+                continue;
+            }
             if (!isSuspect(each)) {
                 return each;
             }

@@ -32,7 +32,7 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
     private final Duration timeout;
 
     private HoldfastClient(Builder options) {
-        nodes = new Nodes(options.endpoints, options.security, options.token);
+        nodes = new Nodes(options.endpoints, options.security, options.token, options.leaderHints);
         timeout = options.timeout;
     }
 
@@ -111,6 +111,7 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
         private LinkedHashSet<String> endpoints = new LinkedHashSet<>(Arrays.asList("127.0.0.1:7070"));
         private Duration timeout = Duration.ofSeconds(10);
         private Supplier<String> token = () -> null;
+        private boolean leaderHints = true;
         private final Security security = new Security();
 
         private Builder() {}
@@ -143,6 +144,19 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
          */
         public Builder timeout(Duration most) {
             timeout = checked(most);
+            return this;
+        }
+
+        /**
+         * Turns leader hints on or off. With hints, the client calls the leader directly, after it has
+         * verified in the background that the address in a follower's hint is reachable and leads to that
+         * leader. Without them it calls only its endpoints, and followers forward its commands.
+         *
+         * @param follow default: true
+         * @return this
+         */
+        public Builder leaderHints(boolean follow) {
+            leaderHints = follow;
             return this;
         }
 

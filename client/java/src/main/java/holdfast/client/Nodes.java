@@ -43,10 +43,10 @@ final class Nodes {
     /**
      * @param token says who calls; null: nobody
      */
-    Nodes(LinkedHashSet<String> addresses, Security security, Supplier<String> token) {
+    Nodes(LinkedHashSet<String> addresses, Security security, Supplier<String> token, boolean followsHints) {
         timer.setRemoveOnCancelPolicy(true);
         connections = new Connections(security.credentials(timer), threads);
-        endpoints = new Endpoints(addresses, Nodes::nowMs, new Random(), connections::drop);
+        endpoints = new Endpoints(addresses, Nodes::nowMs, new Random(), connections::drop, followsHints);
         this.token = token;
         connections.to(endpoints.first()).getState(true); // it connects now, and not in the first call's time
     }
@@ -66,6 +66,10 @@ final class Nodes {
         } catch (RejectedExecutionException closed) {
             return null; // what is ongoing has been stopped, or is about to be
         }
+    }
+
+    void startProbe(Endpoints.Probe probe) {
+        threads.execute(() -> Prober.run(this, probe));
     }
 
     /** Why it can't begin; null: it has begun. */

@@ -95,6 +95,9 @@ public final class Driver {
         if (options.has("token")) {
             builder.token(options.get("token").getAsString());
         }
+        if (options.has("leaderHints")) {
+            builder.leaderHints(options.get("leaderHints").getAsBoolean());
+        }
         client = builder.build();
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import holdfast.client.Endpoints.Endpoint;
+import io.grpc.Metadata;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,18 +19,25 @@ class EndpointsTest {
 
     private Endpoints endpoints(int count) {
         LinkedHashSet<String> given = IntStream.range(0, count).mapToObj(i -> "node:" + (i + 1)).collect(Collectors.toCollection(LinkedHashSet::new));
-        return new Endpoints(given, () -> nowMs, new Random(1), dropped::add);
+        return new Endpoints(given, () -> nowMs, new Random(1), dropped::add, true);
     }
 
     /** Where an attempt goes that ends at once, and says nothing of the node. */
     private static String next(Endpoints endpoints) {
-        Endpoint endpoint = endpoints.begin(false);
+        Endpoint endpoint = endpoints.begin(false, new Metadata());
         endpoints.end(endpoint);
         return endpoint.address;
     }
 
+    /** A hint whose probe succeeds at once. */
+    private static void verifiedLeader(Endpoints endpoints, String address) {
+        Endpoint source = endpoints.begin(false, new Metadata());
+        endpoints.leaderNamed(address, "", source).forEach(probe -> endpoints.endProbe(probe, true));
+        endpoints.end(source);
+    }
+
     private String failNext(Endpoints endpoints) {
-        Endpoint endpoint = endpoints.begin(false);
+        Endpoint endpoint = endpoints.begin(false, new Metadata());
         endpoints.failed(endpoint, nowMs);
         endpoints.end(endpoint);
         return endpoint.address;
@@ -38,9 +46,9 @@ class EndpointsTest {
     @Test
     void theNamedLeaderIsPreferred() {
         Endpoints endpoints = endpoints(3);
-        endpoints.leaderNamed("node:3");
+        verifiedLeader(endpoints, "node:3");
         assertEquals("node:3", next(endpoints));
-        endpoints.leaderNamed("other:9");
+        verifiedLeader(endpoints, "other:9");
         assertEquals("other:9", next(endpoints));
     }
 
@@ -48,10 +56,10 @@ class EndpointsTest {
     void oneThatFailedIsLeftAlone() {
         Endpoints endpoints = endpoints(3);
         String failed = failNext(endpoints);
-        endpoints.leaderNamed(failed);
+        verifiedLeader(endpoints, failed);
         assertNotEquals(failed, next(endpoints));
         nowMs += Endpoints.SUSPECT_MIN_MS;
-        endpoints.leaderNamed(failed);
+        verifiedLeader(endpoints, failed);
         assertEquals(failed, next(endpoints));
     }
 
@@ -60,29 +68,29 @@ class EndpointsTest {
         Endpoints endpoints = endpoints(2);
         long[] suspectForMs = {100, 200, 400, 800, 1600, 3200, 6400, 10_000, 10_000};
         for (long ms : suspectForMs) {
-            endpoints.leaderNamed("node:1");
+            verifiedLeader(endpoints, "node:1");
             nowMs++;
             assertEquals("node:1", failNext(endpoints));
             nowMs += ms - 1;
-            endpoints.leaderNamed("node:1");
+            verifiedLeader(endpoints, "node:1");
             assertEquals("node:2", next(endpoints), ms + " ms are not over");
             nowMs++;
         }
-        Endpoint answering = endpoints.begin(true);
+        Endpoint answering = endpoints.begin(true, new Metadata());
         endpoints.answered(answering);
     }
 
     @Test
     void oneFailureCountsOnce() {
         Endpoints endpoints = endpoints(1);
-        Endpoint first = endpoints.begin(false);
+        Endpoint first = endpoints.begin(false, new Metadata());
         nowMs += 5;
         for (int i = 0; i < 20; i++) {
             endpoints.failed(first, nowMs - 5);
         }
         nowMs += Endpoints.SUSPECT_MIN_MS;
-        endpoints.leaderNamed("node:2"); // a place to go meanwhile
-        endpoints.leaderNamed("node:1");
+        verifiedLeader(endpoints, "node:2"); // a place to go meanwhile
+        verifiedLeader(endpoints, "node:1");
         assertEquals("node:1", next(endpoints));
     }
 
@@ -102,7 +110,7 @@ class EndpointsTest {
         Endpoints endpoints = endpoints(2);
         for (int i = 0; i < 100; i++) {
             nowMs++;
-            endpoints.leaderNamed("leader:" + i);
+            verifiedLeader(endpoints, "leader:" + i);
             assertEquals("leader:" + i, next(endpoints));
         }
         assertEquals(100 + 2 - Endpoints.MOST, dropped.size());
