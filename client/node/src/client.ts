@@ -5,11 +5,12 @@
  */
 import { Connections } from "./connections";
 import { loadTls, loadToken, type TlsOptions, type Token } from "./credentials";
-import { dispatch, type Nodes } from "./dispatch";
+import { dispatch, presentToken, type Nodes } from "./dispatch";
 import { Endpoints } from "./endpoints";
 import { HoldfastError } from "./errors";
 import { LedgerDefinition, type DeepPartial, type WatchEvent, type WatchRequest } from "./generated/holdfast/v1/ledger";
 import type { CommandResult, ExecuteResponse } from "./generated/holdfast/v1/ledger";
+import { Hints } from "./hints";
 import { makeCall, type MethodName } from "./requests";
 import { UnderWay } from "./underway";
 import { follow } from "./watch";
@@ -25,6 +26,11 @@ export interface ClientOptions {
   token?: Token;
   /** Or a file that has it, which is read again when it changes. */
   tokenFile?: string;
+  /**
+   * Default: true. The client calls the leader directly, after it has verified in the background that the address in a
+   * follower's hint is reachable and leads to that leader. False restricts it to `endpoints`; followers forward its commands.
+   */
+  leaderHints?: boolean;
 }
 
 export interface CallOptions {
@@ -83,13 +89,16 @@ class Caller {
   constructor(options: ClientOptions = {}) {
     this.#timeoutMs = checkTimeout(options.timeoutMs ?? DEFAULT_TIMEOUT_MS, LONGEST_TIMEOUT_MS);
     const connections = new Connections(loadTls(options.tls));
-    this.#nodes = {
-      connections,
-      endpoints: new Endpoints(options.endpoints ?? DEFAULT_ENDPOINTS, Math.random(), (address) => {
-        connections.close(address);
-      }),
-      token: loadToken(options.token, options.tokenFile),
-    };
+    const endpoints = new Endpoints(options.endpoints ?? DEFAULT_ENDPOINTS, Math.random(), (address) => {
+      connections.close(address);
+    });
+    const token = loadToken(options.token, options.tokenFile);
+    const leaderHints: unknown = options.leaderHints ?? true;
+    if (typeof leaderHints !== "boolean") {
+      throw new HoldfastError("invalid", "leaderHints must be true or false");
+    }
+    const hints = new Hints(endpoints, connections, (timeoutMs, signal) => presentToken({ token }, timeoutMs, signal), leaderHints);
+    this.#nodes = { connections, endpoints, hints, token };
   }
 
   static {
@@ -132,6 +141,7 @@ class Caller {
   /** Ends all that is under way as `closed`, and lets the process end. */
   close(): void {
     this.#underWay.close();
+    this.#nodes.hints.cancelProbes();
     this.#nodes.connections.closeAll();
   }
 }

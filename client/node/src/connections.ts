@@ -5,6 +5,13 @@
 import { Client as Channel, Metadata, connectivityState, status, type ChannelCredentials, type ClientReadableStream, type StatusObject } from "@grpc/grpc-js";
 
 const LEADER = "holdfast-leader";
+const LEADER_ID = "holdfast-leader-id";
+const CLUSTER = "holdfast-cluster";
+const PREDECESSOR = "holdfast-predecessor";
+const EXPECT = "holdfast-expect";
+const RETIRED = "holdfast-retired";
+const CLUSTER_ID = /^[0-9a-f]{16}$/;
+const IDENTITY = /^[0-9a-f.]{16,64}$/;
 /** A node's own word has it; a proxy's has not. */
 const MARK = "holdfast-node";
 /** Nodes of the first release have no mark, but words that no proxy has. */
@@ -25,13 +32,27 @@ const CHANNEL_OPTIONS = {
   "grpc.max_receive_message_length": LARGEST_REPLY,
 };
 
+/** What a reply says about its cluster. A malformed id counts as absent. */
+export interface Report {
+  cluster: string | undefined;
+  predecessor: string | undefined;
+  leader: string | undefined;
+  leaderId: string | undefined;
+}
+
+/** The node that a request is meant for, and the clusters that it must not reach. */
+export interface Guard {
+  identity: string | undefined;
+  retired: readonly string[];
+}
+
 export interface Ending {
   code: status;
   words: string;
   /** It went out on a connection: else nobody can have executed it. */
   isSent: boolean;
   isMarked: boolean;
-  leader: string | undefined;
+  report: Report;
   /** For so long a node that has too much to do wants to be left alone. 0: it does not say. */
   toldMs: number;
 }
@@ -44,21 +65,38 @@ export interface AttemptOptions {
   path: string;
   request: Buffer;
   token: string | undefined;
+  guard: Guard | undefined;
   signal: AbortSignal;
 }
 
 const asIs = (bytes: Buffer): Buffer => bytes;
 
-function metadataWith(token: string | undefined): Metadata {
+function metadataOf({ token, guard }: AttemptOptions): Metadata {
   const metadata = new Metadata();
   if (token !== undefined) {
     metadata.set("authorization", `Bearer ${token}`);
+  }
+  if (guard?.identity !== undefined) {
+    metadata.set(EXPECT, guard.identity);
+  }
+  if (guard !== undefined && guard.retired.length > 0) {
+    metadata.set(RETIRED, guard.retired.join(","));
   }
   return metadata;
 }
 
 function first(name: string, ...places: (Metadata | undefined)[]): string | undefined {
   return places.flatMap((metadata) => metadata?.get(name) ?? []).map(String).at(0);
+}
+
+function reportOf(...places: (Metadata | undefined)[]): Report {
+  const id = (name: string, pattern: RegExp): string | undefined => pattern.exec(first(name, ...places) ?? "")?.[0];
+  return {
+    cluster: id(CLUSTER, CLUSTER_ID),
+    predecessor: id(PREDECESSOR, CLUSTER_ID),
+    leader: first(LEADER, ...places),
+    leaderId: id(LEADER_ID, IDENTITY),
+  };
 }
 
 /** Without what the library puts around the words of the system. */
@@ -123,7 +161,7 @@ export class Connections {
       isSent,
       isMarked,
       toldMs: isMarked && end.code === status.RESOURCE_EXHAUSTED && /^\d{1,9}$/.test(told) ? Number(told) : 0,
-      leader: first(LEADER, end.metadata, headers),
+      report: reportOf(end.metadata, headers),
     };
   }
 
@@ -134,7 +172,7 @@ export class Connections {
       let headers: Metadata | undefined;
       let body: Buffer | undefined;
       const deadline = Date.now() + timeoutMs;
-      const call = channel.makeUnaryRequest(options.path, asIs, asIs, options.request, metadataWith(options.token), { deadline }, (_, reply) => {
+      const call = channel.makeUnaryRequest(options.path, asIs, asIs, options.request, metadataOf(options), { deadline }, (_, reply) => {
         body = reply;
       });
       const cancel = (): void => {
@@ -154,7 +192,7 @@ export class Connections {
   /** Many messages; `ending` tells what became of the stream once it has failed or ended. */
   stream(address: string, options: AttemptOptions): { messages: ClientReadableStream<Buffer>; ending: Promise<Ending> } {
     const channel = this.#channelTo(address);
-    const messages = channel.makeServerStreamRequest(options.path, asIs, asIs, options.request, metadataWith(options.token));
+    const messages = channel.makeServerStreamRequest(options.path, asIs, asIs, options.request, metadataOf(options));
     let headers: Metadata | undefined;
     messages.on("metadata", (metadata) => {
       headers = metadata;

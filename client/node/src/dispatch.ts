@@ -7,9 +7,10 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
-import type { Connections } from "./connections";
+import type { Connections, Report } from "./connections";
 import type { Endpoint, Endpoints } from "./endpoints";
 import { HoldfastError, wordsOf } from "./errors";
+import type { Hints } from "./hints";
 import { asResent, type Call } from "./requests";
 import { attemptTimeoutMs, classify, isRefusal, longestPauseMs, pauseMs, type Failure } from "./retry";
 import { interrupted } from "./underway";
@@ -17,6 +18,7 @@ import { interrupted } from "./underway";
 export interface Nodes {
   endpoints: Endpoints;
   connections: Connections;
+  hints: Hints;
   token: (() => string | Promise<string>) | undefined;
 }
 
@@ -41,7 +43,7 @@ export const WORDS: Record<Failure, string> = {
 };
 
 /** A token that does not come must not hold the call up. */
-export async function presentToken(nodes: Nodes, timeoutMs: number, signal: AbortSignal): Promise<string | undefined> {
+export async function presentToken(nodes: Pick<Nodes, "token">, timeoutMs: number, signal: AbortSignal): Promise<string | undefined> {
   const token = nodes.token?.();
   if (token === undefined || typeof token === "string") {
     return token;
@@ -62,16 +64,15 @@ export async function presentToken(nodes: Nodes, timeoutMs: number, signal: Abor
   }
 }
 
-/** What the ending says about the node itself. */
-export function learn(endpoints: Endpoints, endpoint: Endpoint, beganAt: number, failure: Failure | undefined, leader: string | undefined): void {
+/** What the ending says about the node itself, and about its cluster. */
+export function learn({ endpoints, hints }: Nodes, endpoint: Endpoint, beganAt: number, failure: Failure | undefined, report: Report): void {
   const now = performance.now();
-  if (failure === "notExecuted" || failure === "unknown") {
+  const hasFailed = failure === "notExecuted" || failure === "unknown";
+  hints.learn(endpoint, report, hasFailed, now);
+  if (hasFailed) {
     endpoints.failed(endpoint, beganAt, now);
   } else {
     endpoints.answered(endpoint);
-  }
-  if (leader !== undefined) {
-    endpoints.leaderNamed(leader, now);
   }
 }
 
@@ -87,12 +88,13 @@ async function attempt(nodes: Nodes, call: Call, bytes: Buffer, until: number, s
   const beganAt = performance.now();
   const endpoint = call.isSpread ? endpoints.chooseAny(Math.random(), beganAt) : endpoints.choose(beganAt);
   endpoints.begin(endpoint, beganAt);
-  const end = await connections.call(endpoint.address, { path: call.path, request: bytes, token, signal }, until - beganAt);
+  const guard = nodes.hints.guard(endpoint);
+  const end = await connections.call(endpoint.address, { path: call.path, request: bytes, token, guard, signal }, until - beganAt);
   endpoints.end(endpoint);
   const reply = end.body === undefined ? undefined : call.decode(end.body);
   const failure = end.code === status.OK ? "unknown" : classify(end.code, end.isSent, end.isMarked);
   if (!signal.aborted) {
-    learn(endpoints, endpoint, beganAt, reply === undefined ? failure : undefined, end.leader);
+    learn(nodes, endpoint, beganAt, reply === undefined ? failure : undefined, end.report);
   }
   const words = end.code === status.OK ? "the reply is none" : end.words;
   return reply === undefined ? { failure, where: endpoint.address, words, toldMs: end.toldMs } : { reply };

@@ -25,6 +25,12 @@ export interface Endpoint {
   usedAt: number;
   /** Under way: it is kept meanwhile. */
   calls: number;
+  /** It is reachable and, unless it was given, known to be the hinted node (hints.ts). */
+  isVerified: boolean;
+  /** A probe is in flight. */
+  isProbed: boolean;
+  /** Expected of a hinted node. */
+  identity: string | undefined;
 }
 
 function isAddress(text: string): boolean {
@@ -33,7 +39,7 @@ function isAddress(text: string): boolean {
 }
 
 function newEndpoint(address: string, isGiven: boolean, now: number): Endpoint {
-  return { address, isGiven, failures: 0, failedAt: 0, suspectUntil: 0, usedAt: now, calls: 0 };
+  return { address, isGiven, failures: 0, failedAt: 0, suspectUntil: 0, usedAt: now, calls: 0, isVerified: false, isProbed: false, identity: undefined };
 }
 
 function readAddresses(list: string | readonly string[]): string[] {
@@ -71,7 +77,7 @@ export class Endpoints {
   /** The first that is not suspect, from this one on; where all are, the one whose time is over first. */
   #chooseFrom(first: Endpoint, now: number): Endpoint {
     const start = this.#all.indexOf(first);
-    const inOrder = [...this.#all.slice(start), ...this.#all.slice(0, start)];
+    const inOrder = [...this.#all.slice(start), ...this.#all.slice(0, start)].filter((each) => each.isGiven || each.isVerified);
     return inOrder.find((endpoint) => endpoint.suspectUntil <= now) ?? inOrder.reduce((best, each) => (each.suspectUntil < best.suspectUntil ? each : best));
   }
 
@@ -112,11 +118,38 @@ export class Endpoints {
     }
   }
 
-  /** A node names the leader. What is no address, or finds no place, is left alone: any node will do, it forwards. */
-  leaderNamed(address: string, now: number): void {
+  /** Records a leader hint and returns its endpoint. An invalid address, or one that finds no place, is ignored: the other nodes forward. */
+  leaderNamed(address: string, now: number, identity?: string): Endpoint | undefined {
     const endpoint = this.#all.find((each) => each.address === address) ?? this.#add(address, now);
-    if (endpoint !== undefined && endpoint.suspectUntil <= now) {
+    if (endpoint === undefined || endpoint.isProbed) {
+      return undefined;
+    }
+    if (endpoint.isVerified && (endpoint.isGiven || identity === undefined || identity === endpoint.identity)) {
+      this.verified(endpoint, now);
+    } else if (!endpoint.isGiven) {
+      endpoint.isVerified = false;
+      endpoint.identity = identity;
+    }
+    return endpoint;
+  }
+
+  /** The hinted leader is reachable and the right node: it is preferred, unless it is suspect. */
+  verified(endpoint: Endpoint, now: number): void {
+    endpoint.isVerified = true;
+    if (endpoint.suspectUntil <= now) {
       this.#preferred = endpoint;
+    }
+  }
+
+  /** The hinted endpoints whose expected identity is known. */
+  hinted(): Endpoint[] {
+    return this.#all.filter((each) => each.identity !== undefined);
+  }
+
+  forgetHinted(): void {
+    for (const endpoint of this.#all.filter((each) => !each.isGiven)) {
+      endpoint.isVerified = false;
+      endpoint.identity = undefined;
     }
   }
 

@@ -53,7 +53,8 @@ async function* readFrom(nodes: Nodes, request: object, signal: AbortSignal): As
   const beganAt = performance.now();
   const endpoint = endpoints.chooseAny(Math.random(), beganAt);
   endpoints.begin(endpoint, beganAt);
-  const { messages, ending } = connections.stream(endpoint.address, { path: call.path, request: call.bytes, token, signal });
+  const guard = nodes.hints.guard(endpoint);
+  const { messages, ending } = connections.stream(endpoint.address, { path: call.path, request: call.bytes, token, guard, signal });
   const cancel = (): void => {
     messages.cancel();
   };
@@ -80,7 +81,7 @@ async function* readFrom(nodes: Nodes, request: object, signal: AbortSignal): As
     const end = await ending;
     const failure = end.code === status.OK || ownWords !== undefined ? "unknown" : classify(end.code, end.isSent, end.isMarked);
     if (!signal.aborted && failure !== "overloaded") {
-      learn(endpoints, endpoint, beganAt, failure, end.leader);
+      learn(nodes, endpoint, beganAt, failure, end.report);
     }
     const words = isRefusal(failure) && WORDS[failure] === "" ? end.words : `${endpoint.address}: ${ownWords ?? (end.words || "it ended the stream")}`;
     throw new StreamEnd(failure, words, end.toldMs);

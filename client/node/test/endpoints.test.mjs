@@ -11,6 +11,14 @@ function fail(endpoints, now) {
   return endpoint.address;
 }
 
+/** A hint whose probe succeeds at once. */
+function verifiedLeader(endpoints, address, now) {
+  const leader = endpoints.leaderNamed(address, now);
+  if (leader !== undefined) {
+    endpoints.verified(leader, now);
+  }
+}
+
 test("a list is a string or an array, and a repeated address counts once", () => {
   for (const list of ["a:1,b:2,a:1", ["a:1", "b:2"], " a:1, b:2"]) {
     const endpoints = nodes(list);
@@ -34,9 +42,9 @@ test("a node that fails is left alone for 0.1 s, doubled up to 10 s", () => {
   let now = 1;
   for (const suspectMs of [100, 200, 400, 800, 1600, 3200, 6400, 10_000, 10_000]) {
     endpoints.failed(a, now, now);
-    endpoints.leaderNamed("a:1", now + suspectMs - 1);
+    verifiedLeader(endpoints, "a:1", now + suspectMs - 1);
     assert.equal(endpoints.choose(now + suspectMs - 1).address, "b:2");
-    endpoints.leaderNamed("a:1", now + suspectMs);
+    verifiedLeader(endpoints, "a:1", now + suspectMs);
     assert.equal(endpoints.choose(now + suspectMs).address, "a:1");
     now += suspectMs;
   }
@@ -63,12 +71,12 @@ test("where all are suspect, the one whose time is over first is asked", () => {
 test("leaders that are named find a place, in that of one that is not used", () => {
   const dropped = [];
   const endpoints = nodes("a:1", dropped);
-  endpoints.leaderNamed("no address", 1);
+  verifiedLeader(endpoints, "no address", 1);
   assert.equal(endpoints.choose(1).address, "a:1");
-  endpoints.leaderNamed("busy:1", 1);
+  verifiedLeader(endpoints, "busy:1", 1);
   endpoints.begin(endpoints.choose(1), 1);
   for (let port = 1; port <= 40; port++) {
-    endpoints.leaderNamed(`leader:${port}`, port + 1);
+    verifiedLeader(endpoints, `leader:${port}`, port + 1);
     assert.equal(endpoints.choose(port + 1).address, `leader:${port}`);
   }
   assert.deepEqual(dropped, Array.from({ length: 10 }, (_, index) => `leader:${index + 1}`)); // 32 stay: a, busy and the last 30
