@@ -26,6 +26,10 @@ OUTCOMES = [
 ]
 
 
+def keywords(options):
+    return {"leader_hints" if name == "leaderHints" else name: value for name, value in options.items()}
+
+
 def say(number, **line):
     sys.stdout.write(json.dumps({"id": number, **line}) + "\n")
     sys.stdout.flush()
@@ -65,7 +69,7 @@ class Threads:
         self.threads = []
 
     def open(self, number, options):
-        self.client = holdfast.Client(**options)
+        self.client = holdfast.Client(**keywords(options))
         say(number, outcome="ok", lacks=["cancel"])
 
     def begin(self, number, work, *arguments):
@@ -112,7 +116,7 @@ class Tasks:
         self.tasks = {}
 
     def open(self, number, options):
-        self.client = holdfast.AsyncClient(**options)
+        self.client = holdfast.AsyncClient(**keywords(options))
         say(number, outcome="ok")
 
     def begin(self, number, work, *arguments):

@@ -10,10 +10,11 @@ import grpc
 import grpc.aio
 
 from holdfast import _errors as errors
+from holdfast import _probe
 from holdfast._calls import AsyncCalls
-from holdfast._channel import CLOSED, OPTIONS, Caller, Tls, Token, read_answer, read_event, read_failure
+from holdfast._channel import CLOSED, OPTIONS, Caller, Tls, Token, read_answer, read_bytes, read_event, read_failure
 from holdfast._methods import Method
-from holdfast._places import Places
+from holdfast._places import Places, Probe
 from holdfast._rules import DEFAULT_TIMEOUT, SILENCE, Attempt, Call, End, Following, Pause
 from holdfast.v1 import ledger_pb2 as pb
 
@@ -30,8 +31,9 @@ class AsyncClient(AsyncCalls):
         token: Token = None,
         token_file: Optional[str] = None,
         tls: Optional[Tls] = None,
+        leader_hints: bool = True,
     ) -> None:
-        self._places = Places(endpoints)
+        self._places = Places(endpoints, self._start_probe if leader_hints else None)
         self._timeout = timeout
         self._caller = Caller(token, token_file)
         self._credentials = None if tls is None else tls.credentials()
@@ -99,9 +101,34 @@ class AsyncClient(AsyncCalls):
 
     async def _attempt(self, method: Method, step: Attempt) -> End:
         send = self._channel(step.place.address).unary_unary(method.path)
-        call = send(step.request.SerializeToString(), timeout=step.seconds, metadata=self._caller.metadata())
+        call = send(step.request.SerializeToString(), timeout=step.seconds, metadata=self._caller.metadata() + step.guard)
         try:
             return read_answer(method, await self._wait(call), await call.initial_metadata())
+        except grpc.aio.AioRpcError as error:
+            return read_failure(error)
+
+    def _start_probe(self, probe: Probe) -> None:
+        def ended(task: Any) -> None:
+            self._waits.discard(task)
+            self._places.end_probe(probe)
+
+        task = asyncio.ensure_future(self._run_probe(probe))
+        self._waits.add(task)
+        task.add_done_callback(ended)
+
+    async def _run_probe(self, probe: Probe) -> None:
+        steps = _probe.steps(probe)
+        # A missing token fails the probe; the next call reports the reason.
+        with contextlib.suppress(StopIteration, errors.Denied):
+            question = next(steps)
+            while not self._is_closed:
+                question = steps.send(await self._ask(question))
+
+    async def _ask(self, question: _probe.Question) -> End:
+        metadata = question.metadata + (self._caller.metadata() if question.needs_token else [])
+        call = self._channel(question.address).unary_unary(question.path)(b"", timeout=_probe.TIMEOUT, metadata=metadata)
+        try:
+            return read_bytes(await call, await call.initial_metadata())
         except grpc.aio.AioRpcError as error:
             return read_failure(error)
 
@@ -160,7 +187,7 @@ class AsyncWatch:
             await self._client._pause(Pause(min(step.seconds, left)))
             return
         send = self._client._channel(step.place.address).unary_stream(self._method.path)
-        self._stream = send(step.request.SerializeToString(), metadata=self._client._caller.metadata())
+        self._stream = send(step.request.SerializeToString(), metadata=self._client._caller.metadata() + step.guard)
         self._client._waits.add(self._stream)
 
     async def _next_item(self, left: float) -> Any:

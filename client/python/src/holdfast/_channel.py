@@ -54,14 +54,14 @@ class Caller:
             raise ValueError("give a token or a token_file, and not both")
         self._token = token if token_file is None else lambda: pathlib.Path(token_file).read_text().strip()
 
-    def metadata(self) -> Optional[list[tuple[str, str]]]:
+    def metadata(self) -> list[tuple[str, str]]:
         """Raises Denied where no token is to be had. The token itself is in no message."""
         try:
             token = self._token() if callable(self._token) else self._token
         except Exception as error:  # the program's own code
             raise Denied(f"no token: {error}") from error
         if token is None:
-            return None
+            return []
         if not isinstance(token, str) or not re.fullmatch("[!-~]{1,8192}", token):
             raise Denied("no token: a token has 1 to 8192 characters of ASCII, and no space")
         return [("authorization", f"Bearer {token}")]
@@ -73,6 +73,10 @@ def read_answer(method: Method, body: bytes, metadata: Iterable[Any]) -> End:
     except DecodeError as error:
         return End(words=f"the answer can't be read: {error}")
     return End(reply, metadata=_texts(metadata))
+
+
+def read_bytes(body: bytes, metadata: Iterable[Any]) -> End:
+    return End(body, metadata=_texts(metadata))
 
 
 def read_event(method: Method, body: bytes) -> Any:

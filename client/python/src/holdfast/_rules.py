@@ -18,7 +18,7 @@ import grpc
 
 from holdfast import _errors as errors
 from holdfast._methods import Method
-from holdfast._places import Place, Places
+from holdfast._places import Place, Places, Report
 
 DEFAULT_TIMEOUT = 10.0  # seconds, as all that follow
 ATTEMPT_MIN = 0.5
@@ -44,6 +44,7 @@ class Attempt:
     place: Place
     request: Any
     seconds: float
+    guard: list[tuple[str, str]]  # metadata that makes the wrong node refuse it
 
 
 @dataclass(frozen=True)
@@ -100,12 +101,12 @@ def _pause(attempts: int, sense: Sense, end: End) -> float:
 
 
 def _learn(places: Places, place: Place, sense: Sense, began: float, end: End) -> None:
-    if sense in (Sense.NOT_EXECUTED, Sense.DOUBT):
+    has_failed = sense in (Sense.NOT_EXECUTED, Sense.DOUBT)
+    places.learn(place, Report.of(end.metadata), has_failed)
+    if has_failed:
         places.failed(place, began)
     else:
         places.answered(place)
-    if end.metadata.get("holdfast-leader"):
-        places.leader_named(end.metadata["holdfast-leader"])
 
 
 class Call:
@@ -132,11 +133,11 @@ class Call:
         while True:
             now = time.monotonic()
             seconds = min(max(self._timeout / 4, ATTEMPT_MIN), deadline - now)
-            place = self._places.choose_any() if self._method.is_stale(self._request) else self._places.choose()
+            place, guard = self._places.choose(any_node=self._method.is_stale(self._request))
             if self._may_have_been_executed:
                 self._request.resent = True
             attempts += 1
-            end = yield Attempt(place, self._request, max(seconds, 0.001))
+            end = yield Attempt(place, self._request, max(seconds, 0.001), guard)
             assert end is not None
             sense = _judge(self._method, self._request, end)
             _learn(self._places, place, sense, now, end)
@@ -200,17 +201,19 @@ class Following:
 
     def steps(self) -> Generator[Union[Pause, Attempt], Optional[End], None]:
         while True:
-            place = self._places.choose_any()
+            place, guard = self._places.choose(any_node=True)
             began = time.monotonic()
-            end = yield Attempt(place, self.request, SILENCE)
+            end = yield Attempt(place, self.request, SILENCE, guard)
             if end is None:  # the program has ended the node's stream, and asks again
                 continue
+            sense = _judge(self._method, self.request, end)
+            has_failed = sense not in (Sense.REFUSED, Sense.OVERLOADED)  # a reader that was too slow, or one too many, says nothing about the node
+            self._places.learn(place, Report.of(end.metadata), has_failed)
             if end.code is grpc.StatusCode.OUT_OF_RANGE:
                 raise errors.OutOfRange(end.words)
             if end.code in REFUSALS:
                 raise REFUSALS[end.code](end.words)
-            sense = _judge(self._method, self.request, end)
-            if sense is not Sense.OVERLOADED:  # a reader that was too slow, or one too many, says nothing about the node
+            if has_failed:
                 self._places.failed(place, began)
             self._failures += 1
             self.last_failure = f"{place.address}: {end.words or end.code.name}"

@@ -1,5 +1,6 @@
 """The client for threads: takes the steps of _rules.py with grpc's blocking calls."""
 
+import contextlib
 import queue
 import threading
 import time
@@ -9,10 +10,11 @@ from typing import Any, Optional, Union
 import grpc
 
 from holdfast import _errors as errors
+from holdfast import _probe
 from holdfast._calls import Calls
-from holdfast._channel import CLOSED, OPTIONS, Caller, Tls, Token, read_answer, read_event, read_failure
+from holdfast._channel import CLOSED, OPTIONS, Caller, Tls, Token, read_answer, read_bytes, read_event, read_failure
 from holdfast._methods import Method
-from holdfast._places import Places
+from holdfast._places import Places, Probe
 from holdfast._rules import DEFAULT_TIMEOUT, SILENCE, Attempt, Call, End, Following, Pause
 from holdfast.v1 import ledger_pb2 as pb
 
@@ -24,6 +26,9 @@ class Client(Calls):
 
     endpoints: any nodes of the cluster, "host:port,host:port" or a list. timeout: of a call that names none, in seconds, all its attempts included. Who
     calls, where nodes ask for it: `token`, as text or a function that gives it, or `token_file`, which is read anew for each attempt.
+
+    leader_hints: by default the client calls the leader directly, after it has verified in the background that the address in a follower's hint is
+    reachable and leads to that leader. False restricts it to `endpoints`; followers forward its commands.
     """
 
     def __init__(
@@ -34,8 +39,9 @@ class Client(Calls):
         token: Token = None,
         token_file: Optional[str] = None,
         tls: Optional[Tls] = None,
+        leader_hints: bool = True,
     ) -> None:
-        self._places = Places(endpoints)
+        self._places = Places(endpoints, self._start_probe if leader_hints else None)
         self._timeout = timeout
         self._caller = Caller(token, token_file)
         self._credentials = None if tls is None else tls.credentials()
@@ -94,7 +100,7 @@ class Client(Calls):
     def _attempt(self, method: Method, step: Attempt) -> End:
         send = self._channel(step.place.address).unary_unary(method.path)
         try:
-            body, call = send.with_call(step.request.SerializeToString(), timeout=step.seconds, metadata=self._caller.metadata())
+            body, call = send.with_call(step.request.SerializeToString(), timeout=step.seconds, metadata=self._caller.metadata() + step.guard)
         except grpc.RpcError as error:
             return read_failure(error)
         except ValueError:  # a channel that is closed
@@ -102,6 +108,31 @@ class Client(Calls):
                 return End(code=grpc.StatusCode.CANCELLED)
             raise
         return read_answer(method, body, call.initial_metadata())
+
+    def _start_probe(self, probe: Probe) -> None:
+        try:
+            threading.Thread(target=self._run_probe, args=[probe], name="holdfast-probe", daemon=True).start()
+        except RuntimeError:  # no thread is available, for example at exit: calls go on without the hint
+            self._places.end_probe(probe)
+
+    def _run_probe(self, probe: Probe) -> None:
+        steps = _probe.steps(probe)
+        try:
+            # A closed channel or a missing token fails the probe; the next call reports the reason.
+            with contextlib.suppress(StopIteration, ValueError, errors.Denied):
+                question = next(steps)
+                while True:
+                    question = steps.send(self._ask(question))
+        finally:
+            self._places.end_probe(probe)
+
+    def _ask(self, question: _probe.Question) -> End:
+        metadata = question.metadata + (self._caller.metadata() if question.needs_token else [])
+        try:
+            body, call = self._channel(question.address).unary_unary(question.path).with_call(b"", timeout=_probe.TIMEOUT, metadata=metadata)
+        except grpc.RpcError as error:
+            return read_failure(error)
+        return read_bytes(body, call.initial_metadata())
 
 
 class _Stream(threading.Thread):
@@ -191,7 +222,7 @@ class Watch:
             return
         send = self._client._channel(step.place.address).unary_stream(self._method.path)
         try:
-            call = send(step.request.SerializeToString(), metadata=self._client._caller.metadata())
+            call = send(step.request.SerializeToString(), metadata=self._client._caller.metadata() + step.guard)
         except ValueError:  # a channel that is closed
             if not self._client._closed.is_set():
                 raise
