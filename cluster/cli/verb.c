@@ -23,6 +23,7 @@
 #define MAX_ENDPOINTS_BYTES 16384
 
 static const char *const output_names[] = {"table", "json", NULL};
+static const char *const on_off[] = {"on", "off", NULL};
 
 static void fill_common_options(struct verb *verb)
 {
@@ -34,6 +35,14 @@ static void fill_common_options(struct verb *verb)
          .value_name = "HOST:PORT,...",
          .max = MAX_ENDPOINTS_BYTES,
          .help = "Addresses of one or more nodes; also set by $HOLDFAST_ENDPOINTS"},
+        {.kind = OPTION_CHOICE,
+         .name = "leader-hints",
+         .target = &verb->leader_hints,
+         .given = &verb->leader_hints_given,
+         .value_name = "on|off",
+         .choices = on_off,
+         .help = "Follow a node's hint to the leader's address; also set by "
+                 "$HOLDFAST_LEADER_HINTS"},
         {.kind = OPTION_TEXT,
          .name = "tls-ca",
          .target = &verb->tls.ca_file,
@@ -111,10 +120,24 @@ static void read_files(struct verb *verb)
     }
 }
 
+static bool read_leader_hints(struct verb *verb)
+{
+    const char *value = getenv("HOLDFAST_LEADER_HINTS");
+    if (verb->leader_hints_given || value == NULL || *value == '\0') {
+        return true;
+    }
+    verb->leader_hints = strcmp(value, "off") == 0;
+    return verb->leader_hints != 0 || strcmp(value, "on") == 0 ||
+           verb_misused(verb, "HOLDFAST_LEADER_HINTS must be on or off");
+}
+
 static bool read_environment(struct verb *verb)
 {
     const char *endpoints = getenv("HOLDFAST_ENDPOINTS");
     read_files(verb);
+    if (!read_leader_hints(verb)) {
+        return false;
+    }
     if (verb->endpoints_given || endpoints == NULL || *endpoints == '\0') {
         return true;
     }
@@ -196,11 +219,11 @@ static bool begin_collected(struct verb *verb)
     if (verb->arguments.help || verb->arguments.version || verb->endpoints_given ||
         verb->timeout_given || verb->tls.ca_file != NULL || verb->tls.certificate_file != NULL ||
         verb->tls.key_file != NULL || verb->token_file != NULL || verb->request_id != NULL ||
-        verb->output != OUTPUT_TABLE || verb->wide) {
+        verb->output != OUTPUT_TABLE || verb->wide || verb->leader_hints_given) {
         return verb_fail(verb, EXIT_CODE_USAGE,
-                         "--endpoints, --tls-ca, --tls-cert, --tls-key, --token-file, --timeout, "
-                         "--request-id, --output, --wide, --help and --version are not allowed in "
-                         "a batch file; pass them to holdfast batch");
+                         "--endpoints, --leader-hints, --tls-ca, --tls-cert, --tls-key, "
+                         "--token-file, --timeout, --request-id, --output, --wide, --help and "
+                         "--version are not allowed in a batch file; pass them to holdfast batch");
     }
     return true;
 }

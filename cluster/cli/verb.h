@@ -27,7 +27,7 @@
 
 enum output_form { OUTPUT_TABLE, OUTPUT_JSON };
 
-#define COMMON_OPTIONS 10
+#define COMMON_OPTIONS 11
 
 /* "host:port,host:port", each for itself. */
 struct endpoints {
@@ -46,6 +46,8 @@ struct verb {
     int64_t timeout_ms;         /* set before verb_begin: the verb's default; 0: 10 s */
     bool timeout_given;
     bool endpoints_given;
+    int leader_hints; /* 0: on, 1: off */
+    bool leader_hints_given;
     hf_tls tls;             /* all NULL: plain */
     bool token_given;       /* by --token-file */
     const char *token_file; /* NULL: HOLDFAST_TOKEN says who it is, or nobody does */

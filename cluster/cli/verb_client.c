@@ -188,6 +188,7 @@ bool verb_open(struct verb *verb)
     if (verb->client == NULL) {
         return verb_fail(verb, EXIT_CODE_USAGE, "%s", hf_last_error());
     }
+    hf_client_set_leader_hints(verb->client, verb->leader_hints == 0);
     return show_token(verb);
 }
 

@@ -459,6 +459,9 @@ void render_status(struct json *json, const char *endpoint, const hf_status *sta
     begin_node(json, endpoint, status->verdict, status->message);
     if (status->verdict == HF_OK) {
         json_field_text(json, "cluster_id", status->cluster_id);
+        if (status->predecessor_cluster_id != NULL && status->predecessor_cluster_id[0] != '\0') {
+            json_field_text(json, "predecessor_cluster_id", status->predecessor_cluster_id);
+        }
         json_field_uint(json, "node_id", status->node_id);
         json_field_text(json, "version", status->version);
         json_field_text(json, "state", hf_server_state_name(status->state));

@@ -142,6 +142,27 @@ static void forget_former_members(struct nodes *nodes, size_t first)
     nodes->count = kept;
 }
 
+/* From here, a member's advertised address may lead to another cluster. Such a node must not be
+ * taken for the member: it could be backed up, or its leader believed. */
+static void ask_members(struct nodes *nodes, size_t first, const char *cluster_id,
+                        hf_client *client, uint32_t timeout_ms)
+{
+    uint64_t member_ids[NODES_MOST] = {0};
+    for (size_t i = first; i < nodes->count; i++) {
+        member_ids[i] = nodes->items[i].node_id;
+    }
+    ask_from(nodes, first, client, timeout_ms);
+    for (size_t i = first; i < nodes->count; i++) {
+        struct node_answer *answer = &nodes->items[i];
+        if (node_answered(answer) && strcmp(answer->status->cluster_id, cluster_id) != 0) {
+            answer->node_id = member_ids[i];
+            answer->status->verdict = HF_UNREACHABLE;
+            answer->status->message = "this address leads to another cluster; check the node's "
+                                      "--advertise-client";
+        }
+    }
+}
+
 void nodes_ask(struct nodes *nodes, hf_client *client, const struct endpoints *endpoints,
                uint32_t timeout_ms)
 {
@@ -150,13 +171,13 @@ void nodes_ask(struct nodes *nodes, hf_client *client, const struct endpoints *e
     for (size_t i = 0; i < endpoints->count; i++) {
         add(nodes, endpoints->each[i], 0);
     }
-    size_t asked = 0;
-    for (int round = 0; round < ROUNDS && asked < nodes->count; round++) {
-        ask_from(nodes, asked, client, timeout_ms);
-        asked = nodes->count;
+    ask_from(nodes, 0, client, timeout_ms);
+    for (int round = 1; round <= ROUNDS && nodes_authority(nodes) != NULL; round++) {
         const hf_status *authority = nodes_authority(nodes);
-        if (authority != NULL) {
-            add_members(nodes, authority);
+        size_t asked = nodes->count;
+        add_members(nodes, authority);
+        if (round < ROUNDS) {
+            ask_members(nodes, asked, authority->cluster_id, client, timeout_ms);
         }
     }
     if (nodes_authority(nodes) != NULL) {

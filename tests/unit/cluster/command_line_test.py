@@ -162,7 +162,7 @@ class ManualPage(unittest.TestCase):
         for verb in VERBS:
             own = {line.split("\t")[0] for line in holdfast("--complete", *verb.split(), "--").stdout.decode().splitlines()}
             told = {f"-{name}" for name in re.findall(r"^\.It .*Fl (-[a-z-]+)", sections[verb], re.MULTILINE)}
-            self.assertEqual(own - told, {"--endpoints", "--tls-ca", "--tls-cert", "--tls-key", "--token-file", "--request-id", "--output", "--wide", "--help", "--version"}, verb)
+            self.assertEqual(own - told, {"--endpoints", "--leader-hints", "--tls-ca", "--tls-cert", "--tls-key", "--token-file", "--request-id", "--output", "--wide", "--help", "--version"}, verb)
 
 
 class Completion(unittest.TestCase):

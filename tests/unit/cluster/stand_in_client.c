@@ -158,6 +158,12 @@ hf_verdict hf_client_set_token(hf_client *client, const char *token)
     return HF_OK;
 }
 
+void hf_client_set_leader_hints(hf_client *client, bool follow)
+{
+    (void)client;
+    (void)follow;
+}
+
 void hf_client_close(hf_client *client)
 {
     if (client == NULL) {
