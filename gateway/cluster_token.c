@@ -19,6 +19,7 @@ hf_client *cluster_client_open(const struct gateway_options *options, struct err
     if (opened == NULL) {
         error_set(error, "no client for --endpoints %s: %s", options->endpoints, hf_last_error());
     }
+    hf_client_set_leader_hints(opened, options->leader_hints);
     return opened;
 }
 

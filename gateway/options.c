@@ -25,6 +25,7 @@ enum option_name {
     OPTION_CLIENT_TOKENS,
     OPTION_AUDIT_LOG,
     OPTION_ENDPOINTS,
+    OPTION_LEADER_HINTS,
     OPTION_TLS_CA,
     OPTION_TLS_CERT,
     OPTION_TLS_KEY,
@@ -96,6 +97,11 @@ static const struct option_row rows[OPTION_COUNT] = {
                           .value = "HOST:PORT,...",
                           .default_words = DEFAULT_CLIENT_ADDRESS,
                           .help = "nodes of the cluster; the leader is found from any of them"},
+    [OPTION_LEADER_HINTS] = {.name = "leader-hints",
+                             .value = "on|off",
+                             .default_words = "on",
+                             .help = "off: call only the endpoints, and do not follow a node's "
+                                     "hint to the leader's address"},
     [OPTION_TLS_CA] = {.name = "tls-ca",
                        .value = "FILE",
                        .kind = OPTION_PATH,
@@ -347,12 +353,14 @@ static bool take_all(struct gateway_options *options, struct told *told, struct 
 {
     told_set(told, OPTION_ENDPOINTS, DEFAULT_CLIENT_ADDRESS, "default");
     options->endpoints = memory_strdup(told->value[OPTION_ENDPOINTS]); /* judged by libholdfast */
+    options->leader_hints = true;
     return log_options_take(told, OPTION_LOG_LEVEL, OPTION_LOG_FILE, &options->log_level,
                             &options->log_file, error) &&
            trace_options_take(told, OPTION_TRACE_TO, OPTION_TRACE_SAMPLE, &options->trace_to,
                               &options->trace_sample, error) &&
            take_address(options, told, error) && take_own_tls(options, told, error) &&
            take_access(options, told, error) && take_tls(options, told, error) &&
+           take_choice(told, OPTION_LEADER_HINTS, "on", "off", &options->leader_hints, error) &&
            take_queues(&options->queues, told, error);
 }
 

@@ -29,6 +29,7 @@ struct gateway_options {
     char *tls_ca;        /* NULL: they are spoken to in plain */
     char *tls_cert;      /* NULL: none */
     char *tls_key;
+    bool leader_hints;
     char *token_file; /* who this gateway is to the cluster; NULL: it does not say */
     char *host_names; /* under which browsers and scripts may reach it, with commas between */
     enum log_level log_level;

@@ -30,6 +30,7 @@ foreach each : [
     ['queues', 240],
     ['kafka', 300],
     ['kills', 60],
+    ['leader_hints', 60],
     ['moving_in', 60],
     ['no_cluster', 60],
     ['product_service', 30],
