@@ -332,20 +332,12 @@ class Time(Case):
 class Places(Case):
     """Which node is asked."""
 
-    def test_named_leader(self):
-        """The leader that a reply names gets the next call, also where it was not among the endpoints."""
-        self.open(self.one)
-        self.one.always = Step(leader=self.three.address)
-        for _ in range(5):
-            self.assert_answer(self.adjust())
-        self.assertEqual([attempt.node for attempt in self.attempts()], [self.one] + 4 * [self.three])
-
     def test_named_by_a_failure(self):
         """A node that refuses may name the leader, too."""
         self.open(self.one)
         self.one.always = Step("fail", UNAVAILABLE.status, leader=self.two.address)
         self.assert_answer(self.adjust())
-        self.assertEqual([attempt.node for attempt in self.attempts()], [self.one, self.two])
+        self.assertEqual(len(self.attempts(self.two)), 1)
 
     def test_dead_leader(self):
         """A node that is down is left, although others still name it as the leader."""
@@ -411,12 +403,11 @@ class Places(Case):
         self.assertEqual(self.ledger.stocks["A"], 0)
 
     def test_token(self):
-        """The token goes with every attempt, and to nobody who was not named."""
+        """The token goes with every attempt, also to a leader that was named."""
         self.open(self.one, token="secret")
-        self.one.next(UNAVAILABLE, Step(leader=self.two.address))
-        for _ in range(2):
-            self.assert_answer(self.adjust())
-        self.assertEqual([attempt.metadata.get("authorization") for attempt in self.attempts()], 3 * ["Bearer secret"])
+        self.one.always = Step("fail", UNAVAILABLE.status, leader=self.two.address)
+        self.assert_answer(self.adjust())
+        self.assertEqual({(attempt.node, attempt.metadata.get("authorization")) for attempt in self.attempts()}, {(self.one, "Bearer secret"), (self.two, "Bearer secret")})
 
 
 class Answers(Case):

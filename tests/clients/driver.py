@@ -3,7 +3,7 @@
 It reads one JSON object a line, and writes one for each as it ends, in any order; what it logs goes to stderr. Calls run beside each other. One driver
 serves many cases in turn, each with a client that it opens and closes. The end of its input ends it.
 
-    {"id": 1, "open": {"endpoints": "127.0.0.1:4001,127.0.0.1:4002", "token": "may be absent"}}
+    {"id": 1, "open": {"endpoints": "127.0.0.1:4001,127.0.0.1:4002", "token": "may be absent", "leaderHints": true}}
         -> {"id": 1, "outcome": "ok"}; "lacks": ["cancel"] names what the language's client can't do at all
     {"id": 2, "call": "Reserve", "request": {"orderId": "o1", "lines": [{"sku": "A", "quantity": "1"}]}, "timeoutMs": 3000}
         -> {"id": 2, "outcome": "answer", "result": {"verdict": "OK", ...}, "requestId": "..."}

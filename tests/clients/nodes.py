@@ -16,11 +16,15 @@ import typing
 
 import grpc
 from cluster import new_address
+from holdfast.v1 import cluster_pb2
 from holdfast.v1 import ledger_pb2 as pb
 from ledger import Malformed, Unknown
 
 SERVICE = pb.DESCRIPTOR.services_by_name["Ledger"]
 METHODS = {method.name: method for method in SERVICE.methods}
+HEALTH = "/grpc.health.v1.Health/Check"
+STATUS = "/holdfast.v1.Cluster/Status"
+CLUSTER_ID = "00000000000000a1"
 THREADS = 256  # attempts that one node has at once, those that hang included
 
 
@@ -180,6 +184,12 @@ class Node(grpc.GenericRpcHandler):
     def __init__(self, cluster, number):
         self.number = number
         self.always = ANSWER
+        self.cluster_id = CLUSTER_ID
+        self.predecessor = None
+        self.incarnation = number  # hints expect the node's number
+        self.is_old = False  # as the releases that report their cluster only in Status, and check no guard
+        self.probes = []  # (path, metadata) of each health check and Status call
+        self.turned_away = 0  # requests that were meant for another node or cluster
         self._cluster = cluster
         self._steps = []
         self._generation = 0
@@ -243,6 +253,8 @@ class Node(grpc.GenericRpcHandler):
         self._server.stop(grace=None)
 
     def service(self, details):
+        if details.method in (HEALTH, STATUS):
+            return grpc.unary_unary_rpc_method_handler(lambda _, context: self._probed(details.method, context))
         service, _, name = details.method.rpartition("/")
         if service != f"/{SERVICE.full_name}" or name not in METHODS:
             return None
@@ -250,7 +262,35 @@ class Node(grpc.GenericRpcHandler):
             return grpc.unary_stream_rpc_method_handler(lambda body, context: self._stream(name, body, context))
         return grpc.unary_unary_rpc_method_handler(lambda body, context: self._answer(name, body, context))
 
+    def _check_guard(self, context):
+        metadata = dict(context.invocation_metadata())
+        own = (self.cluster_id, f"{self.cluster_id}.{self.incarnation:016x}")
+        is_wrong = metadata.get("holdfast-expect", own[0]) not in own or own[0] in metadata.get("holdfast-retired", "").split(",")
+        if is_wrong and not self.is_old:
+            self.turned_away += 1
+            context.set_trailing_metadata([("holdfast-node", str(self.number))])
+            context.abort(grpc.StatusCode.UNAVAILABLE, "the request was meant for another node or cluster; nothing was executed")
+
+    def _report(self, step):
+        """The metadata about the cluster and its leader."""
+        fields = {"holdfast-leader": step.leader}
+        if not self.is_old:
+            number = next((node.number for node in self._cluster.all if node.address == step.leader), 0)
+            fields["holdfast-leader-id"] = step.leader and f"{self.cluster_id}.{number:016x}"
+            fields["holdfast-cluster"] = self.cluster_id
+            fields["holdfast-predecessor"] = self.predecessor
+        return [(name, value) for name, value in fields.items() if value is not None]
+
+    def _probed(self, path, context):
+        self.probes.append((path, dict(context.invocation_metadata())))
+        self._check_guard(context)
+        context.send_initial_metadata(self._report(ANSWER))
+        if path == HEALTH:
+            return b"\x08\x01"  # SERVING
+        return cluster_pb2.StatusResponse(cluster_id=self.cluster_id, node_id=self.number).SerializeToString()
+
     def _note(self, name, body, context):
+        self._check_guard(context)
         message = getattr(pb, METHODS[name].input_type.name).FromString(body)
         metadata = dict(context.invocation_metadata())
         began, left, ended = time.monotonic(), context.time_remaining(), threading.Event()
@@ -268,8 +308,7 @@ class Node(grpc.GenericRpcHandler):
         attempt, step = self._note(name, body, context)
         if step.what == "answer":
             reply = self._execute(attempt, context)
-            if step.leader is not None:
-                context.send_initial_metadata([("holdfast-leader", step.leader)])
+            context.send_initial_metadata(self._report(step))
             return reply
         if step.executed:
             self._execute(attempt, context)
@@ -315,9 +354,7 @@ class Node(grpc.GenericRpcHandler):
         return reply.SerializeToString()
 
     def _fail(self, step, context):
-        metadata = [("holdfast-node", str(self.number))] if step.marked else []
-        if step.leader is not None:
-            metadata.append(("holdfast-leader", step.leader))
+        metadata = [("holdfast-node", str(self.number)), *self._report(step)] if step.marked else []
         if step.pause_ms:
             metadata.append(("grpc-retry-pushback-ms", str(step.pause_ms)))
         context.set_trailing_metadata(metadata)

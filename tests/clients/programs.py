@@ -15,6 +15,7 @@ from cluster import Client, get_stock, set_stock
 from driver import USERS_ENVIRONMENT, Driver
 from harness import WORK, seconds, slowed, wait_until
 from stalls import Stalls
+from switch import advertise_switches
 
 KILLS = int(os.environ.get("HOLDFAST_LEADER_KILLS", "1"))  # more of them, for a figure
 LONGEST_PAUSE = 0.5  # between two attempts, where an election takes long
@@ -62,6 +63,44 @@ def ask(cluster, method, request):
 
 def stock_up(cluster, sku, on_hand):
     ask(cluster, "SetStock", set_stock(sku, on_hand))
+
+
+def stay_in_the_cluster(test, *command):
+    """For the client, but not for production's nodes, the leader's advertised address leads to staging. All orders land in production."""
+    staging = test.open_cluster(1)
+    production = test.new_cluster(3, election_timeout_ms=1000)
+    switches = advertise_switches(test, production)
+    production.start()
+    leader, follower = production.leader(), production.followers()[0]
+    stock_up(staging, "A", 0)
+    follower.stubs.ledger.SetStock(set_stock("A", 0), timeout=seconds(10))  # it connects to the leader
+    switch = switches[leader]
+    switch.target = staging.nodes[0].client_address
+    connections = switch.connections
+    driver = Driver(command)
+    test.addCleanup(driver.close)
+    test.assertEqual(driver.ask(open={"endpoints": follower.client_address}).outcome().outcome, "ok")
+    orders = []
+
+    def order():
+        request = {"sku": "A", "change": "1", "reason": "RESTOCK"}
+        orders.append(driver.ask(call="AdjustStock", request=request, timeoutMs=30000).outcome(within=40))
+        test.assertEqual((orders[-1].result or {}).get("verdict"), "OK", orders[-1])
+
+    wait_until(lambda: order() or switch.connections > connections, "the client connects to the hinted address")
+    for _ in range(40):
+        order()
+    on_hand = [ask(cluster, "GetStock", get_stock("A")).stock.on_hand for cluster in (production, staging)]
+    test.assertEqual(on_hand, [len(orders), 0])
+
+    # With the right node at that address, a client follows the hint, and no longer needs the follower.
+    test.assertEqual(driver.ask(close=True).outcome().outcome, "ok")
+    switch.target = leader.client_address
+    test.assertEqual(driver.ask(open={"endpoints": follower.client_address}).outcome().outcome, "ok")
+    connections = switch.connections
+    wait_until(lambda: order() or switch.connections > connections, "the client connects to the leader")
+    follower.kill()
+    order()
 
 
 def survive_the_leader(test, *command):

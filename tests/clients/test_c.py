@@ -18,6 +18,9 @@ class Driver(harness.TestCase):
     def test_leader_is_killed(self):
         programs.survive_the_leader(self, DRIVER)
 
+    def test_stays_in_its_cluster(self):
+        programs.stay_in_the_cluster(self, DRIVER)
+
 
 if __name__ == "__main__":
     harness.main()

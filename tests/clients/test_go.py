@@ -71,6 +71,9 @@ class Driver(harness.TestCase):
     def test_leader_is_killed(self):
         programs.survive_the_leader(self, self.driver)
 
+    def test_stays_in_its_cluster(self):
+        programs.stay_in_the_cluster(self, self.driver)
+
 
 class Program(harness.TestCase):
     """What a user does: a program outside the checkout, which gets the package from a repository at the address in the README."""

@@ -68,6 +68,9 @@ class Package(harness.TestCase):
     def test_leader_is_killed(self):
         programs.survive_the_leader(self, *self.driver())
 
+    def test_stays_in_its_cluster(self):
+        programs.stay_in_the_cluster(self, *self.driver())
+
 
 class Program(harness.TestCase):
     """What a user does: programs outside the checkout, with the installed package."""

@@ -65,6 +65,9 @@ class PythonPackage(harness.TestCase):
     def test_leader_is_killed(self):
         programs.survive_the_leader(self, *self.with_package, DRIVER)
 
+    def test_stays_in_its_cluster(self):
+        programs.stay_in_the_cluster(self, *self.with_package, DRIVER)
+
     def test_types_and_style(self):
         """What is right passes mypy --strict, and what is wrong does not; the package's own code is checked, too."""
         place = pathlib.Path(self.environment["PYTHONPATH"])

@@ -76,6 +76,7 @@ foreach each : [
     ['health_watch', 90, 1],
     ['digest', 150, 1],
     ['backup', 180, 1],
+    ['cluster_guard', 120, 1],
     ['history', 90, 1],
     ['cli_stocks', 60, 1],
     ['cli_warehouses', 60, 1],
