@@ -52,6 +52,7 @@ type call struct {
 
 // Invoke gives a request to one node after the other, until there is an answer or the end.
 func (c *connection) Invoke(ctx context.Context, method string, request, reply any, options ...grpc.CallOption) error {
+	request = orEmpty(request.(proto.Message))
 	call := newCall(ctx, (*Client)(c), method, request.(proto.Message))
 	tellID(call.request, options)
 	if call.cause = checkLines(request.(proto.Message)); call.cause != nil {
@@ -86,6 +87,14 @@ func (c *connection) Invoke(ctx context.Context, method string, request, reply a
 		}
 		call.client.wait(ctx, pause)
 	}
+}
+
+// orEmpty reads a nil request as an empty one, as gRPC does.
+func orEmpty(request proto.Message) proto.Message {
+	if message := request.ProtoReflect(); !message.IsValid() {
+		return message.Type().New().Interface()
+	}
+	return request
 }
 
 // checkLines refuses an empty list where no lines mean all there is: a program that has found nothing to release would release the whole order.

@@ -274,3 +274,21 @@ func TestManyAtOnce(t *testing.T) {
 		t.Errorf("%d requests, not 500", len(ids))
 	}
 }
+
+func TestANilRequestIsAnEmptyOne(t *testing.T) {
+	nodes := newCluster(t, "a:1")
+	nodes["a:1"].watch = func(_ *holdfastv1.WatchRequest, stream holdfastv1.Ledger_WatchServer) error {
+		return stream.Send(&holdfastv1.WatchEvent{Position: "first"})
+	}
+	client := nodes.open(t, "a:1", Options{Timeout: time.Minute})
+	if _, err := client.Reserve(context.Background(), nil); err != nil { // a real node would refuse it
+		t.Error(err)
+	}
+	events, err := client.Watch(context.Background(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if event, err := events.Recv(); err != nil || event.Position != "first" {
+		t.Errorf("%v, %v", event, err)
+	}
+}

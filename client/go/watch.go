@@ -47,7 +47,7 @@ func (c *connection) NewStream(ctx context.Context, desc *grpc.StreamDesc, metho
 }
 
 func (w *watch) SendMsg(request any) error {
-	w.request = proto.Clone(request.(proto.Message)).(*holdfastv1.WatchRequest)
+	w.request = proto.Clone(orEmpty(request.(proto.Message))).(*holdfastv1.WatchRequest)
 	return nil
 }
 
