@@ -25,7 +25,7 @@ public class HoldfastException extends RuntimeException {
         UNSUPPORTED("the node does not know this call; it was not executed"),
         /** Not possible now, and surely not executed: the ledger is read-only, for example. */
         REFUSED("the call is not possible now"),
-        /** The client was closed; {@link #mayHaveBeenExecuted} tells the rest. */
+        /** The client or the watch was closed; {@link #mayHaveBeenExecuted} tells the rest. */
         CLOSED("the client was closed"),
         /** The caller gave it up; {@link #mayHaveBeenExecuted} tells the rest. */
         CANCELLED("the caller cancelled the call"),
@@ -49,10 +49,18 @@ public class HoldfastException extends RuntimeException {
     private final transient Message request;
 
     HoldfastException(Reason reason, boolean mayHaveBeenExecuted, Message request, String details) {
-        super(details.isEmpty() ? reason.words : reason.words + " (" + details + ")");
+        this(details.isEmpty() ? reason.words : reason.words + " (" + details + ")", reason, mayHaveBeenExecuted, request);
+    }
+
+    private HoldfastException(String message, Reason reason, boolean mayHaveBeenExecuted, Message request) {
+        super(message);
         this.reason = reason;
         this.mayHaveBeenExecuted = mayHaveBeenExecuted;
         this.request = request;
+    }
+
+    static HoldfastException watchClosed(Message request) {
+        return new HoldfastException("the watch was closed", Reason.CLOSED, false, request);
     }
 
     static HoldfastException of(Reason reason, boolean mayHaveBeenExecuted, Message request, String details) {

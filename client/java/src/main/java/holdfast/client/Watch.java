@@ -150,8 +150,8 @@ public final class Watch implements Iterator<WatchEvent>, AutoCloseable {
 
     /** Ends the stream. A thread that waits for an event is told so. */
     @Override
-    public void close() {
-        end(Reason.CLOSED);
+    public synchronized void close() {
+        end(HoldfastException.watchClosed(request));
     }
 
     private void end(Reason reason) {

@@ -123,6 +123,18 @@ class HoldfastClientTest {
     }
 
     @Test
+    void aClosedWatchDoesNotBlameTheClient() {
+        try (HoldfastClient client = HoldfastClient.open(address())) {
+            Watch watch = client.watch(WatchRequest.getDefaultInstance());
+            watch.close();
+            assertFalse(watch.hasNext());
+            HoldfastException failure = failureOf(watch::next);
+            assertEquals(Reason.CLOSED, failure.reason());
+            assertEquals("the watch was closed", failure.getMessage());
+        }
+    }
+
+    @Test
     void noThreadOutlivesItsClient() throws InterruptedException {
         try (HoldfastClient client = HoldfastClient.open(address())) {
             failureOf(() -> client.reserve(REQUEST, Duration.ofMillis(1)));
