@@ -61,11 +61,14 @@ interface Needed {
   setStock: { onHand: bigint };
 }
 
-/** Each method that is answered with one message. */
+type RequestOf<Name extends keyof Methods> = DeepPartial<MessageOf<Methods[Name]["requestType"]>>;
+
+/** Each method that is answered with one message. An omitted request is an empty one. */
 type Calls = {
   [Name in keyof Methods as Methods[Name]["responseStream"] extends true ? never : Name]: (
-    request: DeepPartial<MessageOf<Methods[Name]["requestType"]>> & (Name extends keyof Needed ? Needed[Name] : unknown),
-    options?: CallOptions,
+    ...args: Name extends keyof Needed
+      ? [request: RequestOf<Name> & Needed[Name], options?: CallOptions]
+      : [request?: RequestOf<Name>, options?: CallOptions]
   ) => Promise<Answer<MessageOf<Methods[Name]["responseType"]>>>;
 };
 
@@ -73,7 +76,10 @@ const DEFAULT_ENDPOINTS = "127.0.0.1:7070";
 const DEFAULT_TIMEOUT_MS = 10_000;
 const LONGEST_TIMEOUT_MS = 600_000;
 
-function checkTimeout(timeoutMs: number, longest: number): number {
+function checkTimeout(timeoutMs: unknown, longest: number): number {
+  if (typeof timeoutMs !== "number") {
+    throw new HoldfastError("invalid", `timeoutMs must be a number of milliseconds, not a ${typeof timeoutMs}`);
+  }
   if (!(timeoutMs >= 1 && timeoutMs <= longest)) {
     throw new HoldfastError("invalid", `timeoutMs is ${timeoutMs}; from 1 to ${longest}`);
   }
@@ -105,7 +111,7 @@ class Caller {
     for (const name of Object.keys(LedgerDefinition.methods) as MethodName[]) {
       if (!LedgerDefinition.methods[name].responseStream) {
         Object.defineProperty(this.prototype, name, {
-          value(this: Caller, request: object, options?: CallOptions) {
+          value(this: Caller, request: object = {}, options?: CallOptions) {
             return this.#call(name, request, options);
           },
         });

@@ -74,19 +74,46 @@ function checkAbsence(method: string, request: Fields): void {
   }
 }
 
-/** The encoder leaves out what it does not know: a misspelt `lines` would be the whole order. */
-function checkNames(given: Fields, message: Fields): void {
+/** Whether a scalar reaches the node with its meaning: 17 as "17" does, "false" as true does not. */
+function isSame(given: unknown, sent: unknown): boolean {
+  const text = String(given);
+  if (typeof sent === "string") {
+    return typeof given === "string" || (text === sent && !Array.isArray(given) && !text.startsWith("[object "));
+  }
+  return text === String(sent) || (typeof given !== "object" && Number(given) === Number(sent));
+}
+
+/** The encoder drops unknown fields and coerces values: a misspelt `lines` would be the whole order, and `ttl: 900` would be 0. */
+function checkValue(name: string, given: unknown, sent: unknown): void {
+  if (given === undefined || given === null || sent instanceof Date || sent instanceof Uint8Array) {
+    return;
+  }
+  if (Array.isArray(sent)) {
+    if (!Array.isArray(given)) {
+      throw new TypeError(`${name} must be an array`);
+    }
+    given.forEach((element, index) => {
+      checkValue(`${name}[${index}]`, element, sent[index]);
+    });
+  } else if (isFields(sent)) {
+    if (!isFields(given)) {
+      throw new TypeError(`${name} must be an object${"nanos" in sent ? " such as { seconds: 900n }" : ""}`);
+    }
+    checkFields(given, sent);
+  } else if (sent === "UNRECOGNIZED" && given !== sent) {
+    throw new TypeError(`${name} has no value "${typeof given === "string" ? given : typeof given}": give one of its names, in capitals`);
+  } else if (given !== sent && !isSame(given, sent)) {
+    throw new TypeError(`${name} must be a ${typeof sent}`);
+  }
+}
+
+/** `sent` is the request as a node would decode it. */
+function checkFields(given: Fields, sent: Fields): void {
   for (const [name, value] of Object.entries(given)) {
-    if (!(name in message)) {
+    if (!(name in sent)) {
       throw new TypeError(`there is no field ${name}`);
     }
-    const known = message[name];
-    if (isFields(value) && isFields(known)) {
-      checkNames(value, known);
-    }
-    elements(value).forEach((element, index) => {
-      checkNames(element, elements(known)[index] ?? {});
-    });
+    checkValue(name, value, sent[name]);
   }
 }
 
@@ -114,8 +141,12 @@ function kindOf(command: Fields): [string, Fields] {
 
 /** Many commands have an identity together if they are atomic, else each its own. */
 function identifyAll(request: Fields): Fields {
-  const commands = elements(request["commands"]).map((command) => {
-    const [kind, fields] = kindOf(command);
+  const given = request["commands"] ?? [];
+  if (!Array.isArray(given)) {
+    throw new TypeError("commands must be an array");
+  }
+  const commands = (given as unknown[]).map((command) => {
+    const [kind, fields] = kindOf(isFields(command) ? command : {});
     checkAbsence(kind, fields);
     return request["atomic"] === true ? command : { [kind]: identify(fields) };
   });
@@ -175,15 +206,18 @@ export function makeCall(name: MethodName, request: object): Call {
   const given = request as Fields;
   const isRead = method.options.idempotencyLevel === "NO_SIDE_EFFECTS";
   try {
+    if (!isFields(request)) {
+      throw new TypeError("the request must be an object");
+    }
     checkAbsence(name, given);
     const identified = isRead ? given : name === "execute" ? identifyAll(given) : identify(given);
     const message = method.requestType.fromPartial(identified);
-    checkNames(identified, message);
     const command = isRead ? undefined : identified;
     const bytes = Buffer.from(method.requestType.encode(message).finish());
     if (bytes.length > MOST_BYTES) {
       throw new RangeError(`the request has ${bytes.length} bytes; at most ${MOST_BYTES}: give it in parts`);
     }
+    checkFields(identified, method.requestType.decode(bytes));
     return {
       path: `/${LedgerDefinition.fullName}/${method.name}`,
       command,

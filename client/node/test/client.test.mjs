@@ -62,11 +62,23 @@ test("require and import give the same", () => {
   }
 });
 
+test("an omitted request is an empty one", async (context) => {
+  const node = await serve(ServerCredentials.createInsecure());
+  const client = new Client({ endpoints: node.address });
+  context.after(node.stop);
+  context.after(() => client.close());
+  assert.equal((await client.getStock()).verdict, "OK");
+  await assert.rejects(client.listStock(), { kind: "unsupported" }); // it was sent, to a node that has only GetStock
+  await assert.rejects(client.setStock(), { kind: "invalid", message: /onHand is missing/ });
+});
+
 test("wrong options are refused with their names", () => {
   for (const [options, words] of [
     [{ endpoints: "nowhere" }, /^endpoints: "nowhere"/],
     [{ timeoutMs: 0 }, /^timeoutMs is 0/],
     [{ timeoutMs: Number.NaN }, /^timeoutMs is NaN/],
+    [{ timeoutMs: "5000" }, /^timeoutMs must be a number/],
+    [{ leaderHints: "false" }, /^leaderHints must be/],
     [{ token: "two words" }, /^token: /],
     [{ token: "a", tokenFile: "b" }, /^token and tokenFile/],
     [{ tokenFile: file("none") }, /^tokenFile: ENOENT/],

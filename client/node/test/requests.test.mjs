@@ -45,6 +45,28 @@ test("what is no value of a field's type is refused", () => {
   refused("execute", { commands: [{ deduct: {}, release: {} }] }, /one command/);
 });
 
+test("a value that would be sent as something else is refused", () => {
+  for (const ttl of [900, 900n, "15m", true, [], new Date()]) {
+    refused("reserve", { orderId: "o", ttl }, /^reserve: ttl must be an object such as \{ seconds/);
+  }
+  refused("execute", { commands: [{ extend: { orderId: "o", ttl: 900 } }] }, /ttl must be an object/);
+  refused("reserve", { orderId: "o", lines: ["A"] }, /lines\[0\] must be an object/);
+  refused("execute", { commands: [{ release: { orderId: "o" } }, null] }, /one command/);
+  refused("execute", { commands: { release: { orderId: "o" } } }, /commands must be an array/);
+  refused("reserve", { orderId: "o", split: "false" }, /split must be a boolean/);
+  refused("reserve", { orderId: { id: 7 } }, /orderId must be a string/);
+  refused("sumStock", { skus: ["A", {}] }, /skus\[1\] must be a string/);
+  refused("getStock", { sku: "A", consistency: "stale" }, /consistency has no value "stale"/);
+  refused("listStock", "A", /the request must be an object/);
+  refused("listStock", null, /the request must be an object/);
+});
+
+test("a value that is converted without loss is accepted", () => {
+  const { bytes } = makeCall("reserve", { orderId: 17, split: 1, ttl: { seconds: 900n }, lines: [{ sku: "A", warehouse: "2" }], remark: null });
+  const sent = LedgerDefinition.methods.reserve.requestType.decode(bytes);
+  assert.deepEqual([sent.orderId, sent.split, sent.ttl.seconds, sent.lines[0].warehouse], ["17", true, 900n, 2]);
+});
+
 test("a command gets an id and a time; given ones stay, and may have been sent before", () => {
   const made = DeductRequest.decode(makeCall("deduct", { orderId: "o" }).bytes);
   assert.match(made.requestId, /^[0-9a-f]{32}$/);
