@@ -24,6 +24,7 @@ PACKAGE = SOURCES / "client" / "python"
 DRIVER = CASES / "drivers" / "python_client.py"
 MADE = shutil.ignore_patterns("build", "dist", "*.egg-info")
 NEEDED = ["grpcio==1.86.1", "grpcio-tools==1.86.0", "setuptools>=64", "wheel", "types-protobuf", "types-grpcio", "mypy==2.5.0", "ruff==0.17.8"]
+NEEDED += ["opentelemetry-instrumentation-grpc==0.67b1"]
 
 
 def run(*command, status=0, **options):
@@ -61,6 +62,12 @@ class PythonPackage(harness.TestCase):
 
     def test_cases_with_asyncio(self):
         programs.hold_to_cases(self, *self.with_package, DRIVER, "--asyncio")
+
+    def test_with_opentelemetry(self):
+        """Its instrumentation replaces gRPC's call objects: a stream becomes a plain generator."""
+        run(self.python, PACKAGE / "tests" / "test_client.py", "Watching", env={**self.environment, "WITH_OPENTELEMETRY": "1"})
+        for style in ([], ["--asyncio"]):
+            programs.hold_to_cases(self, "--only", "Watching", *self.with_package, DRIVER, "--opentelemetry", *style)
 
     def test_leader_is_killed(self):
         programs.survive_the_leader(self, *self.with_package, DRIVER)

@@ -2,6 +2,7 @@
 
 import asyncio
 import concurrent.futures
+import os
 import queue
 import threading
 import unittest
@@ -100,6 +101,13 @@ class Mistakes(Node):
         self.refused("line", "release", order_id="o", line=[])
         self.refused("set_stock", "set_stock", sku=1, on_hand=1)
 
+    def test_one_value_in_place_of_a_list(self):
+        """A string would be read as a list of its letters."""
+        self.refused("skus must be a list", "watch", skus="ABC")
+        self.refused("skus must be a list", "sum_stock", skus={"A": 1})
+        self.refused("submit_count", "submit_count", count_id="c", lines=5)
+        self.refused("execute", "execute", commands=5)
+
 
 class Watching(Node):
     def test_after_close(self):
@@ -132,4 +140,9 @@ class Watching(Node):
 
 
 if __name__ == "__main__":
+    if os.environ.get("WITH_OPENTELEMETRY"):
+        from opentelemetry.instrumentation.grpc import GrpcAioInstrumentorClient, GrpcInstrumentorClient
+
+        GrpcInstrumentorClient().instrument()
+        GrpcAioInstrumentorClient().instrument()
     unittest.main()

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The driver of the Python package, for the cases that every client passes: driver.py has the lines that it reads and writes.
 
-With `--asyncio` it uses AsyncClient, else Client, with a thread for each call.
+With `--asyncio` it uses AsyncClient, else Client, with a thread for each call. With `--opentelemetry` gRPC's channels are instrumented.
 """
 
 import asyncio
@@ -182,4 +182,9 @@ def take(side, line):
 
 
 if __name__ == "__main__":
+    if "--opentelemetry" in sys.argv:
+        from opentelemetry.instrumentation.grpc import GrpcAioInstrumentorClient, GrpcInstrumentorClient
+
+        GrpcInstrumentorClient().instrument()
+        GrpcAioInstrumentorClient().instrument()
     (Tasks() if "--asyncio" in sys.argv else Threads()).main()

@@ -32,9 +32,10 @@ class Method:
             if fields or not isinstance(request, self.request):
                 raise errors.Invalid(f"{self.python_name}: give one {self.request.__name__}, or its fields as keywords")
             return request
-        fields = _checked(self.python_name, fields)
         try:
-            return self.request(**fields)
+            return self.request(**_checked(self.python_name, fields))
+        except errors.Invalid:
+            raise
         except (TypeError, ValueError) as error:
             raise errors.Invalid(f"{self.python_name}: {error}") from None
 
@@ -61,6 +62,8 @@ def _checked(kind: str, given: Mapping[str, Any]) -> dict[str, Any]:
     """The fields of a call, or of a command in a batch, as protobuf takes them. Only here can what is absent be told from 0."""
     fields = {name: _as_message(value) for name, value in given.items()}
     lines = fields.get("lines")
+    if isinstance(fields.get("skus"), (str, Mapping)):  # protobuf would take each letter or key for a SKU
+        raise errors.Invalid(f"{kind}: skus must be a list, such as ['TEAPOT']")
     if kind in _NEEDED and fields.get(_NEEDED[kind]) is None:
         raise errors.Invalid(f"{kind}: {_NEEDED[kind]} is missing, and would count as 0")
     if kind in _LINES_OR_ABSENT and lines is not None and not lines:

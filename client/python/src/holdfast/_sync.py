@@ -1,7 +1,9 @@
 """The client for threads: takes the steps of _rules.py with grpc's blocking calls."""
 
 import contextlib
+import inspect
 import queue
+import sys
 import threading
 import time
 from collections.abc import Iterable
@@ -47,13 +49,14 @@ class Client(Calls):
         self._credentials = None if tls is None else tls.credentials()
         self._lock = threading.Lock()
         self._channels: dict[str, Any] = {}
+        self._stream_channels: set[Any] = set()
         self._closed = threading.Event()
 
     def close(self) -> None:
         """Ends every call under way: it raises Closed."""
         self._closed.set()
         with self._lock:
-            for channel in self._channels.values():
+            for channel in [*self._channels.values(), *self._stream_channels]:
                 channel.close()
 
     def __enter__(self) -> "Client":
@@ -65,13 +68,27 @@ class Client(Calls):
     def _channel(self, address: str) -> Any:
         with self._lock:
             if address not in self._channels:
-                if self._credentials is None:
-                    self._channels[address] = grpc.insecure_channel(address, OPTIONS)
-                else:
-                    self._channels[address] = grpc.secure_channel(address, self._credentials, OPTIONS)
-            if self._closed.is_set():
-                self._channels[address].close()
+                self._channels[address] = self._open_channel(address)
             return self._channels[address]
+
+    def _open_channel(self, address: str) -> Any:
+        """The caller holds the lock. After `close`, the channel is closed."""
+        channel = grpc.insecure_channel(address, OPTIONS) if self._credentials is None else grpc.secure_channel(address, self._credentials, OPTIONS)
+        if self._closed.is_set():
+            channel.close()
+        return channel
+
+    def _open_stream_channel(self, address: str) -> Any:
+        """A channel for one stream. grpc shares the connection between channels to the same address."""
+        with self._lock:
+            channel = self._open_channel(address)
+            self._stream_channels.add(channel)
+            return channel
+
+    def _close_stream_channel(self, channel: Any) -> None:
+        with self._lock:
+            self._stream_channels.discard(channel)
+        channel.close()
 
     def _begin(self, method: Method, request: Any, timeout: Optional[float]) -> Any:
         if method.is_stream:
@@ -136,14 +153,21 @@ class Client(Calls):
 
 
 class _Stream(threading.Thread):
-    """One node's events, read by a thread: grpc waits for the next one as long as it takes, and a watch does not. An End comes last."""
+    """One node's events, read by a thread: grpc waits for the next one as long as it takes, and a watch does not. An End comes last.
 
-    def __init__(self, call: Any, method: Method) -> None:
+    An interceptor, such as OpenTelemetry's, may replace the call with a plain generator that cannot be cancelled. So each stream has a channel of its
+    own, and closing that ends it.
+    """
+
+    def __init__(self, client: Client, method: Method, step: Attempt) -> None:
         super().__init__(daemon=True)
         self.items: queue.Queue[Any] = queue.Queue(ROOM)
-        self._call = call
+        self._client = client
         self._method = method
         self._is_abandoned = False
+        metadata = client._caller.metadata() + step.guard
+        self._channel = client._open_stream_channel(step.place.address)
+        self._call = self._channel.unary_stream(method.path)(step.request.SerializeToString(), metadata=metadata)
         self.start()
 
     def run(self) -> None:
@@ -153,12 +177,18 @@ class _Stream(threading.Thread):
                 item = read_event(self._method, body)
                 if isinstance(item, End):
                     end = item
-                    self._call.cancel()
                     break
                 self._put(item)
         except grpc.RpcError as error:
             end = read_failure(error)
-        self._put(end)
+        except ValueError:  # a generator begins its call here, and the channel may be closed by now
+            if not (self._is_abandoned or self._client._closed.is_set()):
+                raise
+        finally:
+            if inspect.isgenerator(self._call):
+                self._call.close()  # in this thread, which holds its tracing context
+            self._client._close_stream_channel(self._channel)
+            self._put(end)
 
     def _put(self, item: Any) -> None:
         while not self._is_abandoned:
@@ -170,7 +200,12 @@ class _Stream(threading.Thread):
 
     def abandon(self) -> None:
         self._is_abandoned = True
-        self._call.cancel()
+        if hasattr(self._call, "cancel"):
+            self._call.cancel()
+        elif not sys.is_finalizing():
+            # Closing waits for grpc's own thread, and the garbage collector may be calling from that one.
+            with contextlib.suppress(RuntimeError):  # no new threads at exit
+                threading.Thread(target=self._channel.close, daemon=True).start()
 
 
 class Watch:
@@ -220,14 +255,11 @@ class Watch:
         if isinstance(step, Pause):
             self._client._closed.wait(min(step.seconds, left))
             return
-        send = self._client._channel(step.place.address).unary_stream(self._method.path)
         try:
-            call = send(step.request.SerializeToString(), metadata=self._client._caller.metadata() + step.guard)
+            self._stream = _Stream(self._client, self._method, step)
         except ValueError:  # a channel that is closed
             if not self._client._closed.is_set():
                 raise
-            return
-        self._stream = _Stream(call, self._method)
 
     def _next_item(self, left: float) -> Any:
         assert self._stream is not None
