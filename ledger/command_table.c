@@ -155,6 +155,9 @@ unsigned ledger_command_since(const struct ledger_command *command, ledger_field
     }
     unsigned since = command->kind == LEDGER_BATCH ? batch_since(&command->commands)
                                                    : choices_since(command, fields);
+    if (command->authenticated && since < LEDGER_VERSION_REQUEST_OWNERS) {
+        since = LEDGER_VERSION_REQUEST_OWNERS;
+    }
     for (size_t i = 0; i < LEDGER_ROW_VERSIONS && row->versions[i].since != 0; i++) {
         if (row->versions[i].since > since && (i == 0 || (fields & row->versions[i].fields) != 0)) {
             since = row->versions[i].since;

@@ -46,6 +46,8 @@ enum {
     FLAG_REACQUIRE = 8,
     FLAG_RESENT = 16,
     FLAG_FIELDS = 32,
+    FLAG_AUTHENTICATED = 64,
+    FLAGS_OF_CLIENTS = FLAG_FIELDS | FLAG_RESENT | FLAG_AUTHENTICATED,
 };
 
 void ledger_entry_begin(struct buffer *out, const struct ledger_entry_header *header)
@@ -93,16 +95,16 @@ static int allowed_flags(enum ledger_command_kind kind)
     switch (kind) {
     case LEDGER_SET_STOCK:
     case LEDGER_ADJUST_STOCK:
-        return FLAG_FIELDS | FLAG_RESENT | FLAG_EXPECTED_VERSION;
+        return FLAGS_OF_CLIENTS | FLAG_EXPECTED_VERSION;
     case LEDGER_RESERVE:
-        return FLAG_FIELDS | FLAG_RESENT | FLAG_TTL;
+        return FLAGS_OF_CLIENTS | FLAG_TTL;
     case LEDGER_DEDUCT:
-        return FLAG_FIELDS | FLAG_RESENT | FLAG_FINAL | FLAG_REACQUIRE;
+        return FLAGS_OF_CLIENTS | FLAG_FINAL | FLAG_REACQUIRE;
     case LEDGER_REGISTER_NODE:
     case LEDGER_RAISE_VERSION:
         return 0;
     default:
-        return FLAG_FIELDS | FLAG_RESENT;
+        return FLAGS_OF_CLIENTS;
     }
 }
 
@@ -239,8 +241,9 @@ void ledger_command_encode(struct buffer *out, const struct ledger_command *comm
 {
     bool placed = has_places(command->kind);
     ledger_field_set fields = ledger_command_later_fields(command);
-    int flags = (command->resent ? FLAG_RESENT : 0) | (placed ? first_flags(command) : 0) |
-                (!placed || fields != 0 ? FLAG_FIELDS : 0);
+    int flags = (command->resent ? FLAG_RESENT : 0) |
+                (command->authenticated ? FLAG_AUTHENTICATED : 0) |
+                (placed ? first_flags(command) : 0) | (!placed || fields != 0 ? FLAG_FIELDS : 0);
     assert((flags & ~allowed_flags(command->kind)) == 0);
     write_u8(out, (uint8_t)command->kind);
     write_u8(out, (uint8_t)flags);
@@ -483,6 +486,7 @@ static void read_command(struct reader *in, struct ledger_command *command, int 
     command->final = (flags & FLAG_FINAL) != 0;
     command->reacquire = (flags & FLAG_REACQUIRE) != 0;
     command->resent = (flags & FLAG_RESENT) != 0 && !PLANTED(RESENT_FORGOTTEN);
+    command->authenticated = (flags & FLAG_AUTHENTICATED) != 0;
     command->request_id = read_bytes16(in);
     command->requested_at_ms = read_i64(in);
     command->actor = read_bytes16(in);

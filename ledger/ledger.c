@@ -18,6 +18,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "commands/shared_ids.h"
+
 static bool load_clock(struct ledger *ledger, struct error *error)
 {
     struct ledger_key key;
@@ -323,7 +325,8 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
                          index, ledger->clock.last_index);
     }
     if (!ledger_entry_open(&reader, entry, error) ||
-        !ledger_begin_version(ledger, &reader.header, error)) {
+        !ledger_begin_version(ledger, &reader.header, error) ||
+        !ledger_look_for_shared_ids(ledger, error)) {
         return error_wrap(error, "log entry %" PRIu64, index);
     }
     ledger->index = index;

@@ -116,6 +116,9 @@ struct ledger {
     struct ledger_store store;
     struct ledger_settings settings;
     struct ledger_request_floor request_floor;
+    bool has_looked_for_shared_ids; /* commands/shared_ids.h */
+    bool may_have_shared_ids;
+    bool is_id_taken; /* another user's request has the id of the command that is being executed */
     struct users_record users;
     /* From version 2 on: no further command of an entry is executed once it has touched so many
      * lines (ledger_apply). */

@@ -41,6 +41,7 @@ ledger_sources = files(
   'commands/orders/set_lines.c',
   'commands/repetition.c',
   'commands/results.c',
+  'commands/shared_ids.c',
   'commands/stock/adjustments.c',
   'commands/stock/policy.c',
   'commands/stock/stock.c',

@@ -6,12 +6,15 @@
 #include <stdio.h>
 
 #include "audit_run.h"
+#include "commands/shared_ids.h"
 
 static bool check_request(struct audit_run *run, uint64_t number,
                           const struct adjustment_record *adjustment, struct error *error)
 {
     struct ledger_key key;
-    ledger_key_request(&key, adjustment->request_id);
+    if (!shared_id_find_adjustment(run->store, number, adjustment, &key, error)) {
+        return false;
+    }
     struct request_record request;
     struct error why;
     struct bytes value;

@@ -6,6 +6,8 @@
 
 #include <inttypes.h>
 
+#include "commands/shared_ids.h"
+
 /* ---- orders ---- */
 
 /* It has its place among those that wait. */
@@ -229,17 +231,45 @@ bool audit_arrivals(struct audit_run *run, struct bytes key, struct bytes value,
     return true;
 }
 
+/* A further request under a shared id and its alias name each other. */
+static bool check_pair(struct audit_run *run, struct bytes key, const struct request_record *record,
+                       struct error *error)
+{
+    struct ledger_key other_key;
+    struct request_record other;
+    struct bytes value;
+    struct error why;
+    shared_id_other_key(&other_key, key, record);
+    enum store_result result = run->store.ops->get(run->store.store, LEDGER_KIND_REQUEST,
+                                                   ledger_key_bytes(&other_key), &value, error);
+    if (result == STORE_ABSENT ||
+        (result == STORE_FOUND &&
+         (!request_record_decode(value, &other, &run->failed_lines, &why) ||
+          other.owner != record->owner || !hash128_equal(other.fields, record->fields)))) {
+        audit_violation(run, "shared request id %.*s: its result and its alias do not match",
+                        (int)key.len - 1, (const char *)key.data + 1);
+    }
+    return result != STORE_ERROR;
+}
+
 bool audit_request(struct audit_run *run, struct bytes id, struct bytes value, struct error *error)
 {
     struct error why;
     struct request_record request;
-    if (!audit_is_id(id)) {
+    bool is_shared = shared_id_is_result(id) || shared_id_is_alias(id);
+    if (!is_shared && !audit_is_id(id)) {
         audit_violation(run, "a request's key of %zu bytes is no id", id.len);
         return true;
     }
     if (!request_record_decode(value, &request, &run->failed_lines, &why)) {
         audit_violation(run, "request %.*s: %s", (int)id.len, (const char *)id.data, why.text);
         return true;
+    }
+    if (is_shared && !check_pair(run, id, &request, error)) {
+        return false;
+    }
+    if (shared_id_is_alias(id)) {
+        return true; /* it has no purge row */
     }
     struct ledger_key row;
     ledger_key_purge(&row, request.purge_ms, LEDGER_KIND_REQUEST, id);

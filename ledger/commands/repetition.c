@@ -12,7 +12,9 @@
  *
  * The same id with the same fields gets the kept verdict again; with other fields
  * IDEMPOTENCY_MISMATCH. Fields are hashed decoded and normalised, so that a repetition may come
- * over another face of the API; who asked and remarks don't count.
+ * over another face of the API; who asked and remarks don't count. From ledger version 4 on, other
+ * fields are a new request if both senders are authenticated and are different users
+ * (shared_ids.h).
  *
  * Invariant: of the attempts of one request none changes anything after the first one whose
  * refusal was told. Either that one was resent, and its refusal is kept; or it was the only one
@@ -35,6 +37,7 @@
 
 #include "base/codec.h"
 #include "base/planted.h"
+#include "commands/shared_ids.h"
 #include "entry_codec.h"
 
 bool ledger_request_is_timely(const struct ledger *ledger, const struct ledger_command *command)
@@ -193,6 +196,8 @@ bool ledger_repeats_first(struct ledger *ledger, const struct ledger_command *co
         result->verdict = LEDGER_OK;
         result->replayed = true;
         ledger_show_hold(ledger, command, result);
+    } else if (command->authenticated && !bytes_equal(command->actor, ledger->order.record.actor)) {
+        return false; /* another user created the order */
     } else {
         result->verdict = LEDGER_IDEMPOTENCY_MISMATCH;
     }
@@ -239,25 +244,63 @@ static bool show_granted_hold(struct ledger *ledger, const struct ledger_command
     return true;
 }
 
+static uint64_t owner_of(const struct ledger_command *command)
+{
+    return command->authenticated ? shared_id_owner(command->actor) : 0;
+}
+
+/* Loads the request that the command repeats. If there is none, loads one that forbids the command
+ * to use its id. */
+static bool load_request(struct ledger *ledger, const struct ledger_command *command,
+                         struct request_record *record, bool *found, struct error *error)
+{
+    struct ledger_key key;
+    struct bytes value;
+    ledger_key_request(&key, command->request_id);
+    ledger->is_id_taken = false;
+    if (!ledger_load(ledger, &key, &value, found, error) ||
+        (*found && !request_record_decode(value, record, &ledger->failed, error))) {
+        return false;
+    }
+    if (!*found && !ledger->may_have_shared_ids) {
+        return true;
+    }
+    struct hash128 fields = request_fields(ledger, command);
+    uint64_t owner = owner_of(command);
+    if (*found && hash128_equal(record->fields, fields)) {
+        return true;
+    }
+    if (*found && record->owner != 0 && owner != 0 && record->owner != owner) {
+        ledger->is_id_taken = true;
+        *found = false;
+    }
+    struct request_record further;
+    bool has_further = false;
+    if (ledger->may_have_shared_ids &&
+        !ledger_load_shared_request(ledger, command->request_id, fields, owner, &further,
+                                    &has_further, error)) {
+        return false;
+    }
+    if (has_further) {
+        *record = further;
+        *found = true;
+    }
+    return true;
+}
+
 bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *command,
                            struct ledger_result *result, bool *is_known, struct error *error)
 {
-    struct ledger_key key;
-    ledger_key_request(&key, command->request_id);
-    struct bytes value;
+    struct request_record record;
     /* The count first: the answer views what was read last. */
     if ((ledger_is_on_count(command->kind) &&
          !ledger_load_count(ledger, command->count_id, error)) ||
-        !ledger_load(ledger, &key, &value, is_known, error)) {
+        !load_request(ledger, command, &record, is_known, error)) {
         return false;
     }
     *is_known = *is_known && !PLANTED(NO_DEDUPLICATION);
     if (!*is_known) {
         return true;
-    }
-    struct request_record record;
-    if (!request_record_decode(value, &record, &ledger->failed, error)) {
-        return false;
     }
     if (!hash128_equal(record.fields, request_fields(ledger, command))) {
         result->verdict = LEDGER_IDEMPOTENCY_MISMATCH;
@@ -310,6 +353,7 @@ bool ledger_keep_request(struct ledger *ledger, const struct ledger_command *com
     int64_t waits_ms = result->verdict == LEDGER_AWAITS_APPROVAL ? LEDGER_ADJUSTMENT_LIFE_MS : 0;
     struct request_record record = {
         .fields = request_fields(ledger, command),
+        .owner = owner_of(command),
         .purge_ms = ledger_now_ms(ledger) + waits_ms + ledger->settings.request_retention,
         .verdict = result->verdict,
         .order_state = result->order_state,
@@ -322,10 +366,15 @@ bool ledger_keep_request(struct ledger *ledger, const struct ledger_command *com
         .adjustment = result->adjustment,
     };
     struct ledger_key key;
-    ledger_key_request(&key, command->request_id);
+    if (ledger->is_id_taken) {
+        shared_id_result_key(&key, command->request_id, record.owner);
+    } else {
+        ledger_key_request(&key, command->request_id);
+    }
+    struct bytes id = ledger_key_bytes(&key);
     struct buffer *value = ledger_value(ledger);
     request_record_encode(value, &record);
     return ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL, error) &&
-           ledger_schedule_purge(ledger, LEDGER_KIND_REQUEST, command->request_id, record.purge_ms,
-                                 error);
+           ledger_schedule_purge(ledger, LEDGER_KIND_REQUEST, id, record.purge_ms, error) &&
+           (!ledger->is_id_taken || ledger_put_alias(ledger, id, &record, error));
 }

@@ -33,6 +33,8 @@
  *   format 3
  *   request, the same, but has stock is 0 or the stock's format, and the end is adjustment u64,
  *   format 4 rejected_by, rejected_why
+ *   request, owner u64, then a whole request record of an earlier format
+ *   format 5
  *   clock    ledger version u16, time, credits i64, last index u64
  *   clock,   the same, and the last changes up to its end
  *   format 2
@@ -57,6 +59,7 @@
 #define STOCK_FORMAT    2 /* of requests that have one, too */
 #define BATCH_FORMAT    3 /* of a batch's request that was refused */
 #define WAITING_FORMAT  4 /* of a request that waits for a second person, or has waited */
+#define OWNED_FORMAT    5 /* of an authenticated user's request */
 #define CLOCK_FORMAT    2
 #define HISTORY_FORMAT  2
 #define APPROVED_FORMAT 3 /* of a history row that names two people */
@@ -472,6 +475,10 @@ void request_record_encode(struct buffer *out, const struct request_record *requ
 {
     assert(request->failed_line_count <= LIMIT_STORED_FAILED_LINES);
     uint8_t stock_format = request->has_stock ? format_of_stock(&request->stock) : 0;
+    if (request->owner != 0) {
+        write_u8(out, OWNED_FORMAT);
+        write_u64(out, request->owner);
+    }
     write_u8(out, request->refused != 0      ? BATCH_FORMAT
                   : request->adjustment != 0 ? WAITING_FORMAT
                   : request->has_stock       ? stock_format
@@ -529,9 +536,14 @@ bool request_record_decode(struct bytes value, struct request_record *request,
 {
     struct reader in = reader_of(value);
     *request = (struct request_record){0};
-    uint8_t format = read_format_to(&in, "request", WAITING_FORMAT, error);
+    uint8_t format = read_format_to(&in, "request", OWNED_FORMAT, error);
     if (format == 0) {
         return false;
+    }
+    if (format == OWNED_FORMAT) {
+        request->owner = read_u64(&in);
+        format = read_enum(&in, RECORD_FORMAT, WAITING_FORMAT);
+        in.failed = in.failed || request->owner == 0;
     }
     request->fields.low = read_u64(&in);
     request->fields.high = read_u64(&in);

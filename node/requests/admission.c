@@ -117,6 +117,8 @@ static bool admit(struct filling *filling, struct admitted *admitted, struct err
     struct ledger_command *command = &filling->command;
     struct ledger_command_form form;
     command->resent |= admitted->resent;
+    command->authenticated = admitted->actor.len > 0 && command->request_id.len > 0 &&
+                             admitted->ledger_version >= LEDGER_VERSION_REQUEST_OWNERS;
     sign(command, admitted);
     if (!ledger_command_check(command, &form, error) && form.verdict != LEDGER_OVERFLOW) {
         return false; /* a sum that overflows is the ledger's to answer, with a verdict */

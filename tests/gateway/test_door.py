@@ -147,6 +147,20 @@ class Changes(DoorCase):
     def set_inventory(self, token, product=1):
         return ask_http(self.gateway.address, INVENTORY + "SetInventory", token, json.dumps({"product_id": product, "stock": 5}).encode())[0]
 
+    def test_users_have_idempotency_keys_of_their_own(self):
+        def deliver(token, units):
+            body = json.dumps({"product_id": 77, "quantity": units}).encode()
+            headers = {"Idempotency-Key": "delivery-1001"}
+            status, _, text = ask_http(self.gateway.address, INVENTORY + "AddInventory", token, body, headers)
+            return int(json.loads(text)["stock"]) if status == 200 else text
+
+        for user in ("north", "south"):
+            self.set_user(user, Grant(role=Grant.STOCK))
+        north, south = self.add_token("north"), self.add_token("south")
+        self.assertEqual(self.set_inventory(north, 77), 200)
+        self.assertEqual([deliver(north, 1), deliver(south, 2), deliver(south, 2), deliver(south, 1)], [6, 8, 8, 6])
+        self.assertIsInstance(deliver(south, 4), str, "a user's own key is still bound to its first call")
+
     def test_changes_hold_at_once(self):
         """The node judges each call, whatever the door remembers."""
         self.set_user("changing", Grant(role=Grant.STOCK))

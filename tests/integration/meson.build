@@ -72,6 +72,7 @@ foreach each : [
     ['access', 120, 2],
     ['node_identity', 240, 2],
     ['jwt_providers', 60, 1],
+    ['request_ids', 90, 1],
     ['limits', 90, 1],
     ['health_watch', 90, 1],
     ['digest', 150, 1],

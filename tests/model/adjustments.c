@@ -64,7 +64,13 @@ static void forget(struct model *model, uint64_t number, struct request_record a
     while (waiting->number != number) {
         waiting++;
     }
-    struct request_record *reply = &state_request(model, waiting->record.request_id)->reply;
+    struct request *request = model->requests.items;
+    while (request->reply.adjustment != number ||
+           !bytes_equal(request->asked->request_id, waiting->record.request_id) ||
+           request->reply.verdict != LEDGER_AWAITS_APPROVAL) {
+        request++;
+    }
+    struct request_record *reply = &request->reply;
     reply->verdict = answer.verdict;
     reply->rejected_by = state_text(model, answer.rejected_by);
     reply->rejected_why = state_text(model, answer.rejected_why);

@@ -164,7 +164,8 @@ static bool judge_form(struct model *model, const struct ledger_command *command
     model->promises.count = 0;
     model->is_to_be_kept = false;
     model->replaced = command->replaces;
-    bool is_early = (model_version(model) < 2 && is_of_version_2(command)) ||
+    bool is_early = (model_version(model) < 4 && command->authenticated) ||
+                    (model_version(model) < 2 && is_of_version_2(command)) ||
                     (model_version(model) < 3 &&
                      (command->kind == LEDGER_BATCH ? has_member_of_version_3(command)
                                                     : is_of_version_3(command)));

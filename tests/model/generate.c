@@ -117,6 +117,7 @@ static void raise_version(struct generator *g, struct sequence_entry *entry)
     const struct ledger_command command = {.kind = LEDGER_RAISE_VERSION, .version = LEDGER_VERSION};
     if (chance(g, 700)) {
         sequence_entry_add(entry, command_pool_add(g->pool, &command));
+        g->authenticates = true;
     }
 }
 

@@ -184,6 +184,8 @@ static const struct ledger_command *some_batch(struct generator *g)
     uint32_t number = below(g, g->shape.requests);
     batch.request_id = generator_text(g, "b", number);
     batch.resent = chance(g, 300);
+    batch.authenticated = g->authenticates && count > 1;
+    batch.actor = batch.authenticated ? generator_text(g, "actor", count) : batch.actor;
     batch.requested_at_ms = chance(g, 100) ? generator_requested_at(g) : 0;
     batch.commands = (struct ledger_commands){count, buffer_bytes(&members)};
     const struct ledger_command *kept = command_pool_add(g->pool, &batch);

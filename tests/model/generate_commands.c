@@ -129,6 +129,8 @@ void generator_dress(struct generator *g, struct ledger_command *command)
     uint32_t number = below(g, 4);
     if (dress & 1) {
         command->actor = generator_text(g, "actor", number);
+        command->authenticated =
+            g->authenticates && number != 0 && command->kind < LEDGER_REGISTER_NODE;
     }
     if (dress & 2) {
         command->remark = generator_text(g, "remark", number);

@@ -35,6 +35,10 @@ static void ask(struct generator *g, struct sequence *sequence, uint32_t number)
     }
     command.quantity += command.quantity == 0;
     command.actor = chance(g, 950) ? some_person(g) : bytes_of(NULL, 0);
+    if (number % 3 == 0) { /* authenticated users, whose ids collide */
+        command.authenticated = true;
+        command.request_id = generator_text(g, "shared", number / 9);
+    }
     add(g, sequence, command);
 }
 

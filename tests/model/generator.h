@@ -47,6 +47,7 @@ struct moment {
 };
 
 struct generator {
+    bool authenticates; /* the ledger is of the newest version, so actors may be authenticated */
     struct random random;
     struct shape shape;
     struct ledger_settings settings; /* as they were asked for last */

@@ -52,6 +52,7 @@ bool model_order_at(const struct model *model, struct bytes order_id, uint64_t i
 
 /* Records of now. */
 struct model_counts {
+    uint64_t aliases; /* of further requests under one id */
     uint64_t stocks;
     uint64_t orders;
     uint64_t open_orders;

@@ -5,9 +5,14 @@
  * what is too old, or too far ahead, to be told by a record for sure is never taken as new. A
  * command that its order tells has a record only if it was refused and had been sent before, or if
  * it is a Reserve that was granted on an order that another one had made.
+ *
+ * Several requests may have one id, if they differ and are of different authenticated users.
  */
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 
+#include "base/hash.h"
 #include "base/limits.h"
 #include "state.h"
 
@@ -129,10 +134,41 @@ bool requests_same(const struct wish *asked, const struct ledger_command *comman
            same_lines(asked->lines, asked->line_count, wants) && same_unplaced(asked, command);
 }
 
+static bool is_of_sender(const struct wish *asked, const struct ledger_command *command)
+{
+    return asked->authenticated && command->authenticated &&
+           bytes_equal(asked->actor, command->actor);
+}
+
+/* The request that the command repeats; else one that keeps it from using the id; else NULL. */
+static const struct request *find_request(struct model *model, const struct ledger_command *command)
+{
+    const struct request *first = state_request(model, command->request_id);
+    const struct request *in_the_way = NULL;
+    if (first != NULL && requests_same(first->asked, command, &model->wants)) {
+        return first;
+    }
+    if (first != NULL && (!first->asked->authenticated || !command->authenticated ||
+                          is_of_sender(first->asked, command))) {
+        in_the_way = first;
+    }
+    for (uint32_t i = 0; model->further_requests > 0 && i < model->requests.count; i++) {
+        const struct request *request = &model->requests.items[i];
+        if (!request->is_further || !bytes_equal(request->asked->request_id, command->request_id)) {
+            continue;
+        }
+        if (requests_same(request->asked, command, &model->wants)) {
+            return request;
+        }
+        in_the_way = is_of_sender(request->asked, command) ? request : in_the_way;
+    }
+    return in_the_way;
+}
+
 bool requests_answer(struct model *model, const struct ledger_command *command,
                      struct ledger_result *result)
 {
-    const struct request *request = state_request(model, command->request_id);
+    const struct request *request = find_request(model, command);
     if (request == NULL) {
         return false;
     }
@@ -206,6 +242,8 @@ struct wish *requests_note(struct model *model, const struct ledger_command *com
 {
     struct wish *asked = memory_zalloc(sizeof *asked);
     asked->request_id = state_text(model, command->request_id);
+    asked->actor = state_text(model, command->actor);
+    asked->authenticated = command->authenticated;
     asked->kind = command->kind;
     asked->sku = state_text(model, command->sku);
     asked->warehouse = ledger_warehouse(command->warehouse);
@@ -255,15 +293,33 @@ void requests_free(struct wish *asked)
     free(asked);
 }
 
+/* The key of a further request matters here only because records are trimmed in its order. */
+static struct request *add_request(struct model *model, struct bytes request_id, uint64_t owner)
+{
+    char key[64];
+    if (state_request(model, request_id) == NULL) {
+        return state_add_request(model, request_id);
+    }
+    struct hash128 hash = hash128_of(request_id);
+    snprintf(key, sizeof key, "\xff%016" PRIx64 "%016" PRIx64 "u%016" PRIx64, hash.high, hash.low,
+             owner);
+    struct request *request = state_add_request(model, bytes_of_string(key));
+    request->is_further = true;
+    model->further_requests++;
+    return request;
+}
+
 void requests_remember(struct model *model, const struct ledger_command *command,
                        const struct ledger_result *result)
 {
-    struct request *request = state_add_request(model, command->request_id);
+    uint64_t owner = command->authenticated ? hash128_of(command->actor).low | 1 : 0;
+    struct request *request = add_request(model, command->request_id, owner);
     request->asked = requests_note(model, command);
     /* It is told, too, what has become of what waits for a week. */
     int64_t waits_ms = result->verdict == LEDGER_AWAITS_APPROVAL ? INT64_C(7) * 86400000 : 0;
     request->reply = (struct request_record){
         .purge_ms = model->time_ms + model->settings.request_retention + waits_ms,
+        .owner = owner,
         .adjustment = result->adjustment,
         .verdict = result->verdict,
         .order_state = result->order_state,

@@ -465,6 +465,9 @@ bool rules_repeats_first(struct model *model, const struct ledger_command *comma
         return false;
     }
     if (!requests_same(first, command, &model->wants)) {
+        if (command->authenticated && !bytes_equal(first->actor, command->actor)) {
+            return false;
+        }
         result->verdict = LEDGER_IDEMPOTENCY_MISMATCH;
         return true;
     }

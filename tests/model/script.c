@@ -117,6 +117,9 @@ static void put_options(struct buffer *out, const struct ledger_command *command
     if (command->reacquire) {
         buffer_printf(out, " reacquire");
     }
+    if (command->authenticated) {
+        buffer_printf(out, " authenticated");
+    }
     if (command->resent) {
         buffer_printf(out, " resent");
     }

@@ -185,6 +185,8 @@ static void compare_request(void *context, struct bytes request_id)
         pair->same = error_set(pair->difference, "there is no such record");
     } else if (!request_record_decode(value, &actual, &room, pair->difference)) {
         pair->same = false;
+    } else if (actual.owner != expected.owner) {
+        pair->same = error_set(pair->difference, "it has another owner");
     } else if (actual.purge_ms != expected.purge_ms) {
         pair->same = error_set(pair->difference, "purge_ms: %" PRId64 " is expected, not %" PRId64,
                                expected.purge_ms, actual.purge_ms);
@@ -225,7 +227,7 @@ static bool compare_store(struct pair *pair)
     model_list_requests(pair->model, compare_request, pair);
     return pair->same && same_count(pair, LEDGER_KIND_STOCK, counts.stocks) &&
            same_count(pair, LEDGER_KIND_ORDER, counts.orders) &&
-           same_count(pair, LEDGER_KIND_REQUEST, counts.requests) &&
+           same_count(pair, LEDGER_KIND_REQUEST, counts.requests + counts.aliases) &&
            same_count(pair, LEDGER_KIND_HISTORY, counts.history_rows) &&
            same_count(pair, LEDGER_KIND_NODE, counts.nodes) &&
            same_count(pair, LEDGER_KIND_WAREHOUSE, counts.warehouses) &&

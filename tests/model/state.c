@@ -479,6 +479,7 @@ struct request *state_add_request(struct model *model, struct bytes request_id)
 void state_remove_request(struct model *model, uint32_t position)
 {
     struct request *request = &model->requests.items[position];
+    model->further_requests -= request->is_further;
     free_request(request);
     find_name(model, request->id)->request = NONE;
     model->requests.count--;
@@ -615,6 +616,7 @@ struct model_counts model_count(const struct model *model)
     struct model_counts counts = {
         .stocks = model->stocks.count,
         .requests = model->requests.count,
+        .aliases = model->further_requests,
         .nodes = model->nodes.count,
         .warehouses = model->warehouses.count,
         .transfers = model->shipments.count,

@@ -90,6 +90,8 @@ struct wish {
     struct wish **members; /* of a batch */
     uint32_t member_count;
     struct bytes request_id;
+    struct bytes actor;
+    bool authenticated;
     enum ledger_command_kind kind;
     struct bytes sku;
     uint32_t warehouse;
@@ -174,7 +176,8 @@ struct wants {
 };
 
 struct request {
-    struct bytes id;
+    struct bytes id; /* its key in the store: the request id, unless it is: */
+    bool is_further; /* another user's request had the id before */
     struct wish *asked;
     /* the reply, and its end */
     struct request_record reply;
@@ -265,9 +268,10 @@ struct model {
     ARRAY_OF(uint32_t) touched_stocks;
     ARRAY_OF(uint32_t) touched_orders;
     /* of the command that is being judged */
-    bool is_to_be_kept;    /* its answer, whatever its kind */
-    bool holds_wants_next; /* so that no alarm of their stocks comes before that */
-    struct bytes replaced; /* order whose holds count as free; empty: none */
+    uint32_t further_requests; /* among the requests */
+    bool is_to_be_kept;        /* its answer, whatever its kind */
+    bool holds_wants_next;     /* so that no alarm of their stocks comes before that */
+    struct bytes replaced;     /* order whose holds count as free; empty: none */
     ARRAY_OF(struct ledger_line) placed;
     ARRAY_OF(struct promise) promises;
     ARRAY_OF(struct ledger_line) backordered;

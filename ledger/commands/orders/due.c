@@ -23,6 +23,7 @@
 #include <inttypes.h>
 
 #include "base/codec.h"
+#include "commands/shared_ids.h"
 
 /* The keys of the first rows that lie before `now`. */
 struct due_scan {
@@ -224,9 +225,17 @@ static bool trim_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind
                                     kind, (int)id.len, (const char *)id.data);
     }
     *bytes_left -= (int64_t)value.len;
-    return *bytes_left < 0 ||
-           (ledger_remove(ledger, &key, ledger_record_hash(&key, value), error) &&
-            ledger_remove_row(ledger, &row, error));
+    if (*bytes_left < 0) {
+        return true;
+    }
+    struct hash128 before = ledger_record_hash(&key, value);
+    struct request_record request;
+    if (kind == LEDGER_KIND_REQUEST && shared_id_is_result(id) &&
+        (!request_record_decode(value, &request, &ledger->failed, error) ||
+         !ledger_remove_alias(ledger, id, &request, error))) {
+        return false;
+    }
+    return ledger_remove(ledger, &key, before, error) && ledger_remove_row(ledger, &row, error);
 }
 
 static bool end_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind kind,

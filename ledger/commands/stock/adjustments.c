@@ -22,6 +22,7 @@
 #include <stdio.h>
 
 #include "base/limits.h"
+#include "commands/shared_ids.h"
 
 enum { LIFE_DAYS = LEDGER_ADJUSTMENT_LIFE_MS / SETTING_DAY_MS };
 
@@ -184,10 +185,10 @@ static bool answer_request(struct ledger *ledger, const struct stock_record *sto
     const struct adjustment_slot *slot = &ledger->adjustment;
     struct request_record request;
     struct ledger_key key;
-    ledger_key_request(&key, slot->record.request_id);
     struct bytes value;
     bool found;
-    if (!ledger_load(ledger, &key, &value, &found, error)) {
+    if (!shared_id_find_adjustment(ledger->store, slot->number, &slot->record, &key, error) ||
+        !ledger_load(ledger, &key, &value, &found, error)) {
         return false;
     }
     if (!found) {

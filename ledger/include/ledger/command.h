@@ -80,6 +80,8 @@ struct ledger_command {
     bool resent; /* an earlier attempt, under this id, may have been executed, or may be yet */
     int64_t requested_at_ms; /* Unix time; 0: not given */
     struct bytes actor;
+    bool authenticated; /* the actor is the authenticated user, and owns the request id (version 4)
+                         */
     struct bytes reason;
     struct bytes remark;
     struct bytes trace_id;
@@ -198,6 +200,8 @@ unsigned ledger_choice_since(unsigned field_number, unsigned value);
  * with. Raised by a log command only, once every node knows it. */
 #define LEDGER_VERSION       4
 #define LEDGER_VERSION_FIRST 1
+/* The first version in which a command may be `authenticated`. */
+#define LEDGER_VERSION_REQUEST_OWNERS 4
 
 struct ledger_entry_header {
     uint16_t format;

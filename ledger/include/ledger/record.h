@@ -252,6 +252,7 @@ struct ledger_failed_line {
 /* What was asked under a request id, and the reply that was given: a repetition gets it again. */
 struct request_record {
     struct hash128 fields; /* of the decoded, normalised fields that count */
+    uint64_t owner;        /* hash of the authenticated user who sent it; 0: unknown */
     int64_t purge_ms;      /* ledger time after which it is trimmed */
     enum ledger_verdict verdict;
     enum order_state order_state;

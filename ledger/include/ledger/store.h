@@ -24,7 +24,7 @@ enum ledger_kind {
     LEDGER_KIND_STOCK = 'S',      /* sku NUL warehouse */
     LEDGER_KIND_ORDER = 'O',      /* order id */
     LEDGER_KIND_HISTORY = 'H',    /* sku NUL warehouse index sub */
-    LEDGER_KIND_REQUEST = 'R',    /* request id */
+    LEDGER_KIND_REQUEST = 'R',    /* request id, or a key of commands/shared_ids.h */
     LEDGER_KIND_EXPIRY = 'E',     /* expiry (hold time), order id: orders with an open line */
     LEDGER_KIND_PURGE = 'P',      /* when (ledger time), kind, id: records that end by age */
     LEDGER_KIND_NODE = 'N',       /* node id: its registered incarnation */

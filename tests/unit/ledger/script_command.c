@@ -165,6 +165,8 @@ bool script_read_option(struct fixture *fixture, const struct words *words, cons
         command->final = true;
     } else if (strcmp(word, "reacquire") == 0) {
         command->reacquire = true;
+    } else if (strcmp(word, "authenticated") == 0) {
+        command->authenticated = true;
     } else if (strcmp(word, "resent") == 0) {
         command->resent = true;
     } else {

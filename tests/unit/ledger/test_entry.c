@@ -285,16 +285,16 @@ static void headers_of_others_are_refused(void **state)
 static void unknown_kinds_and_flags_are_refused(void **state)
 {
     (void)state;
-    enum { KIND_AT = 24, FLAGS_AT = 25, RESENT = 16 };
+    enum { KIND_AT = 24, FLAGS_AT = 25, RESENT = 16, AUTHENTICATED = 64 };
     struct buffer entry = {0};
     struct error error;
     ledger_entry_begin(&entry, &header);
-    ledger_command_encode(&entry, &samples[5]); /* a Release: only this flag is its own */
+    ledger_command_encode(&entry, &samples[5]); /* a Release: only these flags are its own */
     ledger_entry_finish(&entry, 1);
     assert_int_equal(read_all(buffer_bytes(&entry), &error), 1);
     for (int bit = 0; bit < 8; bit++) {
         entry.data[FLAGS_AT] = (uint8_t)(1 << bit);
-        assert_int_equal(read_all(buffer_bytes(&entry), &error), 1 << bit == RESENT ? 1 : -1);
+        assert_int_equal(read_all(buffer_bytes(&entry), &error), (1 << bit & (RESENT | AUTHENTICATED)) != 0 ? 1 : -1);
     }
     entry.data[FLAGS_AT] = 0;
     for (int kind = 0; kind < 256; kind++) {

@@ -9,7 +9,50 @@
 #include "base/limits.h"
 #include "machine.h"
 
+#define ANN " actor=ann authenticated"
+#define BOB " actor=bob authenticated"
+#define CYD " actor=cyd authenticated"
+
 static const struct fixture_case cases[] = {
+    {"authenticated users may use one id for different commands",
+     "set A 10                  => OK 10/0 v1\n"
+     "adjust A +1 id=r" ANN "   => OK 11/0 v2\n"
+     "adjust A +2 id=r" BOB "   => OK 13/0 v3\n"
+     "adjust A +4 id=r" CYD "   => OK 17/0 v4\n"
+     "adjust A +1 id=r" ANN "   => OK replayed 11/0 v2\n"
+     "adjust A +2 id=r" BOB "   => OK replayed 13/0 v3\n"
+     "adjust A +8 id=r" ANN "   => IDEMPOTENCY_MISMATCH\n"
+     "adjust A +8 id=r" BOB "   => IDEMPOTENCY_MISMATCH\n"
+     "stock A                   => 17/0 v4\n"},
+    {"an identical command under one id is one request, whoever sends it",
+     "set A 10                  => OK 10/0 v1\n"
+     "adjust A +1 id=r" ANN "   => OK 11/0 v2\n"
+     "adjust A +1 id=r" BOB "   => OK replayed 11/0 v2\n"
+     "adjust A +2 id=r" BOB "   => OK 13/0 v3\n"
+     "adjust A +2 id=r" CYD "   => OK replayed 13/0 v3\n"
+     "adjust A +2 id=r" ANN "   => OK replayed 13/0 v3\n"
+     "adjust A +2 id=r          => OK replayed 13/0 v3\n"},
+    {"an actor that is not authenticated has no ids of its own",
+     "set A 10                  => OK 10/0 v1\n"
+     "adjust A +1 id=r actor=ann => OK 11/0 v2\n"
+     "adjust A +2 id=r" BOB "   => IDEMPOTENCY_MISMATCH\n"
+     "adjust A +1 id=s" ANN "   => OK 12/0 v3\n"
+     "adjust A +2 id=s actor=bob => IDEMPOTENCY_MISMATCH\n"},
+    {"a further request outlives the first one",
+     "set A 10                  => OK 10/0 v1\n"
+     "adjust A +1 id=r" ANN "   => OK 11/0 v2\n"
+     "wait 20h\n"
+     "adjust A +2 id=r" BOB "   => OK 13/0 v3\n"
+     "wait 10h\n"
+     "adjust A +2 id=r" BOB "   => OK replayed 13/0 v3\n"
+     "adjust A +8 id=r" BOB "   => IDEMPOTENCY_MISMATCH\n"
+     "adjust A +4 id=r" ANN "   => OK 17/0 v4\n"
+     "wait 20h\n"
+     "adjust A +2 id=r" BOB "   => OK 19/0 v5\n"},
+    {"before version 4 no command is authenticated",
+     "version 1\n"
+     "raise 3 => OK\n"
+     "set A 10 id=r" ANN "      => MALFORMED_COMMAND\n"},
     {"the first verdict again", "set A 10 id=r1       => OK 10/0 v1\n"
                                 "set A 10 id=r1       => OK replayed 10/0 v1\n"
                                 "adjust A +5 id=r2    => OK 15/0 v2\n"

@@ -1,0 +1,177 @@
+/*
+ * shared_ids.c - the keys and aliases of further requests under one id. See the header.
+ */
+#include "shared_ids.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define MARK "\xff"
+
+enum {
+    PREFIX_BYTES = 1 + 32, /* the mark and the hash of the id */
+    RESULT_KEY_BYTES = PREFIX_BYTES + 1 + 16,
+    ALIAS_KEY_BYTES = PREFIX_BYTES + 1 + 32,
+};
+
+/* ---- keys ---- */
+
+uint64_t shared_id_owner(struct bytes user)
+{
+    return hash128_of(user).low | 1;
+}
+
+static void make_prefix(char prefix[PREFIX_BYTES + 1], struct bytes request_id)
+{
+    struct hash128 hash = hash128_of(request_id);
+    snprintf(prefix, PREFIX_BYTES + 1, MARK "%016" PRIx64 "%016" PRIx64, hash.high, hash.low);
+}
+
+static void make_result_key(struct ledger_key *key, const char *prefix, uint64_t owner)
+{
+    char text[RESULT_KEY_BYTES + 1];
+    memcpy(text, prefix, PREFIX_BYTES);
+    snprintf(text + PREFIX_BYTES, sizeof text - PREFIX_BYTES, "u%016" PRIx64, owner);
+    ledger_key_request(key, bytes_of(text, RESULT_KEY_BYTES));
+}
+
+static void make_alias_key(struct ledger_key *key, const char *prefix, struct hash128 fields)
+{
+    char text[ALIAS_KEY_BYTES + 1];
+    memcpy(text, prefix, PREFIX_BYTES);
+    snprintf(text + PREFIX_BYTES, sizeof text - PREFIX_BYTES, "f%016" PRIx64 "%016" PRIx64,
+             fields.high, fields.low);
+    ledger_key_request(key, bytes_of(text, ALIAS_KEY_BYTES));
+}
+
+void shared_id_result_key(struct ledger_key *key, struct bytes request_id, uint64_t owner)
+{
+    char prefix[PREFIX_BYTES + 1];
+    make_prefix(prefix, request_id);
+    make_result_key(key, prefix, owner);
+}
+
+bool shared_id_is_result(struct bytes key)
+{
+    return key.len == RESULT_KEY_BYTES && bytes_begin_with(key, BYTES_LITERAL(MARK)) &&
+           key.data[PREFIX_BYTES] == 'u';
+}
+
+bool shared_id_is_alias(struct bytes key)
+{
+    return key.len == ALIAS_KEY_BYTES && bytes_begin_with(key, BYTES_LITERAL(MARK)) &&
+           key.data[PREFIX_BYTES] == 'f';
+}
+
+void shared_id_other_key(struct ledger_key *other, struct bytes key,
+                         const struct request_record *record)
+{
+    if (shared_id_is_result(key)) {
+        make_alias_key(other, (const char *)key.data, record->fields);
+    } else {
+        make_result_key(other, (const char *)key.data, record->owner);
+    }
+}
+
+/* ---- records ---- */
+
+bool shared_id_find_adjustment(struct ledger_store store, uint64_t number,
+                               const struct adjustment_record *adjustment, struct ledger_key *key,
+                               struct error *error)
+{
+    struct request_record request;
+    struct failed_lines room = {0};
+    struct bytes value;
+    struct error unreadable; /* the caller then finds a request that does not fit, and says so */
+    shared_id_result_key(key, adjustment->request_id, shared_id_owner(adjustment->actor));
+    enum store_result result =
+        store.ops->get(store.store, LEDGER_KIND_REQUEST, ledger_key_bytes(key), &value, error);
+    if (result != STORE_FOUND || !request_record_decode(value, &request, &room, &unreadable) ||
+        request.adjustment != number) {
+        ledger_key_request(key, adjustment->request_id);
+    }
+    failed_lines_free(&room);
+    return result != STORE_ERROR;
+}
+
+static bool find_any(void *found, struct bytes key, struct bytes value)
+{
+    (void)key;
+    (void)value;
+    *(bool *)found = true;
+    return false;
+}
+
+bool ledger_look_for_shared_ids(struct ledger *ledger, struct error *error)
+{
+    if (!ledger->has_looked_for_shared_ids &&
+        ledger_version(ledger) >= LEDGER_VERSION_REQUEST_OWNERS &&
+        !ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_REQUEST, BYTES_LITERAL(MARK),
+                                 bytes_of(NULL, 0), find_any, &ledger->may_have_shared_ids,
+                                 error)) {
+        return false;
+    }
+    ledger->has_looked_for_shared_ids = true;
+    return true;
+}
+
+static bool load(struct ledger *ledger, const struct ledger_key *key, struct request_record *record,
+                 bool *found, struct error *error)
+{
+    struct bytes value;
+    return ledger_load(ledger, key, &value, found, error) &&
+           (!*found || request_record_decode(value, record, &ledger->failed, error));
+}
+
+bool ledger_load_shared_request(struct ledger *ledger, struct bytes request_id,
+                                struct hash128 fields, uint64_t owner,
+                                struct request_record *record, bool *found, struct error *error)
+{
+    char prefix[PREFIX_BYTES + 1];
+    struct ledger_key key;
+    bool has_alias;
+    make_prefix(prefix, request_id);
+    make_alias_key(&key, prefix, fields);
+    if (!load(ledger, &key, record, &has_alias, error)) {
+        return false;
+    }
+    *found = false;
+    if (!has_alias && owner == 0) {
+        return true;
+    }
+    make_result_key(&key, prefix, has_alias ? record->owner : owner);
+    return load(ledger, &key, record, found, error) &&
+           (*found || !has_alias ||
+            ledger_contradiction(error, "the alias of request %.*s has no result",
+                                 (int)request_id.len, (const char *)request_id.data));
+}
+
+/* An alias holds only what never changes in its result. */
+static struct bytes encode_alias(struct ledger *ledger, const struct request_record *result)
+{
+    const struct request_record alias = {.fields = result->fields,
+                                         .owner = result->owner,
+                                         .purge_ms = result->purge_ms,
+                                         .verdict = LEDGER_OK};
+    struct buffer *value = ledger_value(ledger);
+    request_record_encode(value, &alias);
+    return buffer_bytes(value);
+}
+
+bool ledger_put_alias(struct ledger *ledger, struct bytes key, const struct request_record *result,
+                      struct error *error)
+{
+    struct ledger_key alias;
+    shared_id_other_key(&alias, key, result);
+    ledger->may_have_shared_ids = true;
+    return ledger_put(ledger, &alias, NULL, encode_alias(ledger, result), NULL, error);
+}
+
+bool ledger_remove_alias(struct ledger *ledger, struct bytes key,
+                         const struct request_record *result, struct error *error)
+{
+    struct ledger_key alias;
+    shared_id_other_key(&alias, key, result);
+    return ledger_remove(ledger, &alias, ledger_record_hash(&alias, encode_alias(ledger, result)),
+                         error);
+}
