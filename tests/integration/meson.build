@@ -55,6 +55,7 @@ foreach each : [
     ['released_programs', 600, 2],
     ['released_interfaces', 600, 1],
     ['released_data', 600, 1],
+    ['released_secured', 600, 1],
     ['released_repair', 600, 1],
     ['rpcs', 90, 2],
     ['stored_data', 120, 1],
