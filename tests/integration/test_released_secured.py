@@ -25,7 +25,9 @@ class SecuredUpgrade(harness.TestCase):
             "HOLDFAST_TOKEN_FILE": str(self.files / "admin.token"),
         }
         command = [self.release.holdfast, *map(str, words)]
-        return subprocess.run(command, env=environment, capture_output=True, text=True, timeout=seconds(60), check=False)
+        return subprocess.run(
+            command, env=environment, capture_output=True, text=True, timeout=seconds(60), check=False
+        )
 
     def must(self, *words):
         result = self.run_released(*words)
@@ -53,7 +55,9 @@ class SecuredUpgrade(harness.TestCase):
         flags = ("--tls", "require", "--tls-ca", self.files / "ca.crt", "--access", "on")
         flags += ("--admin-token", self.files / "admin.token")
         flags += ("--jwt-keys", directory / "keys", "--jwt-audience", "holdfast")
-        cluster = self.cluster = self.new_cluster(3, election_timeout_ms=1000, flags=flags, program=self.release.holdfastd)
+        cluster = self.cluster = self.new_cluster(
+            3, election_timeout_ms=1000, flags=flags, program=self.release.holdfastd
+        )
         self.must("cluster", "prepare", "--dir", self.files, *(host_of(node.id) for node in cluster.nodes))
         for node in cluster.nodes:
             self.place(node, host_of(node.id), self.files / f"node-{node.id}" / "node")
@@ -112,7 +116,9 @@ class SecuredUpgrade(harness.TestCase):
 
         self.assertEqual({status.ledger_version for status in cluster.statuses()}, {self.release.ledger_version})
         known = cluster.statuses()[0].ledger_version_known
-        wait_until(lambda: self.run_released("cluster", "upgrade", "--to", known).returncode == 0, "no upgrade", 60, 0.1)
+        wait_until(
+            lambda: self.run_released("cluster", "upgrade", "--to", known).returncode == 0, "no upgrade", 60, 0.1
+        )
         check_every_path()
         load.stop()
         load.check(self)

@@ -24,7 +24,9 @@ class RequestIds(harness.TestCase):
         self.tokens = {}
         for user in ("north", "south"):
             for words in (("set", user, "stock", "sell"), ("token", "add", user)):
-                result = holdfast("user", *words, endpoints=self.cluster.endpoints, environment={"HOLDFAST_TOKEN": admin})
+                result = holdfast(
+                    "user", *words, endpoints=self.cluster.endpoints, environment={"HOLDFAST_TOKEN": admin}
+                )
                 self.assertEqual(result.returncode, 0, result)
             self.tokens[user] = result.stdout.strip()
 

@@ -294,7 +294,8 @@ static void unknown_kinds_and_flags_are_refused(void **state)
     assert_int_equal(read_all(buffer_bytes(&entry), &error), 1);
     for (int bit = 0; bit < 8; bit++) {
         entry.data[FLAGS_AT] = (uint8_t)(1 << bit);
-        assert_int_equal(read_all(buffer_bytes(&entry), &error), (1 << bit & (RESENT | AUTHENTICATED)) != 0 ? 1 : -1);
+        assert_int_equal(read_all(buffer_bytes(&entry), &error),
+                         (1 << bit & (RESENT | AUTHENTICATED)) != 0 ? 1 : -1);
     }
     entry.data[FLAGS_AT] = 0;
     for (int kind = 0; kind < 256; kind++) {
