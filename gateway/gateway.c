@@ -221,6 +221,7 @@ static void make_metrics(void *context, struct buffer *out)
     call_times_tell(gateway->call_times, NULL, &text);
     tracer_tell(gateway->tracer, &text);
     rpc_server_tell(gateway->server, &text);
+    own_tls_tell(gateway->tls, &text);
     if (gateway->queues != NULL) {
         queues_tell(gateway->queues, &text);
     }

@@ -26,3 +26,12 @@ bool own_tls_open(const struct gateway_options *options, struct tls_context **tl
     certificate_doubt_node(*tls, options->tls_ca);
     return true;
 }
+
+void own_tls_tell(const struct tls_context *tls, struct metrics_text *text)
+{
+    const struct certificate_file files[] = {
+        {"server-cert", tls, TLS_FILE_CERTIFICATE},
+        {"client-ca", tls, TLS_FILE_AUTHORITIES},
+    };
+    certificate_tell(files, sizeof files / sizeof files[0], text);
+}

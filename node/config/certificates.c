@@ -144,6 +144,19 @@ void certificates_look(struct certificates *certificates, uint64_t now_ms)
     }
 }
 
+void certificates_tell(const struct certificates *certificates, struct metrics_text *text)
+{
+    /* Without server-ca, which may be a system's bundle with expired CAs that nobody uses. */
+    const struct certificate_file files[] = {
+        {"node-cert", certificates->peers.accept, TLS_FILE_CERTIFICATE},
+        {"tls-ca", certificates->peers.accept, TLS_FILE_AUTHORITIES},
+        {"server-cert", certificates->has_server_cert ? certificates->server : NULL,
+         TLS_FILE_CERTIFICATE},
+        {"client-ca", certificates->server, TLS_FILE_OTHER_AUTHORITIES},
+    };
+    certificate_tell(files, sizeof files / sizeof files[0], text);
+}
+
 void certificates_close(struct certificates *certificates)
 {
     tls_context_free(certificates->server);

@@ -6,6 +6,7 @@
 #define NODE_CERTIFICATES_H
 
 #include "base/address.h"
+#include "base/metrics_text.h"
 #include "options.h"
 #include "raft/transport.h"
 #include "tls/context.h"
@@ -30,6 +31,8 @@ void certificates_note_peer_address(struct certificates *certificates, const cha
 /* To be called now and then: takes files that have changed, and tells the operator of them, and of
  * a certificate that ends soon. */
 void certificates_look(struct certificates *certificates, uint64_t now_ms);
+/* Writes the metrics of their validity. */
+void certificates_tell(const struct certificates *certificates, struct metrics_text *text);
 /* When no connection is left. */
 void certificates_close(struct certificates *certificates);
 

@@ -381,5 +381,6 @@ void metrics_page(void *context, struct buffer *out)
     call_times_tell(node->metrics.call_times, verdict_name, &text);
     rpc_server_tell(node->server, &text);
     tell_queues(node, &text);
+    certificates_tell(&node->certificates, &text);
     metrics_text_end(&text);
 }

@@ -5,6 +5,32 @@ rule_files:
 evaluation_interval: 1m
 
 tests:
+  - name: certificates expire; the time is 0
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_certificate_start_timestamp_seconds{instance="31-days"}', values: "-155520000+0x1"}
+      - {series: 'holdfast_certificate_expiry_timestamp_seconds{instance="31-days"}', values: "2678400+0x1"}
+      - {series: 'holdfast_certificate_start_timestamp_seconds{instance="29-days"}', values: "-155520000+0x1"}
+      - {series: 'holdfast_certificate_expiry_timestamp_seconds{instance="29-days"}', values: "2505600+0x1"}
+      - {series: 'holdfast_certificate_start_timestamp_seconds{instance="6-days"}', values: "-155520000+0x1"}
+      - {series: 'holdfast_certificate_expiry_timestamp_seconds{instance="6-days"}', values: "518400+0x1"}
+      - {series: 'holdfast_certificate_start_timestamp_seconds{instance="expired"}', values: "-155520000+0x1"}
+      - {series: 'holdfast_certificate_expiry_timestamp_seconds{instance="expired"}', values: "-86400+0x1"}
+      - {series: 'holdfast_certificate_start_timestamp_seconds{instance="renewal-due"}', values: "-172800+0x1"}
+      - {series: 'holdfast_certificate_expiry_timestamp_seconds{instance="renewal-due"}', values: "86400+0x1"}
+      - {series: 'holdfast_certificate_start_timestamp_seconds{instance="renewal-missed"}', values: "-259200+0x1"}
+      - {series: 'holdfast_certificate_expiry_timestamp_seconds{instance="renewal-missed"}', values: "43200+0x1"}
+    promql_expr_test:
+      - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing", alertname=~"HoldfastCertificate.*"})'
+        eval_time: 1m
+        exp_samples:
+          - {labels: '{alertname="HoldfastCertificateExpiresSoon", instance="29-days"}', value: 1}
+          - {labels: '{alertname="HoldfastCertificateExpiresSoon", instance="6-days"}', value: 1}
+          - {labels: '{alertname="HoldfastCertificateExpiresSoon", instance="expired"}', value: 1}
+          - {labels: '{alertname="HoldfastCertificateExpiresSoon", instance="renewal-missed"}', value: 1}
+          - {labels: '{alertname="HoldfastCertificateExpiring", instance="6-days"}', value: 1}
+          - {labels: '{alertname="HoldfastCertificateExpiring", instance="expired"}', value: 1}
+
   - name: all is well
     interval: 1m
     input_series:

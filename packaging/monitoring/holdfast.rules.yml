@@ -83,6 +83,28 @@ groups:
           summary: "{{ $labels.instance }} will have no room for commands soon"
           description: "{{ $value | humanize1024 }}B are free, or will be in a day. Below the reserve it refuses commands."
 
+      # ---- certificates ----
+      # The share of the lifetime keeps short-lived certificates quiet while they are renewed on schedule.
+      - alert: HoldfastCertificateExpiresSoon
+        expr: >-
+          holdfast_certificate_expiry_timestamp_seconds - time() < clamp_max(
+          (holdfast_certificate_expiry_timestamp_seconds - holdfast_certificate_start_timestamp_seconds) / 5,
+          30 * 86400)
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.certificate }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          description: "Replace the file. The new certificate is used without a restart."
+
+      - alert: HoldfastCertificateExpiring
+        expr: >-
+          holdfast_certificate_expiry_timestamp_seconds - time() < clamp_max(
+          (holdfast_certificate_expiry_timestamp_seconds - holdfast_certificate_start_timestamp_seconds) / 10,
+          7 * 86400)
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.certificate }} of {{ $labels.instance }} is about to expire, or has expired"
+          description: "After its expiry, new connections fail while open ones keep working. Replace the file now."
+
       # ---- the state ----
       - alert: HoldfastClockWrong
         expr: holdfast_clock_wrong == 1

@@ -57,7 +57,9 @@ static void look_at_end(const struct tls_context *context, int64_t *warned_day)
     char day[32];
     struct tm tm;
     int64_t now_s = time(NULL);
-    int64_t end_s = tls_context_end_s(context);
+    struct tls_validity validity;
+    (void)tls_context_validity(context, TLS_FILE_CERTIFICATE, &validity); /* a server has one */
+    int64_t end_s = validity.expiry_s;
     if (end_s - now_s > WARNING_DAYS * DAY_S || *warned_day == now_s / DAY_S) {
         return;
     }
@@ -82,4 +84,27 @@ bool certificate_look(struct tls_context *context, uint64_t now_ms, int64_t *war
     }
     look_at_end(context, warned_day);
     return news == TLS_RENEWED;
+}
+
+static void tell_times(const struct certificate_file *files, size_t count, bool is_expiry,
+                       struct metrics_text *text)
+{
+    for (size_t i = 0; i < count; i++) {
+        struct tls_validity validity;
+        if (files[i].context != NULL &&
+            tls_context_validity(files[i].context, files[i].file, &validity)) {
+            metric_label(text, "certificate", files[i].option);
+            metric_ms(text, 1000 * (is_expiry ? validity.expiry_s : validity.start_s));
+        }
+    }
+}
+
+void certificate_tell(const struct certificate_file *files, size_t count, struct metrics_text *text)
+{
+    metric_begin(text, METRIC_GAUGE, "holdfast_certificate_expiry_timestamp_seconds",
+                 "When the first certificate in use from this option's file expires; Unix time.");
+    tell_times(files, count, true, text);
+    metric_begin(text, METRIC_GAUGE, "holdfast_certificate_start_timestamp_seconds",
+                 "When that certificate became valid; Unix time.");
+    tell_times(files, count, false, text);
 }

@@ -371,13 +371,38 @@ bool tls_context_is_dedicated_node(const struct tls_context *context)
     return certificate_is_dedicated(SSL_CTX_get0_certificate(context->ssl));
 }
 
-int64_t tls_context_end_s(const struct tls_context *context)
+static int64_t seconds_of(const ASN1_TIME *time)
 {
-    struct tm end = {0};
-    const X509 *certificate = SSL_CTX_get0_certificate(context->ssl);
-    assert(certificate != NULL);
-    (void)ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end); /* OpenSSL has read it before */
-    return timegm(&end);
+    struct tm parts = {0};
+    (void)ASN1_TIME_to_tm(time, &parts); /* an unreadable time counts as long past */
+    return timegm(&parts);
+}
+
+static void take_if_earlier(const X509 *certificate, struct tls_validity *validity)
+{
+    int64_t expiry_s = seconds_of(X509_get0_notAfter(certificate));
+    if (expiry_s < validity->expiry_s) {
+        *validity = (struct tls_validity){seconds_of(X509_get0_notBefore(certificate)), expiry_s};
+    }
+}
+
+bool tls_context_validity(const struct tls_context *context, enum tls_file file,
+                          struct tls_validity *validity)
+{
+    STACK_OF(X509) *certificates = NULL;
+    *validity = (struct tls_validity){.expiry_s = INT64_MAX};
+    if (file == TLS_FILE_AUTHORITIES) {
+        certificates = context->trust.authorities;
+    } else if (file == TLS_FILE_OTHER_AUTHORITIES) {
+        certificates = context->trust.other_authorities;
+    } else if (context->certificate != NULL) {
+        take_if_earlier(SSL_CTX_get0_certificate(context->ssl), validity);
+        SSL_CTX_get0_chain_certs(context->ssl, &certificates);
+    }
+    for (int i = 0; i < sk_X509_num(certificates); i++) {
+        take_if_earlier(sk_X509_value(certificates, i), validity);
+    }
+    return validity->expiry_s != INT64_MAX;
 }
 
 void tls_context_free(struct tls_context *context)

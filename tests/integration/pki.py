@@ -35,6 +35,11 @@ def _alternative_name(host):
         return x509.DNSName(host)
 
 
+def expiry_of(path):
+    certificate = x509.load_pem_x509_certificate(path.read_bytes())
+    return getattr(certificate, "not_valid_after_utc", None) or certificate.not_valid_after  # before cryptography 42
+
+
 class Certificate:
     """A certificate and its key, in files. `path` has no chain, like the `ca.crt` that both tools hand out."""
 

@@ -7,6 +7,7 @@ import shlex
 import signal
 import socket
 import ssl
+import urllib.request
 
 import harness  # isort: skip  (first: it finds grpcio and the stubs)
 import grpc
@@ -337,6 +338,43 @@ class SeparateAuthorities(IdentityCase):
             self.assertEqual(self.write(self.ledger(node, self.issuer.vault("web-shop").credentials(public))), "OK")
         ledger = self.ledger(cluster.leader(), public.vault("web-shop", host_of(1)).credentials(public))
         self.assertEqual(self.write(ledger, AS_WEB_SHOP), "UNAVAILABLE")
+
+
+class Expiry(IdentityCase):
+    def expiries(self, node):
+        """Returns the times in the node's metrics, as {(start or expiry, option): Unix time}."""
+        context = ssl.create_default_context(cafile=self.root.path)
+        request = urllib.request.Request(f"https://{node.client_address}/metrics")
+        request.add_header("Authorization", f"Bearer {self.admin}")
+        with urllib.request.urlopen(request, context=context, timeout=seconds(10)) as answer:
+            pattern = r'holdfast_certificate_(\w+)_timestamp_seconds\{certificate="(.*)"\} (.*)'
+            return {(what, option): float(at) for what, option, at in re.findall(pattern, answer.read().decode())}
+
+    def test_the_metrics_follow_the_files(self):
+        clients = pki.Authority("Client CA", days=100)
+        short_lived = pki.Authority("Short-lived Issuing CA", self.root, days=5)
+        server = short_lived.cert_manager(host_of(1), usages=[pki.SERVER], days=90)
+        own = self.issue(host_of(1))
+        cluster = self.prepare(1)
+        cluster.flags += ("--client-ca", clients.path, "--node-cert", own.chain_path, "--node-key", own.key_path)
+        cluster.flags += ("--server-cert", server.chain_path, "--server-key", server.key_path)
+        cluster.start()
+        first_to_expire = {"node-cert": own, "tls-ca": self.root, "server-cert": short_lived, "client-ca": clients}
+        expected = {("expiry", option): each.expires.timestamp() for option, each in first_to_expire.items()}
+        expected |= {("start", option): each.starts.timestamp() for option, each in first_to_expire.items()}
+        node = cluster.nodes[0]
+        self.assertEqual(self.expiries(node), expected)
+        renewed = self.issuer.vault("holdfast.shop.example", host_of(1), days=60)
+        renewed.key_path.replace(own.key_path)
+        renewed.chain_path.replace(own.chain_path)
+        wait_until(lambda: self.expiries(node)["expiry", "node-cert"] == renewed.expires.timestamp(), "no renewal", 20)
+
+    def test_prepared_certificates_expire_a_month_apart(self):
+        directory = WORK.new("prepared") / "cluster"
+        result = holdfast("cluster", "prepare", "--dir", directory, "a.shop", "b.shop", "c.shop")
+        self.assertEqual(result.returncode, 0, result)
+        expiries = [pki.expiry_of(directory / f"node-{number}" / "node.crt") for number in (1, 2, 3)]
+        self.assertEqual([(expiry - expiries[0]).days for expiry in expiries], [0, 30, 60])
 
 
 if __name__ == "__main__":

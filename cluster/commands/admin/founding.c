@@ -18,6 +18,9 @@
 #include "playground/playground_process.h"
 #include "tls/token.h"
 
+/* Certificates that nobody renews then fail one by one, and not all on one day. */
+#define EXPIRY_STAGGER_DAYS 30
+
 /* What it hides from others, as a umask. */
 #define SHOWN     0022
 #define FOR_GROUP 0027
@@ -84,8 +87,11 @@ static bool write_pair(const struct founding *founding, size_t node, const char 
                        const struct tls_pair *authority, struct error *error)
 {
     const char *host = founding->clients[node].host;
-    const struct tls_wish wish = {
-        .holder = TLS_NODE, .name = "node", .hosts = &host, .host_count = 1, .days = CERT_DAYS};
+    const struct tls_wish wish = {.holder = TLS_NODE,
+                                  .name = "node",
+                                  .hosts = &host,
+                                  .host_count = 1,
+                                  .days = CERT_DAYS + (int)node * EXPIRY_STAGGER_DAYS};
     struct tls_pair pair = {0};
     bool done = tls_issue(&wish, authority, &pair, error) &&
                 write_in(directory, "node.key", buffer_bytes(&pair.key), FOR_GROUP, error) &&

@@ -63,7 +63,18 @@ bool tls_context_passes_for_node(const struct tls_context *context, const char *
 bool tls_context_trusts(const struct tls_context *client, const struct tls_context *server);
 /* Returns whether its own certificate was made by `holdfast cert node`. It must have one. */
 bool tls_context_is_dedicated_node(const struct tls_context *context);
-/* When its own certificate ends, in seconds since 1970; only where it has one. */
-int64_t tls_context_end_s(const struct tls_context *context);
+
+/* In seconds since 1970. */
+struct tls_validity {
+    int64_t start_s;
+    int64_t expiry_s;
+};
+
+enum tls_file { TLS_FILE_CERTIFICATE, TLS_FILE_AUTHORITIES, TLS_FILE_OTHER_AUTHORITIES };
+
+/* Of the certificates that are in use from this file, finds the one that expires first. Returns
+ * false if the context has no such file. */
+bool tls_context_validity(const struct tls_context *context, enum tls_file file,
+                          struct tls_validity *validity);
 
 #endif
