@@ -141,7 +141,17 @@ class Broker:
             self._names_port = names.getsockname()[1]
             start = f'exec 3<&{names.fileno()}; LISTEN_FDS=1 LISTEN_PID=$$ exec "$0" -systemd -port {self._names_port}'
             epmd = next(self._erlang.glob("erts-*")) / "bin" / "epmd"
-            self._epmd = spawn(["bash", "-c", start, epmd], pass_fds=(names.fileno(),), stdout=self._log, stderr=self._log)
+            if version == 3:
+                self._epmd = spawn(["bash", "-c", start, epmd], pass_fds=(names.fileno(),), stdout=self._log, stderr=self._log)
+        if version == 4:  # conda-forge's epmd cannot take over a socket
+            self._epmd = spawn([epmd, "-address", "127.0.0.1", "-port", self._names_port], stdout=self._log, stderr=self._log)
+        wait_until(self._epmd_listens, "epmd does not listen")
+
+    def _epmd_listens(self):
+        """If it did not, the broker would start one of its own, which outlives the test."""
+        assert self._epmd.poll() is None, f"epmd has ended: see {self.directory}/log"
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", self._names_port)) == 0
 
     def _environment(self):
         host, port = self.address.split(":")
@@ -179,6 +189,7 @@ class Broker:
             "PATH": f"{self._erlang}/bin:{os.environ['PATH']}",
             "HOME": str(at),
             "ERL_CRASH_DUMP": f"{at}/erl_crash.dump",
+            "ERL_EPMD_ADDRESS": "127.0.0.1",
             "ERL_EPMD_PORT": str(self._names_port),
             "RABBITMQ_ALLOW_INPUT": "1",  # one process, that of the broker itself
             "RABBITMQ_CONF_ENV_FILE": f"{at}/none",
@@ -192,7 +203,8 @@ class Broker:
             "RABBITMQ_NODE_IP_ADDRESS": host,
             "RABBITMQ_NODE_PORT": port,
             "RABBITMQ_PID_FILE": f"{at}/pid",
-            "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": f"+S 2:2 +sbwt none +sbwtdcpu none +sbwtdio none -sname {NODE} -rabbit channel_tick_interval 250",
+            "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": f"+S 2:2 +sbwt none +sbwtdcpu none +sbwtdio none -sname {NODE} -rabbit channel_tick_interval 250"
+            " -kernel inet_dist_use_interface {127,0,0,1}",
         }
 
     def start(self):
