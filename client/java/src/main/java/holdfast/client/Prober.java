@@ -3,7 +3,9 @@ package holdfast.client;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
+
 import holdfast.client.Endpoints.Probe;
+
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -11,6 +13,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -68,15 +71,26 @@ final class Prober {
 
     /** Returns the cluster id in a node's Status, or "" if the node does not report it. */
     private static String clusterOf(Nodes nodes, String address) {
-        StringValue id = ask(nodes.connections.to(address), STATUS, Attempt.credentials(nodes), new Metadata());
+        StringValue id =
+                ask(
+                        nodes.connections.to(address),
+                        STATUS,
+                        Attempt.credentials(nodes),
+                        new Metadata());
         return id == null ? "" : Report.id(id.getValue(), Report.CLUSTER_ID);
     }
 
     /** Returns the reply, or null if the call fails. */
-    private static <R> R ask(Channel channel, MethodDescriptor<Empty, R> method, Metadata headers, Metadata replyHeaders) {
+    private static <R> R ask(
+            Channel channel,
+            MethodDescriptor<Empty, R> method,
+            Metadata headers,
+            Metadata replyHeaders) {
         CompletableFuture<R> answer = new CompletableFuture<>();
         ClientCall<Empty, R> call =
-                channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS));
+                channel.newCall(
+                        method,
+                        CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS));
         call.start(
                 new ClientCall.Listener<R>() {
                     private R reply;
@@ -104,7 +118,9 @@ final class Prober {
     }
 
     private static <R extends Message> MethodDescriptor<Empty, R> method(String name, R reply) {
-        return MethodDescriptor.newBuilder(ProtoUtils.marshaller(Empty.getDefaultInstance()), ProtoUtils.marshaller(reply))
+        return MethodDescriptor.newBuilder(
+                        ProtoUtils.marshaller(Empty.getDefaultInstance()),
+                        ProtoUtils.marshaller(reply))
                 .setType(MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(name)
                 .build();

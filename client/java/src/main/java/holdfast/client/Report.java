@@ -1,6 +1,7 @@
 package holdfast.client;
 
 import io.grpc.Metadata;
+
 import java.util.regex.Pattern;
 
 /** What a reply says about its cluster. Absent and malformed values are empty. */
