@@ -183,6 +183,8 @@ class Reload(harness.TestCase):
         changes("256MiB", "64KiB", snapshot_log_bytes="64KiB")
         changes("1GiB", "2GiB", held_log_bytes="2GiB")
         changes("64MiB", "1MiB", snapshot_rate="1MiB")
+        changes("86400000", "3600000", scrub_interval="1h")
+        changes("8MiB", "1MiB", scrub_rate="1MiB")
         changes("info", "error", log_level="error")
         tried |= {"log-file": True, "trace-to": True, "trace-sample": True}  # by the tests below, and test_traces.py
         tried["node-hosts"] = True  # by test_node_identity.py
