@@ -39,11 +39,10 @@ class Links(unittest.TestCase):
 
     def test_pages_named_in_the_sources_exist(self):
         """Messages, man pages and comments refer to pages by their paths."""
-        folders = (
-            "api bench client cluster console docs/man gateway jepsen ledger node packaging proto raft rpc storage"
-        )
-        command = ["grep", "-rIoE", "--exclude-dir=node_modules", r"\bdocs/[a-z/-]+\.md", "dev", "support", "tools"]
-        found = subprocess.run([*command, *folders.split()], cwd=SOURCES, capture_output=True, text=True, check=True)
+        # git grep leaves out ignored files, such as the output of an earlier build. The checkout may be another user's.
+        command = ["git", "-c", f"safe.directory={SOURCES}", "grep", "--untracked", "-IoE", r"\bdocs/[a-z/-]+\.md"]
+        paths = ["--", ":!tests"]
+        found = subprocess.run([*command, *paths], cwd=SOURCES, capture_output=True, text=True, check=True)
         missing = [line for line in found.stdout.splitlines() if not (SOURCES / line.rpartition(":")[2]).exists()]
         self.assertEqual(missing, [])
 
