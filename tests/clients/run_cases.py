@@ -32,12 +32,14 @@ class Runner:
     def __init__(self, command):
         self.command = command
         self.counts = {"passed": 0, "failed": 0, "skipped": 0}
+        self.ended = 0
         self._lock = threading.Lock()
 
     def _tell(self, case, result, took):
         what = "failed" if result.failures or result.errors else "skipped" if result.skipped else "passed"
         with self._lock:
             self.counts[what] += 1
+            self.ended += 1
             print(f"{what} {took:5.1f} s  {case.promise()}", flush=True)
             for _, why in result.skipped:
                 skips.report(case.id(), why)
@@ -82,6 +84,9 @@ class Runner:
             thread.start()
         for thread in threads:
             thread.join()
+        if self.ended < len(tests):  # an exception ended a thread
+            self.counts["failed"] += 1
+            print(f"failed: only {self.ended} of {len(tests)} cases ran")
         print("{passed} passed, {failed} failed, {skipped} skipped".format(**self.counts))
         return self.counts["failed"] == 0 and self.counts["passed"] > 0
 

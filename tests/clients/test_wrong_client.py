@@ -93,6 +93,19 @@ class WrongClient(harness.TestCase):
     def test_impossible_outcome_despite_a_stall(self):
         self.assert_fails_at_once("refused", stall=3600)
 
+    def test_cases_that_never_ran_fail_the_run(self):
+        """The driver cannot be started again after the first case, which ends the runner's only thread."""
+        driver = unittest.mock.Mock(**{"is_usable.side_effect": [True, False]})
+        tests = [unittest.mock.Mock(**{"takes_long.return_value": False}) for _ in range(2)]
+        with (
+            unittest.mock.patch.object(run_cases, "Driver", side_effect=[driver, OSError("cannot start")]),
+            unittest.mock.patch.object(run_cases, "SIDE_BY_SIDE", 1),
+            contextlib.redirect_stderr(io.StringIO()),
+        ):
+            passed, _, output = self.run_cases(tests)
+        self.assertFalse(passed, output)
+        self.assertIn("only 1 of 2 cases ran", output)
+
     def test_only_a_stall_repeats_a_trial(self):
         test = cases.Time("test_cancelled_in_a_pause")
         test.driver = unittest.mock.Mock()
