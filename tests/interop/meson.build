@@ -3,9 +3,9 @@ interop_server = executable('interop_server', 'answer.c', 'conformance_service.c
   include_directories: rpc_private, dependencies: [rpc_server_dep, rpc_json_dep, nghttp2, uv, cc.find_library('dl', required: false)])
 foreach name : ['conformance', 'grpc_interop']
   test(name, python, args: [files('test_' + name + '.py'), interop_server],
-    suite: 'interop', env: integration_environment, timeout: 100)
+    suite: ['interop', 'full'], env: integration_environment, timeout: 100)
 endforeach
 foreach name : ['h2spec', 'reflection_tools']
   test(name, python, args: files('test_' + name + '.py'),
-    suite: ['interop', 'integration'], env: integration_environment, depends: [holdfastd, holdfast, integration_stubs], timeout: 100)
+    suite: ['interop', 'integration', 'full'], env: integration_environment, depends: [holdfastd, holdfast, integration_stubs], timeout: 100)
 endforeach
