@@ -70,5 +70,6 @@ bool cluster_allows_change(const struct node *node, const struct replica_change 
 {
     struct replica_member members[LIMIT_NODES];
     const struct contacts_view view = core_contacts_view(&node->core, members);
-    return contacts_allow_change(&node->core.contacts, &view, change, why);
+    return contacts_allow_change(&node->core.contacts, &view, change,
+                                 replica_match_index(node->core.replica, change->id), why);
 }

@@ -188,7 +188,8 @@ static enum standby look_at_standby(const struct nodes *nodes, uint64_t id, uint
     /* What the leader's log does not have any more comes with a whole state, however little it is.
      */
     bool needs_state = member->match_index + 1 < leader->log_first_index;
-    return *lacks <= CLOSE_ENTRIES && !needs_state ? STANDBY_READY : STANDBY_BEHIND;
+    bool is_close = member->match_index > 0 && *lacks <= CLOSE_ENTRIES && !needs_state;
+    return is_close ? STANDBY_READY : STANDBY_BEHIND;
 }
 
 static void tell_not_ready(struct verb *verb, uint64_t id, enum standby standby, uint64_t lacks)

@@ -74,7 +74,8 @@ static bool votes_behind(const struct replica_member *member, const struct repli
 }
 
 bool contacts_allow_change(const struct contacts *contacts, const struct contacts_view *view,
-                           const struct replica_change *change, struct error *why)
+                           const struct replica_change *change, uint64_t match_index,
+                           struct error *why)
 {
     bool changes_voters = false;
     size_t voters = 0;
@@ -97,6 +98,13 @@ bool contacts_allow_change(const struct contacts *contacts, const struct contact
     if (change->kind == REPLICA_PROMOTE && !contacts_is_heard(contacts, view, change->id)) {
         return error_set(why,
                          "node %" PRIu64 " is not heard from: start it, and promote it when it has "
+                         "caught up",
+                         change->id);
+    }
+    /* With an empty log it knows no members, and after a restart it could contact nobody. */
+    if (change->kind == REPLICA_PROMOTE && match_index == 0) {
+        return error_set(why,
+                         "node %" PRIu64 " has not stored any log entry yet: try again when it has "
                          "caught up",
                          change->id);
     }

@@ -59,10 +59,12 @@ bool contacts_is_heard(const struct contacts *contacts, const struct contacts_vi
                        uint64_t id);
 
 /* False, and why: after this change the voters that are heard from would be no majority, or the
- * standby that is to be promoted is not heard from. A change that leaves the voters as they are
- * passes, and so does one that the replica will refuse (of who is no member, or leads). */
+ * standby that is to be promoted is not heard from or has an empty log. A change that leaves the
+ * voters as they are passes, and so does one that the replica will refuse (of who is no member, or
+ * leads). match_index: the last entry that the node in the change is known to have stored. */
 bool contacts_allow_change(const struct contacts *contacts, const struct contacts_view *view,
-                           const struct replica_change *change, struct error *why);
+                           const struct replica_change *change, uint64_t match_index,
+                           struct error *why);
 
 /* The best to lead next: of the other voters that are heard from the one that has most of the
  * log, preferring those whose disk is not low. matches[i]: how much members[i] has. 0: none is

@@ -57,7 +57,7 @@ static bool allowed(const struct replica_member *members, size_t count, unsigned
     };
     const struct replica_change change = {.kind = kind, .id = id, .address = "127.0.0.1:9"};
     *why = (struct error){0};
-    return contacts_allow_change(&contacts, &view, &change, why);
+    return contacts_allow_change(&contacts, &view, &change, 1, why);
 }
 
 static const struct replica_member three[] = {
@@ -101,6 +101,27 @@ static void a_standby_counts_only_when_it_is_promoted(void **state)
     assert_non_null(strstr(why.text, "2 of 4 voters"));
 }
 
+static void a_standby_with_an_empty_log_is_not_promoted(void **state)
+{
+    (void)state;
+    const struct replica_member members[] = {{1, REPLICA_VOTER, "a:1"},
+                                             {2, REPLICA_STANDBY, "b:1"}};
+    const struct contacts_view view = {.self_id = 1,
+                                       .now_ms = NOW_MS,
+                                       .silence_ms = SILENCE_MS,
+                                       .members = members,
+                                       .member_count = 2};
+    const struct replica_change promote = {.kind = REPLICA_PROMOTE, .id = 2};
+    const struct replica_change removal = {.kind = REPLICA_REMOVE, .id = 2};
+    struct contacts contacts = {0};
+    struct error why;
+    contacts_note(&contacts, 2, NOW_MS);
+    assert_false(contacts_allow_change(&contacts, &view, &promote, 0, &why));
+    assert_non_null(strstr(why.text, "node 2 has not stored any log entry"));
+    assert_true(contacts_allow_change(&contacts, &view, &promote, 1, &why));
+    assert_true(contacts_allow_change(&contacts, &view, &removal, 0, &why));
+}
+
 static void the_successor_is_heard_from_and_has_most(void **state)
 {
     (void)state;
@@ -133,6 +154,7 @@ int main(void)
         cmocka_unit_test(the_longest_silent_makes_room),
         cmocka_unit_test(a_removal_leaves_a_majority_that_is_heard),
         cmocka_unit_test(a_standby_counts_only_when_it_is_promoted),
+        cmocka_unit_test(a_standby_with_an_empty_log_is_not_promoted),
         cmocka_unit_test(the_successor_is_heard_from_and_has_most),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
