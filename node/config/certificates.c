@@ -40,12 +40,14 @@ static bool open_peer_port(struct transport_tls *peers, const struct node_option
         .certificate = options->node_cert,
         .key = options->node_key,
         .authorities = options->tls_ca,
+        .other_authorities = options->client_ca, /* to refuse it even if tls-ca is its root */
     };
     peers->is_required = options->tls == TLS_STEP_REQUIRE;
     if (!open_context(&peers->accept, &config, error)) {
         return false;
     }
     config.is_server = false;
+    config.other_authorities = NULL;
     return options->tls < TLS_STEP_DIAL || open_context(&peers->dial, &config, error);
 }
 

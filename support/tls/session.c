@@ -236,6 +236,9 @@ bool session_note_issuer(struct tls_session *session, X509 *certificate, const X
     if (authorities_contain(trust->authorities, authority) && certificate_is_of_node(certificate)) {
         uses |= MAY_BE_NODE;
     }
+    if (session->context->is_between_nodes) {
+        uses &= MAY_BE_NODE;
+    }
     return uses != 0 &&
            SSL_SESSION_set1_ticket_appdata(SSL_get_session(session->ssl), &uses, sizeof uses) == 1;
 }

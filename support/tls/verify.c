@@ -161,7 +161,10 @@ int verify_certificate(int is_good, X509_STORE_CTX *store)
     if (is_own &&
         !session_note_issuer(session, certificate, sk_X509_value(chain, sk_X509_num(chain) - 1))) {
         error_set(session_refusal(session),
-                  "its certificate is of the nodes' CA; clients need one of a CA in %s",
+                  session_needs_node(session)
+                      ? "its certificate is issued by the clients' CA in %s; a node needs one from "
+                        "the nodes' CA"
+                      : "its certificate is of the nodes' CA; clients need one of a CA in %s",
                   session_other_authorities(session));
         X509_STORE_CTX_set_error(store, X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY);
         return 0;

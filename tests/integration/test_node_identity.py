@@ -306,6 +306,32 @@ class SeparateAuthorities(IdentityCase):
             self.assertEqual(self.statuses_with_resumption(leader, on_a_members_host, version), [200, 200])
             self.assertEqual(self.statuses_with_resumption(leader, of_the_nodes_ca, version), [401, 401])
 
+    def test_the_client_ca_cannot_issue_a_nodes_below_a_common_root(self):
+        clients = pki.Authority("Client CA", self.root)
+        cluster = self.prepare(2)
+        first, second = cluster.nodes
+        for node in cluster.nodes:
+            node.environment["HOLDFAST_TLS_CA"] = str(self.root.path)
+        first.environment["HOLDFAST_CLIENT_CA"] = str(clients.path)
+        of_the_nodes_ca = second.environment
+        other = clients.vault("reporter", host_of(2))
+        second.environment = of_the_nodes_ca | {
+            "HOLDFAST_NODE_CERT": str(other.chain_path),
+            "HOLDFAST_NODE_KEY": str(other.key_path),
+        }
+        first.start()
+        second.start()
+        wait_until(
+            lambda: second.log_events("peer-connected") or logged(first, "turned-away", "the clients' CA"),
+            "the process is neither admitted nor refused",
+            20,
+        )
+        self.assertFalse(second.log_events("peer-connected"))
+        self.assertEqual(second.terminate(), 0)
+        second.environment = of_the_nodes_ca
+        second.start()
+        cluster.wait_ready()
+
     def statuses_with_resumption(self, node, certificate, version):
         """Returns the HTTP status of a read over a new TLS session, and over the same session resumed."""
         context = ssl.create_default_context(cafile=self.root.path)
