@@ -12,6 +12,7 @@
 #include "config/addresses.h"
 #include "config/certificates.h"
 #include "config/config_check.h"
+#include "config/identity.h"
 #include "daemon/log_file.h"
 #include "daemon/process.h"
 #include "daemon/service_manager.h"
@@ -193,6 +194,10 @@ static void handle_prepare(void *context, struct rpc_call *call, struct bytes me
     } else if (waiting->is_committed) {
         rpc_call_fail(call, RPC_FAILED_PRECONDITION, "this node already belongs to cluster %s",
                       waiting->plan->cluster_id);
+    } else if (identity_has_manifest(waiting->options->data)) { /* a late mount, or a restore */
+        rpc_call_fail(call, RPC_FAILED_PRECONDITION,
+                      "the data directory %s is no longer empty; restart this node to use its data",
+                      waiting->options->data);
     } else {
         if ((plan->cluster_id[0] == '\0' && !choose_cluster_id(waiting, plan, &error)) ||
             !enrollment_store(waiting->options->data, plan, &error)) {

@@ -279,6 +279,19 @@ class Replace(JoinCase):
         self.assert_has_stock(node)
         self.assert_members(cluster, [1, 2, 3])
 
+    def test_a_disk_that_is_mounted_late_is_not_enrolled(self):
+        cluster = self.initialized_cluster()
+        node = cluster.nodes[2]
+        node.kill()
+        unmounted = node.data.rename(node.data.with_name("unmounted"))
+        start(node)
+        unmounted.rename(node.data)
+        self.assertIn("restart this node", self.verb(cluster, "replace", node.id, status=1))
+        self.assert_members(cluster, [1, 2, 3])
+        self.assertEqual(node.terminate(), 0)
+        start(node)
+        self.assert_has_stock(node)
+
     def test_an_interrupted_replacement_is_resumed(self):
         cluster = self.initialized_cluster()
         node = cluster.nodes[2]
