@@ -118,6 +118,7 @@ static bool add_name(void *context, const char *name)
         listing->failed = true;
     } else {
         list->files = memory_realloc(list->files, (list->count + 1) * sizeof *list->files);
+        list->files[list->count] = (struct checkpoint_file){0};
         set_name(&list->files[list->count++], bytes_of_string(name));
     }
     return !listing->failed;

@@ -44,7 +44,7 @@ struct checkpoint_list {
  * list, also after a failure. */
 bool checkpoint_list_make(const struct file_system *files, const char *directory,
                           struct checkpoint_list *list, struct error *error);
-/* The same without reading the files: names and sizes, and no sums. */
+/* The same without reading the files: names and sizes. Every checksum is 0. */
 bool checkpoint_list_measure(const struct file_system *files, const char *directory,
                              struct checkpoint_list *list, struct error *error);
 void checkpoint_list_free(struct checkpoint_list *list);

@@ -48,6 +48,14 @@ static void test_list(void **state)
     assert_null(checkpoint_list_find(&list, long_name));
     checkpoint_list_free(&list);
 
+    /* A backup's name is a hash of this list, so no field may be left undefined. */
+    assert_true(checkpoint_list_measure(&files, "/c", &list, &error));
+    assert_int_equal(list.bytes, 16 + sizeof large);
+    for (size_t i = 0; i < list.count; i++) {
+        assert_int_equal(list.files[i].crc, 0);
+    }
+    checkpoint_list_free(&list);
+
     const enum sim_operation operations[] = {SIM_OPEN, SIM_SIZE, SIM_READ, SIM_LIST};
     for (size_t i = 0; i < 4; i++) {
         sim_disk_fail(disk, operations[i], 1, EIO);
