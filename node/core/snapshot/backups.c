@@ -234,8 +234,10 @@ struct hash128 backups_name(const struct backups *backups)
 
 const struct backup_description *backups_find(const struct backups *backups, struct hash128 name)
 {
-    bool is_there = backups->description.list.count > 0 && hash128_equal(backups->name, name);
-    return is_there && backups->phase != BACKUPS_TAKING ? &backups->description : NULL;
+    /* While a backup is being taken, the pool writes the description. */
+    bool is_there = backups->phase != BACKUPS_TAKING && backups->description.list.count > 0 &&
+                    hash128_equal(backups->name, name);
+    return is_there ? &backups->description : NULL;
 }
 
 static bool refuse_gone(struct error *why)
