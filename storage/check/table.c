@@ -7,6 +7,9 @@
  * locates the index and the metaindex, and these locate all other blocks. Only the index needs to
  * be decompressed. The footer has no checksum, but each of its bytes is either a constant or leads
  * to a block that has one.
+ *
+ * In tables that release 124d93f wrote, the index and the filter are partitioned: the block that
+ * the footer or the metaindex locates is itself an index of the partitions.
  */
 #include <inttypes.h>
 #include <lz4.h>
@@ -31,8 +34,12 @@
 /* Each step reads the index again. It checks this many times as much data, whatever the limit. */
 #define DATA_PER_INDEX_BYTE 8u
 
-#define PROPERTIES_KEY   "rocksdb.properties"
-#define GLOBAL_SEQNO_KEY "rocksdb.external_sst_file.global_seqno"
+#define PROPERTIES_KEY            "rocksdb.properties"
+#define GLOBAL_SEQNO_KEY          "rocksdb.external_sst_file.global_seqno"
+#define INDEX_TYPE_KEY            "rocksdb.block.based.table.index.type"
+#define PARTITIONED_FILTER_PREFIX "partitionedfilter."
+
+#define INDEX_TYPE_PARTITIONED 2u
 
 struct handle {
     uint64_t offset;
@@ -45,6 +52,7 @@ struct table {
     const uint64_t *last_sequence; /* NULL: not known */
     struct handle metaindex;
     struct handle index;
+    bool is_index_partitioned;
 };
 
 static uint64_t read_varint(struct reader *in)
@@ -197,12 +205,58 @@ static bool next_entry(struct reader *in, struct buffer *key, struct bytes *valu
     return !in->failed;
 }
 
+/* Reads an entry of an index. Each is a restart point: it has a whole key and a whole handle. */
+static bool next_handle(struct reader *in, struct handle *handle)
+{
+    if (reader_left(in) == 0) {
+        return false;
+    }
+    uint64_t shared = read_varint(in);
+    read_raw(in, (size_t)read_varint(in));
+    *handle = read_handle(in);
+    in->failed = in->failed || shared != 0;
+    return !in->failed;
+}
+
+/* Checks a block of an index and appends its entries. */
+static bool load_entries(const struct table *table, struct handle handle, struct buffer *entries)
+{
+    struct buffer contents = {0};
+    bool is_loaded = load_block(table, handle, &contents);
+    struct reader in = entries_of(buffer_bytes(&contents));
+    is_loaded =
+        is_loaded && ((!in.failed && entries->len <= MAX_INDEX_BYTES) || fail_layout(table));
+    if (is_loaded) {
+        buffer_append_bytes(entries, read_raw(&in, reader_left(&in)));
+    }
+    buffer_free(&contents);
+    return is_loaded;
+}
+
+/* Checks an index of partitions, and the partitions. Unless `entries` is NULL, they are index
+ * blocks, and their entries are appended to it. */
+static bool check_partitions(const struct table *table, struct handle top, struct buffer *entries)
+{
+    struct buffer partitions = {0};
+    struct handle handle;
+    struct bytes block;
+    bool is_sound = load_entries(table, top, &partitions);
+    struct reader in =
+        reader_of(partitions.len > 0 ? buffer_bytes(&partitions) : BYTES_LITERAL(""));
+    while (is_sound && next_handle(&in, &handle)) {
+        is_sound = entries != NULL ? load_entries(table, handle, entries)
+                                   : check_block(table, handle, &block);
+    }
+    buffer_free(&partitions);
+    return is_sound && (!in.failed || fail_layout(table));
+}
+
 /* ---- meta blocks ---- */
 
 /* When RocksDB ingests a file, it overwrites one property in place without updating the checksum.
  * The checksum covers the original value, zero. RocksDB refuses to open the table unless the value
  * is zero or the table's sequence number. */
-static bool check_properties(const struct table *table, struct handle handle)
+static bool check_properties(struct table *table, struct handle handle)
 {
     struct bytes block;
     if (!read_block(table, handle, &block)) {
@@ -218,6 +272,9 @@ static bool check_properties(const struct table *table, struct handle handle)
             struct reader number = reader_of(value);
             sequence = read_u64(&number);
             memset(copy + (value.data - block.data), 0, value.len);
+        } else if (bytes_equal(buffer_bytes(&key), bytes_of_string(INDEX_TYPE_KEY))) {
+            struct reader type = reader_of(value);
+            table->is_index_partitioned = read_u32(&type) == INDEX_TYPE_PARTITIONED;
         }
     }
     bool is_sound = verify_checksum(table, handle, bytes_of(copy, block.len));
@@ -232,12 +289,21 @@ static bool check_properties(const struct table *table, struct handle handle)
     return is_sound;
 }
 
-static bool check_meta_blocks(const struct table *table)
+static bool check_filter(const struct table *table, struct bytes name, struct handle handle)
+{
+    struct bytes block;
+    size_t len = strlen(PARTITIONED_FILTER_PREFIX);
+    bool is_partitioned = name.len >= len && memcmp(name.data, PARTITIONED_FILTER_PREFIX, len) == 0;
+    return is_partitioned ? check_partitions(table, handle, NULL)
+                          : check_block(table, handle, &block);
+}
+
+/* Every step needs the properties. The filter and any other blocks are checked in the first. */
+static bool check_meta_blocks(struct table *table, bool is_first_step)
 {
     struct buffer metaindex = {0};
     struct buffer key = {0};
     struct bytes value;
-    struct bytes block;
     bool is_sound = load_block(table, table->metaindex, &metaindex);
     struct reader in = entries_of(buffer_bytes(&metaindex));
     while (is_sound && next_entry(&in, &key, &value)) {
@@ -247,8 +313,8 @@ static bool check_meta_blocks(const struct table *table)
             is_sound = fail_layout(table);
         } else if (bytes_equal(buffer_bytes(&key), bytes_of_string(PROPERTIES_KEY))) {
             is_sound = check_properties(table, handle);
-        } else {
-            is_sound = check_block(table, handle, &block);
+        } else if (is_first_step) {
+            is_sound = check_filter(table, buffer_bytes(&key), handle);
         }
     }
     is_sound = is_sound && (!in.failed || fail_layout(table));
@@ -259,20 +325,14 @@ static bool check_meta_blocks(const struct table *table)
 
 /* ---- data blocks ---- */
 
-/* Checks the blocks that begin in [*offset, end). Every entry of the index is a restart point: it
- * has a whole key and a whole handle. */
+/* Checks the blocks that begin in [*offset, end). `index` holds entries only. */
 static bool check_data_blocks(const struct table *table, struct bytes index, uint64_t *offset,
                               uint64_t end)
 {
-    struct reader in = entries_of(index);
+    struct reader in = reader_of(index);
+    struct handle handle;
     struct bytes block;
-    while (reader_left(&in) > 0) {
-        uint64_t shared = read_varint(&in);
-        read_raw(&in, (size_t)read_varint(&in));
-        struct handle handle = read_handle(&in);
-        if (in.failed || shared != 0) {
-            return fail_layout(table);
-        }
+    while (next_handle(&in, &handle)) {
         if (handle.offset >= end) {
             *offset = handle.offset;
             return true;
@@ -290,10 +350,11 @@ bool check_table(struct direct_file *file, struct file_check *check, uint64_t ma
     struct table table = {.file = file,
                           .last_sequence = check->has_last_sequence ? &check->last_sequence : NULL};
     struct buffer index = {0};
-    bool is_sound = read_footer(&table) && load_block(&table, table.index, &index) &&
-                    (check->offset > 0 || check_meta_blocks(&table));
+    bool is_sound = read_footer(&table) && check_meta_blocks(&table, check->offset == 0) &&
+                    (table.is_index_partitioned ? check_partitions(&table, table.index, &index)
+                                                : load_entries(&table, table.index, &index));
     if (is_sound) {
-        uint64_t min_bytes = DATA_PER_INDEX_BYTE * table.index.size;
+        uint64_t min_bytes = DATA_PER_INDEX_BYTE * (uint64_t)index.len;
         uint64_t end = check->offset + (max_bytes > min_bytes ? max_bytes : min_bytes);
         is_sound = check_data_blocks(&table, buffer_bytes(&index), &check->offset, end);
     }

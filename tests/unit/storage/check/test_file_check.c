@@ -153,6 +153,57 @@ static void test_compacted_tables_are_sound(void **state)
     assert_int_equal(file_check_state(directory, &error), CHECK_SOUND);
 }
 
+/* Release 124d93f split the index and the filter of a table into partitions. Such a table stays
+ * until a compaction rewrites it. */
+static struct file_check write_partitioned_table(unsigned records, int compression)
+{
+    char *message = NULL;
+    rocksdb_block_based_table_options_t *table = rocksdb_block_based_options_create();
+    rocksdb_block_based_options_set_format_version(table, 5);
+    rocksdb_block_based_options_set_index_type(
+        table, rocksdb_block_based_table_index_type_two_level_index_search);
+    rocksdb_block_based_options_set_filter_policy(table,
+                                                  rocksdb_filterpolicy_create_bloom_full(10));
+    rocksdb_block_based_options_set_partition_filters(table, 1);
+    rocksdb_block_based_options_set_block_size(table, 256); /* many partitions in a small file */
+    rocksdb_block_based_options_set_metadata_block_size(table, 128);
+    rocksdb_options_t *options = rocksdb_options_create();
+    rocksdb_options_set_block_based_table_factory(options, table);
+    rocksdb_options_set_compression(options, compression);
+    rocksdb_envoptions_t *environment = rocksdb_envoptions_create();
+    rocksdb_sstfilewriter_t *writer = rocksdb_sstfilewriter_create(environment, options);
+    snprintf(path, sizeof path, "%s/000001.sst", directory);
+    rocksdb_sstfilewriter_open(writer, path, &message);
+    for (unsigned i = 0; i < records && message == NULL; i++) {
+        char key[32];
+        snprintf(key, sizeof key, "order-%08u", i);
+        rocksdb_sstfilewriter_put(writer, key, strlen(key), key, strlen(key), &message);
+    }
+    assert_null(message);
+    rocksdb_sstfilewriter_finish(writer, &message);
+    assert_null(message);
+    rocksdb_sstfilewriter_destroy(writer);
+    rocksdb_envoptions_destroy(environment);
+    rocksdb_options_destroy(options);
+    rocksdb_block_based_options_destroy(table);
+    return (struct file_check){
+        .kind = FILE_KIND_STATE_TABLE, .path = path, .has_last_sequence = true};
+}
+
+static void test_partitioned_tables_are_covered(void **state)
+{
+    (void)state;
+    struct file_check check = write_partitioned_table(300, rocksdb_lz4_compression);
+    assert_int_equal(count_missed(check, path, size_of(path), 7), 0);
+
+    check = write_partitioned_table(5000, rocksdb_no_compression);
+    struct file_check first = check;
+    assert_int_equal(file_check_step(&first, 1, &error), CHECK_MORE);
+    assert_int_equal(run(first, 1), CHECK_SOUND);
+    flip(path, first.offset);
+    assert_int_equal(run(first, 1), CHECK_DAMAGED);
+}
+
 static void test_truncated_and_missing_tables(void **state)
 {
     (void)state;
@@ -260,6 +311,7 @@ int main(void)
         TEST(test_every_byte_of_a_table_is_covered),
         TEST(test_a_large_table_is_checked_in_steps),
         TEST(test_compacted_tables_are_sound),
+        TEST(test_partitioned_tables_are_covered),
         TEST(test_truncated_and_missing_tables),
         TEST(test_every_byte_of_the_state_manifest_is_covered),
         TEST(test_log_segments),
