@@ -4,6 +4,7 @@
  * be served from caches. The call is answered when both have ended.
  *
  * Damaged files are reported as violations, so that every client treats the node as unsound.
+ * If everything is sound, an earlier finding in the state is cleared.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -27,6 +28,7 @@ struct verify {
     bool is_auditing;
     bool is_scanning;
     bool is_cancelled;
+    bool was_state_damaged; /* when the call began */
     struct error unchecked; /* why the scan is incomplete; empty if it is complete */
 
     uint64_t damage_count;
@@ -118,11 +120,27 @@ static void answer(const struct verify *verify)
     }
 }
 
+/* The fault was temporary, or the file was put back. Without a sound member to copy from, nothing
+ * else would end the finding, and the node would refuse backups and snapshots for good. */
+static void clear_refuted_damage(const struct verify *verify)
+{
+    struct core *core = &verify->node->core;
+    const struct ledger_audit *result = &verify->audit.result;
+    bool is_sound = verify->audit.ok && result->violation_count == 0 &&
+                    hash128_equal(result->stored_digest, result->recomputed_digest) &&
+                    verify->damage_count == 0 && verify->unchecked.text[0] == '\0';
+    if (is_sound && verify->was_state_damaged && core_is_working(core) &&
+        verify->scan.plan.state_generation == core->state_generation) {
+        damage_clear(core, DAMAGE_STATE);
+    }
+}
+
 static void end_if_done(struct verify *verify)
 {
     if (verify->is_auditing || verify->is_scanning) {
         return;
     }
+    clear_refuted_damage(verify);
     for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {
         const struct damage *known = damage_find(&verify->node->core, kind);
         if (known != NULL) {
@@ -193,6 +211,7 @@ static void begin(struct node *node, struct rpc_call *call, uint64_t at_index)
     verify->audit.at_index = at_index;
     verify->node = node;
     verify->call = call;
+    verify->was_state_damaged = damage_find(&node->core, DAMAGE_STATE) != NULL;
     verify->is_auditing = audit_start(&verify->audit, &node->core, &why, &error);
     /* A node with a damaged state answers with what it knows, even if it cannot be audited. */
     if (!verify->is_auditing &&

@@ -185,6 +185,19 @@ class Verify(DamageTest):
         self.assertEqual(times_found(node), 1)
         self.assert_serves(cluster)
 
+    def test_it_clears_a_finding_after_a_temporary_fault(self):
+        """A single node cannot replace its state, and would refuse backups for good."""
+        cluster = self.open_filled(1, *NO_SCRUBBER)
+        (node,) = cluster.nodes
+        table = flip(largest_table(node), 100)
+        for _ in range(2):  # the finding stays for as long as the file is damaged
+            self.assert_verify_names(cluster, {node: table})
+            self.assertEqual([each.file for each in node.status(5).damage], [str(table)])
+        flip(table, 100)
+        self.holdfast(cluster, "cluster", "verify")
+        self.assertEqual(list(node.status(5).damage), [])
+        self.holdfast(cluster, "backup", cluster.directory / "copy")
+
     def test_it_reads_past_the_page_cache(self):
         """The byte changes on the device, below a file system that has the file in memory."""
         if not PRIVATE_MOUNTS:
