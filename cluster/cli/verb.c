@@ -68,8 +68,8 @@ static void fill_common_options(struct verb *verb)
          .given = &verb->token_given,
          .value_name = "FILE",
          .max = PATH_MAX,
-         .help = "File containing the access token (default: $HOLDFAST_TOKEN_FILE, or the token in "
-                 "$HOLDFAST_TOKEN)"},
+         .help = "File containing the access token (default: the token in $HOLDFAST_TOKEN if set, "
+                 "otherwise the file $HOLDFAST_TOKEN_FILE)"},
         {.kind = OPTION_TIME,
          .name = "timeout",
          .target = &verb->timeout_ms,

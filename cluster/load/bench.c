@@ -481,8 +481,8 @@ int verb_bench(int argc, char **argv)
         .operands = "",
         .summary = "Measure throughput and latency by reserving one unit per command. Sets the "
                    "stock of the SKUs bench-0000001, ... and leaves its orders to expire.",
-        .details = "Each client keeps --inflight calls of --batch commands in flight. A refused "
-                   "command counts as an error.",
+        .details = "--inflight sets the number of concurrent calls per client, and --batch the "
+                   "number of commands per call. A refused command counts as an error.",
         .examples = "holdfast bench --clients 16 --duration 30s\n",
         .options = options,
     };

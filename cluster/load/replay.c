@@ -217,11 +217,11 @@ int verb_replay(int argc, char **argv)
             "quantity. Aliases such as InvoiceNo, order_id, SKU and qty are accepted (see Files in "
             "holdfast(1)).\n\n"
             "Each invoice is an order: its positive quantities are summed per SKU, reserved under "
-            "the invoice number, and deducted if the reservation succeeds. An invoice that starts "
-            "with C is a return: its negative quantities are summed per SKU and added to stock. "
-            "The same applies to an invoice that starts with c and has no positive quantity. "
-            "Invoices without a usable row are skipped. Invoices run in order of first appearance; "
-            "timestamps are ignored.\n\n"
+            "the invoice number, and deducted if the reservation succeeds. An invoice whose number "
+            "starts with an uppercase C is a return: its negative quantities are summed per SKU "
+            "and added to stock. A lowercase c marks a return only if the invoice has no positive "
+            "quantity. Invoices without a usable row are skipped. Invoices run in order of first "
+            "appearance; timestamps are ignored.\n\n"
             "The whole file is validated before anything is sent. If one of its orders already "
             "exists, the replay changes nothing and exits with status 1, so a file can be replayed "
             "only once per cluster. It also stops if one of its SKUs has a stock level, unless you "
@@ -231,8 +231,7 @@ int verb_replay(int argc, char **argv)
             "1.\n\n"
             "--dry-run runs these checks and prints the plan. It exits with status 1 if the replay "
             "would be refused.\n\n"
-            "The first release overwrote stock levels by default. A script that replays several "
-            "files with the same SKUs now needs --overwrite from the second file on.",
+            "To replay several files with the same SKUs, use --overwrite from the second file on.",
         .examples = "holdfast replay orders.csv --stock 1000 --dry-run\n",
         .options = options,
         .operands_min = 1,

@@ -408,8 +408,8 @@ int verb_backup(int argc, char **argv)
                    "verification fails, the next node is tried. The exit status is 1 if no copy is "
                    "valid, 2 after a local error, and 3 if no node could provide a copy.\n\n"
                    "Any endpoint is enough to find the other nodes. To verify a backup again, run "
-                   "`holdfastd --check-backup DIR`. To start a new cluster from it, run `holdfastd "
-                   "--restore DIR`.",
+                   "`holdfastd --check-backup DIR`. To start a new cluster from it, see --restore "
+                   "in holdfastd(8).",
         .examples = "holdfast backup /var/backups/holdfast/monday\n",
         .options = options,
         .operands_min = 1,

@@ -27,7 +27,7 @@ struct cert_wish {
      .target = &(wish).directory,                                                                  \
      .value_name = "DIR",                                                                          \
      .max = PATH_MAX,                                                                              \
-     .help = "Directory for the CA and certificates (default: " DEFAULT_DIRECTORY ")"},            \
+     .help = "Directory for the CA and certificates"},                                             \
         {.kind = OPTION_NUMBER,                                                                    \
          .name = "days",                                                                           \
          .target = &(wish).days,                                                                   \
@@ -149,8 +149,8 @@ int verb_cert_gateway(int argc, char **argv)
                    "the CA.",
         .details = "Use the files for the gateway's --server-cert and --server-key. List every "
                    "host name and IP address that your services use to reach it. Nodes do not "
-                   "accept this certificate from a peer or a client. If they require client "
-                   "certificates, also run `holdfast cert client`.",
+                   "accept this certificate from a peer or a client. If the nodes require client "
+                   "certificates, create one for the gateway with `holdfast cert client`.",
         .examples = "holdfast cert gateway gateway.example.com\n",
     };
     return make_for_hosts(argc, argv, syntax, TLS_SERVER, "gateway");
@@ -168,7 +168,7 @@ int verb_cert_client(int argc, char **argv)
         .verb = "cert client",
         .operands = "NAME",
         .summary = "Create a client certificate and key (NAME.crt and NAME.key), signed by the CA.",
-        .details = "Clients need a certificate if the nodes run with --client-certs. NAME "
+        .details = "Clients need a certificate if the nodes run with --client-certs require. NAME "
                    "identifies the service or person.",
         .examples = "holdfast cert client shop --days 90\n",
         .options = options,

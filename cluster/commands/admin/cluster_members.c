@@ -131,8 +131,9 @@ int verb_cluster_add(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "cluster add",
         .operands = "ID PEER_ADDRESS",
-        .summary = "Add a node as a standby (non-voting member) and print the command that starts "
-                   "it. PEER_ADDRESS is the address at which the other nodes reach it.",
+        .summary =
+            "Add a node as a standby (non-voting member). Without --node, prints the command that "
+            "starts the node. PEER_ADDRESS is the address at which the other nodes reach it.",
         .examples = "holdfast cluster add 4 db4.example.com:7071\n",
         .options = options,
         .operands_min = 2,

@@ -269,7 +269,8 @@ int verb_settings(int argc, char **argv)
         {.kind = OPTION_FLAG,
          .name = "remove-history",
          .target = &may_remove,
-         .help = "Confirm a shorter history_retention (needed only at a terminal)"},
+         .help = "Confirm that a shorter history_retention deletes older history (scripts do not "
+                 "need this option)"},
         {.kind = OPTION_TEXT,
          .name = "actor",
          .target = &request.command.actor,

@@ -37,9 +37,10 @@ int verb_user_set(int argc, char **argv)
         .operands = "USER [ROLE[@W][:PREFIX]]...",
         .summary = "Create a user, or replace a user's roles and limits. A user without a ROLE has "
                    "no permissions.",
-        .details = "The role read can read everything except users. sell can also reserve, deduct "
-                   "and release. stock can read, and can manage stock levels, warehouses, "
-                   "transfers and counts. admin can do everything.\n\n"
+        .details = "The `read` role allows reading everything except users, and is included in "
+                   "every other role. The `sell` role allows creating and changing orders. The "
+                   "`stock` role allows managing stock levels, warehouses, transfers and counts. "
+                   "The `admin` role allows everything.\n\n"
                    "@W restricts a role to warehouse W, and :PREFIX to SKUs with that prefix, as "
                    "in stock@2:TEA. Existing tokens are kept. --remark is stored with the user.\n\n"
                    "--limits sets the calls per second, the burst size (burst) and the maximum "

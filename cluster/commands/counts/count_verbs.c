@@ -63,7 +63,7 @@ int verb_count_open(int argc, char **argv)
         {.kind = OPTION_FLAG,
          .name = "strict",
          .target = &request.strict,
-         .help = "Do not post stock levels that changed after they were counted"},
+         .help = "Refuse to post a SKU whose units on hand changed after it was counted"},
         CHANGE_OPTION_TABLE(request.command),
         {.kind = OPTION_END},
     };
@@ -229,16 +229,16 @@ int verb_count_submit(int argc, char **argv)
         .operands = "COUNT [SKU=N]...",
         .summary =
             "Record counted quantities. Submitting a SKU again replaces its earlier quantity.",
-        .details =
-            "Count every unit that is present, including reserved units. Exclude units that are "
-            "sold and awaiting pickup. For an empty shelf, submit SKU=0.\n\n"
-            "Use --counted-at if stock may have been sold or moved since you counted: the quantity "
-            "is compared with the stock level at that time. A time without seconds is refused for "
-            "a SKU that changed during that minute, because the change could have come before or "
-            "after the count. Recount it, or include seconds.\n\n"
-            "A file needs the columns sku and counted, and can have counted_at and warehouse (see "
-            "Files in holdfast(1)). Every row needs a time, from counted_at or --counted-at. Rows "
-            "with the same SKU are summed. Submitting the same file again changes nothing.",
+        .details = "Count every unit that is present, including reserved units. Exclude units that "
+                   "are sold and awaiting pickup. For an empty shelf, submit SKU=0.\n\n"
+                   "Use --counted-at if stock may have been sold or moved since you counted: the "
+                   "quantity is compared with the stock level at that time. A time without seconds "
+                   "is refused for a SKU that changed during that minute, because the change could "
+                   "have come before or after the count. Recount it, or include seconds.\n\n"
+                   "A file needs the columns sku and counted. Optional columns are counted_at and "
+                   "warehouse (see Files in holdfast(1)). Every row needs a time, from counted_at "
+                   "or --counted-at. Rows with the same SKU are summed. Submitting the same file "
+                   "again changes nothing.",
         .examples = "holdfast count submit aisle-7 apple=96 pear=0 --counted-at 14:05:30\n"
                     "holdfast count submit year-end --file counted.csv\n",
         .options = options,

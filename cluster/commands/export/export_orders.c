@@ -84,9 +84,9 @@ int verb_export_orders(int argc, char **argv)
         .verb = "export orders",
         .summary = "Export the lines that orders hold, sorted by order, SKU and warehouse, to FILE "
                    "or standard output.",
-        .details = "The quantity column is the units still held, and reserved is the units "
-                   "originally reserved. import reads the file as open holds. FILE is replaced "
-                   "only when the export is complete.",
+        .details = "The quantity column has the units still held, and the reserved column has the "
+                   "units originally reserved. `holdfast import` can load the file as open holds. "
+                   "FILE is replaced only when the export is complete.",
         .examples = "holdfast export orders holds.csv\n",
     };
     return export_run(&syntax, own, &closed_too, NULL, columns, write_all, argc, argv);

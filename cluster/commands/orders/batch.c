@@ -267,13 +267,14 @@ int verb_batch(int argc, char **argv)
         .operands = "FILE",
         .summary = "Apply the commands in a file atomically: all succeed or none does. Exits with "
                    "status 1 and reports the command if one is refused.",
-        .details = "Each line is a command that makes one change, without the word holdfast: stock "
-                   "adjust \"TEA SET\" +2 --reason BUNDLE. Quoting follows shell rules, but "
-                   "nothing is expanded. A line can also be a JSON array: [\"stock\", \"adjust\", "
-                   "\"TEA SET\", \"+2\", \"--reason\", \"BUNDLE\"]. Empty lines and lines that "
-                   "start with # are ignored. If FILE is -, standard input is read.\n\n"
-                   "Commands are evaluated in order, and each sees the effects of the previous "
-                   "ones. The same file with the same --request-id is applied only once.",
+        .details =
+            "Each line is a command that makes one change, written without the word holdfast, such "
+            "as `stock adjust \"TEA SET\" +2 --reason BUNDLE`. Quoting follows shell rules, but "
+            "nothing is expanded. A line can also be a JSON array: [\"stock\", \"adjust\", \"TEA "
+            "SET\", \"+2\", \"--reason\", \"BUNDLE\"]. Empty lines and lines that start with # are "
+            "ignored. If FILE is -, standard input is read.\n\n"
+            "Commands are evaluated in order, and each sees the effects of the previous ones. The "
+            "same file with the same --request-id is applied only once.",
         .examples = "holdfast batch changes.txt --request-id bundle-42\n",
         .options = options,
         .operands_min = 1,

@@ -74,13 +74,13 @@ struct places {
          .target = &(places).sources,                                                              \
          .value_name = "W,W",                                                                      \
          .max = LIMIT_ID_BYTES,                                                                    \
-         .help = "Fill lines without a warehouse from the first of these warehouses that has "     \
-                 "them all"},                                                                      \
+         .help = "Candidate warehouses for lines that name none; the first that can supply all "   \
+                 "of those lines is used"},                                                        \
         {.kind = OPTION_FLAG,                                                                      \
          .name = "split",                                                                          \
          .target = &(request).split,                                                               \
-         .help = "With --sources, if no warehouse has all lines, fill each line from the first "   \
-                 "that has it"}
+         .help = "If no warehouse in --sources can supply all lines, take each line from the "     \
+                 "first warehouse that can supply it"}
 
 /* An order that nobody has reserved is released for good: its Reserve, if it was only late, is then
  * refused. Programs count on that. A person has mostly mistyped the id: so it is looked for first.
@@ -308,8 +308,8 @@ static int run_end_of_order(struct verb *verb, const hf_command *command, int64_
     {.kind = OPTION_FLAG,                                                                          \
      .name = "unseen",                                                                             \
      .target = &(variable),                                                                        \
-     .help = "Accept an unknown order id and refuse a later reservation for it (needed only at a " \
-             "terminal)"}
+     .help = "Accept an unknown order id, so that it can never be reserved (scripts do not need "  \
+             "this option)"}
 
 int verb_order_cancel(int argc, char **argv)
 {
@@ -356,8 +356,8 @@ int verb_order_release(int argc, char **argv)
                    "order holds.",
         .details = "Releasing an unknown order succeeds and causes a later reservation with that "
                    "id to be refused. A client that abandons an order can therefore be sure that "
-                   "nothing stays held. At a terminal, an unknown id is usually a typo, so it is "
-                   "refused unless you use --unseen.",
+                   "nothing stays held. In interactive use, an unknown id is usually a typo, so "
+                   "the command refuses it unless you add --unseen.",
         .examples = "holdfast order release order-1\n"
                     "holdfast order release order-2 apple=1\n",
         .options = options,
