@@ -47,7 +47,7 @@ function isFailure(body) {
 export function failureOf(response, body) {
   return isFailure(body)
     ? new CallError(body.code, body.message || body.code, response.headers.has('holdfast-node'))
-    : new CallError('unknown', `something between here and the node has answered with HTTP status ${response.status}`, false);
+    : new CallError('unknown', `a proxy returned HTTP status ${response.status}`, false);
 }
 
 /**
@@ -77,7 +77,7 @@ async function call(method, request, timeoutMs, signal) {
     });
   } catch (error) {
     signal?.throwIfAborted();
-    throw new CallError('unreachable', ended.aborted ? `no answer within ${timeoutMs / 1000} s` : 'the node does not answer', false);
+    throw new CallError('unreachable', ended.aborted ? `no response within ${timeoutMs / 1000} s` : 'the node is not responding', false);
   }
   if (response.status === 401) {
     logIn();

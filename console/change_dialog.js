@@ -44,9 +44,9 @@ function farHint() {
     el(
       'p',
       { class: 'caution' },
-      'The node takes changes from browsers on its own machine only. To make some from here: ',
+      'Without access control, this node accepts changes only from a browser on its own machine. To make changes from here, run ',
       el('code', {}, `ssh -L ${port}:127.0.0.1:${port} ${hostname}`),
-      `, and open http://127.0.0.1:${port}/`,
+      ` and open http://127.0.0.1:${port}/`,
     )
   );
 }
@@ -54,20 +54,20 @@ function farHint() {
 /** @param {CallError} error @param {Command} command */
 function whyUnanswered(error, command) {
   return command.inDoubt
-    ? `Nobody can tell yet whether this was done: ${error.message}. Ask again: it happens once, however often it is asked for.`
+    ? `This change could not be confirmed: ${error.message}. It is safe to retry: the change is applied only once.`
     : `Nothing was changed: ${error.message}.`;
 }
 
 /** For commands that were left without an answer. @param {Command} command @param {() => void} onChanged */
 export function offerAgain(command, onChanged) {
-  const told = el('span', {}, 'Nobody can tell whether this was done.');
-  const again = el('button', { type: 'button', onclick: () => ask() }, 'Ask again');
-  const drop = el('button', { type: 'button', onclick: () => (forget(command), close()) }, 'Leave it');
+  const told = el('span', {}, 'This change could not be confirmed.');
+  const again = el('button', { type: 'button', onclick: () => ask() }, 'Retry');
+  const drop = el('button', { type: 'button', onclick: () => (forget(command), close()) }, 'Dismiss');
   const close = warn(el('strong', {}, command.words), ' ', told, ' ', again, ' ', drop);
   const ask = async () => {
     again.disabled = drop.disabled = true;
     try {
-      const result = await send(command, (error) => fill(told, `No answer yet: ${error.message}. Trying again.`));
+      const result = await send(command, (error) => fill(told, `Request failed: ${error.message}. Retrying…`));
       close();
       (result.verdict === 'OK' ? tell : warn)(el('strong', {}, command.words), `: ${result.message}.`);
       onChanged();
@@ -94,9 +94,9 @@ class ChangeDialog {
       farHint(),
       change.fields,
       wordField('Reason', 'reason', change.reasons),
-      field('Remark', 'remark', { placeholder: 'if there is more to say' }),
+      field('Remark', 'remark', { placeholder: 'Optional' }),
       field('Your name', 'actor', { required: true, value: localStorage.getItem(ACTOR) ?? '', autocomplete: 'name' }),
-      el('footer', {}, el('button', { type: 'button', onclick: () => this.dialog.close() }, 'Cancel'), el('button', { class: 'first' }, 'Go on')),
+      el('footer', {}, el('button', { type: 'button', onclick: () => this.dialog.close() }, 'Cancel'), el('button', { class: 'first' }, 'Continue')),
     );
     this.confirmation = el('form', { hidden: true });
     this.dialog = el(
@@ -141,7 +141,7 @@ class ChangeDialog {
       if (!(error instanceof Slip || error instanceof CallError)) {
         throw error;
       }
-      fill(this.told, error instanceof Slip ? error.message : `What there is now can't be read: ${error.message}.`);
+      fill(this.told, error instanceof Slip ? error.message : `Could not load the current values: ${error.message}.`);
     }
   }
 
@@ -156,7 +156,7 @@ class ChangeDialog {
       el(
         'table',
         { class: 'changes' },
-        el('thead', {}, el('tr', {}, el('td'), el('th', { scope: 'col' }, 'Now'), el('th', { scope: 'col' }, 'Then'))),
+        el('thead', {}, el('tr', {}, el('td'), el('th', { scope: 'col' }, 'Current'), el('th', { scope: 'col' }, 'New'))),
         el('tbody', {}, plan.changes.map(([what, now, then]) => el('tr', {}, el('th', { scope: 'row' }, what), el('td', {}, now), el('td', {}, then)))),
       ),
       plan.caution && el('p', { class: 'caution' }, plan.caution),
@@ -187,7 +187,7 @@ class ChangeDialog {
     this.#unanswered = command;
     this.#isSending = true;
     try {
-      const result = await send(command, (error) => fill(this.told, el('span', { class: 'waits' }, `No answer yet: ${error.message}. Trying again.`)));
+      const result = await send(command, (error) => fill(this.told, el('span', { class: 'waits' }, `Request failed: ${error.message}. Retrying…`)));
       this.#unanswered = null;
       this.onChanged();
       this.#answer(result, command);
@@ -211,7 +211,7 @@ class ChangeDialog {
       tell(...this.change.done(result));
     } else if (result.verdict === 'AWAITS_APPROVAL') {
       this.dialog.close();
-      tell(el('strong', {}, command.words), ' waits: ', el('a', { href: href(['approvals']) }, 'another person must approve it'), '. Nothing has changed yet.');
+      tell(el('strong', {}, command.words), ' is pending: ', el('a', { href: href(['approvals']) }, 'another person must approve it'), '. Nothing has changed yet.');
     } else {
       this.#back();
       this.#tellFailure(this.change.refused?.(result) ?? `Refused: ${result.message}.`, command);

@@ -41,7 +41,7 @@ function toldOfStock({ stock, replayed }) {
     : [
         el('a', { href: stockHref(stock.sku, stock.warehouse) }, name(stock.sku)),
         `${placeOf(stock)}: ${number(stock.onHand)} on hand now, ${number(stock.available)} available.`,
-        replayed && ' It was done once: an earlier attempt had arrived.',
+        replayed && ' An earlier attempt had already succeeded, so the change was applied only once.',
       ];
 }
 
@@ -52,18 +52,18 @@ async function planSet(key, data) {
   const onHand = quantityOf(data, 'onHand', 'On hand');
   const stock = await stockNow(key);
   if (stock?.onHand === onHand && !stock.retired) {
-    throw new Slip(`There are ${number(onHand)} already.`);
+    throw new Slip(`The quantity on hand is already ${number(onHand)}.`);
   }
   const missing = Math.max(0, (stock?.reserved ?? 0) - onHand);
   return {
     method: 'SetStock',
     request: { ...key, onHand, expectedVersion: stock?.version ?? 0, force: missing > 0 },
-    words: missing > 0 ? `Set to ${number(onHand)} all the same` : `Set to ${number(onHand)}`,
+    words: missing > 0 ? `Set to ${number(onHand)} anyway` : `Set to ${number(onHand)}`,
     changes: [
-      ['On hand', stock ? number(stock.onHand) : 'no stock', number(onHand)],
+      ['On hand', stock ? number(stock.onHand) : 'not stocked', number(onHand)],
       ['Available', stock ? number(stock.available) : '', number(stock ? availableWith(stock, onHand) : onHand)],
     ],
-    caution: missing > 0 ? `Orders hold ${number(stock?.reserved ?? 0)}: ${counted(missing, 'unit')} would be missing for them.` : '',
+    caution: missing > 0 ? `Orders have reserved ${number(stock?.reserved ?? 0)}. Stock would be overcommitted by ${counted(missing, 'unit')}.` : '',
   };
 }
 
@@ -72,15 +72,15 @@ export function askForSet(key, shown, onChanged) {
   askForChange(
     {
       ...titleOf(key, 'Set'),
-      fields: [quantityField('On hand', 'onHand', { autofocus: true, placeholder: shown && `${number(shown.onHand)} now` })],
+      fields: [quantityField('On hand', 'onHand', { autofocus: true, placeholder: shown && `Currently ${number(shown.onHand)}` })],
       reasons: ['COUNT', 'CORRECTION', 'NEW'],
       plan: (data) => planSet(key, data),
       done: toldOfStock,
       refused: ({ verdict, stock }) =>
         verdict === 'VERSION_MISMATCH' || verdict === 'ALREADY_EXISTS'
-          ? `The stock has changed meanwhile: ${number(stock?.onHand ?? 0)} on hand now. Nothing was set. Look again, and go on.`
+          ? `The stock level changed while you were editing: ${number(stock?.onHand ?? 0)} on hand now. Your change was not saved. Review it and try again.`
           : verdict === 'BELOW_RESERVED'
-            ? `Nothing was set: orders hold ${number(stock?.reserved ?? 0)} by now. Look again, and go on.`
+            ? `Orders have now reserved ${number(stock?.reserved ?? 0)}. Your change was not saved. Review it and try again.`
             : null,
     },
     onChanged,
@@ -91,14 +91,14 @@ export function askForSet(key, shown, onChanged) {
 
 /** @param {Key} key @param {FormData} data @returns {Promise<Plan>} */
 async function planAdjust(key, data) {
-  const units = quantityOf(data, 'units', 'Units');
+  const units = quantityOf(data, 'units', 'Quantity');
   const by = textOf(data, 'way') === 'take' ? -units : units;
   if (by === 0) {
-    throw new Slip('0 units change nothing.');
+    throw new Slip('Enter a quantity greater than 0.');
   }
   const stock = await stockNow(key);
   if (stock === undefined) {
-    throw new Slip('There is no such stock: Set makes it.');
+    throw new Slip('This SKU is not stocked in this warehouse. Use Set to add it.');
   }
   if (stock.onHand + by < 0) {
     throw new Slip(`Only ${number(stock.onHand)} on hand.`);
@@ -107,7 +107,7 @@ async function planAdjust(key, data) {
   return {
     method: 'AdjustStock',
     request: { ...key, change: by },
-    words: by > 0 ? `Add ${number(units)}` : `Take ${number(units)}`,
+    words: by > 0 ? `Add ${number(units)}` : `Remove ${number(units)}`,
     changes: [
       ['On hand', number(stock.onHand), `${number(stock.onHand + by)} (${change(by)})`],
       ['Available', number(stock.available), number(availableWith(stock, stock.onHand + by))],
@@ -123,15 +123,15 @@ export function askForAdjust(key, onChanged) {
     {
       ...titleOf(key, 'Adjust'),
       fields: [
-        el('fieldset', { class: 'choice' }, el('legend', { class: 'unseen' }, 'Which way'), way('add', 'Add', true), way('take', 'Take', false)),
-        quantityField('Units', 'units', { autofocus: true }),
+        el('fieldset', { class: 'choice' }, el('legend', { class: 'unseen' }, 'Add or remove'), way('add', 'Add', true), way('take', 'Remove', false)),
+        quantityField('Quantity', 'units', { autofocus: true }),
       ],
       reasons: ['RECEIVE', 'RETURN', 'FOUND', 'DAMAGE', 'LOST', 'ADJUST'],
       plan: (data) => planAdjust(key, data),
       done: toldOfStock,
       refused: ({ verdict, stock }) =>
         verdict === 'INSUFFICIENT_STOCK' && stock
-          ? `Nothing was taken: of ${number(stock.onHand)} on hand orders hold ${number(stock.reserved)}. If there are fewer all the same, say so with Set.`
+          ? `Not enough unreserved stock: ${number(stock.onHand)} on hand, ${number(stock.reserved)} reserved. Nothing was removed. To record a lower quantity anyway, use Set.`
           : null,
     },
     onChanged,
@@ -152,7 +152,7 @@ async function planApproval({ adjustment, sku, warehouse, change: by }) {
     request: { adjustment },
     words: `Approve ${change(by)}`,
     changes: [
-      ['On hand', stock ? number(now) : 'no stock', number(then)],
+      ['On hand', stock ? number(now) : 'not stocked', number(then)],
       ['Available', stock ? number(stock.available) : '', number(stock ? availableWith(stock, then) : then)],
     ],
   };
@@ -162,16 +162,16 @@ async function planApproval({ adjustment, sku, warehouse, change: by }) {
 export function askForApproval(waiting, onChanged) {
   askForChange(
     {
-      ...titleOf(waiting, 'Approve a change of'),
-      fields: [el('p', {}, name(waiting.actor), ` asks for ${change(waiting.change)}: ${[waiting.reason, waiting.remark].filter(Boolean).join(', ')}`)],
+      ...titleOf(waiting, 'Approve adjustment for'),
+      fields: [el('p', {}, name(waiting.actor), ` requested ${change(waiting.change)}: ${[waiting.reason, waiting.remark].filter(Boolean).join(', ')}`)],
       reasons: ['CHECKED', 'COUNTED AGAIN'],
       plan: () => planApproval(waiting),
       done: toldOfStock,
       refused: ({ verdict }) =>
         verdict === 'NOT_APPROVED'
-          ? `${waiting.actor} has asked for it: another person must approve it.`
+          ? `${waiting.actor} requested this adjustment, so another person must approve it.`
           : verdict === 'ADJUSTMENT_NOT_FOUND'
-            ? 'It waits no more: somebody else has approved or rejected it.'
+            ? 'This adjustment is no longer pending. It was approved or rejected, or it expired.'
             : null,
     },
     onChanged,
@@ -182,16 +182,16 @@ export function askForApproval(waiting, onChanged) {
 export function askForRejection(waiting, onChanged) {
   askForChange(
     {
-      ...titleOf(waiting, 'Reject a change of'),
-      fields: [el('p', {}, name(waiting.actor), ` asks for ${change(waiting.change)}.`)],
+      ...titleOf(waiting, 'Reject adjustment for'),
+      fields: [el('p', {}, name(waiting.actor), ` requested ${change(waiting.change)}.`)],
       reasons: ['MISCOUNTED', 'MISTAKE', 'DONE OTHERWISE'],
       plan: async () => ({
         method: 'RejectAdjustment',
         request: { adjustment: waiting.adjustment },
         words: `Reject ${change(waiting.change)}`,
-        changes: [['Waits', 'yes', 'no more']],
+        changes: [['Status', 'pending', 'rejected']],
       }),
-      done: () => [el('a', { href: stockHref(waiting.sku, waiting.warehouse) }, name(waiting.sku)), ' stays as it is.'],
+      done: () => [el('a', { href: stockHref(waiting.sku, waiting.warehouse) }, name(waiting.sku)), ': adjustment rejected.'],
     },
     onChanged,
   );
@@ -201,9 +201,9 @@ export function askForRejection(waiting, onChanged) {
 
 /** @type {[string, 'lowStockThreshold' | 'safetyStock' | 'backorderLimit', string][]} */
 const policies = [
-  ['Low from', 'lowStockThreshold', 'With so many available, or fewer, the stock is low. 0: only when it is sold out.'],
-  ['Kept back', 'safetyStock', 'So many are not sold.'],
-  ['Backorders', 'backorderLimit', 'So many may be promised that are not there yet.'],
+  ['Low-stock threshold', 'lowStockThreshold', 'Stock is low at or below this available quantity. With 0, it is low only when sold out.'],
+  ['Safety stock', 'safetyStock', 'Units withheld from sale.'],
+  ['Backorder limit', 'backorderLimit', 'Maximum units that can be ordered beyond the available stock.'],
 ];
 
 /** @param {Key} key @param {FormData} data @returns {Promise<Plan>} */
@@ -211,16 +211,16 @@ async function planPolicy(key, data) {
   const wanted = policies.map(([label, part]) => ({ label, part, value: quantityOf(data, part, label) }));
   const stock = await stockNow(key);
   if (stock === undefined) {
-    throw new Slip('There is no such stock: Set makes it.');
+    throw new Slip('This SKU is not stocked in this warehouse. Use Set to add it.');
   }
   const changed = wanted.filter(({ part, value }) => stock[part] !== value);
   if (changed.length === 0) {
-    throw new Slip('All of this is so already.');
+    throw new Slip('There are no changes to save.');
   }
   return {
     method: 'SetPolicy',
     request: { ...key, ...Object.fromEntries(changed.map(({ part, value }) => [part, value])) },
-    words: 'Change the policy',
+    words: 'Save policy',
     changes: changed.map(({ label, part, value }) => [label, number(stock[part]), number(value)]),
   };
 }
@@ -230,7 +230,7 @@ export function askForPolicy(stock, onChanged) {
   const key = { sku: stock.sku, warehouse: stock.warehouse };
   askForChange(
     {
-      ...titleOf(key, 'Policy of'),
+      ...titleOf(key, 'Edit policy for'),
       fields: policies.map(([label, part, about]) => el('div', {}, quantityField(label, part, { value: stock[part] }), el('small', {}, about))),
       reasons: ['SEASON', 'SUPPLIER', 'ADJUST'],
       plan: (data) => planPolicy(key, data),
@@ -250,15 +250,15 @@ async function planRelease(orderId) {
   const { order } = await readNow('GetOrder', { orderId });
   const held = (order?.lines ?? []).filter((line) => line.open > 0);
   if (held.length === 0) {
-    throw new Slip('This order holds nothing any more.');
+    throw new Slip('This order has no reserved units.');
   }
   const left = held.length - LINES_SHOWN;
   return {
     method: 'Release',
     request: { orderId },
     words: `Release ${counted(held.reduce((sum, line) => sum + line.open, 0), 'unit')}`,
-    changes: held.slice(0, LINES_SHOWN).map((line) => [name(line.sku), `holds ${number(line.open)}`, '0']),
-    caution: `${left > 0 ? `And ${counted(left, 'other line')}. ` : ''}Others can buy them at once.`,
+    changes: held.slice(0, LINES_SHOWN).map((line) => [name(line.sku), `${number(line.open)} reserved`, '0']),
+    caution: `${left > 0 ? `${counted(left, 'more line')} not shown. ` : ''}The units go back on sale immediately.`,
   };
 }
 
@@ -271,7 +271,7 @@ export function askForRelease({ orderId }, onChanged) {
       fields: [],
       reasons: ['CUSTOMER_CANCELLED', 'NOT_PAID', 'MISTAKE'],
       plan: () => planRelease(orderId),
-      done: () => ['Order ', el('a', { href: href(['order', orderId]) }, name(orderId)), ' holds nothing any more.'],
+      done: () => ['Order ', el('a', { href: href(['order', orderId]) }, name(orderId)), ' was released.'],
     },
     onChanged,
   );
@@ -295,9 +295,9 @@ export function askForStock(onChanged) {
     },
     field('SKU', 'sku', { required: true }),
     field('Warehouse', 'warehouse', { type: 'number', min: 1, max: 4294967295, value: 1, required: true, class: 'number' }),
-    el('footer', {}, el('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'), el('button', { class: 'first' }, 'Go on')),
+    el('footer', {}, el('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'), el('button', { class: 'first' }, 'Continue')),
   );
-  const dialog = el('dialog', { 'aria-labelledby': 'new-title', onclose: () => dialog.remove() }, el('h2', { id: 'new-title' }, 'New stock'), form);
+  const dialog = el('dialog', { 'aria-labelledby': 'new-title', onclose: () => dialog.remove() }, el('h2', { id: 'new-title' }, 'Add SKU'), form);
   document.body.append(dialog);
   dialog.showModal();
 }

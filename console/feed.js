@@ -127,7 +127,7 @@ export function startFeed(tell, isWanted) {
     const start = Date.now();
     let second = start;
     let count = 0;
-    for await (const lines of linesOf(response.body, () => end.abort(new Error('the stream fell silent')))) {
+    for await (const lines of linesOf(response.body, () => end.abort(new Error('the stream timed out')))) {
       takeLines(lines);
       if (Date.now() - second >= 1000) {
         second = Date.now();
@@ -137,10 +137,10 @@ export function startFeed(tell, isWanted) {
       count += lines.length;
       if (count > RATE_MOST) {
         health.busy = true;
-        throw new Error(`more than ${RATE_MOST} changes a second`);
+        throw new Error(`more than ${RATE_MOST} changes per second`);
       }
     }
-    throw new Error('the stream has ended');
+    throw new Error('the stream was closed');
   }
 
   async function followForever() {
@@ -153,7 +153,7 @@ export function startFeed(tell, isWanted) {
         end.abort();
         pauseMs = health.live ? 500 : Math.min(2 * pauseMs, 5000);
         health.live = false;
-        health.trouble = why instanceof TypeError ? 'the node does not answer' : why.message;
+        health.trouble = why instanceof TypeError ? 'the node is not responding' : why.message;
         await pause(health.busy ? BUSY_PAUSE_MS : pauseMs);
       } else {
         await pause(500);

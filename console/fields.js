@@ -39,13 +39,13 @@ export function textOf(data, name) {
 export function quantityOf(data, name, label) {
   const text = textOf(data, name).replace(/\s/g, '');
   if (/^\d+[.,']\d/.test(text)) {
-    throw new Slip(`${label}: ${text} may be read in two ways. Write digits only, as 1000.`);
+    throw new Slip(`${label}: “${text}” is ambiguous. Enter digits only, such as 1000.`);
   }
   if (!/^\d+$/.test(text)) {
-    throw new Slip(`${label} is a whole number, 0 or more, and not “${text}”.`);
+    throw new Slip(`${label}: “${text}” is not valid. Enter a whole number, 0 or more.`);
   }
   if (Number(text) > QUANTITY_MOST) {
-    throw new Slip(`${label} is at most ${QUANTITY_MOST}.`);
+    throw new Slip(`${label} must be at most ${QUANTITY_MOST}.`);
   }
   return Number(text);
 }

@@ -110,7 +110,7 @@ export class Graph {
     this.image.setAttribute('width', String(this.#width));
     this.image.setAttribute(
       'aria-label',
-      `From ${timeText(points[0].at)}, ${words(points[0])}, to ${timeText(this.#to)}, ${words(points[points.length - 1])}`,
+      `Stock chart from ${timeText(points[0].at)} (${words(points[0])}) to ${timeText(this.#to)} (${words(points[points.length - 1])})`,
     );
     this.cursor = svg('line', { class: 'cursor', y1: MARGIN.top, y2: bottom, visibility: 'hidden' });
     fill(

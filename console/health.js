@@ -7,7 +7,7 @@ import { time } from './words.js';
 function healthText() {
   const { status, lostAt, live, busy, trouble: why } = health;
   if (lostAt !== 0) {
-    return ['bad', ['no answer since ', time(lostAt)]];
+    return ['bad', ['no response since ', time(lostAt)]];
   }
   if (status === null) {
     return ['', ['…']];
@@ -16,16 +16,16 @@ function healthText() {
     return ['bad', [`node ${status.nodeId} was removed from the cluster`]];
   }
   if (Number(status.leaderId) === 0) {
-    return ['bad', ['no node leads: nothing can be changed now']];
+    return ['bad', ['no leader: changes are unavailable']];
   }
-  const leads = status.nodeId === status.leaderId ? `node ${status.nodeId}, the leader` : `node ${status.nodeId}, led by node ${status.leaderId}`;
+  const leads = status.nodeId === status.leaderId ? `node ${status.nodeId} (leader)` : `node ${status.nodeId} (leader: node ${status.leaderId})`;
   if (status.digestAlarm || status.refuses) {
     return ['bad', [`${leads}: needs attention`]];
   }
   if (busy) {
-    return ['good', [`${leads}; many changes: numbers follow every few seconds`]];
+    return ['good', [`${leads}; high activity, refreshing every few seconds`]];
   }
-  return live ? ['good', [leads]] : ['warn', [`${leads}; changes are not told live${why && `: ${why}`}`]];
+  return live ? ['good', [leads]] : ['warn', [`${leads}; live updates unavailable${why && `: ${why}`}`]];
 }
 
 let shownHealth = '';

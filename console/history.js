@@ -12,13 +12,13 @@ function told(row) {
   switch (row.op) {
     case 'LOW_STOCK':
     case 'RECOVERED':
-      return `${number(row.available)} available, low from ${number(row.lowStockThreshold)} on`;
+      return `${number(row.available)} available (low-stock threshold: ${number(row.lowStockThreshold)})`;
     case 'OVERCOMMITTED':
-      return `${number(row.overcommitted)} missing for orders`;
+      return `overcommitted by ${number(row.overcommitted)}`;
     case 'RESERVE_FAILED':
-      return `asked for ${number(row.requested)}, ${number(row.available)} available`;
+      return `${number(row.requested)} requested, ${number(row.available)} available`;
     case 'REJECTED':
-      return `${change(row.requested)}, asked for by ${row.askedBy}`;
+      return `${change(row.requested)}, requested by ${row.askedBy}`;
     default: {
       // What has come, and is reserved now, is seen there.
       const waits = row.backorderedChange;
@@ -45,7 +45,8 @@ const columns = [
   },
   warehouseColumn,
   {
-    head: 'What',
+    head: 'Activity',
+    csv: 'What',
     main: true,
     value: (row) => word(row.op),
     show: (row) => el('span', { class: alarms.has(row.op) && 'mark warn' }, word(row.op)),
@@ -60,13 +61,13 @@ const columns = [
     value: (row) => row.orderId,
     show: (row) => el('a', { href: href([pageOf(row), row.orderId]) }, name(row.orderId)),
   },
-  { head: 'Why', quiet: true, value: (row) => [told(row), row.reason, row.remark].filter(Boolean).join(', ') },
-  { head: 'Who', quiet: true, value: (row) => row.actor, show: (row) => name(row.actor) },
+  { head: 'Reason', csv: 'Why', quiet: true, value: (row) => [told(row), row.reason, row.remark].filter(Boolean).join(', ') },
+  { head: 'Actor', csv: 'Who', quiet: true, value: (row) => row.actor, show: (row) => name(row.actor) },
   { head: 'Approved by', quiet: true, value: (row) => row.approvedBy, show: (row) => name(row.approvedBy) },
 ];
 
 /** @param {string} title @param {string[]} known heads of columns in which all rows are the same */
 export function historyTable(title, known) {
   const others = columns.filter((column) => !known.includes(column.head));
-  return new Table(title, others, (row) => `${row.logIndex}.${row.sub}`, 'Nothing has changed.');
+  return new Table(title, others, (row) => `${row.logIndex}.${row.sub}`, 'No changes yet.');
 }

@@ -64,15 +64,15 @@ export function showKeys() {
   const dialog = el(
     'dialog',
     { 'aria-labelledby': 'keys-title', onclose: () => dialog.remove() },
-    el('h2', { id: 'keys-title' }, 'Keys'),
+    el('h2', { id: 'keys-title' }, 'Keyboard shortcuts'),
     el(
       'dl',
       { class: 'keys' },
-      [...keys, ['j', 'Next row'], ['k', 'Row before'], ['Enter', 'Open the row'], ['Esc', 'Leave a field, close a window']].map(([key, what]) =>
+      [...keys, ['j', 'Next row'], ['k', 'Previous row'], ['Enter', 'Open the selected row'], ['Esc', 'Leave a field or close a dialog']].map(([key, what]) =>
         el('div', {}, el('dt', {}, el('kbd', {}, key)), el('dd', {}, what)),
       ),
     ),
-    el('form', { method: 'dialog' }, el('label', { class: 'check' }, off, ' Single keys do this'), el('footer', {}, el('button', { class: 'first' }, 'Close'))),
+    el('form', { method: 'dialog' }, el('label', { class: 'check' }, off, ' Enable single-key shortcuts'), el('footer', {}, el('button', { class: 'first' }, 'Close'))),
   );
   document.body.append(dialog);
   dialog.showModal();

@@ -34,7 +34,7 @@ export class List {
     this.address = address;
     this.table = table;
     table.everything = () => this.#everything();
-    this.pager = el('nav', { class: 'pager', 'aria-label': 'Pages of this list' });
+    this.pager = el('nav', { class: 'pager', 'aria-label': 'Pagination' });
     this.node = el('div', {}, table.node, this.pager);
   }
 
@@ -75,7 +75,7 @@ export class List {
       fill(this.table.saver, counted(all.length, 'row'));
     } while (token !== '' && all.length < SAVED_ROWS);
     if (token !== '') {
-      warn(`The file has the first ${number(SAVED_ROWS)} rows. `, el('code', {}, 'holdfast export'), ' writes all that there are.');
+      warn(`Only the first ${number(SAVED_ROWS)} rows were exported. Use `, el('code', {}, 'holdfast export'), ' to export all rows.');
     }
     return all;
   }
@@ -86,7 +86,7 @@ export class List {
     const { from, ...others } = Object.fromEntries(query);
     fill(
       this.pager,
-      from && el('a', { href: href(path, others), 'aria-keyshortcuts': '[' }, 'To the beginning'),
+      from && el('a', { href: href(path, others), 'aria-keyshortcuts': '[' }, 'First page'),
       next && el('a', { href: href(path, { ...others, from: next }), 'aria-keyshortcuts': ']' }, 'Next page'),
     );
   }

@@ -11,9 +11,9 @@ async function logIn(token) {
     if (response.ok) {
       return '';
     }
-    return response.status === 401 ? 'Nobody has this token, or it has ended.' : `The node has answered with HTTP status ${response.status}: try again.`;
+    return response.status === 401 ? 'This token is invalid, expired or revoked.' : `Login failed with HTTP status ${response.status}. Try again.`;
   } catch {
-    return 'The node does not answer: try again.';
+    return 'The node is not responding. Try again.';
   }
 }
 

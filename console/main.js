@@ -57,7 +57,7 @@ const refresher = new Refresher(
   (signal) => page.refresh(signal),
   (error) => {
     trouble.hidden = error === null;
-    fill(trouble, error && `What stands here may be old: ${error.message}. Trying again.`);
+    fill(trouble, error && `This page may be out of date: ${error.message}. Retrying…`);
     countDown(ledgerNow());
     if (error && !(error instanceof CallError)) {
       reportError(error); // a mistake of ours: the browser's log has the place

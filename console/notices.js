@@ -17,7 +17,7 @@ export function warn(...words) {
 
 /** @param {string} look @param {Child[]} words @param {number} goneAfterMs 0: never by itself */
 function put(look, words, goneAfterMs) {
-  const close = el('button', { type: 'button', class: 'quiet', 'aria-label': 'Close this message', onclick: () => notice.remove() }, '✕');
+  const close = el('button', { type: 'button', class: 'quiet', 'aria-label': 'Dismiss notification', onclick: () => notice.remove() }, '✕');
   const notice = el('div', { class: `notice ${look}` }, el('p', {}, words), close);
   byId('notices').append(notice);
   if (goneAfterMs > 0) {

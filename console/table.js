@@ -14,7 +14,7 @@ import { number, time } from './words.js';
  * @property {string} head
  * @property {(row: Row) => Value} value what the CSV has, and by which a change is seen
  * @property {(row: Row) => Child} [show] else the value
- * @property {string} [csv] its head there, if another column has the same
+ * @property {string} [csv] its CSV header, if not derived from head. CSV headers must not change.
  * @property {'number' | 'time'} [kind]
  * @property {boolean | 'long'} [main] on a narrow screen it stays in the first line of a row, where a long one has what the others leave; the
  *   rest follows below, with its heads
@@ -66,7 +66,7 @@ export class Table {
     this.body.addEventListener('click', (event) => this.#follow(event));
     this.node = el('div', { class: 'table' }, this.table, this.empty);
     this.saver = el('button', { type: 'button', class: 'quiet', onclick: () => this.#save(title) }, 'CSV');
-    this.saver.title = 'Save this table, with all its pages, for a spreadsheet';
+    this.saver.title = 'Export all pages of this table as CSV';
   }
 
   /** @param {Column<Row>} column */
@@ -90,7 +90,7 @@ export class Table {
       const heads = this.columns.map((column) => (column.csv ?? column.head).toLowerCase().replaceAll(' ', '_'));
       save(`${title.toLowerCase().replace(/[^\p{L}\p{N}]+/gu, '-')}.csv`, sheet(heads, rows));
     } catch (error) {
-      warn(`Nothing was saved: ${/** @type {Error} */ (error).message}.`);
+      warn(`Export failed: ${/** @type {Error} */ (error).message}.`);
     }
     fill(this.saver, 'CSV');
     this.saver.disabled = this.rows.length === 0;

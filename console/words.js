@@ -106,7 +106,7 @@ export function time(when, text) {
 
 /** Nobody wants to see the seconds of half an hour go by. @param {number} ms */
 function restText(ms) {
-  return ms <= 0 ? 'over' : ms < 120000 ? `${Math.ceil(ms / 1000)} s` : span(Math.floor(ms / 60000) * 60000);
+  return ms <= 0 ? 'expired' : ms < 120000 ? `${Math.ceil(ms / 1000)} s` : span(Math.floor(ms / 60000) * 60000);
 }
 
 /** How long it is until then, counted down by `countDown`. @param {string | undefined} when by the ledger's time */

@@ -18,14 +18,15 @@ const columnsWith = (again) => [
     show: (row) => el('a', { href: stockHref(row.sku, row.warehouse) }, name(row.sku)),
   },
   warehouseColumn,
-  { head: 'On hand then', kind: 'number', value: (row) => row.onHand },
+  { head: 'On hand at request', csv: 'On hand then', kind: 'number', value: (row) => row.onHand },
   { head: 'Change', kind: 'number', main: true, value: (row) => row.change, show: (row) => el('strong', {}, change(row.change)) },
-  { head: 'Who asks', value: (row) => row.actor, show: (row) => name(row.actor) },
-  { head: 'Why', quiet: true, value: (row) => [row.reason, row.remark].filter(Boolean).join(', ') },
-  { head: 'Asked', kind: 'time', value: (row) => row.askedAt },
-  { head: 'Time left', value: (row) => row.endsAt, show: (row) => left(row.endsAt) },
+  { head: 'Requested by', csv: 'Who asks', value: (row) => row.actor, show: (row) => name(row.actor) },
+  { head: 'Reason', csv: 'Why', quiet: true, value: (row) => [row.reason, row.remark].filter(Boolean).join(', ') },
+  { head: 'Requested', csv: 'Asked', kind: 'time', value: (row) => row.askedAt },
+  { head: 'Expires in', csv: 'Time left', value: (row) => row.endsAt, show: (row) => left(row.endsAt) },
   {
-    head: 'Number',
+    head: 'Actions',
+    csv: 'Number',
     main: true,
     value: (row) => String(row.adjustment),
     show: (row) =>
@@ -41,7 +42,7 @@ const columnsWith = (again) => [
 
 /** @param {import('../address.js').Address} address @param {() => void} again @returns {import('../page.js').Page} */
 export function approvalsPage(address, again) {
-  const table = new Table('Approvals', columnsWith(again), (row) => String(row.adjustment), 'No change of a stock waits for another person.');
+  const table = new Table('Approvals', columnsWith(again), (row) => String(row.adjustment), 'No pending adjustments.');
   const list = new List(address, table);
   return {
     title: 'Approvals',

@@ -28,7 +28,7 @@ export function changesPage(address) {
   let isHeld = false;
   /** What has come since. @type {HistoryRow[]} */
   let waiting = [];
-  const hold = el('button', { type: 'button', 'aria-keyshortcuts': 'h', hidden: !list.isAtBeginning, onclick: () => turn() }, 'Hold still');
+  const hold = el('button', { type: 'button', 'aria-keyshortcuts': 'h', hidden: !list.isAtBeginning, onclick: () => turn() }, 'Pause');
 
   function turn() {
     isHeld = !isHeld;
@@ -45,12 +45,12 @@ export function changesPage(address) {
       table.show(merge([...rows, ...table.rows]));
     }
     const since = waiting.length === SHOWN_MOST ? `${SHOWN_MOST} or more` : number(waiting.length);
-    fill(hold, !isHeld ? 'Hold still' : waiting.length > 0 ? `Go on: ${since} since` : 'Go on');
+    fill(hold, !isHeld ? 'Pause' : waiting.length > 0 ? `Resume (${since} new)` : 'Resume');
   }
 
   return {
-    title: sku ? `Changes of ${nameText(sku)}` : 'Changes',
-    node: el('div', {}, heading(sku ? ['Changes of ', name(sku)] : 'Changes', hold, table.saver), list.node),
+    title: sku ? `Changes to ${nameText(sku)}` : 'Changes',
+    node: el('div', {}, heading(sku ? ['Changes to ', name(sku)] : 'Changes', hold, table.saver), list.node),
     async refresh(signal) {
       const asked = sku ? { sku, warehouse: warehouse || 1 } : { allSkus: true, warehouse };
       const rows = await list.read('ListHistory', 'rows', { ...asked, newestFirst: true }, signal);

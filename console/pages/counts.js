@@ -23,18 +23,18 @@ const columns = [
     show: (count) => el('a', { href: href(['count', count.countId]) }, name(count.countId)),
   },
   warehouseColumn,
-  { head: 'State', main: true, value: (count) => word(count.state), show: stateMark },
+  { head: 'Status', csv: 'State', main: true, value: (count) => word(count.state), show: stateMark },
   { head: 'SKUs', kind: 'number', value: (count) => (count.whole ? 'all' : count.totals?.lines), show: (count) => (count.whole ? 'all' : number(count.totals?.lines ?? 0)) },
   { head: 'Counted', kind: 'number', value: (count) => count.totals?.counted },
   { head: 'Posted', kind: 'number', value: (count) => count.totals?.posted },
   { head: 'Opened', kind: 'time', value: (count) => count.openedAt },
   { head: 'Reason', quiet: true, value: (count) => count.reason },
-  { head: 'Who', quiet: true, value: (count) => count.actor, show: (count) => name(count.actor) },
+  { head: 'Actor', csv: 'Who', quiet: true, value: (count) => count.actor, show: (count) => name(count.actor) },
 ];
 
 /** @param {import('../address.js').Address} address @returns {import('../page.js').Page} */
 export function countsPage(address) {
-  const table = new Table('Counts', columns, (count) => count.countId, 'Nobody has counted within the last 90 days.');
+  const table = new Table('Counts', columns, (count) => count.countId, 'No counts in the last 90 days.');
   const list = new List(address, table);
   return {
     title: 'Counts',
@@ -45,7 +45,7 @@ export function countsPage(address) {
 
 /** @param {CountedLine} line */
 function notes(line) {
-  return line.posted ? 'posted' : line.stale ? 'to be counted again: it has changed since' : '';
+  return line.posted ? 'posted' : line.stale ? 'recount needed: stock changed after counting' : '';
 }
 
 /** @type {import('../table.js').Column<CountedLine>[]} */
@@ -55,9 +55,9 @@ const lineColumns = [
   { head: 'Counted', kind: 'number', main: true, value: (line) => (line.countedAt ? line.counted : undefined) },
   { head: 'Difference', kind: 'number', main: true, value: (line) => line.difference, show: (line) => change(line.difference) },
   { head: 'On hand now', kind: 'number', value: (line) => line.onHand },
-  { head: 'State', quiet: true, value: notes },
-  { head: 'When', kind: 'time', value: (line) => line.countedAt },
-  { head: 'Who', quiet: true, value: (line) => line.actor, show: (line) => name(line.actor) },
+  { head: 'Status', csv: 'State', quiet: true, value: notes },
+  { head: 'Counted at', csv: 'When', kind: 'time', value: (line) => line.countedAt },
+  { head: 'Actor', csv: 'Who', quiet: true, value: (line) => line.actor, show: (line) => name(line.actor) },
 ];
 
 /** @param {import('../address.js').Address} address @param {() => void} again @returns {import('../page.js').Page} */
@@ -69,13 +69,13 @@ export function countPage(address, again) {
   const [sku, ...others] = lineColumns;
   /** @param {CountedLine} line */
   const link = (line) => el('a', { href: stockHref(line.sku, count?.warehouse ?? 1) }, name(line.sku));
-  const lines = new Table(`Count ${nameText(countId)}`, [{ ...sku, show: link }, ...others], (line) => line.sku, 'There is no such line.');
+  const lines = new Table(`Count ${nameText(countId)}`, [{ ...sku, show: link }, ...others], (line) => line.sku, 'No lines found.');
   const list = new List(address, lines);
   const filter = new Filter(address, again, [
-    choice(address, 'which', 'Which lines', [
+    choice(address, 'which', 'Filter lines', [
       ['', 'Counted'],
-      ['DIFFERENT', 'Different'],
-      ['TO_COUNT', 'To be counted'],
+      ['DIFFERENT', 'Discrepancies'],
+      ['TO_COUNT', 'To count'],
     ]),
   ]);
   return {
@@ -88,16 +88,16 @@ export function countPage(address, again) {
         head,
         count
           ? facts([
-              ['State', stateMark(count)],
+              ['Status', stateMark(count)],
               ['Warehouse', count.warehouse],
               ['Counted', number(count.totals?.counted ?? 0)],
               ['Posted', number(count.totals?.posted ?? 0)],
               ['Opened', time(count.openedAt)],
               ['Closed', time(count.closedAt)],
-              ['By', count.actor],
+              ['Opened by', count.actor],
               ['Reason', count.reason],
             ])
-          : el('p', { class: 'empty' }, 'There is no such count, or not any more.'),
+          : el('p', { class: 'empty' }, 'Count not found. It may have been purged.'),
       );
       await list.show('ListCountLines', 'lines', { countId, which }, signal);
     },

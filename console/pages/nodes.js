@@ -21,12 +21,12 @@ const isSelf = ({ member, status }) => member.nodeId === status.nodeId;
 function stateOf(row) {
   const { member, status } = row;
   if (member.nodeId === status.leaderId) {
-    return Number(status.transferringTo) !== 0 ? `hands over to node ${status.transferringTo}` : 'leads';
+    return Number(status.transferringTo) !== 0 ? `transferring leadership to node ${status.transferringTo}` : 'leader';
   }
   if (!isSelf(row)) {
     return member.connected ? 'connected' : 'not connected';
   }
-  return status.fetching ? 'fetches a state' : word(status.state);
+  return status.fetching ? 'receiving snapshot' : word(status.state);
 }
 
 /** Entries that it has still to get, or to apply. Of others the leader alone knows. @param {Row} row */
@@ -46,23 +46,25 @@ const columns = [
     head: 'Node',
     main: 'long',
     value: ({ member }) => Number(member.nodeId),
-    show: (row) => el(isSelf(row) ? 'strong' : 'span', {}, `${row.member.nodeId}${isSelf(row) ? ' (this one)' : ''}`),
+    show: (row) => el(isSelf(row) ? 'strong' : 'span', {}, `${row.member.nodeId}${isSelf(row) ? ' (this node)' : ''}`),
   },
   {
     head: 'State',
     main: true,
     value: stateOf,
-    show: (row) => el('span', { class: `mark ${stateOf(row) === 'leads' ? 'good' : stateOf(row) === 'not connected' ? 'bad' : ''}` }, stateOf(row)),
+    show: (row) => el('span', { class: `mark ${stateOf(row) === 'leader' ? 'good' : stateOf(row) === 'not connected' ? 'bad' : ''}` }, stateOf(row)),
   },
   { head: 'Role', value: ({ member }) => word(member.role) },
   { head: 'Lag', kind: 'number', main: true, value: lagOf, show: (row) => (lagOf(row) === undefined ? '' : number(lagOf(row) ?? 0)) },
   {
-    head: 'Heard',
+    head: 'Last contact',
+    csv: 'Heard',
     value: (row) => (row.status.state === 'LEADER' && !isSelf(row) ? (row.member.heard ? `${number(row.member.lastContactMs)} ms ago` : 'never') : ''),
     quiet: true,
   },
   {
-    head: 'Clock',
+    head: 'Clock offset',
+    csv: 'Clock',
     quiet: true,
     value: (row) => (row.member.clockOffsetMs === undefined || isSelf(row) ? '' : `${change(row.member.clockOffsetMs) || '0'} ms`),
   },
@@ -72,25 +74,25 @@ const columns = [
     value: ({ member }) => member.clientAddress,
     show: ({ member }) => consoleLink(member.clientAddress, member.clientAddress),
   },
-  { head: 'Address for nodes', value: ({ member }) => member.peerAddress },
+  { head: 'Peer address', csv: 'Address for nodes', value: ({ member }) => member.peerAddress },
 ];
 
 /** What should not be overlooked. @param {Status} status @returns {[string, string][]} how it looks, and the words */
 function troublesOf(status) {
   /** @type {[string, string | false][]} */
   const troubles = [
-    ['bad', Number(status.removedIndex) !== 0 && 'This node was removed from the cluster. Ask one of the members.'],
-    ['bad', status.leaderId === 0 && 'No node leads: nothing can be changed until one is elected.'],
-    ['bad', status.digestAlarm && `States differ: ${status.digestAlarm}`],
-    ['bad', status.damage.map((each) => `Damage: ${each.message}`).join('. ')],
-    ['bad', status.refuses && `This node refuses commands: ${status.refuses}`],
-    ['warn', status.clockWarning && `Its clock: ${status.clockWarning}`],
+    ['bad', Number(status.removedIndex) !== 0 && 'This node was removed from the cluster. Open the console of a current member.'],
+    ['bad', status.leaderId === 0 && 'The cluster has no leader. Changes are unavailable until one is elected.'],
+    ['bad', status.digestAlarm && `State digest mismatch: ${status.digestAlarm}`],
+    ['bad', status.damage.map((each) => `Data corruption: ${each.message}`).join('. ')],
+    ['bad', status.refuses && `This node is refusing commands: ${status.refuses}`],
+    ['warn', status.clockWarning && `Clock warning: ${status.clockWarning}`],
     ['warn', status.readOnly],
-    ['warn', status.historyWaits && 'Changes that are too old are kept until they are exported: holdfast export history --done FILE'],
+    ['warn', status.historyWaits && 'History past its retention period is kept until it is exported. Run: holdfast export history --done FILE'],
     [
       'warn',
       status.ledgerVersionReady > status.ledgerVersion &&
-        `Every member is ready for ledger version ${status.ledgerVersionReady}, and it is ${status.ledgerVersion}: holdfast cluster upgrade`,
+        `All members support ledger version ${status.ledgerVersionReady} (current: ${status.ledgerVersion}). To upgrade, run: holdfast cluster upgrade`,
     ],
   ];
   return /** @type {[string, string][]} */ (troubles.filter(([, words]) => words));
@@ -99,17 +101,17 @@ function troublesOf(status) {
 /** @param {Status} status */
 function leaderText(status) {
   if (status.leaderId === 0) {
-    return el('p', {}, 'No node leads.');
+    return el('p', {}, 'No leader.');
   }
   const [lead] = leads(status.clusterId);
   return el(
     'p',
     {},
-    el('strong', {}, `Node ${status.leaderId} leads`),
-    `, in term ${number(status.term)}`,
-    lead && [' since ', time(lead.at), !lead.seen && ' or longer'],
+    el('strong', {}, `Node ${status.leaderId} is the leader`),
+    ` in term ${number(status.term)}`,
+    lead && [' since ', time(lead.at), !lead.seen && ' or earlier'],
     '. ',
-    status.state !== 'LEADER' && status.leaderClientAddress && ['How far the others are is in ', consoleLink(status.leaderClientAddress, 'its console'), '.'],
+    status.state !== 'LEADER' && status.leaderClientAddress && ['Replication lag is shown in ', consoleLink(status.leaderClientAddress, "the leader's console"), '.'],
   );
 }
 
@@ -118,14 +120,14 @@ function factsOf(status) {
   const fetching = status.fetching;
   return facts([
     ['Version', `${status.version}, ledger ${status.ledgerVersion}`],
-    ['Committed', number(status.commitIndex)],
-    ['Applied', number(status.appliedIndex)],
+    ['Commit index', number(status.commitIndex)],
+    ['Applied index', number(status.appliedIndex)],
     ['Log', `${number(difference(Number(status.lastIndex) + 1, status.logFirstIndex))} entries, ${size(status.logBytes)}`],
-    ['Snapshot', Number(status.snapshotIndex) !== 0 && `at ${number(status.snapshotIndex)}`],
+    ['Snapshot', Number(status.snapshotIndex) !== 0 && `at index ${number(status.snapshotIndex)}`],
     ['Disk free', Number(status.diskFreeBytes) !== 0 && `${size(status.diskFreeBytes)}, reserve ${size(status.diskReserveBytes)}`],
-    ['States', Number(status.digestComparedIndex) !== 0 && `${status.digestsAgree ? 'equal' : 'differ'} at ${number(status.digestComparedIndex)}`],
-    ['Fetches', fetching && `a state from node ${fetching.fromNodeId}: ${size(fetching.bytesDone)} of ${size(fetching.bytesTotal)}`],
-    ['Cluster', el('code', {}, status.clusterId)],
+    ['State digests', Number(status.digestComparedIndex) !== 0 && `${status.digestsAgree ? 'match' : 'differ'} at index ${number(status.digestComparedIndex)}`],
+    ['Receiving snapshot', fetching && `from node ${fetching.fromNodeId}: ${size(fetching.bytesDone)} of ${size(fetching.bytesTotal)}`],
+    ['Cluster id', el('code', {}, status.clusterId)],
   ]);
 }
 
@@ -133,11 +135,11 @@ function factsOf(status) {
 export function nodesPage() {
   const head = el('div');
   const told = el('div');
-  const table = new Table('Nodes', columns, ({ member }) => String(member.nodeId), 'It knows of no members.');
+  const table = new Table('Nodes', columns, ({ member }) => String(member.nodeId), 'No known members.');
   const seen = el('ol', { class: 'plain' });
   return {
     title: 'Nodes',
-    node: el('div', {}, heading('Nodes', table.saver), head, table.node, section('This node', [], told), section('Leaders seen by this browser', [], seen)),
+    node: el('div', {}, heading('Nodes', table.saver), head, table.node, section('This node', [], told), section('Leader history (as seen by this browser)', [], seen)),
     async refresh(signal) {
       const status = await ask(signal);
       noteLeader(status);

@@ -25,7 +25,7 @@ const columns = [
   },
   warehouseColumn,
   { head: 'Ordered', kind: 'number', main: true, value: (line) => line.reserved },
-  { head: 'Holds', kind: 'number', main: true, value: (line) => line.open - line.backordered },
+  { head: 'Reserved', csv: 'Holds', kind: 'number', main: true, value: (line) => line.open - line.backordered },
   { head: 'Backordered', kind: 'number', quiet: true, value: (line) => line.backordered },
   { head: 'Sold', kind: 'number', quiet: true, value: (line) => line.deducted },
   { head: 'Released', kind: 'number', quiet: true, value: (line) => line.released },
@@ -36,11 +36,11 @@ const columns = [
 /** @param {Order} order */
 function factsOf(order) {
   return facts([
-    ['State', stateMark(order)],
-    ['Held for', order.state === 'ACTIVE' && left(order.expiresAt)],
-    ['Made', time(order.createdAt)],
+    ['Status', stateMark(order)],
+    ['Expires in', order.state === 'ACTIVE' && left(order.expiresAt)],
+    ['Created', time(order.createdAt)],
     ['Closed', time(order.closedAt)],
-    ['By', order.actor],
+    ['Created by', order.actor],
     ['Reason', order.reason],
   ]);
 }
@@ -51,11 +51,11 @@ export function orderPage(address, again) {
   /** @type {Order | undefined} */
   let order;
   const head = el('div', { class: 'numbers' });
-  const lines = new Table(`Lines of order ${nameText(orderId)}`, columns, (line) => `${line.warehouse} ${line.sku}`, 'It has no lines.');
+  const lines = new Table(`Lines of order ${nameText(orderId)}`, columns, (line) => `${line.warehouse} ${line.sku}`, 'This order has no lines.');
   const history = historyTable(`History of order ${nameText(orderId)}`, ['Order']);
   const release = el('button', { type: 'button', 'aria-keyshortcuts': 'r', onclick: () => order && askForRelease(order, again) }, 'Release');
   const content = el('div', {}, head, section('Lines', [lines.saver], lines.node), section('History', [history.saver], history.node));
-  const missing = el('p', { class: 'empty', hidden: true }, 'There is no such order, or not any more: a closed one is kept for some days.');
+  const missing = el('p', { class: 'empty', hidden: true }, 'Order not found. Closed orders are purged after their retention period.');
 
   /** @param {AbortSignal} signal */
   async function refresh(signal) {

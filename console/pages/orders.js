@@ -36,18 +36,19 @@ export function orderColumns(key) {
       value: (order) => order.orderId,
       show: (order) => el('a', { href: href(['order', order.orderId]) }, name(order.orderId)),
     },
-    { head: 'Holds', kind: 'number', main: true, value: sum((line) => line.open - line.backordered) },
+    { head: 'Reserved', csv: 'Holds', kind: 'number', main: true, value: sum((line) => line.open - line.backordered) },
     { head: 'Backordered', kind: 'number', quiet: true, value: sum((line) => line.backordered) },
     { head: 'Sold', kind: 'number', quiet: true, value: sum((line) => line.deducted - line.returned) },
     {
-      head: 'Held for',
+      head: 'Expires in',
+      csv: 'Held for',
       kind: 'time',
       main: true,
       value: (order) => (order.state === 'ACTIVE' ? order.expiresAt : undefined),
       show: (order) => (order.state === 'ACTIVE' ? left(order.expiresAt) : ''),
     },
-    { head: 'Made', kind: 'time', value: (order) => order.createdAt },
-    { head: 'Who', quiet: true, value: (order) => order.actor, show: (order) => name(order.actor) },
+    { head: 'Created', csv: 'Made', kind: 'time', value: (order) => order.createdAt },
+    { head: 'Actor', csv: 'Who', quiet: true, value: (order) => order.actor, show: (order) => name(order.actor) },
   ];
 }
 
@@ -65,13 +66,13 @@ export function ordersPage(address, again) {
   const [id, ...others] = orderColumns(sku ? { sku, warehouse } : undefined);
   const table = new Table(
     'Orders',
-    [id, { head: 'State', usual: 'active', value: (order) => word(order.state), show: stateMark }, { head: 'What', value: linesText }, ...others],
+    [id, { head: 'Status', csv: 'State', usual: 'active', value: (order) => word(order.state), show: stateMark }, { head: 'Items', csv: 'What', value: linesText }, ...others],
     (order) => order.orderId,
-    'There is no such order.',
+    'No orders found.',
   );
   const list = new List(address, table);
   const filter = new Filter(address, again, [
-    choice(address, 'state', 'Which orders', [
+    choice(address, 'state', 'Filter orders', [
       ['', 'Open'],
       ['DEDUCTED', 'Sold'],
       ['RELEASED', 'Released'],

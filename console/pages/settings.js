@@ -1,4 +1,4 @@
-// The numbers that the ledger goes by. They are changed with `holdfast settings`.
+// The numbers that the ledger goes by. To change settings, use `holdfast settings`.
 import { read } from '../calls.js';
 import { el, fill } from '../dom.js';
 import { heading } from '../page.js';
@@ -31,8 +31,8 @@ const columns = [
     show: (setting) => el(setting.value === setting.defaultValue ? 'span' : 'strong', {}, valueText(setting, setting.value)),
   },
   { head: 'Default', kind: 'number', value: (setting) => valueText(setting, setting.defaultValue) },
-  { head: 'Can be', value: rangeText },
-  { head: 'What it is', value: (setting) => setting.about },
+  { head: 'Allowed values', csv: 'Can be', value: rangeText },
+  { head: 'Description', csv: 'What it is', value: (setting) => setting.about },
 ];
 
 /** @returns {import('../page.js').Page} */
@@ -46,7 +46,7 @@ export function settingsPage() {
       /** @type {import('../messages.d.ts').GetSettingsResponse} */
       const { settings, changedAt, actor } = await read('GetSettings', {}, signal);
       table.show(settings);
-      fill(changed, 'They are changed with ', el('code', {}, 'holdfast settings'), '. ', changedAt && ['Last changed ', time(changedAt), actor && ` by ${actor}`, '.'].flat());
+      fill(changed, 'To change settings, use ', el('code', {}, 'holdfast settings'), '. ', changedAt && ['Last changed ', time(changedAt), actor && ` by ${actor}`, '.'].flat());
     },
   };
 }

@@ -30,7 +30,7 @@ function sum(stock) {
     { class: 'sum' },
     part('', stock.onHand, 'On hand'),
     part('−', stock.reserved, 'Reserved'),
-    stock.safetyStock > 0 && part('−', stock.safetyStock, 'Kept back'),
+    stock.safetyStock > 0 && part('−', stock.safetyStock, 'Safety stock'),
     stock.backordered > 0 && part('−', stock.backordered, 'Backordered'),
     part('=', stock.available, 'Available'),
   );
@@ -39,11 +39,11 @@ function sum(stock) {
 /** @param {Stock} stock */
 function factsOf(stock) {
   return facts([
-    ['Coming', stock.incoming > 0 && el('a', { href: href(['transfers']) }, number(stock.incoming))],
-    ['Low from', stock.lowStockThreshold > 0 && number(stock.lowStockThreshold)],
-    ['Backorders', stock.backorderLimit > 0 && `up to ${number(stock.backorderLimit)}`],
-    ['Counted', time(stock.countedAt)],
-    ['Changed', time(stock.updatedAt)],
+    ['Incoming', stock.incoming > 0 && el('a', { href: href(['transfers']) }, number(stock.incoming))],
+    ['Low-stock threshold', stock.lowStockThreshold > 0 && number(stock.lowStockThreshold)],
+    ['Backorder limit', stock.backorderLimit > 0 && number(stock.backorderLimit)],
+    ['Last counted', time(stock.countedAt)],
+    ['Last updated', time(stock.updatedAt)],
   ]);
 }
 
@@ -102,15 +102,15 @@ export function stockPage(address, again) {
   const graph = new Graph();
   const days = el(
     'select',
-    { 'aria-label': 'Time that the graph shows', onchange: again },
+    { 'aria-label': 'Chart time range', onchange: again },
     [1, 7, 30, 90].map((count) => el('option', { value: count, selected: count === 7 }, counted(count, 'day'))),
   );
   const places = placesTable(key);
   const where = el('small', {}, ` warehouse ${key.warehouse}`);
-  const orders = new Table(`Open orders with ${nameText(sku)}`, orderColumns(key), (/** @type {Order} */ order) => order.orderId, 'No open order holds any.');
+  const orders = new Table(`Open orders with ${nameText(sku)}`, orderColumns(key), (/** @type {Order} */ order) => order.orderId, 'No open orders.');
   const history = historyTable(`History of ${nameText(sku)}`, ['SKU', 'Warehouse']);
-  const holders = section('Open orders', [el('a', { href: href(['orders'], key) }, 'All'), orders.saver], orders.node);
-  const past = section('History', [days, el('a', { href: href(['changes'], key) }, 'All'), history.saver], graph.node, history.node);
+  const holders = section('Open orders', [el('a', { href: href(['orders'], key) }, 'View all'), orders.saver], orders.node);
+  const past = section('History', [days, el('a', { href: href(['changes'], key) }, 'View all'), history.saver], graph.node, history.node);
   const adjust = el('button', { type: 'button', 'aria-keyshortcuts': 'a', onclick: () => askForAdjust(key, again) }, 'Adjust');
   const set = el('button', { type: 'button', 'aria-keyshortcuts': 's', onclick: () => askForSet(key, stock, again) }, 'Set');
   const policy = el('button', { type: 'button', 'aria-keyshortcuts': 'p', onclick: () => stock && askForPolicy(stock, again) }, 'Policy');
@@ -128,7 +128,7 @@ export function stockPage(address, again) {
     places.node.hidden = total.places.length < (stock ? 2 : 1);
     where.hidden = places.node.hidden && key.warehouse === 1;
     holders.hidden = past.hidden = adjust.disabled = policy.disabled = stock === undefined;
-    fill(head, stock ? [sum(stock), marks(stock), factsOf(stock)].flat() : el('p', {}, `Warehouse ${key.warehouse} has no such stock. Set makes it.`));
+    fill(head, stock ? [sum(stock), marks(stock), factsOf(stock)].flat() : el('p', {}, `This SKU is not stocked in warehouse ${key.warehouse}. Use Set to add it.`));
     if (stock) {
       history.show(rows);
       const [held] = await Promise.all([holdersOf(stock, signal), drawPast(graph, stock, Number(days.value), signal)]);

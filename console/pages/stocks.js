@@ -16,7 +16,7 @@ function marksOf(stock) {
   /** @type {[string, string][]} */
   const marks = [];
   if (stock.overcommitted > 0) {
-    marks.push([`${number(stock.overcommitted)} missing for orders`, 'bad']);
+    marks.push([`overcommitted by ${number(stock.overcommitted)}`, 'bad']);
   }
   if (stock.retired) {
     marks.push(['retired', '']);
@@ -37,11 +37,11 @@ export const stockNumbers = [
   { head: 'Available', kind: 'number', main: true, value: (stock) => stock.available, show: (stock) => el('strong', {}, number(stock.available)) },
   { head: 'On hand', kind: 'number', main: true, value: (stock) => stock.onHand },
   { head: 'Reserved', kind: 'number', main: true, value: (stock) => stock.reserved, still: (stock) => stock.reserved === 0 },
-  { head: 'Kept back', kind: 'number', quiet: true, value: (stock) => stock.safetyStock },
-  { head: 'Coming', kind: 'number', quiet: true, value: (stock) => stock.incoming },
+  { head: 'Safety stock', csv: 'Kept back', kind: 'number', quiet: true, value: (stock) => stock.safetyStock },
+  { head: 'Incoming', csv: 'Coming', kind: 'number', quiet: true, value: (stock) => stock.incoming },
   { head: 'Backordered', kind: 'number', quiet: true, value: (stock) => stock.backordered },
-  { head: 'Low from', kind: 'number', quiet: true, value: (stock) => stock.lowStockThreshold },
-  { head: 'State', quiet: true, value: (stock) => marksOf(stock).map(([text]) => text).join(', '), show: (stock) => el('span', {}, marks(stock)) },
+  { head: 'Low-stock threshold', csv: 'Low from', kind: 'number', quiet: true, value: (stock) => stock.lowStockThreshold },
+  { head: 'Status', csv: 'State', quiet: true, value: (stock) => marksOf(stock).map(([text]) => text).join(', '), show: (stock) => el('span', {}, marks(stock)) },
 ];
 
 /** @type {import('../table.js').Column<Stock>[]} */
@@ -68,21 +68,21 @@ async function inOtherCase(sku, signal) {
 
 /** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
 export function stocksPage(address, again) {
-  const table = new Table('Stocks', columns, (stock) => `${stock.warehouse} ${stock.sku}`, 'There is no such stock.');
+  const table = new Table('Inventory', columns, (stock) => `${stock.warehouse} ${stock.sku}`, 'No matching SKUs.');
   const list = new List(address, table);
   const filter = new Filter(address, again, [
-    choice(address, 'show', 'Which stocks', [
+    choice(address, 'show', 'Filter inventory', [
       ['', 'All'],
-      ['low', 'Low'],
-      ['overcommitted', 'Missing for orders'],
-      ['retired', 'Retired, too'],
+      ['low', 'Low stock'],
+      ['overcommitted', 'Overcommitted'],
+      ['retired', 'Include retired'],
     ]),
     warehouseChoice(address),
   ]);
-  const create = el('button', { type: 'button', 'aria-keyshortcuts': 'n', onclick: () => askForStock(again) }, 'New stock');
+  const create = el('button', { type: 'button', 'aria-keyshortcuts': 'n', onclick: () => askForStock(again) }, 'Add SKU');
   return {
-    title: 'Stocks',
-    node: el('div', {}, heading('Stocks', filter.node, create, table.saver), list.node),
+    title: 'Inventory',
+    node: el('div', {}, heading('Inventory', filter.node, create, table.saver), list.node),
     async refresh(signal) {
       const { query } = address;
       const asked = {
@@ -95,7 +95,7 @@ export function stocksPage(address, again) {
       await list.show('ListStock', 'stocks', asked, signal);
       const other = table.rows.length === 0 && asked.skuPrefix !== '' && (await inOtherCase(asked.skuPrefix, signal));
       const isAsked = Object.values(asked).some(Boolean);
-      fill(table.empty, isAsked ? 'There is no such stock.' : 'There are no stocks yet. New stock, or holdfast import, brings the first.', other && [' Some begin with ', el('a', { href: href(['stocks'], { sku: other }) }, name(other)), '.']);
+      fill(table.empty, isAsked ? 'No matching SKUs.' : 'No inventory yet. Select Add SKU, or run holdfast import.', other && [' Did you mean ', el('a', { href: href(['stocks'], { sku: other }) }, name(other)), '?']);
     },
     heeds: () => true,
   };

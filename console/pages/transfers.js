@@ -27,12 +27,12 @@ const columns = [
   { head: 'Lines', kind: 'number', value: (transfer) => transfer.lineCount },
   { head: 'Sent', kind: 'time', value: (transfer) => transfer.createdAt },
   { head: 'Reason', quiet: true, value: (transfer) => transfer.reason },
-  { head: 'Who', quiet: true, value: (transfer) => transfer.actor, show: (transfer) => name(transfer.actor) },
+  { head: 'Actor', csv: 'Who', quiet: true, value: (transfer) => transfer.actor, show: (transfer) => name(transfer.actor) },
 ];
 
 /** @param {import('../address.js').Address} address @returns {import('../page.js').Page} */
 export function transfersPage(address) {
-  const table = new Table('Transfers', columns, (transfer) => transfer.transferId, 'Nothing is on its way.');
+  const table = new Table('Transfers', columns, (transfer) => transfer.transferId, 'No transfers in transit.');
   const list = new List(address, table);
   return {
     title: 'Transfers',
@@ -47,7 +47,7 @@ export function transferPage(address) {
   const transferId = address.path[1] ?? '';
   const head = el('div', { class: 'numbers' });
   const lines = new Table(
-    `On its way with ${nameText(transferId)}`,
+    `Lines of transfer ${nameText(transferId)}`,
     [
       {
         head: 'SKU',
@@ -56,10 +56,10 @@ export function transferPage(address) {
         show: (/** @type {Line} */ line) => el('a', { href: stockHref(line.sku, line.warehouse) }, name(line.sku)),
       },
       { head: 'From warehouse', value: (line) => line.warehouse || 'outside' },
-      { head: 'On its way', kind: 'number', main: true, value: (line) => line.quantity },
+      { head: 'In transit', csv: 'On its way', kind: 'number', main: true, value: (line) => line.quantity },
     ],
     (line) => `${line.warehouse} ${line.sku}`,
-    'Nothing is on its way under this name: all of it has come, or was cancelled.',
+    'Nothing is in transit for this transfer. It may have been received or cancelled.',
   );
   return {
     title: `Transfer ${nameText(transferId)}`,
@@ -75,7 +75,7 @@ export function transferPage(address) {
             ['To warehouse', transfer.toWarehouse],
             ['Expected', time(transfer.expectedAt)],
             ['Sent', time(transfer.createdAt)],
-            ['By', transfer.actor],
+            ['Created by', transfer.actor],
             ['Reason', transfer.reason],
           ]),
       );

@@ -21,7 +21,7 @@ const columns = [
     show: (row) => el('a', { href: href(['stocks'], { warehouse: row.warehouse }) }, `${row.warehouse} ${row.name ?? ''}`),
   },
   { head: 'Kind', quiet: true, value: (row) => row.kind },
-  { head: 'New orders', value: (row) => (row.enabled === false ? 'no' : 'yes') },
+  { head: 'Accepts orders', csv: 'New orders', value: (row) => (row.enabled === false ? 'no' : 'yes') },
   { head: 'SKUs', kind: 'number', quiet: true, value: (row) => row.stocks },
   { head: 'On hand', kind: 'number', quiet: true, value: (row) => row.onHand },
   { head: 'Reserved', kind: 'number', quiet: true, value: (row) => row.reserved },
@@ -46,13 +46,13 @@ function add(sums, stocks) {
 
 /** @returns {import('../page.js').Page} */
 export function warehousesPage() {
-  const table = new Table('Warehouses', columns, (row) => String(row.warehouse), 'No warehouse has a name. Add up finds those that have stocks.');
+  const table = new Table('Warehouses', columns, (row) => String(row.warehouse), 'No named warehouses. Select Calculate totals to list all warehouses with stock.');
   /** @type {Map<number, Sum>} */
   let sums = new Map();
   /** @type {Warehouse[]} */
   let known = [];
   const told = el('p', { role: 'status' });
-  const adder = el('button', { type: 'button', onclick: () => addUp() }, 'Add up');
+  const adder = el('button', { type: 'button', onclick: () => addUp() }, 'Calculate totals');
 
   function show() {
     /** @type {Map<number, Row>} */
@@ -75,12 +75,12 @@ export function warehousesPage() {
         add(found, page.stocks);
         count += page.stocks.length;
         pageToken = page.nextPageToken;
-        fill(told, `${counted(count, 'stock')} added up${pageToken ? ' so far' : ''}.`);
+        fill(told, `Totals include ${counted(count, 'stock level')}${pageToken ? ' so far' : ''}.`);
       } while (pageToken !== '' && table.node.isConnected);
       sums = found;
       show();
     } catch (error) {
-      fill(told, `Not all stocks could be read: ${/** @type {Error} */ (error).message}.`);
+      fill(told, `Could not load all stock levels: ${/** @type {Error} */ (error).message}.`);
     }
     adder.disabled = false;
   }

@@ -87,7 +87,7 @@ class Pages(Console):
             self.set(name, 5)
         self.call("Reserve", reserve("order/1", *((name, 1) for name in NAMES)))
         page = self.open(**PHONE)
-        addresses = {f"#/{name}": name.capitalize() for name in PAGES} | {"#/order/order%2F1": "Order order/1"}
+        addresses = {f"#/{name}": name.capitalize() for name in PAGES} | {"#/stocks": "Inventory", "#/order/order%2F1": "Order order/1"}
         for address, title in (addresses | {stock_address(name): shown(name) for name in NAMES}).items():
             with self.subTest(address):
                 self.visit(page, address, title)
@@ -109,7 +109,7 @@ class Pages(Console):
         self.call("Execute", execute(*(set_stock(text, 9, str(uuid.uuid4()), remark=text, actor=text) for text in TEXTS)))
         self.call("Execute", execute(*(reserve(text, (text, 1), remark=text) for text in TEXTS)))
         page = self.open()
-        for address, title in (("#/changes", "Changes"), ("#/stocks", "Stocks"), ("#/orders", "Orders"), (stock_address("\x1b[2J\x1b]0;owned\x07"), "\\u001b[2J")):
+        for address, title in (("#/changes", "Changes"), ("#/stocks", "Inventory"), ("#/orders", "Orders"), (stock_address("\x1b[2J\x1b]0;owned\x07"), "\\u001b[2J")):
             self.visit(page, address, title)
             page.wait("document.querySelectorAll('main tbody tr').length > 0")
             shown_text = page.text("main")
@@ -139,6 +139,7 @@ class Pages(Console):
         page.click("button", "CSV")
         lines = page.wait("window.saved").removeprefix("\ufeff").splitlines()
         self.assertEqual([line.split(",")[0] for line in lines], ["sku", *skus])
+        self.assertEqual(lines[0], "sku,warehouse,available,on_hand,reserved,kept_back,coming,backordered,low_from,state")
         page.click(".pager a", "Next page")
         page.wait("document.querySelector('main tbody').textContent.includes('long-0100')")
         page.wait_text("CSV", "header.page")
@@ -148,7 +149,7 @@ class Pages(Console):
         page = self.open()
         page.press("/")
         page.write("case-")
-        page.wait_text("Some begin with CASE-.", "main")
+        page.wait_text("Did you mean CASE-?", "main")
         page.press("Enter")
         page.wait("document.activeElement.textContent === 'CASE-'")
         page.press("Enter")
@@ -159,7 +160,7 @@ class Pages(Console):
         page = self.open("#/stock/after-1")
         page.wait("document.querySelector('main table[aria-label^=History] tbody tr')")
         heads = page.run("[...document.querySelectorAll('main table[aria-label^=History] th')].filter((head) => !head.hidden).map((head) => head.textContent)")
-        self.assertEqual(heads[:4], ["Time", "What", "On hand", "After"])
+        self.assertEqual(heads[:4], ["Time", "Activity", "On hand", "After"])
         self.assertEqual(heads.count("After"), 1)
 
     def test_keys(self):
@@ -267,13 +268,13 @@ class Changes(Console):
         page = self.open_stock("kept")
         requests = self.lose_answers(page, 1000)
         self.add_five(page)
-        page.wait_text("Nobody can tell", "dialog")
+        page.wait_text("could not be confirmed", "dialog")
         page.press("Escape")
-        page.wait_text("Nobody can tell", "#notices")
+        page.wait_text("could not be confirmed", "#notices")
         page.call("Fetch.disable")
         page.call("Page.reload")
         page.wait_text("kept: Add 5", "#notices")
-        page.click("#notices button", "Ask again")
+        page.click("#notices button", "Retry")
         page.wait_text("kept: Add 5: done", "#notices")
         self.assertEqual(self.on_hand("kept"), 15)
         self.assertGreater(len(requests), 2)
@@ -283,13 +284,13 @@ class Changes(Console):
         self.set("held", 10)
         self.call("Reserve", reserve("held-1", ("held", 4)))
         page = self.open("#/order/held-1")
-        page.wait_text("Holds")
+        page.wait_text("Ordered")
         page.press("r")
         self.fill(page, reason="NOT_PAID", actor="Ann")
         page.press("Enter")
         page.wait_text("Release 4 units", "dialog")
         page.press("Enter")
-        page.wait_text("holds nothing any more", "#notices")
+        page.wait_text("was released", "#notices")
         self.assertEqual(self.call("GetStock", get_stock("held")).stock.reserved, 0)
 
     def test_less_than_orders_hold_is_set_only_by_who_has_read_that(self):
@@ -299,9 +300,9 @@ class Changes(Console):
         page.press("s")
         self.fill(page, onHand=3, reason="COUNT", actor="Ann")
         page.press("Enter")
-        page.wait_text("1 unit would be missing", "dialog")
+        page.wait_text("overcommitted by 1 unit", "dialog")
         page.press("Enter")
-        page.wait_text("1 missing for orders", "main")
+        page.wait_text("overcommitted by 1", "main")
 
     def test_a_large_change_waits_for_another_person(self):
         def limit(most):
@@ -332,7 +333,7 @@ class Changes(Console):
         page.wait("!document.querySelector('dialog form:last-child').hidden")
         page.press("Enter")
         page.wait_text("40 on hand now", "#notices")
-        page.wait_text("No change of a stock waits", "main")
+        page.wait_text("No pending adjustments", "main")
         row = history_of(self.node.stubs, "large")[-1]
         self.assertEqual((row.on_hand_after, row.actor, row.approved_by), (40, "Tom", "Mia"))
 
@@ -342,7 +343,7 @@ class Changes(Console):
         page.press("s")
         self.fill(page, onHand="1,000", reason="COUNT", actor="Ann")
         page.press("Enter")
-        page.wait_text("two ways", "dialog")
+        page.wait_text("is ambiguous", "dialog")
 
 
 class Live(Console):
@@ -367,7 +368,7 @@ class Live(Console):
         page = self.browser.open(f"http://{node.client_address}/#/stock/gone")
         page.wait_text("Available")
         node.kill()
-        page.wait_text("no answer since", "#health")
+        page.wait_text("no response since", "#health")
         self.assertIn("10", page.text(".sum"))
         node.start()
         cluster.wait_ready()

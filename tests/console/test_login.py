@@ -21,7 +21,7 @@ class Login(AccessCase):
         page = chromium.open(f"http://{self.cluster.nodes[0].client_address}/")
         page.wait_text("Log in", "h1")
         self.assertEqual(page.run("document.querySelectorAll('nav').length"), 0)
-        for token, outcome in (("wrong", "Nobody has this token"), (self.admin, None)):
+        for token, outcome in (("wrong", "This token is invalid"), (self.admin, None)):
             page.click("input[name=token]")
             page.run("document.querySelector('input[name=token]').value = ''")
             page.write(token)
