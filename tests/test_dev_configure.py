@@ -77,7 +77,7 @@ class Configure(unittest.TestCase):
             fcntl.flock(lock, fcntl.LOCK_EX)
             run = self.configure()
             self.assertEqual(run.returncode, 1)
-            self.assertIn(f"another process is setting up {BUILD}", run.stderr)
+            self.assertIn(f"another process is configuring {BUILD}", run.stderr)
 
 
 if __name__ == "__main__":
