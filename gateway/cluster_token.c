@@ -17,7 +17,8 @@ hf_client *cluster_client_open(const struct gateway_options *options, struct err
     tls.key_file = options->tls_key;
     hf_client *opened = hf_client_open_tls(&client, options->tls_ca != NULL ? &tls : NULL);
     if (opened == NULL) {
-        error_set(error, "no client for --endpoints %s: %s", options->endpoints, hf_last_error());
+        error_set(error, "cannot create a client for --endpoints %s: %s", options->endpoints,
+                  hf_last_error());
     }
     hf_client_set_leader_hints(opened, options->leader_hints);
     return opened;
@@ -54,9 +55,9 @@ void cluster_token_look(struct cluster_token *token, uint64_t now_ms)
     struct error why;
     enum kept_news news = kept_file_look(&token->file, now_ms, TOKEN_FILE_BYTES, &text, &why);
     if (news == KEPT_CHANGED && use(token, &text, &why)) {
-        log_info("token", LOG_TEXT("message", "a new one is in use"));
+        log_info("token", LOG_TEXT("message", "loaded a new token"));
     } else if (news != KEPT_AS_IT_WAS) {
-        error_wrap(&why, "the new token is no good, and the old one stays in use");
+        error_wrap(&why, "cannot load the new token; keeping the previous one");
         log_warning("token", LOG_TEXT("message", why.text));
     }
     buffer_free(&text);

@@ -89,10 +89,11 @@ static void warn_of_open_cluster(struct door *door, uint64_t now_ms)
     const uint64_t minute_ms = 60000;
     if (door->told_ms == 0 || now_ms - door->told_ms >= minute_ms) {
         door->told_ms = now_ms;
-        log_warning("access",
-                    LOG_TEXT("message", "nobody is let in: the cluster's nodes ask nobody who "
-                                        "calls, and only they can tell: start them with "
-                                        "--access on, or this gateway without it"));
+        log_warning(
+            "access",
+            LOG_TEXT("message",
+                     "rejecting all calls because access control is off on the cluster's nodes. "
+                     "Start the nodes with --access on, or start this gateway without it"));
     }
 }
 
@@ -118,8 +119,8 @@ static void judge(struct door *door, struct visitor *visitor, const hf_identity 
         snprintf(visitor->name, sizeof visitor->name, "%s", identity->user);
         visitor->until_ms = now_ms + KNOWN_MS;
     } else if (identity->verdict == HF_OK) {
-        error_set(&visitor->why, "this gateway can't tell who may call it, for the cluster's nodes "
-                                 "ask nobody: its operator has to turn that on");
+        error_set(&visitor->why, "this gateway cannot authenticate callers because access control "
+                                 "is off on the cluster's nodes. Ask the operator to turn it on");
         warn_of_open_cluster(door, now_ms);
     } else if (visitor->status == RPC_UNAUTHENTICATED || visitor->status == RPC_PERMISSION_DENIED) {
         visitor->until_ms = now_ms + REFUSED_MS;
@@ -244,14 +245,12 @@ static struct visitor *ask_about(struct door *door, struct rpc_call *call,
     struct buffer token = {0};
     if (shown->kind == SHOWN_NONSENSE) {
         refuse(denial, RPC_UNAUTHENTICATED,
-               "who calls here has to say who it is, by the header `authorization: Bearer TOKEN`, "
-               "and this one says something else");
+               "invalid authorization header. Use `authorization: Bearer TOKEN`");
         return NULL;
     }
     if (door->questions >= LIMIT_QUESTIONS) {
         refuse(denial, RPC_RESOURCE_EXHAUSTED,
-               "too many callers come at once whom this gateway does not know yet: nothing was "
-               "executed, try again");
+               "too many new callers are being authenticated. Nothing was executed; try again");
         rpc_call_set_pause(call, 0);
         return NULL;
     }
@@ -328,9 +327,9 @@ void door_enter(struct door *door, struct rpc_call *call, struct bytes message)
     if (visitor->is_judged) {
         go_on(door, visitor, call, rpc_call_path(call), &message);
     } else if (message.len > LIMIT_HELD_BYTES - door->waiting_bytes) {
-        rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED,
-                      "too much waits for the cluster to say who calls: nothing was executed, try "
-                      "again");
+        rpc_call_fail(
+            call, RPC_RESOURCE_EXHAUSTED,
+            "too many requests are waiting for authentication. Nothing was executed; try again");
     } else {
         struct waiting_call *waiting = let_wait(visitor, call, rpc_call_path(call));
         waiting->has_message = true;

@@ -131,12 +131,13 @@ static void tell_of_cluster(struct gateway *gateway)
     }
     gateway->told = state;
     if (state == CLUSTER_ANSWERS) {
-        log_info("cluster", LOG_TEXT("message", "the cluster answers"));
+        log_info("cluster", LOG_TEXT("message", "the cluster is reachable"));
     } else {
-        log_warning("cluster",
-                    LOG_TEXT("message", "the cluster does not answer: do most of its nodes run, "
-                                        "and does --endpoints name their client addresses?"),
-                    LOG_TEXT("reason", gateway->silence.text));
+        log_warning(
+            "cluster",
+            LOG_TEXT("message", "the cluster is not responding. Check that a majority of its nodes "
+                                "are running and that --endpoints lists their client addresses"),
+            LOG_TEXT("reason", gateway->silence.text));
     }
 }
 
@@ -212,12 +213,13 @@ static void make_metrics(void *context, struct buffer *out)
 {
     struct gateway *gateway = context;
     struct metrics_text text = metrics_text_begin(out);
-    metric_begin(&text, METRIC_GAUGE, "holdfast_gateway_info", "Who this is; always 1.");
+    metric_begin(&text, METRIC_GAUGE, "holdfast_gateway_info",
+                 "Information about this gateway, in labels. Always 1.");
     metric_label(&text, "version", HOLDFAST_VERSION);
     metric_number(&text, 1);
     process_tell(&text, gateway->started_ms);
-    metric_gauge(&text, "holdfast_gateway_cluster_answers", "1: the cluster answers this gateway.",
-                 gateway->answers);
+    metric_gauge(&text, "holdfast_gateway_cluster_answers",
+                 "1 if the cluster is responding to this gateway.", gateway->answers);
     call_times_tell(gateway->call_times, NULL, &text);
     tracer_tell(gateway->tracer, &text);
     rpc_server_tell(gateway->server, &text);
@@ -365,9 +367,8 @@ static struct rpc_server *open_server(struct gateway *gateway,
         .needs = json_needs,
         .host_names = options->host_names,
         .host_names_option = "--host-names",
-        .introduction =
-            "this is a holdfast-gateway, whose calls are listed in docs/reference/gateway.md; "
-            "those of the ledger are answered by the cluster's nodes",
+        .introduction = "this is holdfast-gateway, which serves the methods listed in "
+                        "docs/reference/gateway.md. Send Ledger calls to the cluster's nodes",
         .tls = gateway->tls,
         .tls_only = options->tls == GATEWAY_TLS_REQUIRE,
         .context = gateway,

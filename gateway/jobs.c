@@ -243,7 +243,7 @@ static bool refuse_nameless(struct job *job, const char *sku)
     bool is_nameless = sku != NULL && *sku == '\0';
     if (is_nameless) {
         job_fail(job, RPC_INVALID_ARGUMENT,
-                 "the product's id is missing: does the request call it by another name?");
+                 "the product id is missing. Check the name of the field in the request");
     }
     return is_nameless;
 }
@@ -353,19 +353,21 @@ void jobs_begin(struct jobs *jobs, struct rpc_call *call, const struct job_metho
 {
     if (method->method->asks && jobs->asking >= LIMIT_GATEWAY_ASKING) {
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED,
-                      "%d such questions are under way: try again later", LIMIT_GATEWAY_ASKING);
+                      "too many queries in progress (limit: %d). Try again later",
+                      LIMIT_GATEWAY_ASKING);
         return;
     }
     ProtobufCMessage *input =
         protobuf_c_message_unpack(method->input, NULL, message.len, message.data);
     if (input == NULL) {
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "the request is no %s", method->input->name);
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "the request is not a valid %s",
+                      method->input->name);
         return;
     }
     const ProtobufCFieldDescriptor *cut = message_find_cut_text(method->input, message);
     if (cut != NULL) {
         protobuf_c_message_free_unpacked(input, NULL);
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s: a text with a NUL in it", cut->name);
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s contains a NUL character", cut->name);
         return;
     }
     struct job *job = memory_zalloc(sizeof *job);

@@ -60,10 +60,10 @@ static void warn_if_open(const struct gateway_options *options)
 {
     const char *words = NULL;
     if (!options->access && options->client_ca == NULL) {
-        words = "whoever reaches this gateway can sell the stock: --access on asks who calls "
-                "(docs/operating/gateways.md, \"Access control\")";
+        words = "access control is off: any client that can reach this gateway can change stock. "
+                "Use --access on (docs/operating/gateways.md, \"Access control\")";
     } else if (options->access && options->tls != GATEWAY_TLS_REQUIRE) {
-        words = "tokens can be read on their way: --tls require closes that";
+        words = "tokens may be sent unencrypted. Use --tls require";
     }
     exposure_warn(options->address, words);
 }
@@ -75,7 +75,7 @@ static void run(struct gateway_options *options, int argc, char **argv)
     struct daemon daemon = {.options = options, .argc = argc, .argv = argv};
     if (uv_loop_init(&loop) != 0 ||
         !signals_watch(&daemon.signals, &loop, on_ending, on_reload, &daemon)) {
-        log_fatal("start", "the event loop can't be set up");
+        log_fatal("start", "cannot initialize the event loop");
     }
     daemon.gateway = gateway_start(&loop, options, &error);
     if (daemon.gateway == NULL) {

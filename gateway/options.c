@@ -51,125 +51,125 @@ static const struct option_row rows[OPTION_COUNT] = {
     [OPTION_ADDRESS] = {.name = "address",
                         .value = "HOST:PORT",
                         .default_words = DEFAULT_GATEWAY_ADDRESS,
-                        .help = "where the shop's services connect, by gRPC and HTTP"},
+                        .help = "address on which to serve gRPC and HTTP"},
     [OPTION_TLS] = {.name = "tls",
                     .value = "STEP",
                     .default_words = "off",
-                    .help = "how they connect: off; accept: with TLS or without; require: without "
-                            "TLS nobody"},
-    [OPTION_SERVER_CERT] = {.name = "server-cert",
-                            .value = "FILE",
-                            .kind = OPTION_PATH,
-                            .help = "the certificate that they see: `holdfast cert gateway` "
-                                    "makes one"},
+                    .help =
+                        "TLS for incoming connections: off, accept (TLS or plaintext) or require"},
+    [OPTION_SERVER_CERT] =
+        {.name = "server-cert",
+         .value = "FILE",
+         .kind = OPTION_PATH,
+         .help = "certificate presented to clients. Create one with `holdfast cert gateway`"},
     [OPTION_SERVER_KEY] = {.name = "server-key",
                            .value = "FILE",
                            .kind = OPTION_PATH,
-                           .help = "that certificate's private key"},
+                           .help = "private key for --server-cert"},
     [OPTION_CLIENT_CA] = {.name = "client-ca",
                           .value = "FILE",
                           .kind = OPTION_PATH,
-                          .default_words = "none, and no certificates",
-                          .help = "who speaks TLS must have a certificate of this CA"},
+                          .default_words = "none",
+                          .help = "require TLS clients to present a certificate signed by this CA"},
     [OPTION_CLIENT_CERTS] = {.name = "client-certs",
                              .value = "none|require",
                              .default_words = "require",
-                             .help = "none: with --client-ca, who has no certificate may connect, "
-                                     "too"},
-    [OPTION_ACCESS] = {.name = "access",
-                       .value = "off|on",
-                       .default_words = "off",
-                       .help = "on: whoever calls must say who it is, and may do what the cluster "
-                               "lets that user do: `holdfast user`"},
-    [OPTION_CLIENT_TOKENS] = {.name = "client-tokens",
-                              .value = "DIR",
-                              .kind = OPTION_PATH,
-                              .default_words = "none",
-                              .help = "with --access on: tokens of callers who can show a "
-                                      "certificate and no token; the file NAME is for the "
-                                      "certificate of that name"},
+                             .help = "whether --client-ca requires a certificate. With none, "
+                                     "clients may also connect without one"},
+    [OPTION_ACCESS] =
+        {.name = "access",
+         .value = "off|on",
+         .default_words = "off",
+         .help = "authenticate callers and apply their roles in the cluster (see `holdfast user`)"},
+    [OPTION_CLIENT_TOKENS] =
+        {.name = "client-tokens",
+         .value = "DIR",
+         .kind = OPTION_PATH,
+         .default_words = "none",
+         .help = "directory of tokens for callers that authenticate by certificate. Each file is "
+                 "named after a certificate's common name. Requires --access on"},
     [OPTION_AUDIT_LOG] = {.name = "audit-log",
                           .value = "FILE",
                           .kind = OPTION_PATH,
                           .default_words = "the log",
-                          .help = "with --access on: where it stands who was refused"},
-    [OPTION_ENDPOINTS] = {.name = "endpoints",
-                          .value = "HOST:PORT,...",
-                          .default_words = DEFAULT_CLIENT_ADDRESS,
-                          .help = "nodes of the cluster; the leader is found from any of them"},
-    [OPTION_LEADER_HINTS] = {.name = "leader-hints",
-                             .value = "on|off",
-                             .default_words = "on",
-                             .help = "off: call only the endpoints, and do not follow a node's "
-                                     "hint to the leader's address"},
+                          .help = "file in which to record denied calls. Requires --access on"},
+    [OPTION_ENDPOINTS] =
+        {.name = "endpoints",
+         .value = "HOST:PORT,...",
+         .default_words = DEFAULT_CLIENT_ADDRESS,
+         .help = "client addresses of the cluster's nodes. Any one is enough to find the leader"},
+    [OPTION_LEADER_HINTS] =
+        {.name = "leader-hints",
+         .value = "on|off",
+         .default_words = "on",
+         .help =
+             "follow a node's hint to the leader's address. With off, connect only to --endpoints"},
     [OPTION_TLS_CA] = {.name = "tls-ca",
                        .value = "FILE",
                        .kind = OPTION_PATH,
-                       .default_words = "none, and no TLS",
-                       .help = "speak TLS to the cluster; the CA that nodes' certificates must be "
-                               "of"},
+                       .default_words = "none",
+                       .help =
+                           "connect to the cluster over TLS, and verify the nodes against this CA"},
     [OPTION_TLS_CERT] = {.name = "tls-cert",
                          .value = "FILE",
                          .kind = OPTION_PATH,
-                         .help = "this gateway's certificate, for nodes that ask for one"},
+                         .help = "client certificate to present to the nodes"},
     [OPTION_TLS_KEY] = {.name = "tls-key",
                         .value = "FILE",
                         .kind = OPTION_PATH,
-                        .help = "the certificate's private key"},
-    [OPTION_TOKEN_FILE] = {.name = "token-file",
-                           .value = "FILE",
-                           .kind = OPTION_PATH,
-                           .help =
-                               "a token that says who this gateway is, for nodes that ask; read "
-                               "anew when it changes"},
-    [OPTION_HOST_NAMES] = {.name = "host-names",
-                           .value = "NAME,...",
-                           .default_words = "that of the address",
-                           .help = "further names under which HTTP may reach this gateway, beside "
-                                   "localhost and IP addresses",
-                           .reloads = true},
+                        .help = "private key for --tls-cert"},
+    [OPTION_TOKEN_FILE] =
+        {.name = "token-file",
+         .value = "FILE",
+         .kind = OPTION_PATH,
+         .help = "file with the gateway's access token for the cluster. Reloaded when it changes"},
+    [OPTION_HOST_NAMES] =
+        {.name = "host-names",
+         .value = "NAME,...",
+         .default_words = "the host of --address",
+         .help = "host names to accept in HTTP requests, in addition to localhost and IP addresses",
+         .reloads = true},
     [OPTION_BROKER_URL] =
         {.name = "broker-url",
          .value = "URL",
-         .default_words = "none, and no queues",
-         .help = "RabbitMQ, as amqp://user:password@host:5672/vhost, Kafka, as "
-                 "kafka://user:password@host:9092,host:9092, or RocketMQ, as "
-                 "rocketmq://host:9876; amqps:// and kafkas:// are for TLS. Better in the "
-                 "environment or the file than here, where others can read it",
+         .default_words = "none",
+         .help = "message broker: amqp://user:password@host:5672/vhost (RabbitMQ), "
+                 "kafka://user:password@host:9092,host:9092 or rocketmq://host:9876. For TLS, use "
+                 "amqps:// or kafkas://. Set this in the environment or the configuration file, "
+                 "because other users can read the command line",
          .secret = true},
     [OPTION_BROKER_CA] =
         {.name = "broker-ca",
          .value = "FILE",
          .kind = OPTION_PATH,
-         .default_words = "those that this system trusts",
-         .help = "the CA that the broker's certificate must be of, with amqps:// or kafkas://"},
+         .default_words = "the system trust store",
+         .help = "CA for verifying the broker's certificate, with amqps:// or kafkas://"},
     [OPTION_BROKER_CERT] = {.name = "broker-cert",
                             .value = "FILE",
                             .kind = OPTION_PATH,
-                            .help = "this gateway's certificate, for a broker that asks for one"},
+                            .help = "client certificate to present to the broker"},
     [OPTION_BROKER_KEY] = {.name = "broker-key",
                            .value = "FILE",
                            .kind = OPTION_PATH,
-                           .help = "that certificate's private key"},
-    [OPTION_EVENTS] = {.name = "events",
-                       .value = "FILE",
-                       .kind = OPTION_PATH,
-                       .help = "what the shop's events mean, a line `event = action` for "
-                               "each"},
-    [OPTION_EVENTS_FROM] =
-        {.name = "events-from",
-         .value = "NAME",
-         .default_words = "amq.topic; of Kafka a topic for each event",
-         .help = "the exchange, or Kafka's topic, to which the shop publishes its events"},
+                           .help = "private key for --broker-cert"},
+    [OPTION_EVENTS] =
+        {.name = "events",
+         .value = "FILE",
+         .kind = OPTION_PATH,
+         .help = "file that maps the shop's events to actions, one `event = action` per line"},
+    [OPTION_EVENTS_FROM] = {.name = "events-from",
+                            .value = "NAME",
+                            .default_words = "amq.topic; on Kafka, one topic per event",
+                            .help = "exchange or topic to which the shop publishes its events"},
     [OPTION_PUBLISH_TO] = {.name = "publish-to",
                            .value = "NAME",
                            .default_words = DEFAULT_EXCHANGE,
-                           .help = "the exchange, or what Kafka's topics begin with, to which the "
-                                   "gateway publishes what became of them, and every change"},
+                           .help = "exchange, or topic prefix on Kafka, to which the gateway "
+                                   "publishes event results and stock changes"},
     [OPTION_PUBLISH_FORMAT] = {.name = "publish-format",
                                .value = "FORMAT",
                                .default_words = "json",
-                               .help = "of what it publishes: json or cloudevents"},
+                               .help = "format of published messages: json or cloudevents"},
     [OPTION_LOG_LEVEL] = LOG_LEVEL_OPTION_ROW,
     [OPTION_LOG_FILE] = LOG_FILE_OPTION_ROW,
     [OPTION_TRACE_TO] = TRACE_TO_OPTION_ROW,
@@ -208,8 +208,8 @@ static bool take_choice(const struct told *told, int option, const char *first, 
     }
     *is_first = strcmp(text, first) == 0;
     return *is_first || strcmp(text, second) == 0 ||
-           error_set(error, "%s: '%s' is neither %s nor %s", told->where[option], text, first,
-                     second);
+           error_set(error, "%s: invalid value '%s'. Use %s or %s", told->where[option], text,
+                     first, second);
 }
 
 static bool take_access(struct gateway_options *options, const struct told *told,
@@ -221,14 +221,13 @@ static bool take_access(struct gateway_options *options, const struct told *told
     }
     for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
         if (!options->access && told->value[others[i]] != NULL) {
-            return error_set(error, "%s goes with --access on", told->where[others[i]]);
+            return error_set(error, "%s requires --access on", told->where[others[i]]);
         }
     }
     options->client_tokens = told_copy(told, OPTION_CLIENT_TOKENS);
     options->audit_log = told_copy(told, OPTION_AUDIT_LOG);
     return options->client_tokens == NULL || options->client_ca != NULL ||
-           error_set(error, "%s goes with --client-ca, the CA whose certificates it is for",
-                     told->where[OPTION_CLIENT_TOKENS]);
+           error_set(error, "%s requires --client-ca", told->where[OPTION_CLIENT_TOKENS]);
 }
 
 static bool take_own_tls(struct gateway_options *options, struct told *told, struct error *error)
@@ -240,8 +239,8 @@ static bool take_own_tls(struct gateway_options *options, struct told *told, str
         options->tls++;
     }
     if (options->tls > GATEWAY_TLS_REQUIRE) {
-        return error_set(error, "%s: '%s' is none of off, accept, require", told->where[OPTION_TLS],
-                         step);
+        return error_set(error, "%s: invalid value '%s'. Use off, accept or require",
+                         told->where[OPTION_TLS], step);
     }
     options->client_ca = told_copy(told, OPTION_CLIENT_CA);
     if (!take_choice(told, OPTION_CLIENT_CERTS, "none", "require", &options->takes_unnamed,
@@ -249,19 +248,19 @@ static bool take_own_tls(struct gateway_options *options, struct told *told, str
         return false;
     }
     if (options->client_ca == NULL && told->value[OPTION_CLIENT_CERTS] != NULL) {
-        return error_set(error, "%s goes with --client-ca", told->where[OPTION_CLIENT_CERTS]);
+        return error_set(error, "%s requires --client-ca", told->where[OPTION_CLIENT_CERTS]);
     }
     if (options->tls == GATEWAY_TLS_OFF) {
         return options->client_ca == NULL ||
-               error_set(error, "%s goes with --tls accept or require",
+               error_set(error, "%s requires --tls accept or --tls require",
                          told->where[OPTION_CLIENT_CA]);
     }
     options->server_cert = told_copy(told, OPTION_SERVER_CERT);
     options->server_key = told_copy(told, OPTION_SERVER_KEY);
     return (options->server_cert != NULL && options->server_key != NULL) ||
            error_set(error,
-                     "%s %s needs --server-cert and --server-key, this gateway's certificate and "
-                     "its key: make them with: holdfast cert gateway HOST",
+                     "%s %s requires --server-cert and --server-key. Create them with: holdfast "
+                     "cert gateway HOST",
                      told->where[OPTION_TLS], step);
 }
 
@@ -272,7 +271,7 @@ static bool take_tls(struct gateway_options *options, const struct told *told, s
     options->tls_key = told_copy(told, OPTION_TLS_KEY);
     options->token_file = told_copy(told, OPTION_TOKEN_FILE);
     return options->tls_ca != NULL || (options->tls_cert == NULL && options->tls_key == NULL) ||
-           error_set(error, "%s goes with --tls-ca, the CA that nodes' certificates must be of",
+           error_set(error, "%s requires --tls-ca",
                      told->where[options->tls_cert != NULL ? OPTION_TLS_CERT : OPTION_TLS_KEY]);
 }
 
@@ -281,7 +280,7 @@ static bool check_exchange(const struct told *told, int option, struct error *er
     const char *name = told->value[option];
     size_t len = name != NULL ? strlen(name) : 1;
     return (len >= 1 && len <= LIMIT_ID_BYTES) ||
-           error_set(error, "%s: it has a name of 1 to %d bytes", told->where[option],
+           error_set(error, "%s: the name must be 1 to %d bytes long", told->where[option],
                      LIMIT_ID_BYTES);
 }
 
@@ -290,7 +289,7 @@ static bool take_format(struct queue_options *queues, struct told *told, struct 
     const char *format = told->value[OPTION_PUBLISH_FORMAT];
     queues->cloud_events = format != NULL && strcasecmp(format, "cloudevents") == 0;
     if (format != NULL && !queues->cloud_events && strcasecmp(format, "json") != 0) {
-        return error_set(error, "%s: '%s' is neither json nor cloudevents",
+        return error_set(error, "%s: invalid value '%s'. Use json or cloudevents",
                          told->where[OPTION_PUBLISH_FORMAT], format);
     }
     told_set(told, OPTION_PUBLISH_FORMAT, "json", "default");
@@ -304,7 +303,7 @@ static bool take_broker_tls(struct broker_address *broker, const struct told *to
                                              OPTION_BROKER_KEY};
     for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
         if (told->value[files[i]] != NULL && (broker == NULL || !broker->has_tls)) {
-            return error_set(error, "%s goes with --broker-url amqps://... or kafkas://...",
+            return error_set(error, "%s requires --broker-url amqps://... or kafkas://...",
                              told->where[files[i]]);
         }
     }
@@ -317,7 +316,7 @@ static bool take_broker_tls(struct broker_address *broker, const struct told *to
         .key = told_copy(told, OPTION_BROKER_KEY),
     };
     return (broker->tls.certificate == NULL) == (broker->tls.key == NULL) ||
-           error_set(error, "--broker-cert and --broker-key go together");
+           error_set(error, "--broker-cert and --broker-key must be used together");
 }
 
 static char *own_queue(const char *exchange, const char *what)
@@ -405,8 +404,9 @@ void gateway_options_free(struct gateway_options *options)
 
 void gateway_options_print_help(void)
 {
-    printf("holdfast-gateway - answers a shop's present stock calls from a Holdfast cluster\n\n"
-           "usage: holdfast-gateway --endpoints HOST:PORT,... [OPTION]...\n\n");
+    printf("holdfast-gateway - serve a shop's existing inventory APIs from a Holdfast "
+           "cluster\n\nusage: holdfast-gateway --endpoints HOST:PORT,... [OPTION]...\n\n");
     option_list_print(&list);
-    printf("The log has one JSON object a line. SIGTERM drains and ends with status 0.\n");
+    printf("The log has one JSON object per line. On SIGTERM, the gateway finishes calls in "
+           "progress and exits with status 0.\n");
 }

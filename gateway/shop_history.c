@@ -111,7 +111,7 @@ bool shop_history_read(struct job *job, const struct shop_history_question *ques
     *history = (struct shop_history){0};
     if (page * size > LIMIT_SHOP_HISTORY_ROWS) {
         job_fail(job, RPC_INVALID_ARGUMENT,
-                 "page %lld lies more than %d changes back: ask for a shorter time",
+                 "page %lld is beyond the most recent %d changes. Request a shorter time range",
                  (long long)page, LIMIT_SHOP_HISTORY_ROWS);
         return false;
     }

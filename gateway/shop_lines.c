@@ -38,7 +38,7 @@ bool shop_line_check(struct job *job, const struct shop_line *line)
         return true;
     }
     job_fail(job, RPC_INVALID_ARGUMENT,
-             "product_id is missing: whose quantity is %lld? Without both it is the whole order",
+             "product_id is missing, but quantity is %lld. For the whole order, omit both",
              (long long)line->quantity);
     return false;
 }

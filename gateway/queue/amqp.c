@@ -92,12 +92,12 @@ static bool take_part(struct amqp *broker, uint8_t type, amqp_frame_t *frame, st
 {
     int status = amqp_simple_wait_frame(broker->connection, frame);
     if (status != AMQP_STATUS_OK) {
-        return amqp_fail(error, "a message has broken off", status);
+        return amqp_fail(error, "incomplete message", status);
     }
     return frame->frame_type == type ||
            (frame->frame_type == AMQP_FRAME_METHOD
-                ? amqp_fail_closed(error, "a message has broken off", &frame->payload.method)
-                : error_set(error, "a message has broken off: frame %d came for %d",
+                ? amqp_fail_closed(error, "incomplete message", &frame->payload.method)
+                : error_set(error, "incomplete message: received frame type %d, expected %d",
                             frame->frame_type, type));
 }
 
@@ -179,7 +179,7 @@ static void take_confirmation(struct amqp *broker, const amqp_basic_ack_t *ack)
 /* Only what must reach a queue comes back. */
 static bool fail_returned(const amqp_basic_return_t *returned, struct error *error)
 {
-    return error_set(error, "there is no queue %.*s any more", (int)returned->routing_key.len,
+    return error_set(error, "queue %.*s no longer exists", (int)returned->routing_key.len,
                      (const char *)returned->routing_key.bytes);
 }
 
@@ -193,10 +193,10 @@ static enum broker_outcome take_frame(struct amqp *broker, int timeout_ms, struc
     if (status == AMQP_STATUS_TIMEOUT) {
         return BROKER_NOTHING;
     }
-    bool goes_on = status == AMQP_STATUS_OK || amqp_fail(error, "the connection is lost", status);
+    bool goes_on = status == AMQP_STATUS_OK || amqp_fail(error, "connection lost", status);
     const amqp_method_t *method = &frame.payload.method;
     if (goes_on && frame.frame_type != AMQP_FRAME_METHOD) {
-        goes_on = error_set(error, "frame %d came out of turn", frame.frame_type);
+        goes_on = error_set(error, "unexpected frame type %d", frame.frame_type);
     } else if (goes_on) {
         switch (method->id) {
         case AMQP_BASIC_DELIVER_METHOD:
@@ -212,10 +212,10 @@ static enum broker_outcome take_frame(struct amqp *broker, int timeout_ms, struc
             goes_on = fail_returned(method->decoded, error);
             break;
         case AMQP_BASIC_CANCEL_METHOD:
-            goes_on = error_set(error, "a queue was deleted, or has moved");
+            goes_on = error_set(error, "a queue was deleted or moved");
             break;
         default:
-            goes_on = amqp_fail_closed(error, "the connection is lost", method);
+            goes_on = amqp_fail_closed(error, "connection lost", method);
         }
     }
     return goes_on ? BROKER_DONE : BROKER_LOST;
@@ -251,7 +251,7 @@ static bool publish(struct amqp *broker, const struct broker_post *post,
                                     short_text(post->key), must_arrive, false, properties, body);
     buffer_append(&broker->unconfirmed, "\1", 1);
     broker->open_count++;
-    return status == AMQP_STATUS_OK || amqp_fail(error, "a message can't be published", status);
+    return status == AMQP_STATUS_OK || amqp_fail(error, "cannot publish a message", status);
 }
 
 static bool publish_post(struct broker *connection, const struct broker_post *post,
@@ -341,7 +341,7 @@ static bool acknowledge(struct broker *connection, uint64_t number, struct error
 {
     struct amqp *broker = (struct amqp *)connection;
     int status = amqp_basic_ack(broker->connection, CHANNEL, number, true);
-    return status == AMQP_STATUS_OK || amqp_fail(error, "messages can't be acknowledged", status);
+    return status == AMQP_STATUS_OK || amqp_fail(error, "cannot acknowledge messages", status);
 }
 
 static bool stay(struct broker *connection, struct error *error)
@@ -355,7 +355,7 @@ static bool stay(struct broker *connection, struct error *error)
     broker->stayed_at = now.tv_sec;
     const amqp_frame_t heartbeat = {.frame_type = AMQP_FRAME_HEARTBEAT, .channel = 0};
     int status = amqp_send_frame(broker->connection, &heartbeat);
-    return status == AMQP_STATUS_OK || amqp_fail(error, "the connection is lost", status);
+    return status == AMQP_STATUS_OK || amqp_fail(error, "connection lost", status);
 }
 
 /* ---- open and close ---- */
@@ -373,14 +373,16 @@ static bool connect_to(struct amqp *broker, const struct broker_address *address
                sizeof gone_ms);
     broker->is_connected = true;
     amqp_set_rpc_timeout(broker->connection, &patience);
-    return amqp_check_reply(error, "the broker refuses this user",
+    return amqp_check_reply(error, "the broker refused the login",
                             amqp_login(broker->connection, address->vhost, 0,
                                        AMQP_DEFAULT_FRAME_SIZE, BROKER_HEARTBEAT_S,
                                        AMQP_SASL_METHOD_PLAIN, address->user, address->password)) &&
            (amqp_channel_open(broker->connection, CHANNEL),
-            amqp_check_reply(error, "no channel", amqp_get_rpc_reply(broker->connection))) &&
+            amqp_check_reply(error, "cannot open a channel",
+                             amqp_get_rpc_reply(broker->connection))) &&
            (amqp_confirm_select(broker->connection, CHANNEL),
-            amqp_check_reply(error, "no confirmations", amqp_get_rpc_reply(broker->connection)));
+            amqp_check_reply(error, "cannot enable publisher confirms",
+                             amqp_get_rpc_reply(broker->connection)));
 }
 
 static bool consume(struct amqp *broker, const char *queue, struct error *error)

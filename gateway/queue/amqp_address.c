@@ -10,8 +10,8 @@
 static bool check(const struct amqp_connection_info *parts, int status, struct error *error)
 {
     return (status == AMQP_STATUS_OK && *parts->host != '\0') ||
-           error_set(error, "it has not the form amqp://user:password@host:5672/vhost, where %%40 "
-                            "in a name or password stands for @, %%2F for /");
+           error_set(error, "invalid URL. Use amqp://user:password@host:5672/vhost. In a user name "
+                            "or password, write @ as %%40 and / as %%2F");
 }
 
 bool amqp_address_parse(struct broker_address *address, const char *url, struct error *error)

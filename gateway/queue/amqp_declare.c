@@ -39,7 +39,7 @@ static int result_of_last(amqp_connection_state_t connection, const char *kind, 
     amqp_channel_close_ok_t closed = {0};
     int status = amqp_send_method(connection, CHANNEL, AMQP_CHANNEL_CLOSE_OK_METHOD, &closed);
     bool is_open = status == AMQP_STATUS_OK ? amqp_declare_begin(connection, error)
-                                            : amqp_fail(error, "the connection is lost", status);
+                                            : amqp_fail(error, "connection lost", status);
     return is_open && code != DECLARED ? code : CONNECTION_LOST;
 }
 

@@ -13,7 +13,7 @@ bool amqp_fail(struct error *error, const char *what, int status)
 /* What the broker says when it ends a channel or a connection. */
 bool amqp_fail_closed(struct error *error, const char *what, const amqp_method_t *method)
 {
-    amqp_bytes_t words = amqp_cstring_bytes("the broker has ended the connection");
+    amqp_bytes_t words = amqp_cstring_bytes("the broker closed the connection");
     if (method->id == AMQP_CHANNEL_CLOSE_METHOD) {
         words = ((const amqp_channel_close_t *)method->decoded)->reply_text;
     } else if (method->id == AMQP_CONNECTION_CLOSE_METHOD) {
@@ -32,7 +32,7 @@ bool amqp_check_reply(struct error *error, const char *what, amqp_rpc_reply_t re
     case AMQP_RESPONSE_SERVER_EXCEPTION:
         return amqp_fail_closed(error, what, &reply.reply);
     default:
-        return error_set(error, "%s: no answer", what);
+        return error_set(error, "%s: no response", what);
     }
 }
 

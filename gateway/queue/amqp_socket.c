@@ -31,14 +31,15 @@ static amqp_socket_t *new_tls_socket(amqp_connection_state_t connection,
     if (tls->authorities != NULL
             ? amqp_ssl_socket_set_cacert(socket, tls->authorities) != AMQP_STATUS_OK
             : SSL_CTX_set_default_verify_paths(amqp_ssl_socket_get_context(socket)) != 1) {
-        error_set(error, "%s: no CA's certificate in PEM",
-                  tls->authorities != NULL ? tls->authorities : "what this system trusts");
+        error_set(error, "%s: no CA certificate in PEM format found",
+                  tls->authorities != NULL ? tls->authorities : "the system trust store");
         return NULL;
     }
     if (tls->certificate != NULL &&
         amqp_ssl_socket_set_key(socket, tls->certificate, tls->key) != AMQP_STATUS_OK) {
-        error_set(error, "%s and %s are not a certificate in PEM and its key", tls->certificate,
-                  tls->key);
+        error_set(error,
+                  "cannot load certificate %s with key %s. Both must be in PEM format and match",
+                  tls->certificate, tls->key);
         return NULL;
     }
     return socket;
@@ -66,13 +67,13 @@ bool amqp_socket_connect(amqp_connection_state_t connection, const struct broker
         return true;
     case AMQP_STATUS_SSL_PEER_VERIFY_FAILED:
     case AMQP_STATUS_SSL_CONNECTION_FAILED:
-        return error_set(error,
-                         "no connection by TLS: the port speaks another protocol, or the broker's "
-                         "certificate is expired, not for %s, or not of a CA in %s (--broker-ca)",
-                         address->host,
-                         address->tls.authorities != NULL ? address->tls.authorities
-                                                          : "what this system trusts");
+        return error_set(
+            error,
+            "TLS handshake failed. Check that the port uses TLS, and that the broker's certificate "
+            "has not expired, is valid for %s and is signed by a CA in %s (--broker-ca)",
+            address->host,
+            address->tls.authorities != NULL ? address->tls.authorities : "the system trust store");
     default:
-        return error_set(error, "no connection: %s", amqp_error_string2(status));
+        return error_set(error, "cannot connect: %s", amqp_error_string2(status));
     }
 }

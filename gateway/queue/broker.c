@@ -37,9 +37,8 @@ struct broker_address *broker_address_parse(const char *url, struct error *error
             return NULL;
         }
     }
-    error_set(error,
-              "it has to begin with amqp:// for RabbitMQ, kafka:// for Kafka or rocketmq:// for "
-              "RocketMQ; amqps:// and kafkas:// are for TLS");
+    error_set(error, "unsupported URL scheme. Use amqp:// for RabbitMQ, kafka:// for Kafka or "
+                     "rocketmq:// for RocketMQ. For TLS, use amqps:// or kafkas://");
     return NULL;
 }
 

@@ -104,9 +104,9 @@ bool broker_url_parse(struct broker_address *address, const char *url, const cha
 
 bool broker_url_refuse(const char *scheme, const char *port, struct error *error)
 {
-    return error_set(error,
-                     "it has not the form %s://user:password@host%s,host%s, where %%40 in a name, "
-                     "password or property stands for @, %%2F for /, %%3F for ?; user and password "
-                     "may be left out",
-                     scheme, port, port);
+    return error_set(
+        error,
+        "invalid URL. Use %s://user:password@host%s,host%s (user and password are optional). In a "
+        "user name, password or property, write @ as %%40, / as %%2F and ? as %%3F",
+        scheme, port, port);
 }

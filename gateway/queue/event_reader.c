@@ -91,7 +91,7 @@ static const struct event_row *find_row(const struct event_rows *rows,
 static bool refuse_name(const struct event_source *source, const json_t *root, struct error *error)
 {
     const char *name = told_name(root);
-    return error_set(error, "no event is called '%.100s': a row of --events could say what to do",
+    return error_set(error, "unknown event '%.100s'. Map it to an action in the --events file",
                      *name != '\0' ? name : source->key);
 }
 
@@ -122,10 +122,10 @@ static bool take_quantity(const struct event *event, const json_t *value, int64_
                           struct error *error)
 {
     if (!take_number(value, quantity)) {
-        return error_set(error, "a line has no whole number as its %s",
+        return error_set(error, "%s of a line is missing or not an integer",
                          name_of(event, EVENT_QUANTITY));
     }
-    return *quantity > 0 || error_set(error, "%s is %" PRId64 "; from 1 on",
+    return *quantity > 0 || error_set(error, "%s is %" PRId64 "; it must be at least 1",
                                       name_of(event, EVENT_QUANTITY), *quantity);
 }
 
@@ -135,7 +135,8 @@ static bool take_warehouse(const struct event *event, const json_t *value, uint3
 {
     int64_t number = 0;
     if (value != NULL && (!take_number(value, &number) || number < 0 || number > UINT32_MAX)) {
-        return error_set(error, "%s is no number of a warehouse", name_of(event, EVENT_WAREHOUSE));
+        return error_set(error, "%s is not a valid warehouse number",
+                         name_of(event, EVENT_WAREHOUSE));
     }
     *warehouse = (uint32_t)number;
     return true;
@@ -158,8 +159,8 @@ static bool take_lines(struct event *event, const json_t *data, struct error *er
     const json_t *list = field(event, data, EVENT_LINES);
     size_t count = json_is_array(list) ? json_array_size(list) : 1;
     if (count == 0 || count > LIMIT_LINES) {
-        return error_set(error, "%s has %zu lines; 1 to %d", name_of(event, EVENT_LINES), count,
-                         LIMIT_LINES);
+        return error_set(error, "%s has %zu lines; it must have 1 to %d",
+                         name_of(event, EVENT_LINES), count, LIMIT_LINES);
     }
     event->lines = memory_zalloc(count * sizeof *event->lines);
     event->request.command.lines = event->lines;
@@ -221,7 +222,7 @@ static bool take_request(struct event *event, const struct event_source *source,
     event->request.command.order_id = id_text(event, field(event, data, EVENT_ORDER));
     event->request.command.add_lines = action->kind == HF_RESERVE;
     if (*event->request.command.order_id == '\0') {
-        return error_set(error, "it has no %s", name_of(event, EVENT_ORDER));
+        return error_set(error, "the event has no %s", name_of(event, EVENT_ORDER));
     }
     if (action->has_lines && !take_lines(event, data, error)) {
         return false;
@@ -241,7 +242,7 @@ bool event_read(struct event *event, const struct event_rows *rows,
     json_t *root = json_loadb((const char *)body.data, body.len, 0, &why);
     if (!json_is_object(root)) {
         json_decref(root);
-        return error_set(error, "the body is no object in JSON%s%s", root == NULL ? ": " : "",
+        return error_set(error, "the body is not a JSON object%s%s", root == NULL ? ": " : "",
                          root == NULL ? why.text : "");
     }
     event->kept = json_array();

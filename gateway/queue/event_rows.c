@@ -136,7 +136,8 @@ static bool refuse_action(const char *name, struct error *error)
     for (size_t i = 0; i < ACTIONS; i++) {
         buffer_printf(&words, "%s%s", i == 0 ? "" : ", ", actions[i].name);
     }
-    error_set(error, "'%s' is none of %.*s", name, (int)words.len, (const char *)words.data);
+    error_set(error, "unknown action '%s'. Use one of: %.*s", name, (int)words.len,
+              (const char *)words.data);
     buffer_free(&words);
     return false;
 }
@@ -156,8 +157,8 @@ static bool take_word(struct event_row *row, char *word, struct error *error)
     }
     if (place == NULL || *value == '\0' || strlen(value) > LIMIT_ID_BYTES) {
         return error_set(error,
-                         "'%s': after the action stand key=, queue=, or the name of a field as "
-                         "order=, lines=, sku=, quantity=, warehouse=, id=",
+                         "invalid option '%s'. The action may be followed by key=, queue=, or a "
+                         "field mapping: order=, lines=, sku=, quantity=, warehouse=, id=",
                          word);
     }
     free(*place);
@@ -169,10 +170,10 @@ static bool check_name(const struct event_rows *rows, const char *name, struct e
 {
     const struct event_row *known = find_name(rows, name);
     if (event_names_equal(name, "")) {
-        return error_set(error, "the name of an event is missing, as in OrderPaid = deduct");
+        return error_set(error, "the event name is missing. Example: OrderPaid = deduct");
     }
     return known == NULL || !known->is_told ||
-           error_set(error, "a line above says already what %s means", known->name);
+           error_set(error, "event %s is already defined on an earlier line", known->name);
 }
 
 static bool take_row(struct event_rows *rows, const char *name, char *value, struct error *error)
@@ -194,7 +195,7 @@ static bool take_row(struct event_rows *rows, const char *name, char *value, str
         }
     }
     return (rows->count <= LIMIT_EVENT_ROWS && strlen(name) <= LIMIT_ID_BYTES) ||
-           error_set(error, "more than %d events, or a name of more than %d bytes",
+           error_set(error, "too many events (limit: %d), or a name is too long (limit: %d bytes)",
                      LIMIT_EVENT_ROWS, LIMIT_ID_BYTES);
 }
 
@@ -203,7 +204,7 @@ static bool take_line(struct event_rows *rows, const char *name, const char *tex
 {
     /* Its names become ids in the ledger, and texts in JSON. */
     if (!bytes_is_utf8(bytes_of_string(name)) || !bytes_is_utf8(bytes_of_string(text))) {
-        return error_set(error, "not valid UTF-8: save the file in that encoding");
+        return error_set(error, "not valid UTF-8. Save the file as UTF-8");
     }
     char *value = option_value(text, OPTION_TEXT, true, error);
     bool taken = value != NULL && take_row(rows, name, value, error);

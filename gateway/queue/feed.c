@@ -246,7 +246,8 @@ static bool open_watch(struct feed *feed, struct error *error)
         report_gap(feed, hf_last_error());
         return open_watch(feed, error);
     }
-    return feed->watch != NULL || error_set(error, "changes can't be read: %s", hf_last_error());
+    return feed->watch != NULL ||
+           error_set(error, "cannot read the change feed: %s", hf_last_error());
 }
 
 static bool take_event(struct feed *feed, const hf_event *event, struct error *error)

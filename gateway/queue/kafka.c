@@ -97,7 +97,7 @@ static void on_error(rd_kafka_t *handle, int status, const char *why, void *opaq
         break;
     case RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN:
         if (kafka->why.text[0] == '\0') {
-            error_set(&kafka->why, "no broker can be reached: %s", why);
+            error_set(&kafka->why, "cannot reach any broker: %s", why);
         }
         kafka->is_lost = true;
         break;
@@ -151,9 +151,9 @@ static void on_rebalance(rd_kafka_t *consumer, rd_kafka_resp_err_t what,
     }
     rd_kafka_resp_err_t status = rd_kafka_assign(consumer, is_given ? partitions : NULL);
     if (status != 0) {
-        lose(kafka, "partitions can't be taken", rd_kafka_err2str(status));
+        lose(kafka, "cannot assign partitions", rd_kafka_err2str(status));
     } else if (kafka->is_alone && kafka->taken > 0 && is_others) {
-        lose(kafka, "the queue is lost", "another gateway may take from it now");
+        lose(kafka, "partition assignment lost", "another gateway may be consuming now");
     }
 }
 
@@ -269,7 +269,7 @@ static enum broker_outcome receive(struct broker *broker, int timeout_ms,
                message->err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) {
         kafka->is_lost |= !take_denial(kafka, rd_kafka_topic_name(message->rkt), &kafka->why);
     } else if (message != NULL && !goes_on_after(message->err)) {
-        lose(kafka, "messages can't be read", rd_kafka_message_errstr(message));
+        lose(kafka, "cannot read messages", rd_kafka_message_errstr(message));
     }
     if (message != NULL) {
         rd_kafka_message_destroy(message);
@@ -312,7 +312,7 @@ static bool acknowledge(struct broker *broker, uint64_t number, struct error *er
     kafka->places.len = (count - done) * sizeof *places;
     memmove(kafka->places.data, &places[done], kafka->places.len);
     return status == 0 || is_others_now(status) ||
-           error_set(error, "messages can't be acknowledged: %s", rd_kafka_err2str(status));
+           error_set(error, "cannot acknowledge messages: %s", rd_kafka_err2str(status));
 }
 
 /* ---- what leaves ---- */
@@ -325,8 +325,8 @@ static enum broker_outcome confirm(struct broker *broker, int timeout_ms, struct
         kafka->waits_since_ms = kafka->waits_since_ms != 0 ? kafka->waits_since_ms : now_ms;
         rd_kafka_flush(kafka->producer, timeout_ms);
         if (kafka->waits_since_ms != 0 && now_ms - kafka->waits_since_ms > BROKER_PATIENCE_MS) {
-            lose(kafka, "Kafka does not say that messages are stored",
-                 "see whether the gateway's topics have leaders, and enough copies");
+            lose(kafka, "timed out waiting for Kafka to acknowledge messages",
+                 "check that the gateway's topics have leaders and enough in-sync replicas");
         }
     }
     if (kafka->is_lost) {
@@ -356,7 +356,7 @@ static bool produce(struct kafka *kafka, const char *topic, struct bytes key, st
         RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY), RD_KAFKA_V_END);
     if (status != 0) {
         rd_kafka_headers_destroy(headers);
-        return error_set(error, "a message can't be published: %s", rd_kafka_err2str(status));
+        return error_set(error, "cannot publish a message: %s", rd_kafka_err2str(status));
     }
     kafka->unconfirmed++;
     return true;
@@ -509,7 +509,7 @@ static rd_kafka_t *new_handle(struct kafka *kafka, const struct broker_address *
     rd_kafka_t *handle = rd_kafka_new(type, conf, why, sizeof why);
     if (handle == NULL) {
         rd_kafka_conf_destroy(conf);
-        error_set(error, "Kafka can't be used: %s", why);
+        error_set(error, "cannot create a Kafka client: %s", why);
     }
     return handle;
 }
@@ -567,7 +567,9 @@ static bool open_consumer(struct kafka *kafka, const struct broker_address *addr
     kafka->topics = kafka_topics_read(use);
     for (int i = 0; i < kafka->topics->cnt; i++) {
         if (*kafka->topics->elems[i].topic == '^') { /* librdkafka would take it for a pattern */
-            return error_set(error, "%s is no topic: give each topic a row in --events",
+            return error_set(error,
+                             "%s is a pattern, not a topic. List each topic on its own line in the "
+                             "--events file",
                              kafka->topics->elems[i].topic);
         }
     }
@@ -576,7 +578,8 @@ static bool open_consumer(struct kafka *kafka, const struct broker_address *addr
         return false;
     }
     rd_kafka_resp_err_t status = rd_kafka_subscribe(kafka->consumer, kafka->topics);
-    return status == 0 || error_set(error, "topics can't be read: %s", rd_kafka_err2str(status));
+    return status == 0 ||
+           error_set(error, "cannot subscribe to topics: %s", rd_kafka_err2str(status));
 }
 
 /* A request that fails says only "Broker transport failure". The cause is among the events. */

@@ -25,7 +25,7 @@ bool kafka_conf_set(rd_kafka_conf_t *conf, const char *name, const char *value, 
 {
     char why[256];
     return rd_kafka_conf_set(conf, name, value, why, sizeof why) == RD_KAFKA_CONF_OK ||
-           error_set(error, "Kafka's property %s: %s", name, why);
+           error_set(error, "invalid Kafka property %s: %s", name, why);
 }
 
 static bool set_if_told(rd_kafka_conf_t *conf, const char *name, const char *value,

@@ -89,7 +89,7 @@ static bool find_missing(rd_kafka_t *handle, const struct wanted *wanted, bool m
     const rd_kafka_metadata_t *present;
     rd_kafka_resp_err_t status = rd_kafka_metadata(handle, 1, NULL, &present, BROKER_PATIENCE_MS);
     if (status != 0) {
-        return fail(error, "Kafka does not answer", status);
+        return fail(error, "no response from Kafka", status);
     }
     *count = 0;
     for (size_t i = 0; i < wanted->count; i++) {
@@ -119,7 +119,7 @@ static rd_kafka_NewTopic_t *describe(const char *name, bool keeps_last)
 static bool check_made(rd_kafka_event_t *event, struct error *error)
 {
     if (event == NULL) {
-        return error_set(error, "Kafka does not answer");
+        return error_set(error, "no response from Kafka");
     }
     size_t count = 0;
     const rd_kafka_topic_result_t **made =
@@ -127,13 +127,13 @@ static bool check_made(rd_kafka_event_t *event, struct error *error)
             ? rd_kafka_CreateTopics_result_topics(rd_kafka_event_CreateTopics_result(event), &count)
             : NULL;
     if (made == NULL) {
-        return error_set(error, "topics can't be made: %s", rd_kafka_event_error_string(event));
+        return error_set(error, "cannot create topics: %s", rd_kafka_event_error_string(event));
     }
     for (size_t i = 0; i < count; i++) {
         rd_kafka_resp_err_t status = rd_kafka_topic_result_error(made[i]);
         if (status != 0 && status != RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS) {
             const char *words = rd_kafka_topic_result_error_string(made[i]);
-            return error_set(error, "topic %s is not there, and can't be made: %s",
+            return error_set(error, "topic %s does not exist and cannot be created: %s",
                              rd_kafka_topic_result_name(made[i]),
                              words != NULL ? words : rd_kafka_err2str(status));
         }
@@ -186,7 +186,8 @@ static bool wait_for_all(rd_kafka_t *handle, const struct wanted *wanted, struct
             return false;
         }
         if (count > 0 && waited_ms >= BROKER_PATIENCE_MS) {
-            return error_set(error, "Kafka has made topics, and does not know them yet");
+            return error_set(error,
+                             "timed out waiting for new topics to appear in Kafka's metadata");
         }
         if (count > 0) {
             nanosleep(&pause, NULL);
@@ -294,7 +295,7 @@ static bool find_ends(rd_kafka_t *consumer, rd_kafka_topic_partition_list_t *all
         status = ask_bounds(consumer, all->elems[i].topic, all->elems[i].partition, &first, &end);
         all->elems[i].offset = is_topic && end > first ? end - 1 : end;
     }
-    return status == 0 || fail(error, "where to begin can't be asked", status);
+    return status == 0 || fail(error, "cannot fetch start offsets from Kafka", status);
 }
 
 /* The group's own topic comes last, because its offset says that the group has begun. It has not if
@@ -329,15 +330,16 @@ static bool begin_at_end(rd_kafka_t *consumer, const struct broker_use *use, str
     const rd_kafka_metadata_t *present;
     rd_kafka_resp_err_t status = rd_kafka_metadata(consumer, 1, NULL, &present, BROKER_PATIENCE_MS);
     if (status != 0) {
-        return fail(error, "Kafka does not answer", status);
+        return fail(error, "no response from Kafka", status);
     }
     rd_kafka_topic_partition_list_t *topics = kafka_topics_read(use);
     rd_kafka_topic_partition_list_t *all = partitions_of(topics, present);
     bool has_begun = false;
-    bool is_good = (rd_kafka_topic_partition_list_find(all, use->queue, 0) != NULL ||
-                    error_set(error, "not every broker knows topic %s yet", use->queue)) &&
-                   find_ends(consumer, all, kafka_queue_is_topic(use), error) &&
-                   ask_if_begun(consumer, use->queue, &has_begun, error);
+    bool is_good =
+        (rd_kafka_topic_partition_list_find(all, use->queue, 0) != NULL ||
+         error_set(error, "topic %s has not propagated to all brokers yet", use->queue)) &&
+        find_ends(consumer, all, kafka_queue_is_topic(use), error) &&
+        ask_if_begun(consumer, use->queue, &has_begun, error);
     is_good = is_good && (has_begun || commit_start(consumer, all, use->queue, error));
     rd_kafka_topic_partition_list_destroy(all);
     rd_kafka_topic_partition_list_destroy(topics);

@@ -232,8 +232,7 @@ void queues_tell(struct queues *queues, struct metrics_text *text)
     const struct worker_counts changes = queues->workers[FEED].counts;
     uv_mutex_unlock(&queues->lock);
     metric_gauge(text, "holdfast_gateway_broker_connected",
-                 "1: events are taken, and changes are published if no other gateway does.",
-                 is_connected);
+                 "1 if this gateway is connected to the broker.", is_connected);
     metric_gauge(text, "holdfast_gateway_consuming",
                  "1 if this gateway is processing the shop's events or is ready to.", is_consuming);
     metric_gauge(text, "holdfast_gateway_publishing",
@@ -243,13 +242,14 @@ void queues_tell(struct queues *queues, struct metrics_text *text)
                  "When this gateway last found that changes may be missing from the feed; 0 if "
                  "never.",
                  gap_s);
-    metric_counter(text, "holdfast_gateway_events_total", "Events that were taken and dealt with.",
+    metric_counter(text, "holdfast_gateway_events_total", "Number of events processed.",
                    events.done);
     metric_counter(text, "holdfast_gateway_unreadable_events_total",
-                   "Of these, those that were put aside: holdfast.unreadable has them.",
+                   "Number of invalid events moved to holdfast.unreadable. Included in "
+                   "holdfast_gateway_events_total.",
                    events.unreadable);
     metric_counter(text, "holdfast_gateway_published_changes_total",
-                   "Changes of the ledger that were published.", changes.done);
+                   "Number of ledger changes published.", changes.done);
 }
 
 void queues_stop(struct queues *queues)

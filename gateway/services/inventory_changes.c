@@ -80,7 +80,7 @@ static bool check_units(struct job *job, const char *field, int32_t units)
     if (units > 0) {
         return true;
     }
-    job_fail(job, RPC_INVALID_ARGUMENT, "%s is %d; from 1 on", field, units);
+    job_fail(job, RPC_INVALID_ARGUMENT, "%s is %d; it must be at least 1", field, units);
     return false;
 }
 

@@ -99,7 +99,8 @@ void inventory_get_stock(struct job *job, const void *input)
 bool inventory_find_goods(struct job *job, int32_t id, int32_t warehouse, hf_stock_key *key)
 {
     if (warehouse < 0) {
-        job_fail(job, RPC_INVALID_ARGUMENT, "warehouseId is %d; from 1 on, or 0 for the first",
+        job_fail(job, RPC_INVALID_ARGUMENT,
+                 "warehouseId is %d; it must be at least 1, or 0 for the default warehouse",
                  warehouse);
         return false;
     }

@@ -40,7 +40,8 @@ static bool check_phone(struct job *job, const Inventory__WarehouseInfo *in)
     if (strstr(in->phone, PHONE_SEPARATOR) == NULL) {
         return true;
     }
-    job_fail(job, RPC_INVALID_ARGUMENT, "phone '%s' has a comma: it is one number", in->phone);
+    job_fail(job, RPC_INVALID_ARGUMENT, "phone '%s' contains a comma. Specify a single number",
+             in->phone);
     return false;
 }
 
@@ -134,7 +135,7 @@ void inventory_update_warehouse(struct job *job, const void *input)
 {
     const Inventory__WarehouseInfo *in = input;
     if (in->id <= 0) {
-        job_fail(job, RPC_INVALID_ARGUMENT, "id is %d; from 1 on", in->id);
+        job_fail(job, RPC_INVALID_ARGUMENT, "id is %d; it must be at least 1", in->id);
         return;
     }
     if (!check_phone(job, in)) {

@@ -107,12 +107,12 @@ static void update_inventory(struct job *job, const void *input)
     bool sets = strcasecmp(in->operation, "set") == 0;
     bool adds = strcasecmp(in->operation, "add") == 0;
     if (!sets && !adds && strcasecmp(in->operation, "subtract") != 0) {
-        job_fail(job, RPC_INVALID_ARGUMENT, "operation is '%.100s': set, add or subtract",
+        job_fail(job, RPC_INVALID_ARGUMENT, "invalid operation '%.100s'. Use set, add or subtract",
                  in->operation);
         return;
     }
     if (!sets && in->quantity <= 0) {
-        job_fail(job, RPC_INVALID_ARGUMENT, "quantity is %d; from 1 on", in->quantity);
+        job_fail(job, RPC_INVALID_ARGUMENT, "quantity is %d; it must be at least 1", in->quantity);
         return;
     }
     hf_request request = HF_REQUEST(sets ? HF_SET_STOCK : HF_ADJUST_STOCK);
@@ -247,6 +247,6 @@ const struct service product_service = {
     .method_count = sizeof methods / sizeof *methods,
     .routes = routes,
     .route_count = sizeof routes / sizeof *routes,
-    .advice = "a reservation that nobody confirms expires, and its goods are sold to others: have "
-              "paid orders confirmed by POST " PATH "confirm, or by an event",
+    .advice = "an unconfirmed reservation expires, and its units go back on sale. Confirm paid "
+              "orders with POST " PATH "confirm or with an event",
 };

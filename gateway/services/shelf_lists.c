@@ -24,12 +24,12 @@ static bool read_page(struct job *job, struct page said, int32_t limit, int32_t 
     page->size = size < SHOP_PAGE_MOST_ROWS ? size : SHOP_PAGE_MOST_ROWS;
     page->number = said.number > 0 ? said.number : offset > 0 ? offset / page->size + 1 : 1;
     if (said.number <= 0 && offset > 0 && offset % page->size != 0) {
-        job_fail(job, RPC_INVALID_ARGUMENT, "offset is %d: a multiple of limit, %lld", offset,
-                 (long long)page->size);
+        job_fail(job, RPC_INVALID_ARGUMENT, "offset is %d; it must be a multiple of limit (%lld)",
+                 offset, (long long)page->size);
         return false;
     }
     if (page->number * page->size > LIMIT_SHOP_LIST_ROWS) {
-        job_fail(job, RPC_INVALID_ARGUMENT, "page %lld lies beyond the first %d rows",
+        job_fail(job, RPC_INVALID_ARGUMENT, "page %lld is beyond the first %d rows",
                  (long long)page->number, LIMIT_SHOP_LIST_ROWS);
         return false;
     }

@@ -165,7 +165,8 @@ static void restock(struct job *job, const void *input)
     const Shelf__RestockRequest *in = input;
     hf_request request = HF_REQUEST(HF_ADJUST_STOCK);
     if (in->quantity <= 0) {
-        job_fail(job, RPC_INVALID_ARGUMENT, "quantity is %lld; from 1 on", (long long)in->quantity);
+        job_fail(job, RPC_INVALID_ARGUMENT, "quantity is %lld; it must be at least 1",
+                 (long long)in->quantity);
         return;
     }
     request.command.sku = in->product_id;
@@ -184,8 +185,8 @@ static void adjust(struct job *job, const void *input)
     hf_request request = HF_REQUEST(sets ? HF_SET_STOCK : HF_ADJUST_STOCK);
     if (in->change_case == SHELF__ADJUST_REQUEST__CHANGE__NOT_SET) {
         job_fail(job, RPC_INVALID_ARGUMENT,
-                 "quantity is missing: how many more, or with a minus less; or new_stock: how many "
-                 "there are");
+                 "quantity is missing. Specify quantity (a positive or negative change) or "
+                 "new_stock (the new quantity on hand)");
         return;
     }
     request.command.sku = in->product_id;

@@ -44,13 +44,14 @@ static bool take_items(struct rollback *rollback, const Inventory__OrderStockReq
         const Inventory__StockItem *item = in->items[i];
         if (item->sku_id <= 0 || item->quantity <= 0) {
             job_fail(rollback->job, RPC_INVALID_ARGUMENT,
-                     "items[%zu]: sku_id and quantity begin with 1", i);
+                     "items[%zu]: sku_id and quantity must be at least 1", i);
             return false;
         }
         rollback->lines[i] = (hf_line){shop_sku(rollback->job, item->sku_id), 1, item->quantity};
     }
     if (in->n_items == 0) {
-        job_fail(rollback->job, RPC_INVALID_ARGUMENT, "items is empty: name what comes back");
+        job_fail(rollback->job, RPC_INVALID_ARGUMENT,
+                 "items is empty. List the items to roll back");
         return false;
     }
     qsort(rollback->lines, in->n_items, sizeof(hf_line), compare_lines);

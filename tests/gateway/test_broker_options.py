@@ -34,7 +34,7 @@ class Options(harness.TestCase):
         self.assertIn("xml", self.refused("--publish-format", "xml"))
         rows = WORK.new("rows") / "events.conf"
         for line, word in (
-            ("OrderPaid = buy", "'buy' is none of sell, hold"),
+            ("OrderPaid = buy", "unknown action 'buy'. Use one of: sell, hold"),
             ("OrderPaid = deduct ordre=x", "ordre"),
             ("OrderPaid", "name = value"),
         ):

@@ -324,16 +324,16 @@ class WithoutTheNodes(harness.TestCase):
         gateway.wait_ready()
         status, _, text = ask_http(gateway.address, INVENTORY + "SetInventory", "any", b'{"product_id": 1, "stock": 1}')
         self.assertEqual((status, json.loads(text)["code"]), (503, "unavailable"))
-        self.assertIn("ask nobody", gateway.log_events("access")[-1]["message"])
+        self.assertIn("access control is off on the cluster's nodes", gateway.log_events("access")[-1]["message"])
 
 
 class Options(harness.TestCase):
     def test_wrong(self):
         for options, word in (
-            (["--access", "yes"], "'yes' is neither on nor off"),
-            (["--audit-log", "x"], "--audit-log goes with --access on"),
-            (["--access", "on", "--client-tokens", "."], "--client-tokens goes with --client-ca"),
-            (["--client-certs", "none"], "--client-certs goes with --client-ca"),
+            (["--access", "yes"], "invalid value 'yes'. Use on or off"),
+            (["--audit-log", "x"], "--audit-log requires --access on"),
+            (["--access", "on", "--client-tokens", "."], "--client-tokens requires --client-ca"),
+            (["--client-certs", "none"], "--client-certs requires --client-ca"),
             (["--access", "on", "--audit-log", "/does/not/exist"], "/does/not/exist"),
         ):
             run = subprocess.run([gateways.PROGRAM, "--check-config", *options], capture_output=True, text=True, timeout=seconds(10), check=False)

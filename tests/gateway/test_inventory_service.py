@@ -43,7 +43,7 @@ class WrongPort(InventoryCase):
 
     def test_a_nodes_call_at_a_gateway(self):
         ledger = ledger_pb2_grpc.LedgerStub(self.gateway.channel)
-        self.assertRefused("UNIMPLEMENTED", ledger.GetStock, ledger_pb2.GetStockRequest(), "Ledger/GetStock: this is a holdfast-gateway")
+        self.assertRefused("UNIMPLEMENTED", ledger.GetStock, ledger_pb2.GetStockRequest(), "Ledger/GetStock: this is holdfast-gateway")
 
 
 class Products(InventoryCase):
@@ -60,7 +60,7 @@ class Products(InventoryCase):
         self.assertEqual([(each.product_id, each.stock) for each in both.inventories], [(other, 3), (product, 10)])
         self.assertRefused("NOT_FOUND", self.service.GetInventory, shop.GetInventoryRequest(product_id=unknown), str(unknown))
         self.assertRefused("NOT_FOUND", self.service.BatchGetInventory, shop.BatchGetInventoryRequest(product_ids=[product, unknown]), str(unknown))
-        self.assertRefused("INVALID_ARGUMENT", self.service.GetInventory, shop.GetInventoryRequest(), "the product's id is missing")
+        self.assertRefused("INVALID_ARGUMENT", self.service.GetInventory, shop.GetInventoryRequest(), "the product id is missing")
         self.assertRefused("INVALID_ARGUMENT", self.service.SetInventory, shop.SetInventoryRequest(stock=5))
 
     def test_changes(self):

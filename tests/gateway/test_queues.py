@@ -59,7 +59,7 @@ class Faults(queue_cases.Faults):
         stranger = self.new_gateway(*own)
         stranger.start()
         wait_until(lambda: stranger.log_events("waiting for the broker"), "it takes any broker")
-        self.assertIn("not of a CA in what this system trusts", stranger.log_events("waiting for the broker")[0]["message"])
+        self.assertIn("signed by a CA in the system trust store", stranger.log_events("waiting for the broker")[0]["message"])
         self.start_gateway("--broker-ca", files.path("ca.crt"), *own)
         shop.send("OrderCreated", {"order_id": "secret", "items": [{"sku_id": product, "quantity": 1}]})
         self.assertEqual([key for key, _ in shop.hear()], ["StockDeducted"])

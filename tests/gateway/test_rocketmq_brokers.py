@@ -121,7 +121,7 @@ class Brokers(queue_cases.QueueCase):
         self.first.leave()
         self.add_one()
         gateway.start()
-        self.assert_waits(gateway, "no broker that runs has topic holdfast-position")
+        self.assert_waits(gateway, "no running broker has topic holdfast-position")
         self.first.runs = True
         self.wait_published()
 
@@ -196,7 +196,7 @@ class Brokers(queue_cases.QueueCase):
         gateway = self.start_gateway()
         with self.names.lock:
             self.first.deaf = self.first.connections - set(self.first.members)
-        self.assert_waits(gateway, f"{self.first.address} does not answer")
+        self.assert_waits(gateway, f"no response from {self.first.address}")
         self.add_one()
         self.wait_published()
 
@@ -215,7 +215,7 @@ class Brokers(queue_cases.QueueCase):
     def test_nonsense(self):
         """It says what it can't take, and goes on when that is mended."""
         self.first.strangers = [None, 7]
-        for told, words in (({"queues": -1}, "nonsense"), ({"queues": 0}, "one queue"), ({"queues": 4}, "one queue")):
+        for told, words in (({"queues": -1}, "invalid or too large"), ({"queues": 0}, "one queue"), ({"queues": 4}, "one queue")):
             with self.subTest(told):
                 self.first.make(POSITION[0], **told)
                 gateway = self.new_gateway()

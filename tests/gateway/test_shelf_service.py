@@ -81,7 +81,7 @@ class Shelf(paths.TestCase):
         self.assertFailed(self.post("adjust", {"product_id": product, "quantity": 0}), 400, "invalid_argument")
         self.assertFailed(self.post("adjust", {"product_id": product, "quantity": 1, "new_stock": 1}), 400, "invalid_argument")
         for quantity in (0, -1):
-            self.assertFailed(self.post("restock", {"product_id": product, "quantity": quantity}), 400, "invalid_argument", "from 1 on")
+            self.assertFailed(self.post("restock", {"product_id": product, "quantity": quantity}), 400, "invalid_argument", "must be at least 1")
         self.assertFailed(self.post("restock", {"product_id": "nothing", "quantity": 1}), 404, "not_found")
         self.assertEqual(self.stock_of(product), (20, 0))
 
@@ -171,7 +171,7 @@ class Shelf(paths.TestCase):
         for verb in ("release", "deduct"):
             self.assertFailed(self.post(verb, {"product_id": product, "order_id": self.order}), 404, "not_found")
             self.assertFailed(self.post(verb, {"product_id": product}), 400, "invalid_argument")
-        self.assertFailed(self.post("reserve", {"sku": product, "quantity": 1, "order_id": self.order}), 400, "invalid_argument", "the product's id is missing")
+        self.assertFailed(self.post("reserve", {"sku": product, "quantity": 1, "order_id": self.order}), 400, "invalid_argument", "the product id is missing")
         self.post("reserve", self.line(product, 1))
         self.assertFailed(self.post("reserve", self.line(product, 2)), 409, "failed_precondition", f"other lines: {product}: 2 wanted, 1 in the order")
         self.assertFailed(self.post("deduct", {"product_id": "other", "order_id": self.order}), 404, "not_found", "other")

@@ -146,10 +146,10 @@ class Tls(harness.TestCase):
 class Options(harness.TestCase):
     def test_wrong(self):
         for options, word in (
-            (["--tls", "dial"], "'dial' is none of off, accept, require"),
+            (["--tls", "dial"], "invalid value 'dial'. Use off, accept or require"),
             (["--tls", "require"], "holdfast cert gateway"),
-            (["--client-ca", "ca.crt"], "--client-ca goes with --tls"),
-            (["--broker-ca", "ca.crt"], "--broker-ca goes with --broker-url amqps"),
+            (["--client-ca", "ca.crt"], "--client-ca requires --tls"),
+            (["--broker-ca", "ca.crt"], "--broker-ca requires --broker-url amqps"),
             (["--tls", "accept", "--server-cert", "none.crt", "--server-key", "none.key"], "none.crt: No such file"),
         ):
             command = [gateways.PROGRAM, "--address", cluster.new_address(), "--endpoints", cluster.new_address(), *options]

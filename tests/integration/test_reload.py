@@ -115,7 +115,7 @@ class CheckConfig(harness.TestCase):
         self.assertIn("# broker-url: set, and not shown", good.stdout)
         self.assertNotIn("hunter2", good.stdout)
         for status, words, *arguments in (
-            (2, "neither json nor", "--publish-format", "xml"),
+            (2, "Use json or cloudevents", "--publish-format", "xml"),
             (1, "has no port", "--endpoints", "nowhere"),
             (1, "does not have the address", "--address", "192.0.2.1:7060"),
         ):

@@ -48,7 +48,7 @@ static bool ping(struct server *server, time_t now, struct error *error)
         return true;
     }
     if (server->ping != 0) {
-        return error_set(error, "%s does not answer", server->name);
+        return error_set(error, "no response from %s", server->name);
     }
     const struct bytes beat = BYTES_LITERAL(
         "{\"clientID\":\"holdfast\",\"producerDataSet\":[{\"groupName\":\"holdfast\"}]}");
@@ -258,7 +258,7 @@ static bool has_published(struct broker *broker, const struct broker_use *use, b
 static bool parse(struct broker_address *address, const char *url, struct error *error)
 {
     return broker_url_parse(address, url, ":9876", error) &&
-           (!address->has_tls || error_set(error, "RocketMQ in TLS can't be used yet")) &&
+           (!address->has_tls || error_set(error, "TLS is not supported for RocketMQ")) &&
            (address->settings == NULL || broker_url_refuse("rocketmq", ":9876", error));
 }
 

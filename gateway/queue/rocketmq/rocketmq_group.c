@@ -83,7 +83,7 @@ bool rocketmq_take_pulled(struct rocketmq *mq, size_t source, const struct rocke
     from->pull = 0;
     if (frame->code != ROCKETMQ_DONE && frame->code != ROCKETMQ_NO_MESSAGE &&
         frame->code != ROCKETMQ_AGAIN && frame->code != ROCKETMQ_OFFSET_MOVED) {
-        return error_set(error, "topic %s can't be read: %s", mq->topics[from->topic].name,
+        return error_set(error, "cannot read topic %s: %s", mq->topics[from->topic].name,
                          frame->remark);
     }
     int64_t next = rocketmq_frame_number(frame, "nextBeginOffset");
@@ -228,7 +228,7 @@ static bool look_who_is_first(struct rocketmq *mq, struct server *server, struct
     bool was_ours = server->is_ours;
     server->is_ours = is_first && is_member;
     if (was_ours && !server->is_ours) {
-        return error_set(error, "the queue is lost: another gateway may take from it now");
+        return error_set(error, "queue lock lost; another gateway may be consuming now");
     }
     return was_ours || !server->is_ours || !mq->is_alone ||
            server != &mq->servers[mq->sources[0].server] || begin_only(mq, error);

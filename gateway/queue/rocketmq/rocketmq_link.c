@@ -53,7 +53,7 @@ static uint32_t get_u32(const uint8_t *bytes)
 static bool fail(const struct rocketmq_link *link, const char *what, struct error *error)
 {
     return error_set(error, "%s: %s: %s", link->server, what,
-                     errno != 0 ? strerror(errno) : "the other side has ended the connection");
+                     errno != 0 ? strerror(errno) : "connection closed by the server");
 }
 
 static int connect_to(const struct addrinfo *place)
@@ -93,7 +93,7 @@ static bool open_socket(struct rocketmq_link *link, struct error *error)
         link->fd = connect_to(place);
     }
     freeaddrinfo(places);
-    return link->fd >= 0 || fail(link, "can't connect", error);
+    return link->fd >= 0 || fail(link, "cannot connect", error);
 }
 
 struct rocketmq_link *rocketmq_link_open(const char *server, const struct broker_address *address,
@@ -164,7 +164,7 @@ static bool write_all(const struct rocketmq_link *link, struct bytes bytes, stru
     while (bytes.len > 0) {
         ssize_t sent = send(link->fd, bytes.data, bytes.len, MSG_NOSIGNAL);
         if (sent < 0 && errno != EINTR) {
-            return fail(link, "nothing can be sent", error);
+            return fail(link, "cannot send", error);
         }
         size_t past = sent > 0 ? (size_t)sent : 0;
         bytes = bytes_of(bytes.data + past, bytes.len - past);
@@ -221,7 +221,7 @@ static bool read_frame(const struct rocketmq_link *link, struct bytes whole,
                          : NULL;
     if (!json_is_object(header)) {
         json_decref(header);
-        return error_set(error, "%s does not speak RocketMQ's protocol", link->server);
+        return error_set(error, "%s does not use the RocketMQ protocol", link->server);
     }
     json_t *fields = json_object_get(header, "extFields");
     const char *remark = json_string_value(json_object_get(header, "remark"));
@@ -242,7 +242,7 @@ static enum broker_outcome fill(struct rocketmq_link *link, int timeout_ms, stru
     for (;;) {
         uint32_t len = link->in.len >= 4 ? get_u32(link->in.data) : 0;
         if (len > FRAME_BYTES) {
-            error_set(error, "%s does not speak RocketMQ's protocol", link->server);
+            error_set(error, "%s does not use the RocketMQ protocol", link->server);
             return BROKER_LOST;
         }
         if (link->in.len >= 4 && link->in.len - 4 >= len) {
@@ -256,7 +256,7 @@ static enum broker_outcome fill(struct rocketmq_link *link, int timeout_ms, stru
         errno = 0;
         ssize_t got = read(link->fd, buffer_reserve(&link->in, READ_BYTES), READ_BYTES);
         if (got <= 0) {
-            fail(link, "the connection is lost", error);
+            fail(link, "connection lost", error);
             return BROKER_LOST;
         }
         link->in.len += (size_t)got;
@@ -292,7 +292,7 @@ bool rocketmq_link_ask(struct rocketmq_link *link, enum rocketmq_code code, json
         outcome = rocketmq_link_receive(link, BROKER_PATIENCE_MS, answer, error);
     }
     if (outcome == BROKER_NOTHING) {
-        return error_set(error, "%s does not answer", link->server);
+        return error_set(error, "no response from %s", link->server);
     }
     if (outcome == BROKER_DONE && expected != ROCKETMQ_ANY_ANSWER &&
         answer->code != ROCKETMQ_DONE && answer->code != (int)expected) {

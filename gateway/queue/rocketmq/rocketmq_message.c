@@ -74,7 +74,7 @@ bool rocketmq_message_take(struct bytes *rest, struct rocketmq_stored *stored, s
     struct bytes topic = take(&reader, take_number(&reader, 1));
     struct bytes properties = take(&reader, take_number(&reader, 2));
     if (outer.is_short || reader.is_short || offset < 0 || offset == INT64_MAX) {
-        return error_set(error, "RocketMQ has sent a message that is none");
+        return error_set(error, "received a malformed message from RocketMQ");
     }
     *stored = (struct rocketmq_stored){.offset = offset, .topic = topic, .properties = properties};
     unpack(body, flags, &stored->body);

@@ -71,7 +71,7 @@ bool rocketmq_confirm_all(struct broker *broker, struct error *error)
     for (time_t end = rocketmq_now_s() + BROKER_PATIENCE_MS / 1000; outcome == BROKER_NOTHING;) {
         outcome = rocketmq_confirm(broker, BROKER_LOOK_MS, error);
         if (outcome == BROKER_NOTHING && rocketmq_now_s() > end) {
-            return error_set(error, "RocketMQ does not say that messages are stored");
+            return error_set(error, "timed out waiting for RocketMQ to acknowledge messages");
         }
     }
     return outcome == BROKER_DONE;
@@ -110,7 +110,7 @@ static bool add(struct rocketmq *mq, const char *topic, const char *subject, str
 {
     struct outlet *outlet = choose_outlet(mq, topic, subject);
     return outlet != NULL ? rocketmq_add_to(mq, outlet, body, properties, error)
-                          : error_set(error, "there is no topic %s", topic);
+                          : error_set(error, "topic %s does not exist", topic);
 }
 
 char *rocketmq_stream_key(const char *exchange, const char *stream)

@@ -139,15 +139,15 @@ bool rocketmq_route_find(struct rocketmq_link *names, const char *topic,
     *route = (struct rocketmq_route){0};
     if (!rocketmq_link_ask(names, ROCKETMQ_GET_ROUTE, fields, nothing, ROCKETMQ_NO_TOPIC, &answer,
                            error)) {
-        return error_wrap(error, "the name server does not tell where topic %s is", topic);
+        return error_wrap(error, "cannot fetch the route of topic %s from the name server", topic);
     }
     bool is_good =
         answer.code == ROCKETMQ_NO_TOPIC || rocketmq_route_read(buffer_bytes(&answer.body), route);
     rocketmq_frame_free(&answer);
-    return is_good ||
-           error_set(error,
-                     "%s tells nonsense of topic %s, or more than %d brokers or %d queues on one",
-                     rocketmq_link_server(names), topic, ROCKETMQ_SERVERS, MOST_QUEUES);
+    return is_good || error_set(error,
+                                "%s returned a route for topic %s that is invalid or too large "
+                                "(limits: %d brokers, %d queues per broker)",
+                                rocketmq_link_server(names), topic, ROCKETMQ_SERVERS, MOST_QUEUES);
 }
 
 /* ---- topics of ours ---- */
@@ -171,7 +171,7 @@ static bool make_at(const struct broker_address *address, const char *server, co
         is_made = true;
     }
     rocketmq_link_close(link);
-    return is_made || error_wrap(error, "topic %s is not there, and can't be made", topic);
+    return is_made || error_wrap(error, "topic %s does not exist and cannot be created", topic);
 }
 
 bool rocketmq_topic_make(struct rocketmq_link *names, const struct broker_address *address,
@@ -198,5 +198,5 @@ bool rocketmq_topic_make(struct rocketmq_link *names, const struct broker_addres
     }
     json_decref(told);
     rocketmq_frame_free(&answer);
-    return is_good && (route->count > 0 || error_set(error, "RocketMQ has no broker now"));
+    return is_good && (route->count > 0 || error_set(error, "no RocketMQ broker is available"));
 }

@@ -108,7 +108,7 @@ bool rocketmq_count_messages(struct rocketmq *mq, size_t topic, int64_t *count, 
             return false;
         }
         if (end < 0 || end > INT64_MAX - *count) {
-            return error_set(error, "%s does not tell where topic %s ends",
+            return error_set(error, "%s did not return the last offset of topic %s",
                              mq->servers[outlet->server].name, mq->topics[topic].name);
         }
         *count += end;
@@ -178,9 +178,9 @@ static bool check_is_first_start(struct rocketmq *mq, size_t topic, struct error
     }
     return !has_published ||
            error_set(error,
-                     "no broker that runs has topic %s, though changes were published: start its "
-                     "broker. If that is gone for good, make the topic with one queue on one "
-                     "broker; the gateway then reports a gap",
+                     "no running broker has topic %s, although changes were published before. "
+                     "Start its broker. If that broker is permanently lost, create the topic with "
+                     "one queue on one broker; the gateway then reports a gap",
                      mq->topics[topic].name);
 }
 
@@ -198,11 +198,12 @@ bool rocketmq_find_own_topic(struct rocketmq *mq, size_t topic, struct error *er
         take_route(mq, topic, &route, true, error);
     rocketmq_route_free(&route);
     if (is_good && has_one_queue && (mq->outlet_count != outlets + 1 || mq->source_count != 1)) {
-        return error_set(error, "topic %s must have one queue on one broker, to read and to write",
+        return error_set(error, "topic %s must have one queue on one broker, readable and writable",
                          name);
     }
-    return is_good && (mq->outlet_count > outlets ||
-                       error_set(error, "topic %s has no queue to write to: see its perm", name));
+    return is_good &&
+           (mq->outlet_count > outlets ||
+            error_set(error, "topic %s has no writable queue. Check its perm setting", name));
 }
 
 /* Name servers list every topic, so only a broker knows whether this user may read one. The ACLs of

@@ -63,7 +63,7 @@ static void warehouse_0_is_the_first(void **state)
 static void what_is_wrong_is_named(void **state)
 {
     (void)state;
-    assert_refused("[]", "no object");
+    assert_refused("[]", "not a JSON object");
     assert_refused("{\"event\": \"OrderCreated\", \"sku\": 1, \"num\": 1}", "order_id");
     assert_refused("{\"event\": \"OrderCreated\", \"order_id\": 1, \"sku\": 1, \"num\": \"x\"}",
                    "quantity");

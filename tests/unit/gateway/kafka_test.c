@@ -103,7 +103,7 @@ static void a_pattern_is_no_topic(void **state)
     const struct broker_use use = {.queue = "shop.events", .queues = queues, .queue_count = 1};
     struct error error;
     assert_null(broker_open(fixture->address, &use, &error));
-    assert_non_null(strstr(error.text, "^orders.* is no topic"));
+    assert_non_null(strstr(error.text, "^orders.* is a pattern"));
 }
 
 /* With the sticky way to share partitions, librdkafka before 2.3 ends the process here. */
