@@ -91,7 +91,8 @@ struct log_writer *log_writer_open(uv_loop_t *loop, struct log_store *store,
     writer->wake_loop.data = writer;
     int status = uv_async_init(loop, &writer->wake_loop, on_wake);
     if (status != 0) {
-        error_set(error, "can't wake the loop from the log's thread: %s", uv_strerror(status));
+        error_set(error, "cannot set up wakeups from the log writer thread: %s",
+                  uv_strerror(status));
         free(writer);
         return NULL;
     }
@@ -101,7 +102,7 @@ struct log_writer *log_writer_open(uv_loop_t *loop, struct log_store *store,
     status = uv_thread_create(&writer->thread, thread_main, writer);
     if (status != 0) {
         /* The handle stays with the loop; a node that can't start its thread ends anyway. */
-        error_set(error, "can't start the log's thread: %s", uv_strerror(status));
+        error_set(error, "cannot start the log writer thread: %s", uv_strerror(status));
         return NULL;
     }
     return writer;

@@ -170,7 +170,7 @@ int main(int argc, char **argv)
 
     uv_loop_t loop;
     if (uv_loop_init(&loop) != 0) {
-        log_fatal("start", "the event loop can't be set up");
+        log_fatal("start", "cannot set up the event loop");
     }
     struct daemon *daemon = memory_zalloc(sizeof *daemon);
     daemon->options = &options;
@@ -179,7 +179,7 @@ int main(int argc, char **argv)
     /* Before the start: whoever sees the line "started" may stop the node, and sees it end with 0.
      * Signals are looked at when the loop runs, so the node is complete by then. */
     if (!signals_watch(&daemon->signals, &loop, on_ending, on_reload, daemon)) {
-        log_fatal("start", "signals can't be watched");
+        log_fatal("start", "cannot install signal handlers");
     }
     if (!node_start(&daemon->node, &loop, &options, &error)) {
         log_fatal("start", error.text);

@@ -76,7 +76,7 @@ void node_describe_leader(const struct node *node, char *text, size_t size)
                  address);
     } else {
         snprintf(text, size,
-                 "leadership is lost and no new leader is known; nothing was executed, try again");
+                 "leadership was lost and no new leader is known; nothing was executed, try again");
     }
 }
 
@@ -126,8 +126,8 @@ static bool env_write_log(void *context, uint64_t generation, uint64_t first_ind
         answer_first_writing(&node->answer_first, first_index, uv_now(node->loop));
     }
     return log_writer_queue(node->log_writer, generation, first_index, entries, count) ||
-           error_set(error, "the queue of the log's thread is full: the disk is far too slow, or "
-                            "the replica broke its in-flight bound");
+           error_set(error, "the log writer's queue is full: the disk is too slow, or the replica "
+                            "exceeded its in-flight limit");
 }
 
 static bool env_applies_later(void *context, uint64_t index)
@@ -194,7 +194,7 @@ static bool env_run_in_pool(void *context, struct pool_work *work, struct error 
         uv_queue_work(node->loop, &request->request, env_run_in_pool_run, env_run_in_pool_done);
     if (status != 0) {
         free(request);
-        return error_set(error, "the pool takes no work: %s", uv_strerror(status));
+        return error_set(error, "cannot queue work on the thread pool: %s", uv_strerror(status));
     }
     return true;
 }
@@ -495,8 +495,8 @@ static bool open_network(struct node *node, struct error *error)
         .needs = json_needs,
         .host_names = node->options->host_names,
         .host_names_option = "--host-names",
-        .introduction = "this is a node of a cluster; calls of a shop's present stock service are "
-                        "answered by holdfast-gateway, at another address",
+        .introduction = "this is a Holdfast node, which does not serve the gateway's inventory "
+                        "APIs. Send this call to the address of holdfast-gateway",
         .tls = node->certificates.server,
         .tls_only = node->options->tls == TLS_STEP_REQUIRE,
         .context = node,
@@ -528,7 +528,7 @@ static bool open_core(struct node *node, struct error *error)
     uint64_t random[2] = {0};
     while (random[0] == 0) {
         if (getrandom(random, sizeof random, 0) != sizeof random) {
-            return error_set(error, "the system gives no random bytes");
+            return error_set(error, "cannot get random bytes from the system");
         }
     }
     const struct core_env env = {
@@ -702,7 +702,7 @@ static void on_drained(void *context)
 static void on_drain_over(uv_timer_t *timer)
 {
     struct node *node = timer->data;
-    log_warning("stopping", LOG_TEXT("message", "some clients are still connected: cut off"));
+    log_warning("stopping", LOG_TEXT("message", "closing the remaining client connections"));
     close_parts(node);
 }
 
@@ -711,7 +711,8 @@ static void begin_drain(struct node *node)
     node->stopping = (struct stopping){.state = STOPPING_DRAINING};
     audits_stop(&node->core);
     snapshots_abandon(node->core.snapshots); /* the upkeep, which answers them, ends here */
-    log_info("draining", LOG_TEXT("message", "no new calls; those that run may end"));
+    log_info("draining",
+             LOG_TEXT("message", "draining: rejecting new calls and finishing those in flight"));
     /* The upkeep's timer has nothing left to do: it bounds the drain. */
     uv_timer_start(&node->upkeep_timer, on_drain_over, DRAIN_MS, 0);
     rpc_server_drain(node->server, on_drained, node);
@@ -721,15 +722,16 @@ void node_stop(struct node *node, void (*stopped)(void *context), void *context)
 {
     if (node->stopping.state != STOPPING_NOT) {
         if (node->closing == 0) {
-            log_warning("stopping",
-                        LOG_TEXT("message", "told to end again: calls that still run are cut off"));
+            log_warning(
+                "stopping",
+                LOG_TEXT("message", "received a second stop signal: cancelling calls in flight"));
         }
         close_parts(node);
         return;
     }
     node->stopped = stopped;
     node->stopped_context = context;
-    log_info("stopping", LOG_TEXT("message", "told to end"));
+    log_info("stopping", LOG_TEXT("message", "received a stop signal"));
     tell_health(node, false);
     if (!stopping_begin(node)) {
         begin_drain(node);

@@ -97,9 +97,8 @@ static void note_removal(struct node *node)
     node->removed_index = index;
     if (index != 0) {
         log_error("removed", LOG_NUMBER("index", index),
-                  LOG_TEXT("message",
-                           "this node was removed from the cluster: it serves nobody any "
-                           "more; stop it, its directory is not needed"));
+                  LOG_TEXT("message", "this node was removed from the cluster and no longer serves "
+                                      "requests. Stop it; its data directory is no longer needed"));
     }
 }
 
@@ -123,16 +122,15 @@ static void note_unreached(struct node *node, const struct replica_member *membe
         node->is_unreached = true;
         log_error("unreached", LOG_TEXT("listed", node->core.address),
                   LOG_TEXT("message",
-                           "this node reaches others, and none reaches it, so that it can't take "
-                           "part: if it has moved, start it with --peer-address, its new address"));
+                           "this node can connect to its peers, but they cannot connect to it. If "
+                           "it has moved, restart it with its new address in --peer-address"));
     }
 }
 
 bool peers_miss_us(const struct node *node, struct error *why)
 {
     if (node->is_unreached) {
-        error_set(why, "the other nodes don't reach this one, which they look for at %s",
-                  node->core.address);
+        error_set(why, "the other nodes cannot reach this node at %s", node->core.address);
     }
     return node->is_unreached;
 }
@@ -141,20 +139,20 @@ bool peers_describe_outsider(const struct node *node, char *text, size_t size)
 {
     struct error why;
     if (peers_miss_us(node, &why)) {
-        snprintf(text, size, "%s; nothing was executed: ask another one", why.text);
+        snprintf(text, size, "%s; nothing was executed, try another node", why.text);
         return true;
     }
     if (node->core.removed_index != 0) {
         snprintf(text, size,
-                 "this node was removed from the cluster, at log index %" PRIu64
-                 "; nothing was executed: ask the nodes that are members",
+                 "this node was removed from the cluster at log index %" PRIu64
+                 "; nothing was executed, use a current member",
                  node->core.removed_index);
         return true;
     }
     if (replica_members_index(node->core.replica) == 0) {
         snprintf(text, size,
-                 "this node waits to be added to its cluster (`holdfast cluster add`); nothing was "
-                 "executed: ask the nodes that are members");
+                 "this node is waiting to be added to its cluster (`holdfast cluster add`); "
+                 "nothing was executed, use a current member");
         return true;
     }
     return false;

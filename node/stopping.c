@@ -63,8 +63,8 @@ bool stopping_look(struct node *node)
     const struct core *core = &node->core;
     if (core_now_ms(core) >= node->stopping.until_ms) {
         log_warning("handing-over",
-                    LOG_TEXT("message", "nobody has taken the leadership over in time: the others "
-                                        "will elect when this node is gone"));
+                    LOG_TEXT("message", "the leadership transfer timed out; the other nodes will "
+                                        "elect a leader after this node stops"));
         return true;
     }
     if (core_leads(core)) {

@@ -37,7 +37,7 @@ static const struct rpc_page *find_page(const struct pages *pages, const char *p
             return &pages->list[i];
         }
     }
-    assert(false && "the console has no such page");
+    assert(false && "page not found");
     return NULL;
 }
 
@@ -46,11 +46,11 @@ static void warn_if_open(const struct node_options *options)
 {
     const char *words = NULL;
     if (!options->access) {
-        words = "whoever reaches this node may do everything: --access on asks who calls "
-                "(docs/operating/security.md, \"Access control\")";
+        words = "access control is off: any client that can reach this node has full access. Set "
+                "--access on (docs/operating/security.md, \"Access control\")";
     } else if (options->tls != TLS_STEP_REQUIRE) {
-        words = "tokens can be read on their way, and whoever reaches the nodes' own port may do "
-                "everything: --tls require closes both";
+        words = "TLS is not required: tokens can be intercepted, and anyone who can reach the peer "
+                "port has full access. Set --tls require";
     }
     exposure_warn(options->client_address, words);
 }
@@ -148,10 +148,10 @@ static bool refuse_need(struct rpc_denial *denial, const struct caller *caller,
     struct buffer may = {0};
     caller_describe(caller, &may);
     error_set(&denial->why,
-              "this needs the role %s%s, and '%.100s' has %.*s: an admin can grant it (holdfast "
-              "user set)",
-              access_need_name(demand.need), demand.is_whole ? " for all stocks" : "", caller->name,
-              bytes_shown_len(buffer_bytes(&may), 200), (const char *)may.data);
+              "this call requires the role %s%s, but '%.100s' has %.*s. An admin can grant it with "
+              "`holdfast user set`",
+              access_need_name(demand.need), demand.is_whole ? " for all SKUs and warehouses" : "",
+              caller->name, bytes_shown_len(buffer_bytes(&may), 200), (const char *)may.data);
     buffer_free(&may);
     return refuse(denial, RPC_PERMISSION_DENIED);
 }
@@ -220,7 +220,7 @@ static bool judge(struct node *node, const struct credential *credential, struct
     }
     if (credential->kind == CREDENTIAL_NONE) {
         *is_strange = true;
-        error_set(&denial->why, "it does not say who it is");
+        error_set(&denial->why, "no credentials were provided");
         return refuse(denial, RPC_UNAUTHENTICATED);
     }
     return refuse_need(denial, *caller, demand);
@@ -230,9 +230,8 @@ static bool judge(struct node *node, const struct credential *credential, struct
 static void choose_words(bool is_strange, struct rpc_denial *denial)
 {
     if (is_strange) {
-        error_set(&denial->why, "who calls here has to say who it is, by the header "
-                                "`authorization: Bearer TOKEN` or a client certificate that is "
-                                "known here");
+        error_set(&denial->why, "authentication is required: send the header `authorization: "
+                                "Bearer TOKEN` or a client certificate of a known user");
     }
 }
 
@@ -241,9 +240,8 @@ static void settle_denial(struct node *node, const struct rpc_call *call, const 
                           const struct caller *caller, bool is_strange, struct rpc_denial *denial)
 {
     if (!knows_latest(node)) {
-        error_set(&denial->why,
-                  "this node has just begun, or is behind, and can't tell yet who may "
-                  "call it: nothing was executed, ask another one, or try again");
+        error_set(&denial->why, "this node is starting or catching up, and cannot authenticate "
+                                "callers yet; nothing was executed, try again or use another node");
         denial->status = RPC_UNAVAILABLE;
         return;
     }
@@ -292,7 +290,9 @@ static bool may_go_undecided(struct node *node)
 
 static const char *what_of(const struct service_method *method, const struct rpc_errand *errand)
 {
-    return method != NULL ? method->path : errand->page != NULL ? errand->page->path : "no method";
+    return method != NULL         ? method->path
+           : errand->page != NULL ? errand->page->path
+                                  : "unknown method";
 }
 
 bool access_admit(void *context, struct rpc_call *call, const struct rpc_errand *errand,
@@ -323,10 +323,11 @@ bool access_admit(void *context, struct rpc_call *call, const struct rpc_errand 
         if (!may_go_undecided(node)) {
             note_refusal(node, call, caller != NULL ? caller->name : "", method->path,
                          RPC_RESOURCE_EXHAUSTED, denial->why.text);
-            error_set(&denial->why,
-                      "this node does not know this caller yet, and asks the leader about %d calls "
-                      "a second at most: nothing was executed, ask the leader, or try again",
-                      UNDECIDED_PER_S);
+            error_set(
+                &denial->why,
+                "this node does not know the caller yet, and forwards at most %d such calls per "
+                "second to the leader; nothing was executed, try again or call the leader",
+                UNDECIDED_PER_S);
             return refuse(denial, RPC_RESOURCE_EXHAUSTED);
         }
         choose_words(is_strange, denial);
@@ -466,7 +467,8 @@ static void note_act(struct node *node, const struct rpc_call *call, const char 
 
 void access_note_batch(struct node *node, const struct rpc_call *call)
 {
-    note_act(node, call, rpc_call_path(call), "settings or users among the commands: in the log");
+    note_act(node, call, rpc_call_path(call),
+             "batch that changes settings or users; see the log for details");
 }
 
 void access_note_outcome(struct node *node, const struct rpc_call_outcome *outcome)

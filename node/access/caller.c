@@ -96,7 +96,7 @@ void caller_describe(const struct caller *caller, struct buffer *out)
         struct bytes prefix = prefix_of(caller, grant);
         buffer_printf(out, "%s%s", i > 0 ? ", " : "", role_of(grant));
         if (prefix.len > 0) {
-            buffer_printf(out, " for SKUs that begin with '%.*s'", bytes_shown_len(prefix, 40),
+            buffer_printf(out, " for SKU prefix '%.*s'", bytes_shown_len(prefix, 40),
                           (const char *)prefix.data);
         }
         if (grant->warehouse != 0) {

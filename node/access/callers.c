@@ -47,8 +47,8 @@ static void doubt_file(const char *path, const struct stat *status)
     char words[600];
     if ((status->st_mode & S_IROTH) != 0) {
         snprintf(words, sizeof words,
-                 "%.400s can be read by everybody on this machine, who can do all that its owner "
-                 "may: chmod o-r",
+                 "%.400s is world-readable, so any local user can use the credentials in it. Run "
+                 "chmod o-r on it",
                  path);
         log_warning("access", LOG_TEXT("message", words));
     }
@@ -59,8 +59,8 @@ static bool take_admin_token(struct callers *callers, struct buffer *text, struc
     struct bytes token = bytes_trim(buffer_bytes(text));
     if (token.len < LEAST_TOKEN_BYTES) {
         return error_set(error,
-                         "%s has no token of %d characters or more: openssl rand -base64 32 makes "
-                         "one",
+                         "%s does not contain a token of at least %d characters. Generate one "
+                         "with: openssl rand -base64 32",
                          callers->admin_file.path, LEAST_TOKEN_BYTES);
     }
     buffer_clear(&callers->admin_token);
@@ -109,10 +109,9 @@ static void look_at(struct callers *callers, struct kept_file *file, take_functi
     enum kept_news news = kept_file_look(file, now_ms, LIMIT_JWK_SET_BYTES, &text, &why);
     if (news == KEPT_CHANGED && take(callers, &text, &why)) {
         callers->renewals++;
-        log_info("access", LOG_TEXT("message", "a new file is in use"),
-                 LOG_TEXT("file", file->path));
+        log_info("access", LOG_TEXT("message", "reloaded the file"), LOG_TEXT("file", file->path));
     } else if (news != KEPT_AS_IT_WAS) {
-        error_wrap(&why, "a new file is no good, and the old one holds");
+        error_wrap(&why, "the changed file is invalid; keeping the previous version");
         log_warning("access", LOG_TEXT("message", why.text));
     }
     secret_free(&text);
@@ -186,7 +185,7 @@ static enum callers_answer find_jwt(const struct callers *callers, struct bytes 
     case JWT_STRANGE:
         return CALLER_STRANGE;
     case JWT_REFUSED:
-        error_wrap(why, "the token is not good here");
+        error_wrap(why, "invalid token");
         return CALLER_ENDED;
     }
     *out = make(callers, bytes_of_string(claims.subject));
@@ -207,11 +206,11 @@ static enum callers_answer find_token(const struct callers *callers, struct byte
     int64_t left_ms;
     token_hash(token, hash);
     if (!users->find(users->context, hash, name, &left_ms)) {
-        error_set(why, "nobody has this token");
+        error_set(why, "the token is unknown or was revoked");
         return CALLER_STRANGE;
     }
     if (left_ms <= 0) {
-        error_set(why, "the token of '%s' has expired: an admin can give a new one", name);
+        error_set(why, "the token of '%s' has expired. Ask an admin for a new one", name);
         return CALLER_ENDED;
     }
     *out = make(callers, bytes_of_string(name));
@@ -273,7 +272,7 @@ enum callers_answer callers_find(struct callers *callers, const struct credentia
     struct bytes text = kind == CREDENTIAL_NONE ? BYTES_LITERAL(ANONYMOUS_NAME) : credential->text;
     struct caller *caller = NULL;
     if (kind == CREDENTIAL_UNKNOWN) {
-        error_set(why, "it shows something that is no token");
+        error_set(why, "the authorization header is not a bearer token");
         return CALLER_STRANGE;
     }
     struct known *known = &callers->known[hash128_of(text).low % LIMIT_KNOWN_CALLERS];

@@ -12,8 +12,9 @@ static enum scope_answer refuse(const struct caller *caller, enum access_need ne
 {
     struct buffer may = {0};
     caller_describe(caller, &may);
-    error_set(error, "%s needs the role %s, and '%.100s' has: %.*s", what, access_need_name(need),
-              caller->name, bytes_shown_len(buffer_bytes(&may), 200), (const char *)may.data);
+    error_set(error, "%s requires the role %s, but '%.100s' has: %.*s", what,
+              access_need_name(need), caller->name, bytes_shown_len(buffer_bytes(&may), 200),
+              (const char *)may.data);
     buffer_free(&may);
     return SCOPE_OUTSIDE;
 }
@@ -30,7 +31,7 @@ enum scope_answer scope_stock(const struct caller *caller, enum access_need need
         snprintf(where, sizeof where, " in warehouse %u", warehouse);
     }
     if (sku.len == 0) {
-        snprintf(what, sizeof what, "this means every SKU%s, which", where);
+        snprintf(what, sizeof what, "access to all SKUs%s", where);
     } else {
         snprintf(what, sizeof what, "'%.*s'%s", bytes_shown_len(sku, 100), (const char *)sku.data,
                  warehouse != 0 ? where : " in every warehouse");
@@ -40,7 +41,7 @@ enum scope_answer scope_stock(const struct caller *caller, enum access_need need
 
 static enum scope_answer fail_later(struct error *error)
 {
-    error_set(error, "this node can't look up just now what the command is about: nothing was "
+    error_set(error, "this node cannot check the command's permissions right now; nothing was "
                      "executed, try again");
     return SCOPE_UNKNOWN_YET;
 }
@@ -48,11 +49,10 @@ static enum scope_answer fail_later(struct error *error)
 /* Whether it is there is not told to who may not know. */
 static enum scope_answer refuse_unknown(const char *what, struct bytes id, struct error *error)
 {
-    error_set(
-        error,
-        "%s '%.*s' has something that you may not touch, or is not there: with a role for some "
-        "stocks name the lines that are meant",
-        what, bytes_shown_len(id, 100), (const char *)id.data);
+    error_set(error,
+              "%s '%.*s' does not exist or has lines that you are not allowed to access. If your "
+              "role is limited to some SKUs or warehouses, specify the lines",
+              what, bytes_shown_len(id, 100), (const char *)id.data);
     return SCOPE_OUTSIDE;
 }
 

@@ -87,7 +87,7 @@ static enum scope_answer narrow(const struct asked *asked, enum scope_answer ans
 {
     if (answer == SCOPE_OUTSIDE) {
         struct error why = *asked->error;
-        error_set(asked->error, "%.400s. Narrow it: %s", why.text, how);
+        error_set(asked->error, "%.400s. Narrow the request: %s", why.text, how);
     }
     return answer;
 }
@@ -96,7 +96,7 @@ static enum scope_answer see_list_stock(const struct asked *asked)
 {
     const Holdfast__V1__ListStockRequest *request = asked->request;
     return narrow(asked, see(asked, request->sku_prefix, request->warehouse),
-                  "name a sku_prefix, and a warehouse");
+                  "specify sku_prefix and warehouse");
 }
 
 static enum scope_answer see_get_order(const struct asked *asked)
@@ -108,12 +108,12 @@ static enum scope_answer see_get_order(const struct asked *asked)
 /* An order may have lines of others, whatever the list is narrowed to. */
 static enum scope_answer see_list_orders(const struct asked *asked)
 {
-    return narrow(asked, see_all(asked), "ask for each order by its id");
+    return narrow(asked, see_all(asked), "get each order by its id");
 }
 
 static enum scope_answer see_list_transfers(const struct asked *asked)
 {
-    return narrow(asked, see_all(asked), "ask for each transfer by its id");
+    return narrow(asked, see_all(asked), "get each transfer by its id");
 }
 
 static enum scope_answer see_get_transfer(const struct asked *asked)
@@ -125,7 +125,7 @@ static enum scope_answer see_get_transfer(const struct asked *asked)
 
 static enum scope_answer see_list_counts(const struct asked *asked)
 {
-    return narrow(asked, see_all(asked), "ask for each count by its id");
+    return narrow(asked, see_all(asked), "get each count by its id");
 }
 
 static enum scope_answer see_count(const struct asked *asked, const char *count_id)
@@ -150,7 +150,7 @@ static enum scope_answer see_count_lines(const struct asked *asked)
 static enum scope_answer see_changes(const struct asked *asked, const char *sku, uint32_t warehouse)
 {
     return narrow(asked, see(asked, sku, sku[0] != '\0' ? ledger_warehouse(warehouse) : warehouse),
-                  "name a sku, and a warehouse");
+                  "specify sku and warehouse");
 }
 
 /* An order's changes are those of its lines. */
@@ -172,7 +172,7 @@ static enum scope_answer see_past_stock(const struct asked *asked)
 {
     const Holdfast__V1__ListPastStockRequest *request = asked->request;
     return request->n_keys > 0 ? see_keys(asked, request->keys, request->n_keys)
-                               : narrow(asked, see_all(asked), "name the stocks, as keys");
+                               : narrow(asked, see_all(asked), "list the stock levels in keys");
 }
 
 /* Each SKU and prefix in each warehouse that it names; none is all. */
@@ -195,7 +195,7 @@ static enum scope_answer see_watch(const struct asked *asked)
     for (size_t i = 0; i < request->n_skus && answer == SCOPE_WITHIN; i++) {
         answer = see_watched(asked, request->skus[i]);
     }
-    return narrow(asked, answer, "name skus or a sku_prefix, and warehouses");
+    return narrow(asked, answer, "specify skus or sku_prefix, and warehouses");
 }
 
 #define READ(name, rule) {&holdfast__v1__##name##_request__descriptor, (rule)}

@@ -39,7 +39,7 @@ static bool grant(void *context, struct bytes name, struct caller *to)
 {
     struct user_record user;
     struct ledger_grant grants[LIMIT_GRANTS] = {0};
-    struct error error = {.text = "a user's grants cannot be decoded"};
+    struct error error = {.text = "cannot decode a user's grants"};
     bool found;
     if (!node_has_read(
             context,

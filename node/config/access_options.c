@@ -14,7 +14,7 @@ static bool take_switch(const struct told *told, enum option_name option, bool *
     const char *value = told->value[option];
     *is_on = value != NULL && strcasecmp(value, "on") == 0;
     return value == NULL || *is_on || strcasecmp(value, "off") == 0 ||
-           error_set(error, "%s: '%s' is neither on nor off", told->where[option], value);
+           error_set(error, "%s: '%s' must be on or off", told->where[option], value);
 }
 
 bool options_take_access(struct node_options *options, const struct told *told, struct error *error)
@@ -31,7 +31,7 @@ bool options_take_access(struct node_options *options, const struct told *told, 
     options->jwt_role_claims = told_copy(told, OPTION_JWT_ROLE_CLAIMS);
     options->audit_log = told_copy(told, OPTION_AUDIT_LOG);
     return !options->jwt_any_audience || options->jwt_audience == NULL ||
-           error_set(error, "%s contradicts %s: remove one of them",
+           error_set(error, "%s conflicts with %s: remove one of them",
                      told->where[OPTION_JWT_ANY_AUDIENCE], told->where[OPTION_JWT_AUDIENCE]);
 }
 

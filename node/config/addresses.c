@@ -16,8 +16,8 @@ bool addresses_are_free(const struct node_options *options, struct error *error)
         (options->peer_address == NULL || listening_bind(&peer, options->peer_address, error));
     if (are_free && listening_overlap(&client, &peer)) {
         are_free = error_set(error,
-                             "can't listen on %s: both clients and other nodes are to connect "
-                             "there; give --client-address and --peer-address a port each",
+                             "cannot listen on %s for both clients and peers: use different ports "
+                             "for --client-address and --peer-address",
                              options->client_address);
     }
     listening_close(&client);

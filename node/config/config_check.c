@@ -76,8 +76,8 @@ static bool doubt_room(const struct node_options *options, struct error *error)
     }
     if (free_bytes < options->disk_reserve_bytes) {
         error_set(&words,
-                  "%s: %" PRIu64 " MiB of the disk are free, below the reserve of %" PRIu64
-                  " MiB: as leader this node will take no commands",
+                  "%s: %" PRIu64 " MiB of disk space is free, below the reserve of %" PRIu64
+                  " MiB: as leader this node will reject commands",
                   options->data, free_bytes / MIB, options->disk_reserve_bytes / MIB);
         log_warning("disk", LOG_TEXT("message", words.text));
     }
@@ -90,7 +90,7 @@ static bool check_new_data(const char *path, struct error *error)
     const char *parent = dirname(copy);
     bool can_make = access(parent, W_OK | X_OK) == 0;
     if (!can_make) {
-        error_set(error, "the data directory %s can't be made in %s: %s", path, parent,
+        error_set(error, "cannot create the data directory %s in %s: %s", path, parent,
                   strerror(errno));
     }
     free(copy);
@@ -105,7 +105,7 @@ static bool check_data(const struct node_options *options, struct error *error)
     }
     bool is_file = stat(options->data, &status) == 0 && !S_ISDIR(status.st_mode);
     if (is_file || access(options->data, R_OK | W_OK | X_OK) != 0) {
-        return error_set(error, "the data directory %s can't be used: %s", options->data,
+        return error_set(error, "cannot use the data directory %s: %s", options->data,
                          strerror(is_file ? ENOTDIR : errno));
     }
     return check_owner(options, error) && doubt_room(options, error);
@@ -137,8 +137,8 @@ static bool check_addresses(const struct node_options *options, struct error *er
            (strcmp(client.host, peer.host) != 0 && !is_everywhere(&client) &&
             !is_everywhere(&peer)) ||
            error_set(error,
-                     "both clients and other nodes are to connect at port %u: give "
-                     "--client-address and --peer-address a port each",
+                     "port %u is configured for both clients and peers: use different ports for "
+                     "--client-address and --peer-address",
                      client.port);
 }
 

@@ -64,26 +64,28 @@ char *data_path_find(const char *value, const char *released, uint64_t node_id, 
         return memory_strdup(value);
     }
     if (strcmp(value, released) != 0 && is_own(released, node_id)) {
-        error_set(
-            doubt,
-            "this node's data is in %.150s, as the first release read this option, and not in "
-            "%.150s: the node goes on there; rename the directory, or write its path",
-            released, value);
+        error_set(doubt,
+                  "using the data in %.150s, where the first release stored it, instead of %.150s. "
+                  "Rename the directory, or set the option to its actual path",
+                  released, value);
         return memory_strdup(released);
     }
     size_t len = strlen(released);
     if (strncmp(value, released, len) == 0 && value[len] == '#') {
-        error_set(doubt,
-                  "the directory %.200s is new; if # begins a comment there, put a blank before it",
-                  value);
+        error_set(
+            doubt,
+            "the directory %.200s is new; if # is meant to start a comment, put a space before it",
+            value);
     }
     if (strstr(value, " ;") != NULL) {
-        error_set(why, "'%.200s' holds ' ;', which begins no comment: # does", value);
+        error_set(why, "'%.200s' contains ' ;', which does not start a comment. Use # for comments",
+                  value);
         return NULL;
     }
     if (fill_in(value, filled, sizeof filled)) {
         error_set(why,
-                  "'%.150s' holds what only a shell fills in: write the path itself, as %.150s",
+                  "'%.150s' contains ~ or a variable, which is not expanded. Use the full path, "
+                  "such as %.150s",
                   value, filled);
         return NULL;
     }

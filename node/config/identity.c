@@ -28,12 +28,12 @@ bool identity_has_manifest(const char *data)
 static bool can_be_enrolled(const struct node_options *options, struct error *error)
 {
     if (options->advertise_peer == NULL) {
-        return error_set(error, "--peer-address is needed with --join: it is the address at which "
-                                "the other nodes will connect to this one");
+        return error_set(error, "--peer-address is required with --join: set it to the address at "
+                                "which other nodes connect to this one");
     }
     return !options->access || options->admin_token != NULL ||
-           error_set(error, "--admin-token is needed with --join and --access on: an empty node "
-                            "knows no users, so nobody else could add it to a cluster");
+           error_set(error, "--admin-token is required with --join and --access on: an empty node "
+                            "has no users, so only this token can add it to a cluster");
 }
 
 /* A new directory: for a node that founds, or one that joins. */
@@ -41,8 +41,8 @@ static bool is_told_enough(const struct node_options *options, struct error *err
 {
     if (options->force_new_cluster != NULL) {
         return error_set(error,
-                         "--force-new-cluster: %s is no node's data directory, it has no manifest: "
-                         "--data names what is left of a node",
+                         "--force-new-cluster: %s is not a data directory (it has no manifest). "
+                         "Set --data to the directory of a surviving node",
                          options->data);
     }
     if (options->join != NULL) {
@@ -51,23 +51,20 @@ static bool is_told_enough(const struct node_options *options, struct error *err
     if (options->id == 0) {
         return error_set(
             error,
-            "--id is needed: the data directory %s has no manifest, and does not say which "
-            "node this is; give a new node --join instead; if a node ran with it, see DAMAGE in "
-            "holdfastd(8)",
+            "--id is required: the data directory %s has no manifest. For a new node, use --join "
+            "instead. If a node has used this directory before, see DAMAGE in holdfastd(8)",
             options->data);
     }
     if (options->member_count == 0 && options->cluster_id == 0) {
         return error_set(error,
-                         "the data directory %s is new (it has no manifest): --initial-cluster is "
-                         "needed for a node "
-                         "that founds a cluster with others, --cluster-id for one that joins a "
-                         "cluster (`holdfast cluster status -o json` shows the id)",
+                         "the data directory %s is new (it has no manifest): use --initial-cluster "
+                         "to bootstrap a cluster, or --cluster-id to join one (`holdfast cluster "
+                         "status -o json` shows the id)",
                          options->data);
     }
     if (options->member_count == 0 && options->advertise_peer == NULL) {
-        return error_set(error,
-                         "--peer-address is needed: a node that joins must be told where the "
-                         "others connect to it, the address that it is added with");
+        return error_set(error, "--peer-address is required to join a cluster: set it to the "
+                                "address used in `holdfast cluster add`");
     }
     return true;
 }

@@ -48,8 +48,7 @@ bool option_members_take(struct node_options *options, const char *where, struct
         for (size_t i = 0; i < options->member_count; i++) {
             const struct replica_member *other = &options->members[i];
             if (other->id == member.id || strcmp(other->address, member.address) == 0) {
-                return error_set(error, "%s: '%s' names an id or address a second time", where,
-                                 item);
+                return error_set(error, "%s: '%s' has a duplicate id or address", where, item);
             }
         }
         options->members[options->member_count++] = member;

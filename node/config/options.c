@@ -46,8 +46,8 @@ static bool take_cluster_id(const struct told *told, enum option_name option, ui
     *cluster_id = strtoull(text, NULL, 16);
     if (strlen(text) != 16 || strspn(text, "0123456789abcdefABCDEF") != 16 || *cluster_id == 0) {
         return error_set(error,
-                         "%s: '%s' is not the id of a cluster, 16 hexadecimal digits as `holdfast "
-                         "cluster status -o json` shows them",
+                         "%s: '%s' is not a cluster id: expected 16 hexadecimal digits, as shown "
+                         "by `holdfast cluster status -o json`",
                          told->where[option], text);
     }
     return true;
@@ -99,11 +99,9 @@ static bool take_snapshots(struct node_options *options, const struct told *told
         return false;
     }
     if (options->held_log_bytes < options->snapshot_log_bytes) {
-        return error_set(error,
-                         "--held-log-bytes %" PRIu64
-                         " must be at least --snapshot-log-bytes %" PRIu64
-                         ": a snapshot that another node fetches is kept for longer, not shorter",
-                         options->held_log_bytes, options->snapshot_log_bytes);
+        return error_set(
+            error, "--held-log-bytes %" PRIu64 " must be at least --snapshot-log-bytes %" PRIu64,
+            options->held_log_bytes, options->snapshot_log_bytes);
     }
     return true;
 }
@@ -124,7 +122,7 @@ static bool take_choice(const struct told *told, enum option_name option, const 
         buffer_printf(&all, "%s%s", all.len > 0 ? ", " : "", words[*choice]);
     }
     if (text != NULL) {
-        error_set(error, "%s: '%s' is none of %.*s", told->where[option], text, (int)all.len,
+        error_set(error, "%s: '%s' is not one of %.*s", told->where[option], text, (int)all.len,
                   (const char *)all.data);
         buffer_free(&all);
     }
@@ -147,7 +145,7 @@ static bool take_tls(struct node_options *options, struct told *told, struct err
     told_set(told, OPTION_CLIENT_CERTS, needs[need], "default");
     if (options->tls == TLS_STEP_OFF) {
         return !options->needs_client_certs ||
-               error_set(error, "%s goes with --tls accept, dial or require",
+               error_set(error, "%s requires --tls accept, dial or require",
                          told->where[OPTION_CLIENT_CERTS]);
     }
     options->node_cert = told_copy(told, OPTION_NODE_CERT);
@@ -165,14 +163,13 @@ static bool take_tls(struct node_options *options, struct told *told, struct err
         return error_wrap(error, "%s", told->where[OPTION_NODE_HOSTS]);
     }
     if (options->node_cert == NULL || options->node_key == NULL) {
-        return error_set(error,
-                         "%s %s needs --node-cert and --node-key, this node's certificate and its "
-                         "key: make them with: holdfast cert node HOST",
-                         told->where[OPTION_TLS], steps[step]);
+        return error_set(
+            error,
+            "%s %s requires --node-cert and --node-key. Create them with: holdfast cert node HOST",
+            told->where[OPTION_TLS], steps[step]);
     }
     return options->tls_ca != NULL ||
-           error_set(error,
-                     "%s %s needs --tls-ca, the CA that other nodes' certificates must be of",
+           error_set(error, "%s %s requires --tls-ca, the CA that issues the node certificates",
                      told->where[OPTION_TLS], steps[step]);
 }
 
@@ -197,11 +194,11 @@ static bool take_data(struct node_options *options, struct told *told, struct er
 {
     const char *value = told->value[OPTION_DATA];
     if (value == NULL) {
-        return error_set(error, "--data is needed (%s): see --help",
+        return error_set(error, "--data is required (%s): see --help",
                          option_table[OPTION_DATA].help);
     }
     if (value[0] == '\0') {
-        return error_set(error, "%s: an empty path", told->where[OPTION_DATA]);
+        return error_set(error, "%s: the path is empty", told->where[OPTION_DATA]);
     }
     options->data = take_path(options, told, OPTION_DATA, error);
     if (options->data != NULL) { /* which may be another one than the text says */
@@ -221,15 +218,13 @@ static bool take_restore(struct node_options *options, const struct told *told, 
     if (options->force_new_cluster != NULL || told->value[OPTION_INITIAL_CLUSTER] != NULL ||
         options->cluster_id != 0) {
         return error_set(error,
-                         "%s makes a new cluster with an id of its own: leave out "
-                         "--initial-cluster, --cluster-id and --force-new-cluster",
+                         "%s creates a new cluster with a new id: remove --initial-cluster, "
+                         "--cluster-id and --force-new-cluster",
                          told->where[OPTION_RESTORE]);
     }
     return (options->id != 0 && (told->value[OPTION_PEER_ADDRESS] != NULL ||
                                  told->value[OPTION_ADVERTISE_PEER] != NULL)) ||
-           error_set(error,
-                     "%s needs --id and --peer-address: the new node's id, and where other nodes "
-                     "will connect to it",
+           error_set(error, "%s requires --id and --peer-address for the new node",
                      told->where[OPTION_RESTORE]);
 }
 
@@ -243,9 +238,8 @@ static bool take_recovery(struct node_options *options, const struct told *told,
         options->force_new_cluster = take_path(options, told, OPTION_FORCE_NEW_CLUSTER, error);
         return options->force_new_cluster != NULL;
     }
-    return options->confirmed_cluster_id == 0 ||
-           error_set(error, "%s goes with --force-new-cluster",
-                     told->where[OPTION_CONFIRM_DATA_LOSS]);
+    return options->confirmed_cluster_id == 0 || error_set(error, "%s requires --force-new-cluster",
+                                                           told->where[OPTION_CONFIRM_DATA_LOSS]);
 }
 
 /* ---- addresses ---- */
@@ -285,8 +279,8 @@ static void doubt_address(struct node_options *options)
     }
     if (elsewhere && is_loopback(options->advertise_client)) {
         option_doubts_add(&options->doubts,
-                          "other nodes are on other machines, and forward to this one at %s, which "
-                          "is their own machine: set --advertise-client",
+                          "the advertised client address %s is local to this machine, so nodes on "
+                          "other machines cannot forward calls to it: set --advertise-client",
                           options->advertise_client);
     }
 }
@@ -351,14 +345,16 @@ static bool take_founders(struct node_options *options, struct told *told, struc
         return false;
     }
     if (options->id == 0) {
-        return error_set(error, "--id is needed with %s: which of these nodes is this one?", where);
+        return error_set(error, "--id is required with %s: set it to this node's id in the list",
+                         where);
     }
     const char *own = own_peer_address(options);
     if (own == NULL) {
-        return error_set(error,
-                         "%s: node %" PRIu64 " (--id) does not stand in it; a node that joins a "
-                         "cluster later is given --cluster-id instead",
-                         where, options->id);
+        return error_set(
+            error,
+            "%s: node %" PRIu64
+            " (--id) is not in the list. To join an existing cluster, use --cluster-id instead",
+            where, options->id);
     }
     told_set(told, OPTION_ADVERTISE_PEER, own, "--initial-cluster");
     if (strcmp(told->value[OPTION_ADVERTISE_PEER], own) != 0) {
@@ -420,8 +416,10 @@ static bool has_purpose(const struct told *told, struct error *error)
                                               OPTION_FORCE_NEW_CLUSTER};
     for (size_t i = 0; told->only_check && i < sizeof others / sizeof others[0]; i++) {
         if (told->value[others[i]] != NULL) {
-            return error_set(error, "%s runs no node, and --check-config is for one that is to run",
-                             told->where[others[i]]);
+            return error_set(
+                error,
+                "%s cannot be combined with --check-config, because it does not start a node",
+                told->where[others[i]]);
         }
     }
     return true;
@@ -483,18 +481,18 @@ void options_free(struct node_options *options)
 void options_print_help(void)
 {
     printf(
-        "holdfastd - one node of a replicated stock ledger\n\n"
+        "holdfastd - run a node of a Holdfast cluster\n\n"
         "usage: holdfastd --data DIR --join HOST:PORT,... --peer-address HOST:PORT [OPTION]...\n"
         "       holdfastd --id N --data DIR --initial-cluster ID=HOST:PORT,... [OPTION]...\n"
         "       holdfastd --id N --data DIR --cluster-id HEX --peer-address HOST:PORT [OPTION]...\n"
         "       holdfastd --data DIR [OPTION]...\n\n"
         "Use the first form in a permanent configuration: an empty node waits for `holdfast "
-        "cluster "
-        "init` or\n`holdfast cluster replace`. The second creates a cluster whenever its directory "
-        "is empty, the "
-        "third\njoins one (see `holdfast cluster add`), and the last starts a node that has its "
-        "directory.\n\n");
+        "cluster init` or\n"
+        "`holdfast cluster replace`. The second form bootstraps a cluster whenever its directory "
+        "is empty.\n"
+        "The third joins a cluster (see `holdfast cluster add`). The fourth restarts an existing "
+        "node.\n\n");
     option_list_print(&node_option_list);
-    printf("Sizes and times may have a unit: 64MiB, 500ms.\n"
-           "The log has one JSON object a line. SIGTERM drains and ends with status 0.\n");
+    printf("Sizes and durations accept a unit: 64MiB, 500ms.\n"
+           "The log has one JSON object per line. SIGTERM drains calls and exits with status 0.\n");
 }

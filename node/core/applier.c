@@ -209,7 +209,7 @@ static bool apply_whole(struct applier *applier, const struct entry *entry, stru
     results_clear(&applier->results);
     return (ledger_apply(applier->ledger, entry->index, entry->data, results_add, &applier->results,
                          error) ||
-            error_wrap(error, "entry %" PRIu64 " can't be applied", entry->index)) &&
+            error_wrap(error, "cannot apply entry %" PRIu64, entry->index)) &&
            commit(applier, entry, error);
 }
 
@@ -271,7 +271,7 @@ static bool try_here(struct applier *applier, const struct entry *entry, bool *g
         return commit(applier, entry, error);
     }
     if (!*gave_up) {
-        return error_wrap(error, "entry %" PRIu64 " can't be applied", entry->index);
+        return error_wrap(error, "cannot apply entry %" PRIu64, entry->index);
     }
     applier->state.ops->rollback(applier->state.state);
     struct ledger *ledger = open_ledger(applier, &applier->state, error);

@@ -145,9 +145,8 @@ static void stop(struct digests *digests, uint64_t index, struct hash128 own,
     error_refuse(
         &why, ERROR_WRONG_STATE,
         "the state of this node is wrong: at log index %" PRIu64
-        " its digest is %s, that of a majority of the voters is %s; it stops, the others go "
-        "on: keep its data directory for analysis and replace the node (WRONG STATE in "
-        "holdfastd(8))",
+        " its digest is %s, but a majority of the voters have %s. This node is stopping. Keep its "
+        "data directory for analysis and replace the node (WRONG STATE in holdfastd(8))",
         index, text_of(own, own_text), text_of(majority, majority_text));
     digests->env.stop(digests->env.context, &why);
 }
@@ -167,7 +166,7 @@ static void tell(struct digests *digests, const struct point *point, struct repo
         struct error words;
         error_set(&words,
                   "the state of node %" PRIu64 " is wrong: at log index %" PRIu64
-                  " its digest is %s, that of a majority of the voters is %s; it is told to stop",
+                  " its digest is %s, but a majority of the voters have %s; instructing it to stop",
                   report->id, point->index, text_of(report->digest, own_text),
                   text_of(majority, majority_text));
         digests->env.warn(digests->env.context, words.text);
@@ -225,15 +224,14 @@ static void list_reports(const struct point *point, struct error *alarm)
     char text[DIGEST_TEXT_BYTES];
     size_t len = (size_t)snprintf(alarm->text, sizeof alarm->text,
                                   "the states differ at log index %" PRIu64
-                                  " and none has a majority of the voters, nobody knows which one "
-                                  "is right and nobody stops:",
+                                  " and no majority of the voters agrees, so no node is stopped:",
                                   point->index);
     for (size_t i = 0; i < point->count && len < sizeof alarm->text; i++) {
         const struct report *report = &point->reports[i];
         len += (size_t)snprintf(
             alarm->text + len, sizeof alarm->text - len, "%s node %" PRIu64 " has %.8s...%s",
             i > 0 ? "," : "", report->id, text_of(report->digest, text),
-            report->lineage.count > 0 ? ", fetched from another and not compared since" : "");
+            report->lineage.count > 0 ? ", from a snapshot and not compared since" : "");
     }
 }
 

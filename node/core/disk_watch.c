@@ -65,13 +65,13 @@ static void tell(const struct disk_watch *watch)
     const struct core *core = watch->core;
     struct error words;
     if (watch->is_low) {
-        error_set(&words,
-                  "%s: %" PRIu64 " MiB of the disk are free, below the reserve of %" PRIu64
-                  " MiB: as leader this node takes no commands; make room, or "
-                  "lower --disk-reserve",
-                  core->config.data, watch->free_bytes / MIB, reserve_of(watch) / MIB);
+        error_set(
+            &words,
+            "%s: %" PRIu64 " MiB of disk space is free, below the reserve of %" PRIu64
+            " MiB: as leader this node rejects commands. Free some space, or lower --disk-reserve",
+            core->config.data, watch->free_bytes / MIB, reserve_of(watch) / MIB);
     } else {
-        error_set(&words, "%s: %" PRIu64 " MiB of the disk are free: commands are taken again",
+        error_set(&words, "%s: %" PRIu64 " MiB of disk space is free: accepting commands again",
                   core->config.data, watch->free_bytes / MIB);
     }
     core->env.warn(core->env.context, "disk", words.text);
@@ -240,8 +240,8 @@ bool disk_watch_refuses(const struct disk_watch *watch, struct error *why)
     if (watch->is_low) {
         error_set(why,
                   "node %" PRIu64 " has %" PRIu64
-                  " MiB of its disk left, less than its reserve of %" PRIu64
-                  " MiB: as leader it takes no commands until there is room",
+                  " MiB of free disk space, less than its reserve of %" PRIu64
+                  " MiB: as leader it rejects commands until space is freed",
                   watch->core->config.id, watch->free_bytes / MIB, reserve_of(watch) / MIB);
     }
     return watch->is_low;

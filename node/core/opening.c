@@ -72,12 +72,11 @@ bool core_told_cluster(const struct core_config *config, uint64_t *cluster_id, s
     bool named = replica_bootstrap_entry(config->members, config->member_count, &bootstrap,
                                          cluster_id, error);
     buffer_free(&bootstrap);
-    return named &&
-           (config->cluster_id == 0 || config->cluster_id == *cluster_id ||
-            error_set(error,
-                      "the initial members make cluster %016" PRIx64
-                      ", and this node was told cluster %016" PRIx64 ": one of the two is wrong",
-                      *cluster_id, config->cluster_id));
+    return named && (config->cluster_id == 0 || config->cluster_id == *cluster_id ||
+                     error_set(error,
+                               "--initial-cluster gives cluster id %016" PRIx64
+                               ", but --cluster-id is %016" PRIx64 ": correct one of them",
+                               *cluster_id, config->cluster_id));
 }
 
 bool core_open(struct core *core, const struct core_config *config, const struct core_env *env,

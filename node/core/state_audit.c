@@ -37,7 +37,7 @@ static bool begin(struct audit *audit, enum audit_refusal *why, struct error *er
     struct core *core = audit->core;
     *why = AUDIT_BUSY;
     if (fetching_is_staged(core->fetching)) {
-        return error_set(error, "this node is about to replace its state by another node's");
+        return error_set(error, "this node is about to install a snapshot");
     }
     audit->view = core->applier.state.ops->view_open(core->applier.state.state);
     audit->applied_index = core->applier.state.ops->view_applied_index(audit->view);
@@ -81,14 +81,14 @@ void audit_upkeep(struct core *core)
     uint64_t applied_index = core_applied_index(core);
     if (applied_index >= audit->at_index) {
         error_set(&audit->error,
-                  "this node has gone from below log index %" PRIu64 " to %" PRIu64
-                  " at once, with a snapshot from another node; try again",
+                  "this node skipped log index %" PRIu64 " by installing a snapshot at %" PRIu64
+                  "; try again",
                   audit->at_index, applied_index);
         end_waiting(audit, AUDIT_BEHIND);
     } else if (++audit->upkeeps > AUDIT_WAIT_UPKEEPS) {
         error_set(&audit->error,
-                  "this node has applied %" PRIu64 " and has not reached log index %" PRIu64
-                  " in %d s; try again when it has caught up, and the cluster has a leader",
+                  "this node has applied %" PRIu64 " and did not reach log index %" PRIu64
+                  " within %d s; try again when it has caught up and the cluster has a leader",
                   applied_index, audit->at_index, AUDIT_WAIT_UPKEEPS * CORE_UPKEEP_MS / 1000);
         end_waiting(audit, AUDIT_GIVEN_UP);
     }
@@ -104,7 +104,7 @@ bool audit_wants_entry(const struct core *core, uint64_t last_index)
 void audit_cancel(struct audit *audit)
 {
     if (audit->core->waiting_audit == audit) {
-        error_set(&audit->error, "nobody waits for it any more");
+        error_set(&audit->error, "cancelled by the client");
         end_waiting(audit, AUDIT_GIVEN_UP);
     }
 }
@@ -155,8 +155,8 @@ bool audit_start(struct audit *audit, struct core *core, enum audit_refusal *why
     *why = AUDIT_BEHIND;
     if (audit->at_index <= applied_index) {
         return error_set(error,
-                         "this node has applied %" PRIu64 " already, beyond log index %" PRIu64
-                         ": ask for a later one",
+                         "this node has already applied %" PRIu64
+                         ", which is past log index %" PRIu64 ": request a later index",
                          applied_index, audit->at_index);
     }
     core->waiting_audit = audit;

@@ -43,10 +43,11 @@ bool view_read_start(struct view_read *read, struct core *core, struct error *er
 {
     const struct state_store *state = &core->applier.state;
     if (core->view_read_count == LIMIT_VIEW_READS) {
-        return error_set(error, "%d reads of that size run on this node already", LIMIT_VIEW_READS);
+        return error_set(error, "%d large reads are already running on this node",
+                         LIMIT_VIEW_READS);
     }
     if (fetching_is_staged(core->fetching)) {
-        return error_set(error, "this node is about to replace its state by another node's");
+        return error_set(error, "this node is about to install a snapshot");
     }
     read->work = (struct pool_work){read_run, read_run_done};
     read->core = core;

@@ -27,7 +27,8 @@
 
 /* Without a colon: the command line shows what follows the last one. */
 #define NOT_A_MEMBER                                                                               \
-    "this node is empty and waits to join a cluster; run `holdfast cluster init` to create a new " \
+    "this node is empty and is waiting to join a cluster; run `holdfast cluster init` to create "  \
+    "a new "                                                                                       \
     "cluster, or `holdfast cluster replace ID` if the node has lost its data"
 
 struct waiting {
@@ -286,8 +287,9 @@ static bool admit(void *context, struct rpc_call *call, const struct rpc_errand 
                                             .what = waiting->service.methods[errand->method].path,
                                             .outcome = "UNAUTHENTICATED: not the admin token"});
     denial->status = RPC_UNAUTHENTICATED;
-    return error_set(&denial->why, "an empty node knows no users, and accepts only the token in "
-                                   "its admin-token file");
+    return error_set(
+        &denial->why,
+        "an empty node has no users, and accepts only the token in its admin-token file");
 }
 
 static bool open_access(struct waiting *waiting, struct error *error)

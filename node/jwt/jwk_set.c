@@ -60,7 +60,7 @@ static bool take_bytes(const json_t *from, const char *name, struct buffer *out,
     const json_t *value = json_object_get(from, name);
     struct bytes text = bytes_of_string(json_string_value(value));
     return (text.len > 0 && base64_decode(out, text) && out->len > 0) ||
-           error_set(error, "%s is not there, or no base64url", name);
+           error_set(error, "%s is missing or is not valid base64url", name);
 }
 
 static bool take_number(const json_t *from, const char *name, BIGNUM **out, struct error *error)
@@ -115,7 +115,7 @@ static bool take_rsa(const json_t *from, struct jwk *key, struct error *error)
         OSSL_PARAM_BLD_push_BN(parts, OSSL_PKEY_PARAM_RSA_N, modulus);
         OSSL_PARAM_BLD_push_BN(parts, OSSL_PKEY_PARAM_RSA_E, exponent);
         key->key = make_key("RSA", parts);
-        good = key->key != NULL || error_set(error, "n and e are no RSA key");
+        good = key->key != NULL || error_set(error, "n and e are not a valid RSA key");
     }
     OSSL_PARAM_BLD_free(parts);
     BN_free(modulus);
@@ -154,7 +154,7 @@ static bool take_ec(const json_t *from, struct jwk *key, struct error *error)
                                      1 + 2 * algorithm->bytes);
     key->key = make_key("EC", parts);
     OSSL_PARAM_BLD_free(parts);
-    return key->key != NULL || error_set(error, "x and y are no point on %s", algorithm->curve);
+    return key->key != NULL || error_set(error, "x and y are not a point on %s", algorithm->curve);
 }
 
 /* RFC 8037. */
@@ -324,11 +324,11 @@ static bool check_id(const struct jwk_set *set, struct error *error)
     for (size_t i = 0; i + 1 < set->count; i++) {
         const struct jwk *other = &set->keys[i];
         if (other->id == NULL || added->id == NULL) {
-            return error_set(error, "of several keys each needs a kid, by which tokens choose one");
+            return error_set(error, "each key needs a kid if the set has several keys");
         }
         if (strcmp(other->id, added->id) == 0 &&
             strcmp(other->algorithm->name, added->algorithm->name) == 0) {
-            return error_set(error, "an earlier key has this kid, too");
+            return error_set(error, "duplicate kid");
         }
     }
     return true;
@@ -358,7 +358,7 @@ static bool take_keys(const json_t *root, struct jwk_set *set, struct error *err
 {
     const json_t *keys = json_object_get(root, "keys");
     if (!json_is_array(keys)) {
-        return error_set(error, "it is no JWK set: an object with an array `keys` (RFC 7517)");
+        return error_set(error, "not a JWK set: expected an object with a `keys` array (RFC 7517)");
     }
     for (size_t i = 0; i < json_array_size(keys); i++) {
         const json_t *from = json_array_get(keys, i);
@@ -366,21 +366,20 @@ static bool take_keys(const json_t *root, struct jwk_set *set, struct error *err
             return false;
         }
     }
-    return set->count > 0 ||
-           error_set(error, "it has no key for signatures%s%s",
-                     set->skipped > 0 ? " that can be used: " : "", set->first_skipped.text);
+    return set->count > 0 || error_set(error, "no usable signing key%s%s",
+                                       set->skipped > 0 ? ": " : "", set->first_skipped.text);
 }
 
 struct jwk_set *jwk_set_read(struct bytes text, struct error *error)
 {
     json_error_t why;
     if (text.len > LIMIT_JWK_SET_BYTES) {
-        error_set(error, "it has more than %u bytes", LIMIT_JWK_SET_BYTES);
+        error_set(error, "the file is larger than %u bytes", LIMIT_JWK_SET_BYTES);
         return NULL;
     }
     json_t *root = json_loadb((const char *)text.data, text.len, JSON_REJECT_DUPLICATES, &why);
     if (root == NULL) {
-        error_set(error, "line %d is no JSON: %s", why.line, why.text);
+        error_set(error, "invalid JSON on line %d: %s", why.line, why.text);
         return NULL;
     }
     struct jwk_set *set = memory_zalloc(sizeof *set);

@@ -69,15 +69,16 @@ static bool is_signed(const struct jwk_set *keys, const struct parts *parts, str
     struct buffer signature = {0};
     bool good = false;
     if (algorithm == NULL) {
-        error_set(error, "its header is none");
+        error_set(error, "its header is malformed");
     } else if (json_object_get(header, "crit") != NULL) {
-        error_set(error, "its header has `crit`, and nothing critical is known here");
+        error_set(error, "its header has `crit`, which is not supported");
     } else {
         const struct jwk *key = jwk_set_find(keys, id, algorithm);
         good = key != NULL && base64_decode(&signature, parts->signature) &&
                jwk_verify(key, parts->signed_text, buffer_bytes(&signature));
         if (!good) {
-            error_set(error, key == NULL ? "no key has its kid and alg" : "its signature is wrong");
+            error_set(error,
+                      key == NULL ? "no key matches its kid and alg" : "its signature is invalid");
         }
     }
     buffer_free(&signature);
@@ -199,17 +200,17 @@ static bool check_times(const json_t *payload, int64_t now_s, struct jwt_claims 
     const json_t *begin = json_object_get(payload, "nbf");
     int64_t begin_s = 0;
     if (!take_time(json_object_get(payload, "exp"), &claims->end_s)) {
-        return error_set(error, "it has no end (exp)");
+        return error_set(error, "it has no expiration time (exp)");
     }
     claims->end_s += JWT_MARGIN_S;
     if (now_s >= claims->end_s) {
-        return error_set(error, "it has expired %" PRId64 " s ago: get a new one",
+        return error_set(error, "it expired %" PRId64 " s ago: get a new one",
                          now_s - claims->end_s + JWT_MARGIN_S);
     }
     if (begin != NULL && !take_time(begin, &begin_s)) {
-        return error_set(error, "its begin (nbf) is no time");
+        return error_set(error, "its not-before claim (nbf) is not a valid time");
     }
-    return begin_s <= now_s + JWT_MARGIN_S || error_set(error, "it is not good yet (nbf)");
+    return begin_s <= now_s + JWT_MARGIN_S || error_set(error, "it is not valid yet (nbf)");
 }
 
 /* One text, or a list that has it. */
@@ -230,12 +231,12 @@ static bool names(const json_t *from, const char *wanted)
 static bool check_purpose(const json_t *payload, const struct jwt_rules *rules, struct error *error)
 {
     if (rules->issuer != NULL && !names(json_object_get(payload, "iss"), rules->issuer)) {
-        return error_set(error, "it is of another issuer (iss)");
+        return error_set(error, "its issuer (iss) does not match");
     }
     const json_t *audience = json_object_get(payload, "aud");
     if (rules->audience != NULL) {
         return names(audience, rules->audience) ||
-               error_set(error, "it is for somebody else (aud)");
+               error_set(error, "its audience (aud) does not match");
     }
     /* RFC 7519, section 4.1.3. */
     return audience == NULL || rules->any_audience ||
@@ -250,14 +251,14 @@ enum jwt_outcome jwt_read(const struct jwk_set *keys, const struct jwt_rules *ru
     struct parts parts;
     *claims = (struct jwt_claims){.role_count = 0};
     if (token.len > LIMIT_TOKEN_BYTES || !split(token, &parts)) {
-        error_set(error, "it is no JWT of at most %d bytes", LIMIT_TOKEN_BYTES);
+        error_set(error, "it is not a JWT, or is longer than %d bytes", LIMIT_TOKEN_BYTES);
         return JWT_STRANGE;
     }
     if (!is_signed(keys, &parts, error)) {
         return JWT_STRANGE;
     }
     json_t *payload = read_part(parts.payload);
-    bool good = payload != NULL || error_set(error, "what it says is no JSON object");
+    bool good = payload != NULL || error_set(error, "its payload is not a JSON object");
     good = good && check_times(payload, now_s, claims, error) &&
            check_purpose(payload, rules, error) && take_user(payload, rules, claims, error) &&
            take_roles(payload, rules, claims, error);

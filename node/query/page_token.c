@@ -21,7 +21,9 @@ bool page_token_check(const char *token, struct error *error)
     for (size_t i = 0; good && i < len; i++) {
         good = hex_digit(token[i]) >= 0;
     }
-    return good || error_set(error, "page_token is not one that this service gave");
+    return good ||
+           error_set(error,
+                     "page_token is invalid. Use the next_page_token of the previous response");
 }
 
 struct bytes page_token_decode(struct arena *arena, const char *token)

@@ -67,7 +67,7 @@ bool query_check(const struct query *query, struct arena *arena, struct bytes re
     }
     const char *decoded = decode(query, arena, request);
     if (decoded == NULL) {
-        return error_set(error, "%s can't be decoded", query->request->short_name);
+        return error_set(error, "cannot decode %s", query->request->short_name);
     }
     const void *consistency = decoded + query->consistency_offset;
     const void *min_log_index = decoded + query->min_log_index_offset;

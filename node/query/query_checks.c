@@ -38,7 +38,7 @@ bool query_check_check_stock(const void *decoded, struct error *error)
             return error_wrap(error, "lines[%zu]", i);
         }
         if (request->lines[i]->quantity < 1 || request->lines[i]->quantity > LIMIT_QUANTITY) {
-            return error_set(error, "lines[%zu].quantity is not in 1 to 2^53-1", i);
+            return error_set(error, "lines[%zu].quantity must be from 1 to 2^53-1", i);
         }
     }
     return request->replaces[0] == '\0' || check_id("replaces", request->replaces, error);
@@ -95,10 +95,10 @@ bool query_check_list_orders(const void *decoded, struct error *error)
     const Google__Protobuf__Timestamp *before = request->expires_before;
     int64_t before_ms;
     if (before != NULL && request->state != HOLDFAST__V1__ORDER__STATE__ACTIVE) {
-        return error_set(error, "expires_before is for the open orders: state must be ACTIVE");
+        return error_set(error, "expires_before requires state to be ACTIVE");
     }
     if (request->warehouse != 0 && request->sku[0] == '\0') {
-        return error_set(error, "warehouse is given without a sku");
+        return error_set(error, "warehouse requires sku");
     }
     return (request->sku[0] == '\0' || check_id("sku", request->sku, error)) &&
            (before == NULL ||
@@ -185,7 +185,7 @@ static bool check_range(const Google__Protobuf__Timestamp *since,
     return check_time("since", since, &since_ms, error) &&
            check_time("until", until, &until_ms, error) &&
            (until == NULL || until_ms > since_ms ||
-            error_set(error, "until is not after since: nothing lies between them"));
+            error_set(error, "until must be later than since"));
 }
 
 static bool check_actor(const char *actor, struct error *error)
@@ -200,7 +200,7 @@ bool query_check_list_history(const void *decoded, struct error *error)
     const Holdfast__V1__ListHistoryRequest *request = decoded;
     bool has_sku = request->sku[0] != '\0';
     if (has_sku && request->all_skus) {
-        return error_set(error, "sku is given, and all_skus, too");
+        return error_set(error, "sku and all_skus cannot both be set");
     }
     /* One that was forgotten must not be taken for all of them. */
     bool may_lack_sku = request->all_skus || request->order_id[0] != '\0';
@@ -225,7 +225,7 @@ bool query_check_list_past_stock(const void *decoded, struct error *error)
     const Holdfast__V1__ListPastStockRequest *request = decoded;
     int64_t at_ms;
     if (request->at == NULL) {
-        return error_set(error, "at is missing: the time that is meant");
+        return error_set(error, "at is required: set it to the time to query");
     }
     if (request->n_keys > LIMIT_PAGE_ROWS) {
         return error_set(error, "%zu keys: at most %d are allowed", request->n_keys,

@@ -217,9 +217,9 @@ static bool refuse_forgotten(const struct query_run *run, int64_t until_ms)
     time_t seconds = (time_t)(until_ms / 1000 + 1);
     struct tm utc;
     strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&seconds, &utc));
-    return error_refuse(run->error, ERROR_ARGUMENT,
-                        "the history of that time is no longer kept: stocks are known from %s on",
-                        text);
+    return error_refuse(
+        run->error, ERROR_ARGUMENT,
+        "the history for that time has been purged. The earliest available time is %s", text);
 }
 
 bool query_run_list_past_stock(struct query_run *run, const void *decoded)

@@ -80,14 +80,14 @@ static void ended(struct view_read *read)
     if (read->ok) {
         rpc_call_reply_take(running->call, &running->reply);
     } else if (running->is_cancelled) {
-        rpc_call_fail(running->call, RPC_CANCELLED, "cancelled before it was done");
+        rpc_call_fail(running->call, RPC_CANCELLED, "cancelled before completion");
     } else if (read->error.kind == ERROR_ARGUMENT) {
         rpc_call_fail(running->call, RPC_INVALID_ARGUMENT, "%s", read->error.text);
     } else if (read->error.kind == ERROR_DAMAGED) {
         rpc_call_fail(running->call, RPC_UNAVAILABLE,
                       "this node cannot read its state; try another node");
     } else {
-        rpc_call_fail(running->call, RPC_UNAVAILABLE, "this node is stopping: ask another one");
+        rpc_call_fail(running->call, RPC_UNAVAILABLE, "this node is stopping; try another node");
     }
     view_query_free(running);
 }
@@ -119,7 +119,7 @@ void view_query_start(struct node *node, struct rpc_call *call, const struct que
         rpc_call_set_cancelled(call, cancelled, running);
         return;
     }
-    rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s; try again later, or ask another node",
+    rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s; try again later, or use another node",
                   error.text);
     view_query_free(running);
 }

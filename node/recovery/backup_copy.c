@@ -36,7 +36,7 @@ static bool read_whole(const char *path, struct buffer *out, struct error *error
     size_t got = 0;
     bool read = file != NULL && files->size(file, &size, error);
     if (read && size > LIMIT_PEER_FRAME_BYTES) { /* which bounds the list, too */
-        read = error_set(error, "%s is too large for what it should be", path);
+        read = error_set(error, "%s is too large", path);
     }
     read =
         read && files->read(file, 0, buffer_reserve(out, (size_t)size), (size_t)size, &got, error);
@@ -54,9 +54,9 @@ bool backup_open(const char *path, struct backup_copy *copy, struct error *error
     *copy = (struct backup_copy){.state = join(path, BACKUP_STATE)};
     bool opened = read_whole(name, &bytes, error);
     if (!opened) {
-        error_wrap(error, "%s is no backup, or not all of one", path);
+        error_wrap(error, "%s is not a backup, or is incomplete", path);
     } else if (!backup_description_decode(buffer_bytes(&bytes), &copy->description, error)) {
-        opened = error_wrap(error, "%s can't be used", name);
+        opened = error_wrap(error, "cannot use %s", name);
     }
     buffer_free(&bytes);
     free(name);
@@ -84,8 +84,7 @@ static bool read_file(const struct backup_copy *copy, struct checkpoint_reader *
         read = checkpoint_reader_read(reader, place, offset, CHECKPOINT_READ_BYTES, &part, error);
         sum = read ? crc32c(sum, part.data, part.len) : 0;
         if (read && offset + part.len == file->size && sum != file->crc) {
-            read = error_set(error,
-                             "%s/%s is damaged: it is not what it was when the backup was taken",
+            read = error_set(error, "%s/%s is damaged: it has changed since the backup was taken",
                              copy->state, file->name);
         }
         read = read && (take == NULL || take(context, buffer_bytes(&part), error));
@@ -128,13 +127,13 @@ static bool judge_view(const struct backup_copy *copy, const struct state_store_
     }
     if (audit->violation_count > 0) {
         return error_set(error,
-                         "the state of node %" PRIu64 " is not sound: %s (%" PRIu64
-                         " violations in all; see: holdfast cluster verify)",
+                         "the state of node %" PRIu64 " is inconsistent: %s (%" PRIu64
+                         " violations in total; run holdfast cluster verify)",
                          copy->description.node_id, audit->violations[0], audit->violation_count);
     }
     return index == copy->description.index ||
-           error_set(error, "the state stands at log index %" PRIu64 ", and should at %" PRIu64,
-                     index, copy->description.index);
+           error_set(error, "the state is at log index %" PRIu64 ", expected %" PRIu64, index,
+                     copy->description.index);
 }
 
 bool backup_judge(const struct backup_copy *copy, struct state_store *state,

@@ -14,7 +14,7 @@ bool new_cluster_random(uint64_t *number, struct error *error)
     *number = 0;
     while (*number == 0) {
         if (getrandom(number, sizeof *number, 0) != sizeof *number) {
-            return error_set(error, "the system gives no random bytes");
+            return error_set(error, "cannot get random bytes from the system");
         }
     }
     return true;

@@ -87,7 +87,7 @@ static bool open_old(struct recovery *recovery, struct error *error)
         found->count > 0 ? found->entries[found->count - 1]->term : found->snapshot.term;
     recovery->term = data_directory_term(recovery->old.directory);
     return recovery->last_index > 0 ||
-           error_set(error, "%s has no log: its node never was reached by its cluster",
+           error_set(error, "%s has no log: the node never received data from its cluster",
                      recovery->options->data);
 }
 
@@ -95,15 +95,17 @@ static void describe(const struct recovery *recovery)
 {
     const struct core *old = &recovery->old;
     printf("node %" PRIu64 " of cluster %016" PRIx64 ", in %s\n"
-           "  its log ends with entry %" PRIu64 " of term %" PRIu64 ", %" PRIu64
-           " are applied; peers reach it at %s\n\n"
-           "FORCING A NEW CLUSTER out of this node alone means:\n"
-           "  - what the others acknowledged after that entry IS LOST, and nobody can say what\n"
-           "  - what stands in this log and was never acknowledged COUNTS from now on\n"
-           "  - the others never come back: each needs a new id and an empty directory\n"
-           "Compare the last entries of all directories that are left, and take the one whose "
-           "term, then\nwhose entry is the highest. Be sure that no other node runs, or ever will "
-           "with what it has.\n\n",
+           "  last log entry %" PRIu64 " of term %" PRIu64 ", applied index %" PRIu64
+           ", peer address %s\n\n"
+           "If you FORCE A NEW CLUSTER from this node:\n"
+           "  - writes that other nodes acknowledged after that entry ARE LOST, and cannot be "
+           "identified\n"
+           "  - entries in this log that were never acknowledged ARE COMMITTED\n"
+           "  - the other nodes cannot rejoin: each needs a new id and an empty directory\n"
+           "Compare the last entries of all surviving data directories. Use the one with the "
+           "highest term,\n"
+           "then the highest index. Make sure that no other node is running or restarts with its "
+           "old data.\n\n",
            old->config.id, old->cluster_id, recovery->options->data, recovery->last_index,
            recovery->last_term, core_applied_index(old), old->address);
     fflush(stdout); /* before whatever stderr says */
@@ -116,15 +118,15 @@ static bool check_confirmed(const struct recovery *recovery, struct error *error
     uint64_t confirmed_id = recovery->options->confirmed_cluster_id;
     return confirmed_id == cluster_id ||
            error_set(error,
-                     "nothing was made: cluster %016" PRIx64
-                     " is to be given up, and this directory is of cluster %016" PRIx64
-                     ": --confirm-data-loss %016" PRIx64 " gives up that one",
+                     "nothing was created: you confirmed cluster %016" PRIx64
+                     ", but this directory belongs to cluster %016" PRIx64
+                     ". To abandon that cluster, use --confirm-data-loss %016" PRIx64,
                      confirmed_id, cluster_id, cluster_id);
 }
 
 static void tell_how(const struct recovery *recovery)
 {
-    printf("nothing was made. To make %s, say which cluster is given up:\n"
+    printf("nothing was created. To create %s, confirm the id of the cluster to abandon:\n"
            "  --confirm-data-loss %016" PRIx64 "\n",
            recovery->options->force_new_cluster, recovery->old.cluster_id);
 }
@@ -134,9 +136,9 @@ static void tell_how(const struct recovery *recovery)
 static bool is_vacant(const char *path, struct error *error)
 {
     if (access(path, F_OK) == 0) {
-        return error_set(error, "%s is there already: name a directory that is not", path);
+        return error_set(error, "%s already exists: specify a new directory", path);
     }
-    return errno == ENOENT || error_set(error, "can't look at %s: %s", path, strerror(errno));
+    return errno == ENOENT || error_set(error, "cannot access %s: %s", path, strerror(errno));
 }
 
 static bool open_new(struct recovery *recovery, struct error *error)
@@ -175,7 +177,7 @@ static bool apply(struct recovery *recovery, const struct log_record *record, st
 {
     if (record->type == ENTRY_COMMAND &&
         !ledger_apply(recovery->ledger, record->index, record->data, ignore_result, NULL, error)) {
-        return error_wrap(error, "entry %" PRIu64 " can't be applied", record->index);
+        return error_wrap(error, "cannot apply entry %" PRIu64, record->index);
     }
     return recovery->state.ops->commit(recovery->state.state, record->index, error);
 }
@@ -233,12 +235,13 @@ static bool recover(struct recovery *recovery, struct error *error)
 
 static void tell_done(const struct recovery *recovery)
 {
-    printf("done: cluster %016" PRIx64 " has one member, node %" PRIu64
-           ", and everything up to entry %" PRIu64 ".\n"
-           "start it:  holdfastd --data %s --client-address HOST:PORT\n"
-           "keep %s until you are sure, and never start a node with it again.\n",
-           recovery->cluster_id, recovery->options->id, recovery->last_index,
-           recovery->options->force_new_cluster, recovery->options->data);
+    printf(
+        "done: cluster %016" PRIx64 " has one member, node %" PRIu64
+        ", and all data up to entry %" PRIu64 ".\n"
+        "start it:  holdfastd --data %s --client-address HOST:PORT\n"
+        "Keep %s until you have verified the new cluster, but never start a node with it again.\n",
+        recovery->cluster_id, recovery->options->id, recovery->last_index,
+        recovery->options->force_new_cluster, recovery->options->data);
 }
 
 enum recovery_end recovery_run(const struct node_options *options, struct error *error)

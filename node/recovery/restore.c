@@ -60,8 +60,7 @@ static bool is_vacant(const char *path, struct error *error)
     return files->list(files->context, path, note_first, first, error) &&
            (first[0] == '\0' ||
             error_set(error,
-                      "%s is not empty, it holds %s: a backup is restored into an empty directory, "
-                      "or one that is not there yet",
+                      "%s is not empty (it contains %s): restore into an empty or new directory",
                       path, first));
 }
 
@@ -72,8 +71,8 @@ static bool has_room(const struct restore *restore, struct error *error)
     uint64_t free_bytes;
     return files->free_bytes(files->context, restore->options->data, &free_bytes, error) &&
            (free_bytes >= needed || error_set(error,
-                                              "the disk of %s has %" PRIu64
-                                              " bytes left, and %" PRIu64 " are needed: make room",
+                                              "not enough disk space for %s: %" PRIu64
+                                              " bytes are free, and %" PRIu64 " are needed",
                                               restore->options->data, free_bytes, needed));
 }
 
@@ -201,13 +200,13 @@ static void tell_done(const struct restore *restore, const struct backup_finding
     char passed[64];
     print_duration(build_wall_ms() - restore->copy.description.taken_ms, passed, sizeof passed);
     backup_tell(&restore->copy, findings);
-    printf(
-        "\ndone: node %" PRIu64 " is the only member of the new cluster %016" PRIx64 ", in %s\n"
-        "%s have passed since the backup was taken: what was acknowledged in them is not in it.\n"
-        "Orders that were held then have the time left that they had.\n\n"
-        "start it:   holdfastd --data %s --client-address HOST:PORT\n"
-        "add others: holdfast cluster add ID HOST:PORT   (each with an empty directory)\n",
-        options->id, restore->cluster_id, options->data, passed, options->data);
+    printf("\n"
+           "done: node %" PRIu64 " is the only member of the new cluster %016" PRIx64 ", in %s\n"
+           "%s have passed since the backup was taken. Later writes are not included.\n"
+           "Holds keep the time that they had left when the backup was taken.\n\n"
+           "start it:   holdfastd --data %s --client-address HOST:PORT\n"
+           "add others: holdfast cluster add ID HOST:PORT   (each with an empty directory)\n",
+           options->id, restore->cluster_id, options->data, passed, options->data);
 }
 
 /* ---- all of it ---- */

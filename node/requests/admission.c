@@ -63,9 +63,9 @@ static bool refuse_early(const struct filling *filling, unsigned since, unsigned
                          struct error *error)
 {
     return error_refuse(error, ERROR_PRECONDITION,
-                        "%s, with the fields that it has here, needs ledger version %u, and this "
-                        "cluster's is %u; once all nodes run a release that knows it, raise it: "
-                        "holdfast cluster upgrade (a new cluster does so by itself in a moment)",
+                        "this %s needs ledger version %u, but the cluster is at version %u. "
+                        "Upgrade all nodes, then run: holdfast cluster upgrade (a new cluster "
+                        "raises its version automatically soon after it starts)",
                         filling->request, since, version);
 }
 
@@ -217,7 +217,7 @@ static bool take_command(void *context, struct message_reading *reading,
         return error_wrap(error, "commands[%u]", at);
     }
     return batch->admitted->line_count <= LIMIT_LINES ||
-           error_set(error, "commands[0..%u] have more than %d lines together", at, LIMIT_LINES);
+           error_set(error, "commands[0..%u] have more than %d lines in total", at, LIMIT_LINES);
 }
 
 /* All of them as one command of the log. */
@@ -269,8 +269,8 @@ bool admission_execute(struct admission *admission, struct bytes message, struct
         return admit_whole(&batch, message, admitted, error);
     }
     if (batch.whole.request_id.len != 0 || batch.whole.requested_at_ms != 0) {
-        return error_set(error, "request_id and requested_at are for an Execute that is atomic: "
-                                "else each command has its own");
+        return error_set(error, "request_id and requested_at can be set on Execute only if it is "
+                                "atomic. Otherwise set them on each command");
     }
     return message_read(&reading, descriptor, message, take_command, &batch);
 }

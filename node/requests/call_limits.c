@@ -161,7 +161,7 @@ static void learn_limits(const struct call_limits *limits, struct account *accou
     const struct applier *applier = &limits->node->core.applier;
     struct ledger_limit own[LIMIT_CALL_LIMITS] = {0};
     struct user_record user;
-    struct error error = {.text = "a user's limits cannot be decoded"};
+    struct error error = {.text = "cannot decode a user's limits"};
     bool found;
     if ((account->is_known && account->changes == applier->facts.users_changed) ||
         applier_is_busy(applier)) {
@@ -218,11 +218,10 @@ static bool refuse(const struct call_limits *limits, const struct limit *limit, 
 {
     const char *name = name_of(limits, limit->method);
     return error_set(error,
-                     "this caller may %s %" PRIu32
-                     " %s%scalls %s, and that is reached: nothing was "
-                     "executed, try again later",
+                     "limit reached: this caller may %s %" PRIu32
+                     " %s%scalls %s; nothing was executed, try again later",
                      is_at_once ? "have" : "send", is_at_once ? limit->at_once : limit->per_second,
-                     name, name[0] != '\0' ? " " : "", is_at_once ? "under way" : "a second");
+                     name, name[0] != '\0' ? " " : "", is_at_once ? "in flight" : "per second");
 }
 
 static bool is_about(const struct limit *limit, size_t method)

@@ -154,14 +154,14 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
         rpc_call_reply(call, outcome->body);
     } else if (outcome->never_sent && outcome->status == RPC_RESOURCE_EXHAUSTED) {
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED,
-                      "too many calls are on their way to the leader; nothing was executed, try "
+                      "too many calls are being forwarded to the leader; nothing was executed, try "
                       "again later");
     } else if (outcome->never_sent) {
-        rpc_call_fail(call, RPC_UNAVAILABLE,
-                      "the leader can't be reached; nothing was executed: %s", outcome->message);
+        rpc_call_fail(call, RPC_UNAVAILABLE, "cannot reach the leader; nothing was executed: %s",
+                      outcome->message);
     } else if (!outcome->answered) {
         rpc_call_fail(call, forwarded->is_read ? RPC_UNAVAILABLE : RPC_UNKNOWN,
-                      "the leader gave no answer: %s", outcome->message);
+                      "no response from the leader: %s", outcome->message);
     } else {
         uint32_t pause_ms = rpc_outcome_pause_ms(outcome);
         if (pause_ms > 0) {

@@ -15,7 +15,8 @@ static bool check_text(const char *message, const char *field, struct bytes text
 {
     return bytes_is_text(text) ||
            error_set(error, "%s.%s %s", message, field,
-                     memchr(text.data, 0, text.len) != NULL ? "holds a NUL" : "is not valid UTF-8");
+                     memchr(text.data, 0, text.len) != NULL ? "contains a NUL byte"
+                                                            : "is not valid UTF-8");
 }
 
 static bool check_number(const char *message, const ProtobufCFieldDescriptor *field, uint64_t value,
@@ -68,8 +69,8 @@ static bool take_packed(const struct walk *walk, const ProtobufCFieldDescriptor 
     while (part.len > 0) {
         uint64_t value;
         if (!read_varint(&part, &value)) {
-            return error_set(walk->reading->error, "%s.%s is cut off", walk->descriptor->short_name,
-                             field->name);
+            return error_set(walk->reading->error, "%s.%s is truncated",
+                             walk->descriptor->short_name, field->name);
         }
         if (!take_number(walk, field, value)) {
             return false;
@@ -91,7 +92,7 @@ static bool take_field(const struct walk *walk, const ProtobufCFieldDescriptor *
     uint64_t value = type == WIRE_FIXED64 ? 8 : 4;
     if (((type == WIRE_VARINT || type == WIRE_BYTES) && !read_varint(in, &value)) ||
         (type != WIRE_VARINT && value > in->len)) {
-        return error_set(error, "%s.%s is cut off", name, field->name);
+        return error_set(error, "%s.%s is truncated", name, field->name);
     }
     if (type == WIRE_VARINT) {
         return take_number(walk, field, value);

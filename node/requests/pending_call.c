@@ -19,7 +19,7 @@
 static void refuse_full(struct rpc_call *call)
 {
     rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED,
-                  "too many requests wait for an answer; nothing was executed, try again later");
+                  "too many pending requests; nothing was executed, try again later");
 }
 
 static void fail_not_executed(const struct node *node, struct rpc_call *call)
@@ -105,8 +105,8 @@ static void command_failed(struct proposal *proposal, enum proposal_failure fail
         break;
     case PROPOSAL_OUTCOME_UNKNOWN:
         rpc_call_fail(pending->call, RPC_UNKNOWN,
-                      "%s after the command was proposed: its outcome is unknown; "
-                      "send it again only under the same order id or request id",
+                      "%s after the command was proposed: its outcome is unknown. Retry only with "
+                      "the same order id or request id",
                       pending->node->closing > 0         ? "this node stopped"
                       : core_leads(&pending->node->core) ? "the leader's state was found damaged"
                                                          : "leadership was lost");
@@ -309,8 +309,8 @@ static bool read_answer(struct state_read *read, struct error *error)
     uint64_t age_ms = 0;
     if (stale && !core_state_age(&node->core, &age_ms)) {
         rpc_call_fail(pending->call, RPC_UNAVAILABLE,
-                      "this node has heard of no leader since it started, and can't tell how old "
-                      "its state is: ask another one, or again later");
+                      "this node has had no contact with a leader since it started, so the age of "
+                      "its state is unknown; try again later or use another node");
         pending_read_free(pending);
         return true;
     }
@@ -362,8 +362,7 @@ static void read_failed(struct state_read *read, enum read_failure failure)
         rpc_call_fail(pending->call,
                       rpc_call_deadline_ms(pending->call) != UINT64_MAX ? RPC_DEADLINE_EXCEEDED
                                                                         : RPC_UNAVAILABLE,
-                      "log index %" PRIu64
-                      " was not reached in time, this node has applied %" PRIu64,
+                      "timed out waiting for log index %" PRIu64 "; this node has applied %" PRIu64,
                       read->index, core_applied_index(&pending->node->core));
         break;
     }

@@ -19,12 +19,12 @@ static void tell_who(const struct settings_record *record, struct error *why)
     struct bytes reason = record->read_only.reason;
     strftime(since, sizeof since, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&seconds, &utc));
     error_set(why,
-              "the ledger is read-only since %s: %.*s has switched that on%s%.*s%s; it ends "
-              "with " HOW_IT_ENDS,
-              since, actor.len > 0 ? bytes_shown_len(actor, 100) : (int)strlen("somebody"),
-              actor.len > 0 ? (const char *)actor.data : "somebody", reason.len > 0 ? " (" : "",
-              bytes_shown_len(reason, 150), reason.len > 0 ? (const char *)reason.data : "",
-              reason.len > 0 ? ")" : "");
+              "the ledger has been read-only since %s, set by %.*s%s%.*s%s. To allow writes, "
+              "run: " HOW_IT_ENDS,
+              since, actor.len > 0 ? bytes_shown_len(actor, 100) : (int)strlen("an unknown user"),
+              actor.len > 0 ? (const char *)actor.data : "an unknown user",
+              reason.len > 0 ? " (" : "", bytes_shown_len(reason, 150),
+              reason.len > 0 ? (const char *)reason.data : "", reason.len > 0 ? ")" : "");
 }
 
 bool read_only_is_on(struct node *node, struct error *why)
@@ -37,7 +37,7 @@ bool read_only_is_on(struct node *node, struct error *why)
     }
     if (applier_is_busy(applier) || /* and the state can't be read */
         !node_has_read(node, ledger_get_settings(applier->ledger, &record, &error), &error)) {
-        error_set(why, "the ledger is read-only; it ends with " HOW_IT_ENDS);
+        error_set(why, "the ledger is read-only. To allow writes, run: " HOW_IT_ENDS);
         return true;
     }
     tell_who(&record, why);

@@ -67,7 +67,7 @@ static void refuse(struct rpc_call *call, const struct error *why)
 {
     rpc_call_fail(call,
                   why->kind == ERROR_ARGUMENT ? RPC_INVALID_ARGUMENT : RPC_FAILED_PRECONDITION,
-                  "no backup: %s", why->text);
+                  "backup failed: %s", why->text);
 }
 
 /* ---- BeginBackup ---- */
@@ -119,7 +119,7 @@ static void begin_ended(struct backup_wait *wait)
     if (wait->ok) {
         reply_begun(begin);
     } else {
-        rpc_call_fail(begin->call, RPC_UNAVAILABLE, "no backup: %s", wait->error.text);
+        rpc_call_fail(begin->call, RPC_UNAVAILABLE, "backup failed: %s", wait->error.text);
     }
     free(begin);
 }
@@ -145,7 +145,7 @@ static void begin_failed(struct state_read *read, enum read_failure failure)
     } else {
         char words[256];
         node_describe_leader(begin->node, words, sizeof words);
-        rpc_call_fail(begin->call, RPC_UNAVAILABLE, "no backup: %s", words);
+        rpc_call_fail(begin->call, RPC_UNAVAILABLE, "backup failed: %s", words);
     }
     free(begin);
 }
@@ -228,7 +228,7 @@ static void part_ended(struct backup_wait *wait)
         let_leave(part);
         return;
     }
-    rpc_call_fail(part->call, wait->ok ? RPC_UNAVAILABLE : RPC_INTERNAL, "no backup: %s",
+    rpc_call_fail(part->call, wait->ok ? RPC_UNAVAILABLE : RPC_INTERNAL, "backup failed: %s",
                   wait->ok ? "this node is stopping" : wait->error.text);
     part_free(part);
 }
@@ -245,7 +245,8 @@ void backup_service_read(void *context, struct rpc_call *call, struct bytes mess
     }
     if (node->backup.waiting != NULL) {
         rpc_call_set_not_overload(call);
-        rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "a part of the backup is on its way already");
+        rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED,
+                      "another part of the backup is already being sent");
         return;
     }
     struct backup_part *part = memory_zalloc(sizeof *part);
@@ -298,7 +299,7 @@ void backup_service_close(struct node *node, uv_close_cb closed)
 {
     struct backup_part *waiting = node->backup.waiting;
     if (waiting != NULL) {
-        rpc_call_fail(waiting->call, RPC_UNAVAILABLE, "no backup: this node is stopping");
+        rpc_call_fail(waiting->call, RPC_UNAVAILABLE, "backup failed: this node is stopping");
         part_free(waiting);
         node->backup.waiting = NULL;
     }

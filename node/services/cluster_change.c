@@ -60,9 +60,9 @@ static void end_not_leading(struct cluster_change *change)
     char words[256];
     forwarder_add_hint(change->node->forwarder, change->call);
     if (core_leads(&change->node->core)) {
-        snprintf(words, sizeof words,
-                 "this node leads, but not for long enough yet, or not much longer: nothing was "
-                 "done, try again");
+        snprintf(
+            words, sizeof words,
+            "this node has just become leader or is stepping down; nothing was changed, try again");
     } else {
         node_describe_leader(change->node, words, sizeof words);
     }
@@ -165,9 +165,9 @@ static bool on_confirmed(struct state_read *read, struct error *error)
     struct cluster_change *change = (struct cluster_change *)read;
     (void)error;
     if (!is_so(change)) {
-        end_failed(change, RPC_UNAVAILABLE,
-                   "the members, or the leader, changed at this very moment; nothing was done, try "
-                   "again");
+        end_failed(
+            change, RPC_UNAVAILABLE,
+            "the membership or the leader changed concurrently; nothing was changed, try again");
         return true;
     }
     if (change->asked.kind == 0) {
@@ -183,7 +183,7 @@ static void on_not_confirmed(struct state_read *read, enum read_failure failure)
 {
     struct cluster_change *change = (struct cluster_change *)read;
     if (failure == READ_CANCELLED) {
-        end_failed(change, RPC_CANCELLED, "cancelled; nothing was done");
+        end_failed(change, RPC_CANCELLED, "cancelled; nothing was changed");
     } else {
         end_not_leading(change);
     }
@@ -204,7 +204,7 @@ static void confirm(struct cluster_change *change)
     change->confirmation.consistency = READ_LINEARIZABLE;
     if (!core_read(&change->node->core, &change->confirmation)) {
         end_failed(change, RPC_RESOURCE_EXHAUSTED,
-                   "too many requests wait for an answer; nothing was done, try again later");
+                   "too many pending requests; nothing was changed, try again later");
         return;
     }
     rpc_call_set_cancelled(change->call, on_confirming_cancelled, change);
@@ -227,7 +227,7 @@ static void on_waiting_cancelled(void *context, struct rpc_call *call)
     struct cluster_change *change = context;
     (void)call;
     unlink_change(change);
-    end_failed(change, RPC_CANCELLED, "cancelled: it may still be done");
+    end_failed(change, RPC_CANCELLED, "cancelled; the change may still take effect");
 }
 
 static void wait_for_outcome(struct cluster_change *change, enum change_state state)
@@ -247,8 +247,8 @@ static void look_at_proposed(struct cluster_change *change)
     if (!core_leads(core) || core->term != change->term) {
         unlink_change(change);
         end_failed(change, RPC_UNKNOWN,
-                   "leadership was lost after the proposal, and the outcome is not known: look at "
-                   "the members, or ask for the same again");
+                   "leadership was lost after the proposal, and the outcome is unknown: check the "
+                   "member list, or retry");
         return;
     }
     if (core_applied_index(core) < change->index) {
@@ -271,13 +271,13 @@ static void look_at_hand_over(struct cluster_change *change)
     unlink_change(change);
     if (goes_on) {
         snprintf(words, sizeof words,
-                 "the other node did not take over in time, and node %" PRIu64
-                 " goes on leading: try again",
+                 "the leadership transfer timed out, and node %" PRIu64
+                 " is still the leader: try again",
                  core->config.id);
         end_failed(change, RPC_FAILED_PRECONDITION, words);
     } else if (change->asked.id != 0 && core->leader_id != change->asked.id) {
         snprintf(words, sizeof words,
-                 "node %" PRIu64 " was elected instead of node %" PRIu64 ": ask it to hand over",
+                 "node %" PRIu64 " was elected instead of node %" PRIu64 ": retry the transfer",
                  core->leader_id, change->asked.id);
         end_failed(change, RPC_FAILED_PRECONDITION, words);
     } else {
@@ -305,9 +305,9 @@ void cluster_changes_abandon(struct node *node)
     while (node->changes.first != NULL) {
         struct cluster_change *change = node->changes.first;
         node->changes.first = change->next;
-        end_failed(change, RPC_UNKNOWN,
-                   "this node stopped, and the outcome is not known: look at the members, or ask "
-                   "for the same again");
+        end_failed(
+            change, RPC_UNKNOWN,
+            "this node stopped, and the outcome is unknown: check the member list, or retry");
     }
 }
 

@@ -146,7 +146,7 @@ void *cluster_service_decode(struct node *node, struct rpc_call *call,
 static bool check_node_id(uint64_t id, uint64_t lowest, struct error *error)
 {
     return (id >= lowest && id <= UINT32_MAX) ||
-           error_set(error, "node_id is %" PRIu64 "; from %" PRIu64 " to %u", id, lowest,
+           error_set(error, "node_id is %" PRIu64 "; it must be from %" PRIu64 " to %u", id, lowest,
                      UINT32_MAX);
 }
 

@@ -25,8 +25,8 @@ static void refuse_leaderless(const struct node *node, struct rpc_call *call)
     char words[256];
     if (!peers_describe_outsider(node, words, sizeof words)) {
         snprintf(words, sizeof words,
-                 "no leader is known: the cluster has no quorum, or is electing; nothing was "
-                 "executed, try again");
+                 "no leader is known: the cluster has no quorum, or an election is in progress; "
+                 "nothing was executed, try again");
     }
     rpc_call_fail(call, RPC_UNAVAILABLE, "%s", words);
 }
@@ -39,18 +39,18 @@ static void pass_on(struct node *node, struct rpc_call *call, struct bytes messa
         refuse_leaderless(node, call);
     } else if (rpc_call_metadata(call, METADATA_FORWARDED) != NULL &&
                access_is_undecided(node, call)) {
-        rpc_call_fail(call, RPC_UNAVAILABLE, "this node does not lead; nothing was executed");
+        rpc_call_fail(call, RPC_UNAVAILABLE, "this node is not the leader; nothing was executed");
     } else if (rpc_call_metadata(call, METADATA_FORWARDED) != NULL) {
         forwarder_add_hint(node->forwarder, call);
         rpc_call_fail(call, RPC_UNAVAILABLE, "leadership has moved to %s; nothing was executed",
                       leader);
     } else if (!access_can_hand_on(node, call)) {
         forwarder_add_hint(node->forwarder, call);
-        rpc_call_fail(call, RPC_UNAVAILABLE,
-                      "%s leads, and can't be told whose certificate this is, for nodes speak to "
-                      "each other without TLS: call it directly, or start them with --tls dial; "
-                      "nothing was executed",
-                      leader);
+        rpc_call_fail(
+            call, RPC_UNAVAILABLE,
+            "cannot forward a certificate identity to the leader %s without TLS. Call the leader "
+            "directly, or start the nodes with --tls dial; nothing was executed",
+            leader);
     } else {
         forwarder_forward(node->forwarder, call, message, is_read);
     }
@@ -75,9 +75,9 @@ static void refuse_form(const struct node *node, struct rpc_call *call, const st
     } else if (core_can_serve(&node->core)) {
         rpc_call_fail(call, RPC_FAILED_PRECONDITION, "%s", why->text);
     } else {
-        rpc_call_fail(call, RPC_UNAVAILABLE,
-                      "the leader has just begun, and does not know the ledger's version yet; "
-                      "nothing was executed, try again");
+        rpc_call_fail(
+            call, RPC_UNAVAILABLE,
+            "the new leader does not know the ledger version yet; nothing was executed, try again");
     }
 }
 

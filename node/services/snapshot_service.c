@@ -33,7 +33,7 @@ static void snapshot_ended(struct snapshot_call *ended)
     } else {
         bool stopping = take->node->stopping.state != STOPPING_NOT;
         rpc_call_fail(take->call, stopping ? RPC_UNAVAILABLE : RPC_DEADLINE_EXCEEDED,
-                      "no snapshot: %s", ended->error.text);
+                      "snapshot failed: %s", ended->error.text);
     }
     free(take);
 }
@@ -51,7 +51,7 @@ void snapshot_service_take(void *context, struct rpc_call *call, struct bytes me
     take->node = node;
     take->call = call;
     if (!snapshots_call(node->core.snapshots, &take->snapshot, &error)) {
-        rpc_call_fail(call, RPC_FAILED_PRECONDITION, "no snapshot: %s", error.text);
+        rpc_call_fail(call, RPC_FAILED_PRECONDITION, "snapshot failed: %s", error.text);
         free(take);
     }
 }

@@ -50,7 +50,7 @@ static void on_applied(struct proposal *proposal)
         rpc_call_reply_take(raise->call, &out);
     } else { /* somebody else was faster, and went further */
         rpc_call_fail(raise->call, RPC_FAILED_PRECONDITION,
-                      "the ledger is of version %u: it can't be lowered", version);
+                      "the ledger version is %u and cannot be lowered", version);
     }
     free(raise);
 }
@@ -66,7 +66,7 @@ static void on_failed(struct proposal *proposal, enum proposal_failure failure)
         break;
     case PROPOSAL_OUTCOME_UNKNOWN:
         rpc_call_fail(raise->call, RPC_UNKNOWN,
-                      "leadership was lost after the proposal: ask for the same again");
+                      "leadership was lost after the proposal: try again");
         break;
     case PROPOSAL_CANCELLED:
         rpc_call_fail(raise->call, RPC_CANCELLED, "cancelled before it was executed");
@@ -129,7 +129,7 @@ void upgrade_service_raise(void *context, struct rpc_call *call, struct bytes me
         holdfast__v1__raise_ledger_version_request__unpack(NULL, message.len, message.data);
     unsigned version = request != NULL ? request->to : 0;
     if (request == NULL || version > UINT16_MAX) {
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "to is %u: versions go up to %u", version,
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "to is %u; the maximum version is %u", version,
                       UINT16_MAX);
     } else if (!core_leads(&node->core)) {
         refuse_not_leading(node, call);

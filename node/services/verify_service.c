@@ -240,7 +240,7 @@ void cluster_service_verify(void *context, struct rpc_call *call, struct bytes m
     Holdfast__V1__VerifyRequest *request =
         holdfast__v1__verify_request__unpack(NULL, message.len, message.data);
     if (request == NULL) {
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "the request can't be decoded");
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "cannot decode the request");
         return;
     }
     uint64_t at_index = request->at_index;

@@ -45,17 +45,19 @@ static void tell_process(const struct node *node, struct metrics_text *text)
     char id[24];
     char cluster_id[CLUSTER_ID_TEXT_BYTES];
     snprintf(id, sizeof id, "%" PRIu64, node->options->id);
-    metric_begin(text, METRIC_GAUGE, "holdfast_build_info", "Who this is; always 1.");
+    metric_begin(text, METRIC_GAUGE, "holdfast_build_info",
+                 "Version and identity of this node; always 1.");
     metric_label(text, "version", HOLDFAST_VERSION);
     metric_label(text, "cluster", cluster_id_text(cluster_id, node->core.cluster_id));
     metric_label(text, "node", id);
     metric_number(text, 1);
     process_tell(text, node->metrics.started_ms);
     metric_begin(text, METRIC_COUNTER, "holdfast_loop_cpu_seconds_total",
-                 "Time that the loop's thread has computed: at one second a second it is full.");
+                 "CPU time used by the event loop thread. A rate of 1 means that it is saturated.");
     metric_ms(text, (int64_t)(node->turn_cpu_ns / 1000000));
-    metric_begin(text, METRIC_HISTOGRAM, "holdfast_loop_turn_duration_seconds",
-                 "Turns of the loop: while one lasts, no call and no peer is heard.");
+    metric_begin(
+        text, METRIC_HISTOGRAM, "holdfast_loop_turn_duration_seconds",
+        "Duration of event loop iterations. Calls and peer messages wait during an iteration.");
     metric_durations(text, &node->metrics.turns);
     tracer_tell(node->tracer, text);
 }
@@ -65,20 +67,20 @@ static void tell_process(const struct node *node, struct metrics_text *text)
 static void tell_raft(const struct node *node, const struct replica_status *status,
                       struct metrics_text *text)
 {
-    metric_gauge(text, "holdfast_serving", "1: this node serves, or passes on to one that does.",
-                 node->serving);
-    metric_gauge(text, "holdfast_raft_leader", "1: this node leads.",
+    metric_gauge(text, "holdfast_serving",
+                 "1 if this node serves requests, directly or by forwarding them.", node->serving);
+    metric_gauge(text, "holdfast_raft_leader", "1 if this node is the leader.",
                  status->state == REPLICA_LEADER);
-    metric_gauge(text, "holdfast_raft_leader_id", "The node that leads; 0: none is known.",
+    metric_gauge(text, "holdfast_raft_leader_id", "Id of the current leader; 0 if unknown.",
                  status->leader_id);
-    metric_gauge(text, "holdfast_raft_term", "The latest term: each election begins one.",
+    metric_gauge(text, "holdfast_raft_term", "Current Raft term. It increases with each election.",
                  status->term);
-    metric_gauge(text, "holdfast_raft_last_index", "The last entry of this node's log.",
+    metric_gauge(text, "holdfast_raft_last_index", "Index of the last entry in this node's log.",
                  status->last_index);
-    metric_gauge(text, "holdfast_raft_commit_index", "The last entry that a majority has.",
+    metric_gauge(text, "holdfast_raft_commit_index", "Index of the last committed entry.",
                  status->commit_index);
-    metric_gauge(text, "holdfast_raft_applied_index", "The last entry that is in the state.",
-                 status->applied_index);
+    metric_gauge(text, "holdfast_raft_applied_index",
+                 "Index of the last entry applied to the state.", status->applied_index);
 }
 
 /* Each false: that is not known of the member. */
@@ -131,17 +133,18 @@ static void tell_members(const struct node *node, const struct replica_status *s
                     int64_t *value);
         bool is_time;
     } metrics[] = {
-        {"holdfast_member_voter", "1: the member has a vote; 0: it is a standby.", get_voter,
+        {"holdfast_member_voter", "1 if the member is a voter, 0 if it is a standby.", get_voter,
          false},
-        {"holdfast_member_connected", "1: this node has a connection to the member.", get_connected,
+        {"holdfast_member_connected", "1 if this node is connected to the member.", get_connected,
          false},
         {"holdfast_member_clock_offset_seconds",
-         "How far the member's wall clock is ahead of this node's.", get_clock_offset, true},
+         "Offset of the member's wall clock from this node's; positive if it is ahead.",
+         get_clock_offset, true},
         {"holdfast_member_lag_entries",
-         "Entries of the log that the member is not known to have; told by the leader.", get_lag,
+         "Log entries that the member has not acknowledged. Reported by the leader.", get_lag,
          false},
         {"holdfast_member_silence_seconds",
-         "Since the member was last heard from; told by the leader.", get_silence, true},
+         "Time since the last message from the member. Reported by the leader.", get_silence, true},
     };
     struct cluster_members members;
     cluster_members_fill(node, &members);
@@ -172,28 +175,29 @@ static void tell_disk(const struct node *node, struct metrics_text *text)
     struct error why;
     uint64_t free_bytes;
     int64_t snapshot_ms = snapshots_taken_ms(core->snapshots);
-    metric_gauge(text, "holdfast_log_bytes", "What the log takes on the disk.",
+    metric_gauge(text, "holdfast_log_bytes", "Size of the Raft log on disk.",
                  log_store_disk_bytes(core->log));
-    metric_gauge(text, "holdfast_log_entries", "Entries that the log holds.",
+    metric_gauge(text, "holdfast_log_entries", "Number of entries in the Raft log.",
                  log_store_last_index(core->log) + 1 - log_store_first_index(core->log));
     const struct durations writes = log_writer_times(node->log_writer);
     metric_begin(text, METRIC_HISTOGRAM, "holdfast_log_write_duration_seconds",
-                 "Writes to the log, each until the disk has it.");
+                 "Duration of Raft log writes, including the sync to disk.");
     metric_durations(text, &writes);
-    metric_gauge(text, "holdfast_snapshot_index", "Up to where the last snapshot goes; 0: none.",
+    metric_gauge(text, "holdfast_snapshot_index",
+                 "Log index of the last snapshot; 0 if there is none.",
                  snapshots_stored_index(core->snapshots));
     metric_gauge_ms(text, "holdfast_snapshot_timestamp_seconds",
-                    "When this process took or fetched its last snapshot; Unix time, 0: never.",
+                    "Unix time at which this process last took or received a snapshot; 0 if never.",
                     snapshot_ms);
     if (disk_watch_free_bytes(core->disk_watch, &free_bytes)) {
-        metric_gauge(text, "holdfast_disk_free_bytes", "Free where the data directory is.",
-                     free_bytes);
+        metric_gauge(text, "holdfast_disk_free_bytes",
+                     "Free space on the file system of the data directory.", free_bytes);
     }
     metric_gauge(text, "holdfast_disk_reserve_bytes",
-                 "With less than this free, commands are refused.",
+                 "Free space below which commands are rejected.",
                  node->options->disk_reserve_bytes);
     metric_gauge(text, "holdfast_refuses_commands",
-                 "1: this node refuses commands, or would if it led; Status says why.",
+                 "1 if this node rejects commands, or would as leader. Status reports the reason.",
                  peers_miss_us(node, &why) || disk_watch_refuses(core->disk_watch, &why));
 }
 
@@ -207,37 +211,36 @@ static void tell_state(const struct node *node, struct metrics_text *text)
     core_clock_warning(core, clock_warning);
     digests_status_get(core->digests, &digests);
     metric_gauge(text, "holdfast_clock_wrong",
-                 "1: something is wrong with this node's clock; Status says what.",
+                 "1 if this node has a clock problem. Status reports the details.",
                  clock_warning[0] != '\0');
     /* env_open_state has opened it as one; NULL if it was too damaged for that. */
     const struct state_db *db = core->applier.state.state;
-    metric_gauge(text, "holdfast_state_bytes", "What the state takes on the disk.",
+    metric_gauge(text, "holdfast_state_bytes", "Size of the state database on disk.",
                  db != NULL ? state_db_file_bytes(db) : 0);
     metric_begin(text, METRIC_COUNTER, "holdfast_state_slowed_seconds_total",
-                 "Time by which commits were slowed, so that the merging of files keeps up.");
+                 "Time for which writes were throttled so that compaction can keep up.");
     metric_ms(text, db != NULL ? (int64_t)(state_db_slowed_us(db) / 1000) : 0);
-    metric_gauge_ms(text, "holdfast_ledger_time_seconds", "The ledger's time; Unix time.",
+    metric_gauge_ms(text, "holdfast_ledger_time_seconds", "Ledger time, as Unix time.",
                     facts->time_ms);
-    metric_gauge(text, "holdfast_ledger_version", "The version of the ledger's rules.",
-                 facts->version);
+    metric_gauge(text, "holdfast_ledger_version", "Current ledger version.", facts->version);
     metric_gauge(text, "holdfast_history_waits",
-                 "1: history is kept beyond its time, for it has not been exported.",
+                 "1 if history is kept past its retention period because it has not been exported.",
                  facts->history_waits);
-    metric_gauge(
-        text, "holdfast_read_only",
-        "1: commands are refused, for the setting read_only is on; Status says who wants it.",
-        facts->is_read_only);
+    metric_gauge(text, "holdfast_read_only",
+                 "1 if the read_only setting is on. Status reports who set it.",
+                 facts->is_read_only);
     metric_gauge(text, "holdfast_states_differ",
-                 "1: the members' states differ, and no majority agrees; told by the leader.",
+                 "1 if the members' states differ and no majority agrees. Reported by the leader.",
                  digests.alarm[0] != '\0');
-    metric_gauge(text, "holdfast_states_compared_index",
-                 "Where the members' states were compared last; told by the leader, else 0.",
-                 digests.compared_index);
+    metric_gauge(
+        text, "holdfast_states_compared_index",
+        "Log index at which the members' states were last compared; 0 except on the leader.",
+        digests.compared_index);
     metric_gauge(text, "holdfast_audit_violations",
-                 "Broken rules that the last audit of this node's state has found.",
+                 "Invariant violations found by the last audit of this node's state.",
                  metrics->audit_violations);
     metric_gauge_ms(text, "holdfast_audit_timestamp_seconds",
-                    "When this process's state was audited last; Unix time, 0: never.",
+                    "Unix time of the last state audit by this process; 0 if never.",
                     metrics->audited_ms);
 }
 
@@ -316,19 +319,19 @@ static void tell_shop(const struct node *node, struct metrics_text *text)
     const struct hot_sku *hot;
     size_t hot_count = hot_skus_get(admission_hot_skus(node->admission), &hot);
     metric_begin(text, METRIC_COUNTER, "holdfast_stock_changes_total",
-                 "Changes of stocks that this node has applied, by their kind in the history.");
+                 "Stock changes applied by this node, by history kind.");
     tell_kinds(tally->moves.changes, is_change, text);
     metric_begin(text, METRIC_COUNTER, "holdfast_stock_units_total",
-                 "The units that these changes are about.");
+                 "Units in the stock changes applied by this node, by history kind.");
     tell_kinds(tally->moves.units, has_units, text);
     metric_begin(text, METRIC_COUNTER, "holdfast_commands_total",
-                 "Commands that this node has applied, without repetitions.");
+                 "Commands applied by this node, excluding duplicates.");
     for (int verdict = LEDGER_OK; verdict < LEDGER_VERDICTS; verdict++) {
         metric_label(text, "verdict", ledger_verdict_name((enum ledger_verdict)verdict));
         metric_number(text, tally->verdicts[verdict]);
     }
     metric_begin(text, METRIC_GAUGE, "holdfast_hot_sku_orders",
-                 "Orders of the last minute that asked for the SKU; told by the leader.");
+                 "Orders for the SKU in the last minute. Reported by the leader.");
     for (size_t i = 0; i < hot_count; i++) {
         metric_label(text, "sku", hot[i].sku);
         metric_number(text, hot[i].orders);
@@ -342,22 +345,25 @@ static void tell_queues(const struct node *node, struct metrics_text *text)
     const struct core *core = &node->core;
     struct transport_statistics peers;
     transport_statistics_get(node->transport, &peers);
-    metric_gauge(text, "holdfast_waiting_commands", "Commands that wait for their log entry.",
+    metric_gauge(text, "holdfast_waiting_commands",
+                 "Commands waiting for their log entry to be applied.",
                  proposer_waiting(core->proposer));
-    metric_gauge(text, "holdfast_waiting_commands_limit", "More are refused.",
+    metric_gauge(text, "holdfast_waiting_commands_limit", "Maximum number of pending commands.",
                  LIMIT_WAITING_COMMANDS);
-    metric_gauge(text, "holdfast_waiting_reads", "Reads that wait for their answer.",
+    metric_gauge(text, "holdfast_waiting_reads", "Reads waiting for a response.",
                  reads_waiting(core->reads));
-    metric_gauge(text, "holdfast_waiting_reads_limit", "More are refused.", LIMIT_WAITING_READS);
-    metric_gauge(text, "holdfast_peer_queued_bytes", "What waits to be sent to other nodes.",
+    metric_gauge(text, "holdfast_waiting_reads_limit", "Maximum number of pending reads.",
+                 LIMIT_WAITING_READS);
+    metric_gauge(text, "holdfast_peer_queued_bytes", "Bytes queued for sending to other nodes.",
                  peers.queued_bytes);
-    metric_counter(text, "holdfast_peer_sent_bytes_total", "Sent to other nodes.",
+    metric_counter(text, "holdfast_peer_sent_bytes_total", "Bytes sent to other nodes.",
                    peers.bytes_sent);
-    metric_counter(text, "holdfast_peer_received_bytes_total", "Received from other nodes.",
+    metric_counter(text, "holdfast_peer_received_bytes_total", "Bytes received from other nodes.",
                    peers.bytes_received);
-    metric_counter(text, "holdfast_peer_dropped_messages_total",
-                   "Messages to other nodes that found no connection, or a full queue.",
-                   peers.frames_dropped);
+    metric_counter(
+        text, "holdfast_peer_dropped_messages_total",
+        "Messages to other nodes dropped because of a missing connection or a full queue.",
+        peers.frames_dropped);
 }
 
 static const char *verdict_name(size_t verdict)

@@ -23,8 +23,8 @@ static bool wants_op(const Holdfast__V1__WatchRequest *request, Holdfast__V1__Hi
 
 static bool check_count(const char *field, size_t count, struct error *error)
 {
-    return count <= LIMIT_WATCHED ||
-           error_set(error, "%s has %zu entries: at most %d", field, count, LIMIT_WATCHED);
+    return count <= LIMIT_WATCHED || error_set(error, "%s has %zu entries: at most %d are allowed",
+                                               field, count, LIMIT_WATCHED);
 }
 
 static bool check_id(const char *field, const char *id, size_t least, struct error *error)
@@ -46,13 +46,14 @@ static bool check_ahead(const Holdfast__V1__WatchRequest *request, int64_t *ahea
         return false;
     }
     if (ahead != NULL && (*ahead_ms < 1 || *ahead_ms > most_ms)) {
-        return error_set(error, "expiring_ahead is to be from 1 ms to %d days", LIMIT_TTL_DAYS);
+        return error_set(error, "expiring_ahead must be from 1 ms to %d days", LIMIT_TTL_DAYS);
     }
     if (!wants_op(request, HOLDFAST__V1__HISTORY_ROW__OP__EXPIRING)) {
-        return ahead == NULL || error_set(error, "expiring_ahead is given, and ops lacks EXPIRING");
+        return ahead == NULL || error_set(error, "expiring_ahead requires EXPIRING in ops");
     }
     return ahead != NULL || request->n_ops == 0 ||
-           error_set(error, "EXPIRING needs expiring_ahead: how long before the end");
+           error_set(error, "EXPIRING requires expiring_ahead, the time before expiry at which to "
+                            "send the event");
 }
 
 bool watch_filter_check(const Holdfast__V1__WatchRequest *request, int64_t *ahead_ms,
@@ -72,8 +73,7 @@ bool watch_filter_check(const Holdfast__V1__WatchRequest *request, int64_t *ahea
         }
     }
     return !request->from_oldest || request->position[0] == '\0' ||
-           error_set(error, "position and from_oldest are both given: one of them says where to "
-                            "begin");
+           error_set(error, "position and from_oldest cannot both be set");
 }
 
 static bool wants_sku(const Holdfast__V1__WatchRequest *request, struct bytes sku)

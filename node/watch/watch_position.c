@@ -54,7 +54,8 @@ static bool read_parts(const char *text, struct watch_position *position)
 bool watch_position_read(const char *text, struct watch_position *position, struct error *error)
 {
     return read_parts(text, position) ||
-           error_set(error, "\"%.60s\" is no position: give one as an event has it", text);
+           error_set(error, "\"%.60s\" is not a valid position. Use the position of an event",
+                     text);
 }
 
 void watch_position_write(struct buffer *out, const struct watch_position *position)
@@ -71,10 +72,10 @@ void watch_position_write_ways(struct buffer *out, uint64_t cluster_id, const st
     const struct watch_position oldest = {cluster_id, ledger_oldest_change(ledger), ""};
     /* Older ones are kept then, and from_oldest is refused until they can be had. */
     bool is_half = ledger_has_unplaced_changes(ledger);
-    buffer_printf(out, "Begin from %sposition ", is_half ? "" : "the oldest change that is kept, ");
+    buffer_printf(out, "Resume from %sposition ", is_half ? "" : "the oldest retained change, ");
     watch_position_write(out, &oldest);
-    buffer_printf(out, ", or from now on, and compare the stocks with yours%s",
-                  is_half ? ". Older changes are being put in order: in some minutes you can begin "
-                            "from the oldest"
-                          : "");
+    buffer_printf(
+        out, ", or from now, and reload your stock levels%s",
+        is_half ? ". Older changes are still being indexed, and will be available in a few minutes"
+                : "");
 }

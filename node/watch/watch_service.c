@@ -52,8 +52,8 @@ static bool refuse_position(const struct watch *watch, const char *why)
 static bool refuse_gone(const struct watch *watch)
 {
     return refuse_position(watch, ledger_has_unplaced_changes(watch->node->core.applier.ledger)
-                                      ? "What follows the position can't be had yet"
-                                      : "What follows the position is not kept any more");
+                                      ? "The changes after this position are not available yet"
+                                      : "The changes after this position have been purged");
 }
 
 /* False: the call is answered. */
@@ -76,15 +76,15 @@ static bool find_beginning(struct watch *watch, const struct ledger_position *ol
     }
     if (from.cluster_id != core->cluster_id) {
         snprintf(words, sizeof words,
-                 "The position is of cluster %016" PRIx64 ", and this is %016" PRIx64
-                 ", whose log is another one, as after a restore",
+                 "The position belongs to cluster %016" PRIx64 ", but this is cluster %016" PRIx64
+                 ", for example after a restore",
                  from.cluster_id, core->cluster_id);
         return refuse_position(watch, words);
     }
     if (ledger_position_is_before(end, from.next)) {
         snprintf(words, sizeof words,
-                 "The position lies at log index %" PRIu64 ", and nothing after %" PRIu64
-                 " was ever committed",
+                 "The position is at log index %" PRIu64
+                 ", but the last committed index is %" PRIu64,
                  from.next.index, end.index - 1);
         return refuse_position(watch, words);
     }
@@ -104,8 +104,8 @@ static bool refuse_half(const struct watch *watch)
         return false;
     }
     rpc_call_fail(watch->call, RPC_FAILED_PRECONDITION,
-                  "the changes from before the ledger was raised to version 2 are being put in "
-                  "order: ask again in some minutes, or begin from now on");
+                  "changes from before the upgrade to ledger version 2 are still being indexed: "
+                  "try again in a few minutes, or watch from now");
     return true;
 }
 
@@ -117,10 +117,11 @@ static bool refuse_first_version(const struct node *node, struct rpc_call *call)
     }
     if (core_can_serve(&node->core)) {
         rpc_call_fail(call, RPC_FAILED_PRECONDITION,
-                      "Watch needs ledger version 2, and the ledger is of version 1: holdfast "
-                      "cluster upgrade raises it");
+                      "Watch needs ledger version 2, but the cluster is at version 1. Run: "
+                      "holdfast cluster upgrade");
     } else {
-        rpc_call_fail(call, RPC_UNAVAILABLE, "this node has just begun: ask another one, or later");
+        rpc_call_fail(call, RPC_UNAVAILABLE,
+                      "this node is starting; try again later or use another node");
     }
     return true;
 }
@@ -170,11 +171,11 @@ static void begin_failed(struct state_read *read, enum read_failure failure)
         rpc_call_fail(watch->call, RPC_UNAVAILABLE, "%s", words);
         break;
     case READ_CANCELLED:
-        rpc_call_fail(watch->call, RPC_CANCELLED, "cancelled before it began");
+        rpc_call_fail(watch->call, RPC_CANCELLED, "cancelled before it started");
         break;
     case READ_TOO_EARLY:
         rpc_call_fail(watch->call, RPC_UNAVAILABLE,
-                      "this node is behind, and has applied %" PRIu64 " only: ask another one",
+                      "this node is behind and has applied only %" PRIu64 "; try another node",
                       core_applied_index(&watch->node->core));
         break;
     }
@@ -200,7 +201,7 @@ static Holdfast__V1__WatchRequest *decode(struct node *node, struct rpc_call *ca
     if (message_check(&holdfast__v1__watch_request__descriptor, message, &error)) {
         request = holdfast__v1__watch_request__unpack(NULL, message.len, message.data);
         if (request == NULL) {
-            error_set(&error, "WatchRequest can't be decoded");
+            error_set(&error, "cannot decode WatchRequest");
         } else if (!watch_filter_check(request, ahead_ms, &error)) {
             holdfast__v1__watch_request__free_unpacked(request, NULL);
             request = NULL;
@@ -256,7 +257,7 @@ static void feed(struct watch *watch)
         watch_put(watch, &watches->full);
         break;
     case WATCH_REFUSED:
-        rpc_call_fail(watch->call, RPC_INVALID_ARGUMENT, "position: its last part is none");
+        rpc_call_fail(watch->call, RPC_INVALID_ARGUMENT, "position: its last part is invalid");
         watch_free(watch);
         break;
     case WATCH_GONE:
@@ -266,7 +267,7 @@ static void feed(struct watch *watch)
     case WATCH_FAILED:
         node_has_read(watch->node, false, &error);
         rpc_call_fail(watch->call, RPC_UNAVAILABLE,
-                      "this node cannot read its state: go on at another node");
+                      "this node cannot read its state; resume on another node");
         watch_free(watch);
         break;
     }
@@ -307,7 +308,7 @@ static void end_all(struct watch_list *list, const char *words)
 {
     struct watch *watch;
     while ((watch = TAILQ_FIRST(list)) != NULL) {
-        rpc_call_fail(watch->call, RPC_UNAVAILABLE, "%s: go on at another node", words);
+        rpc_call_fail(watch->call, RPC_UNAVAILABLE, "%s; resume on another node", words);
         watch_free(watch);
     }
 }
@@ -339,12 +340,12 @@ void watch_service_upkeep(struct node *node)
         end_unseeing(node, &watches->full);
     }
     if (node->core.removed_index != 0) {
-        why = "this node is no member of the cluster any more";
+        why = "this node is no longer a member of the cluster";
     } else if (!core_has_usable_state(&node->core)) {
         why = "the state of this node is being repaired";
     } else if (!core_state_age(&node->core, &age_ms) ||
                age_ms > WATCH_PATIENCE_TIMEOUTS * (uint64_t)node->options->election_timeout_ms) {
-        why = "this node can't tell whether it is up to date";
+        why = "this node cannot confirm that it is up to date";
     }
     if (why != NULL) {
         end_all(&watches->reading, why);

@@ -96,10 +96,9 @@ bool contacts_allow_change(const struct contacts *contacts, const struct contact
         return true;
     }
     if (change->kind == REPLICA_PROMOTE && !contacts_is_heard(contacts, view, change->id)) {
-        return error_set(why,
-                         "node %" PRIu64 " is not heard from: start it, and promote it when it has "
-                         "caught up",
-                         change->id);
+        return error_set(
+            why, "node %" PRIu64 " is unreachable: start it, and promote it when it has caught up",
+            change->id);
     }
     /* With an empty log it knows no members, and after a restart it could contact nobody. */
     if (change->kind == REPLICA_PROMOTE && match_index == 0) {
@@ -112,8 +111,8 @@ bool contacts_allow_change(const struct contacts *contacts, const struct contact
         return true;
     }
     return error_set(why,
-                     "after this change %zu of %zu voters would be heard from, and that is no "
-                     "majority: nothing could be written any more; bring node %" PRIu64
+                     "after this change only %zu of %zu voters would be reachable, so the cluster "
+                     "would lose its quorum. Bring node %" PRIu64
                      " back first, or remove it instead",
                      heard, voters, silent_id);
 }

@@ -120,8 +120,8 @@ static bool open_state(struct core *core, const struct core_found *found, struct
     uint64_t reached_index = found->snapshot.index;
     if (reached_index > 0 && !data_directory_has_state(core->directory)) {
         return error_refuse(error, ERROR_DAMAGED,
-                            "%s is gone, the state of this node, which had applied entry %" PRIu64
-                            " when the last snapshot was taken; put it back, or " ADVICE_NODE_LOST,
+                            "the state directory %s is missing; it had applied entry %" PRIu64
+                            " at the last snapshot; put it back, or " ADVICE_NODE_LOST,
                             path, reached_index);
     }
     if (!core->env.open_state(core->env.context, path, &core->applier.state, NULL, error)) {
@@ -137,11 +137,11 @@ static bool open_state(struct core *core, const struct core_found *found, struct
                          path, applied_index, last_index);
     }
     return applied_index >= reached_index ||
-           error_refuse(error, ERROR_DAMAGED,
-                        "the state in %s has applied entry %" PRIu64 ", and had applied %" PRIu64
-                        " when the last snapshot was taken; put back the state that this node had, "
-                        "or " ADVICE_NODE_LOST,
-                        path, applied_index, reached_index);
+           error_refuse(
+               error, ERROR_DAMAGED,
+               "the state in %s has applied entry %" PRIu64 ", but had applied %" PRIu64
+               " at the last snapshot; put back the current state directory, or " ADVICE_NODE_LOST,
+               path, applied_index, reached_index);
 }
 
 static struct bytes latest_members(const struct core_found *found)
@@ -180,16 +180,15 @@ static bool find_address(struct core *core, const struct core_found *found, stru
     struct error difference;
     if (latest.len == 0 || !replica_address_in(latest, core->config.id, core->address)) {
         if (told == NULL) {
-            return error_set(error,
-                             "no list of members on disk has node %" PRIu64
-                             " yet: it must be told the address where its peers connect",
-                             core->config.id);
+            return error_set(
+                error, "node %" PRIu64 " is not in a stored member list yet: set --peer-address",
+                core->config.id);
         }
         snprintf(core->address, sizeof core->address, "%s", told);
     } else if (told != NULL && strcmp(told, core->address) != 0) {
         error_set(&difference,
-                  "the list of members has this node at %s; it was told %s, and tells the others "
-                  "so: go on telling it, or replace it by one with a new id",
+                  "the member list has this node at %s, but it is configured with %s and announces "
+                  "that address. Keep this setting, or replace the node with one that has a new id",
                   core->address, told);
         core->env.warn(core->env.context, "members", difference.text);
     }

@@ -62,8 +62,8 @@ bool incarnations_start(struct core *core, uint64_t snapshot_index, bool *is_com
     }
     if (core_is_halted(core)) {
         core->env.warn(core->env.context, "repair",
-                       "neither the state nor the file 'incarnations' can tell which members are "
-                       "registered: this node does not vote or campaign until it is repaired");
+                       "cannot read the member registrations from the state or the file "
+                       "'incarnations': this node will not vote or campaign until it is repaired");
         return true;
     }
     *is_complete = true;

@@ -83,9 +83,9 @@ bool core_admits(const struct core *core, uint64_t peer_id, uint64_t incarnation
     return registered == 0 || registered == incarnation || PLANTED(WIPED_NODE_ADMITTED) ||
            error_set(why,
                      "node %" PRIu64 PEER_REFUSAL_WIPED "%016" PRIx64 ", not %016" PRIx64
-                     ": its data directory was lost or replaced, and it must not vote with an "
-                     "empty memory; start it with its old directory, or replace it: remove node "
-                     "%" PRIu64 " and add a node with a new id and an empty directory",
+                     ": its data directory was lost or replaced, so it must not vote. Start it "
+                     "with its old directory, or remove node %" PRIu64
+                     " and add a node with a new id and an empty directory",
                      peer_id, registered, incarnation, peer_id);
 }
 
@@ -98,10 +98,10 @@ static void tell_unheard(struct core *core, struct known_incarnation *known, uin
     }
     known->is_refused = true;
     error_set(&words,
-              "node %" PRIu64 " was taken in with incarnation %016" PRIx64
-              " before its registration with %016" PRIx64
-              " was known here: its data directory was lost or replaced, and it is not heard; "
-              "remove node %" PRIu64 " and add a node with a new id and an empty directory",
+              "node %" PRIu64 " connected with incarnation %016" PRIx64
+              ", but is registered with %016" PRIx64
+              ": its data directory was lost or replaced, so its messages are ignored. To fix "
+              "this, remove node %" PRIu64 " and add a node with a new id and an empty directory",
               known->id, known->incarnation, registered, known->id);
     core->env.warn(core->env.context, "members", words.text);
 }
@@ -280,13 +280,13 @@ static bool may_be_added(const struct core *core, const struct replica_change *c
         return true; /* the replica says so better */
     }
     if (change->id == 0 || change->id > UINT32_MAX) {
-        return error_set(why, "a node's id is a number from 1 to %u", UINT32_MAX);
+        return error_set(why, "a node id must be from 1 to %u", UINT32_MAX);
     }
     if ((is_registered(core, change->id) || was_registered(core, change->id)) &&
         !PLANTED(ID_GIVEN_AGAIN)) {
         return error_set(why,
-                         "id %" PRIu64 " was used: take a new id and an empty directory, or what "
-                         "the node of that id has acknowledged could be forgotten",
+                         "id %" PRIu64 " was used before, and reusing it could lose acknowledged "
+                                       "writes. Use a new id and an empty directory",
                          change->id);
     }
     if (change->address == NULL) {

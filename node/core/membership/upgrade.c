@@ -74,20 +74,20 @@ bool core_may_raise_version(const struct core *core, unsigned version, struct er
     struct error list = {0};
     size_t len = 0;
     if (version < now) {
-        return error_set(why, "the ledger is of version %u: it can't be lowered to %u", now,
-                         version);
+        return error_set(why, "the ledger version is %u and cannot be lowered to %u", now, version);
     }
     for (size_t i = 0; i < count; i++) {
         if (versions[i].known >= version || len >= sizeof list.text) {
             continue;
         }
         len += (size_t)snprintf(list.text + len, sizeof list.text - len,
-                                versions[i].known == 0 ? "%snode %" PRIu64 " has not told"
-                                                       : "%snode %" PRIu64 " knows %u",
+                                versions[i].known == 0 ? "%snode %" PRIu64
+                                                         " has not reported its version"
+                                                       : "%snode %" PRIu64 " supports %u",
                                 len > 0 ? ", " : "", versions[i].node_id, versions[i].known);
     }
     return len == 0 || PLANTED(RAISE_UNASKED) ||
-           error_set(why, "not every member knows ledger version %u: %s; upgrade them first",
+           error_set(why, "not every member supports ledger version %u: %s; upgrade them first",
                      version, list.text);
 }
 

@@ -71,18 +71,18 @@ static const char *describe_answer(enum repair_answer answer)
 {
     switch (answer) {
     case REPAIR_DAMAGED:
-        return "is damaged too";
+        return "is also damaged";
     case REPAIR_BEHIND:
         return "is behind";
     case REPAIR_UNSUPPORTED:
-        return "runs a release without repair";
+        return "runs a release that does not support repair";
     case REPAIR_OFFER:
     case REPAIR_PREPARING:
         return "has no matching copy";
     case REPAIR_NO_ANSWER:
         break;
     }
-    return "does not answer";
+    return "does not respond";
 }
 
 static void report_no_source(struct core *core)
@@ -102,9 +102,9 @@ static void report_no_source(struct core *core)
                            "Nothing has been discarded. Restore a backup (holdfastd --restore)");
     } else {
         error_set(&status,
-                  "the state cannot be repaired yet: no sound member has applied entry %" PRIu64
+                  "the state cannot be repaired yet: no healthy member has applied entry %" PRIu64
                   " (%.*s). Nothing has been discarded. Start or upgrade the other members and the "
-                  "repair continues; if none is sound, restore a backup (holdfastd --restore)",
+                  "repair continues; if none is healthy, restore a backup (holdfastd --restore)",
                   least_index(core), bytes_shown_len(buffer_bytes(&reasons), 240),
                   (const char *)reasons.data);
     }
@@ -133,7 +133,7 @@ static bool take_offer(struct core *core, uint64_t peer_id, const struct repair_
                   peer_id, reply->copy.index);
     } else {
         error_set(&status,
-                  "replacing the damaged state by a copy at entry %" PRIu64 " from node %" PRIu64,
+                  "replacing the damaged state with a copy at entry %" PRIu64 " from node %" PRIu64,
                   reply->copy.index, peer_id);
         core->repair.is_asking = false;
         fetching_repair(core->fetching, peer_id, &reply->copy, reply->checkpoint);
@@ -210,7 +210,7 @@ static void begin_repair(struct core *core)
     repair->round_had_offer = false;
     repair->next_ask_ms = 0;
     memset(repair->peers, 0, sizeof repair->peers);
-    error_set(&core->damages.status, "looking for a member with a sound state");
+    error_set(&core->damages.status, "looking for a member with an undamaged state");
 }
 
 static void end_repair(struct core *core)
@@ -218,7 +218,7 @@ static void end_repair(struct core *core)
     core->repair.is_active = false;
     core->repair.is_asking = false;
     core->damages.status.text[0] = '\0';
-    core->env.warn(core->env.context, "repaired", "the state is sound again");
+    core->env.warn(core->env.context, "repaired", "the state has been repaired");
 }
 
 static void repair_manifest(struct core *core)

@@ -182,24 +182,25 @@ static bool may_begin(const struct backups *backups, struct error *why)
         return error_set(why, "this node is stopping");
     }
     if (backups->phase == BACKUPS_TAKING || backups->wait != NULL || is_wanted(backups)) {
-        return error_set(why,
-                         "another backup is being copied from this node, or was until less than "
-                         "%" PRIu64 " s ago: ask another node, or again then",
-                         core->config.checkpoint_kept_ms / 1000);
+        return error_set(
+            why,
+            "another backup of this node is in progress, or was active in the last %" PRIu64
+            " s: try again later or use another node",
+            core->config.checkpoint_kept_ms / 1000);
     }
     const struct damage *damage = damage_find(core, DAMAGE_STATE);
     if (damage != NULL) {
-        return error_set(why, "the state of this node is damaged; ask another node: %s",
+        return error_set(why, "the state of this node is damaged; use another node: %s",
                          damage->message);
     }
     if (!core_has_usable_state(core)) {
-        return error_set(why, "the state of this node is being repaired: ask another node");
+        return error_set(why, "the state of this node is being repaired: use another node");
     }
     if (disk_watch_is_low(core->disk_watch)) {
-        return error_set(why, "the disk of this node is nearly full: ask another node");
+        return error_set(why, "the disk of this node is nearly full: use another node");
     }
     return !fetching_is_staged(core->fetching) ||
-           error_set(why, "this node is about to replace its state by another node's: ask again");
+           error_set(why, "this node is about to install a snapshot: try again");
 }
 
 bool backups_begin(struct backups *backups, struct backup_wait *wait, struct error *why)
@@ -242,8 +243,8 @@ const struct backup_description *backups_find(const struct backups *backups, str
 
 static bool refuse_gone(struct error *why)
 {
-    return error_set(why, "this node does not have that backup any more: it was restarted, nobody "
-                          "asked for long, or its disk was nearly full; begin another one");
+    return error_set(why, "the backup is no longer available on this node (restart, idle timeout "
+                          "or low disk space): start a new backup");
 }
 
 static void read_part(struct pool_work *work)
@@ -273,15 +274,15 @@ bool backups_read(struct backups *backups, struct hash128 name, size_t file, uin
         return refuse_gone(why);
     }
     if (backups->phase != BACKUPS_HELD) {
-        return error_set(why, "another part of this backup is being read: ask again");
+        return error_set(why, "another part of this backup is being read: try again");
     }
     if (file >= description->list.count || offset >= description->list.files[file].size ||
         offset > backups->progress[file].offset) {
-        return error_refuse(why, ERROR_ARGUMENT,
-                            "byte %" PRIu64
-                            " of file %zu can't be asked for: there is none, or the "
-                            "bytes before it were not read yet",
-                            offset, file);
+        return error_refuse(
+            why, ERROR_ARGUMENT,
+            "cannot read offset %" PRIu64
+            " of file %zu: it is out of range, or earlier bytes have not been read yet",
+            offset, file);
     }
     backups->file = file;
     backups->offset = offset;
@@ -310,7 +311,7 @@ bool backups_finish(struct backups *backups, struct hash128 name, struct bytes *
                 return backups->reader == NULL
                            ? refuse_gone(why)
                            : error_refuse(why, ERROR_ARGUMENT,
-                                          "file %zu of the backup was not read to its end", i);
+                                          "file %zu of the backup was not read completely", i);
             }
             list->files[i].crc = backups->progress[i].sum;
         }
@@ -344,7 +345,8 @@ static bool take_next(struct backups *backups)
     }
     backups->wait = NULL;
     next->ok = false;
-    error_set(&next->error, "this node stops, or replaces its state: ask again, or another node");
+    error_set(&next->error,
+              "this node is stopping or installing a snapshot: try again or use another node");
     next->ended(next);
     return false;
 }

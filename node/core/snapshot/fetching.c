@@ -112,7 +112,7 @@ static void give_up(struct fetching *fetching, const char *why)
 {
     struct core *core = fetching->core;
     struct error words;
-    error_set(&words, "fetching the state at entry %" PRIu64 " from node %" PRIu64 ": %s",
+    error_set(&words, "receiving the snapshot at entry %" PRIu64 " from node %" PRIu64 ": %s",
               fetching->offer.snapshot.index, fetching->offer.peer_id, why);
     core->env.warn(core->env.context, "snapshot", words.text);
     fetching_forget(fetching);
@@ -329,7 +329,7 @@ static void check(struct pool_work *work)
     }
     fetching->ok = is_opened || fetching->is_foreign || fetching->is_damaged;
     if (!is_opened) {
-        error_wrap(&fetching->error, "the state at entry %" PRIu64 " from node %" PRIu64,
+        error_wrap(&fetching->error, "the snapshot at entry %" PRIu64 " from node %" PRIu64,
                    fetching->offer.snapshot.index, fetching->offer.peer_id);
     }
 }
@@ -342,8 +342,8 @@ static void refuse_foreign(struct fetching *fetching)
     struct core *core = fetching->core;
     struct error words;
     error_set(&words,
-              "%s; it is not used, and asked for again in %" PRIu64
-              " s: if the other node runs a newer release, bring this one up to it",
+              "%s; the snapshot was not installed; retrying in %" PRIu64
+              " s. If the sender runs a newer release, upgrade this node",
               fetching->error.text, core->config.staging_kept_ms / 1000);
     core->env.warn(core->env.context, "snapshot", words.text);
     fetching->held_until_ms = core_now_ms(core) + core->config.staging_kept_ms;
@@ -392,8 +392,8 @@ static void check_done(struct pool_work *work)
     } else {
         struct error words;
         error_set(&words,
-                  "node %" PRIu64 " offered the state at entry %" PRIu64
-                  ", and gave the one at %" PRIu64,
+                  "node %" PRIu64 " offered a snapshot at entry %" PRIu64
+                  ", but sent one at entry %" PRIu64,
                   fetching->offer.peer_id, fetching->offer.snapshot.index, applied);
         core->env.warn(core->env.context, "snapshot", words.text);
         replica_snapshot_forget(core->replica);
@@ -472,7 +472,7 @@ static void look_around_done(struct pool_work *work)
     if (goes_on(fetching)) {
         if (fetching->missing_bytes > 0) {
             struct error words;
-            error_set(&words, "the disk lacks %" PRIu64 " bytes of the room that it needs",
+            error_set(&words, "not enough disk space: %" PRIu64 " more bytes are needed",
                       fetching->missing_bytes);
             give_up(fetching, words.text);
         } else {
@@ -491,7 +491,7 @@ static void take_list(struct fetching *fetching, const struct peer_message *part
     struct bytes data = part->checkpoint_part.data->data;
     if (part->checkpoint_part.size > LIMIT_PEER_FRAME_BYTES ||
         data.len > part->checkpoint_part.size - bytes->len) {
-        give_up(fetching, "its list is longer than any list");
+        give_up(fetching, "the file list is too long");
         return;
     }
     buffer_append_bytes(bytes, data);
@@ -500,7 +500,7 @@ static void take_list(struct fetching *fetching, const struct peer_message *part
         return;
     }
     if (!hash128_equal(hash128_of(buffer_bytes(bytes)), fetching->offer.checkpoint)) {
-        give_up(fetching, "its list is not the one that was offered");
+        give_up(fetching, "the file list does not match the offer");
     } else if (!checkpoint_list_decode(buffer_bytes(bytes), &fetching->list, &why)) {
         give_up(fetching, why.text);
     } else {
@@ -523,7 +523,7 @@ void fetching_part(struct fetching *fetching, uint64_t peer_id, const struct pee
         return; /* to a question that was given up, or asked twice */
     }
     if (part->checkpoint_part.data == NULL) {
-        give_up(fetching, "it is gone there");
+        give_up(fetching, "the sender no longer has it");
         return;
     }
     if (fetching->phase == FETCHING_LIST) {
@@ -532,7 +532,7 @@ void fetching_part(struct fetching *fetching, uint64_t peer_id, const struct pee
     }
     if (!checkpoint_receiver_wants(fetching->receiver, &range) ||
         part->checkpoint_part.data->data.len > range.left) {
-        give_up(fetching, "a file is longer than was announced");
+        give_up(fetching, "a file is larger than announced");
         return;
     }
     fetching->part = entry_reference(part->checkpoint_part.data);
@@ -582,7 +582,7 @@ void fetching_upkeep(struct fetching *fetching)
             break;
         }
         if (has_waited && fetching->asks == LIMIT_CHECKPOINT_ASKS) {
-            give_up(fetching, "it does not answer");
+            give_up(fetching, "the sender does not respond");
         } else if (has_waited) {
             fetching->asks++;
             ask(fetching);

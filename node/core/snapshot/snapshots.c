@@ -398,9 +398,9 @@ static void end_calls(struct snapshots *snapshots)
         if (first->least_index <= index) {
             end_first_call(snapshots, true, index, "");
         } else if (core_now_ms(core) - first->begun_ms >= CALL_MS) {
-            end_first_call(snapshots, false, 0,
-                           "none could be taken in time; this node has been behind the others, or "
-                           "without a leader, or its disk is very slow");
+            end_first_call(
+                snapshots, false, 0,
+                "timed out: this node is catching up, has no leader, or has a very slow disk");
         } else {
             break;
         }
@@ -439,22 +439,23 @@ bool snapshots_call(struct snapshots *snapshots, struct snapshot_call *call, str
         return error_set(why, "the state of this node is being repaired; try again afterwards");
     }
     if (snapshots->call_count == LIMIT_SNAPSHOT_CALLS) {
-        return error_set(why, "%d calls wait for a snapshot of this node already",
+        return error_set(why, "%d calls are already waiting for a snapshot of this node",
                          LIMIT_SNAPSHOT_CALLS);
     }
     if (is_fetched(snapshots)) {
         return error_set(why,
-                         "another node fetches the snapshot at entry %" PRIu64
-                         " from this one, or has within the last %" PRIu64
-                         " s; a newer one would make it begin anew: ask again then",
+                         "the snapshot at entry %" PRIu64
+                         " is being sent to another node, or was in the last %" PRIu64
+                         " s. A new snapshot would restart that transfer: try again later",
                          snapshots->server.index, core->config.checkpoint_kept_ms / 1000);
     }
     if (is_stuck_at_start(snapshots)) {
-        return error_set(why,
-                         "nothing has been written since this node started: its state at entry "
-                         "%" PRIu64 " is on its disk, but the log can be trimmed only once a new "
-                         "entry is written; ask again then",
-                         core_applied_index(core));
+        return error_set(
+            why,
+            "nothing has been written since this node started: its state at entry %" PRIu64
+            " is on disk, but the log can be trimmed only after a new entry. Try again after the "
+            "next write",
+            core_applied_index(core));
     }
     call->least_index = core_applied_index(core);
     call->begun_ms = core_now_ms(core);

@@ -149,16 +149,18 @@ void core_clock_warning(const struct core *core, char text[CLOCK_WARNING_BYTES])
     if (!wall.is_own) {
         int64_t off_ms = wall.own_ms - wall.borne_ms;
         snprintf(text, CLOCK_WARNING_BYTES,
-                 "this node's wall clock is %" PRId64 " ms %s what the clocks of a majority of the "
-                 "voters show, and is not gone by: set it, and keep it with NTP",
+                 "this node's wall clock is %" PRId64
+                 " ms %s the clocks of a majority of the voters, and is ignored. Correct it and "
+                 "synchronize it with NTP",
                  off_ms < 0 ? -off_ms : off_ms, off_ms < 0 ? "behind" : "ahead of");
         return;
     }
     int64_t ahead_ms = ledger_clock_peek(&core->clock, core_now_ms(core)) - wall.ms;
     if (core_leads(core) && ahead_ms > LIMIT_CLOCK_SKEW_MS) {
         snprintf(text, CLOCK_WARNING_BYTES,
-                 "ledger time is %" PRId64 " ms ahead of the wall clocks: it was led by a wrong "
-                 "clock once, and runs at nine tenths until they have caught up",
+                 "ledger time is %" PRId64
+                 " ms ahead of the wall clocks because of an earlier clock error. It runs at nine "
+                 "tenths of normal speed until they catch up",
                  ahead_ms);
     }
 }
