@@ -43,7 +43,9 @@ static const char *const marks[] = {
 
 /* node/core/digests.c */
 static const char *const marks_of_states[] = {
-    "that of a majority of the voters is",
+    "but a majority of the voters have",
+    "and no majority of the voters agrees",
+    "that of a majority of the voters is", /* this and the next: earlier releases */
     "and none has a majority of the voters",
 };
 

@@ -16,7 +16,7 @@ spec:
   ports:
     - {name: clients, port: 7070}
 ---
-# Each node's own name. Nodes need it before they serve, for they find each other by it.
+# A DNS name for each pod. Nodes use it to find each other, so it must resolve before they are ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -102,7 +102,7 @@ spec:
           readinessProbe:
             httpGet: {path: /health, port: clients} # with TLS: scheme: HTTPS
             periodSeconds: 2
-          # A node that reads its log at a start does not listen yet: it has ten minutes for it.
+          # A node does not listen until it has read its log. Allow ten minutes for that.
           startupProbe:
             tcpSocket: {port: clients}
             periodSeconds: 5

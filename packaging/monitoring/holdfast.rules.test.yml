@@ -90,8 +90,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: holdfast, instance: a, severity: critical}
             exp_annotations:
-              summary: a does not answer
-              description: The cluster serves as long as a majority of its voters does. The last line of the node's log says why it ended.
+              summary: a is down
+              description: The cluster stays available while a majority of its voters is up. Check the last line of the node's log for the cause.
 
   - name: of a disk that was seen for some minutes nothing is foretold
     interval: 1m

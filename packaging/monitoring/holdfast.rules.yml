@@ -1,5 +1,5 @@
-# Alerts of a cluster, for Prometheus. What to do for each: docs/operating/monitoring.md, Alerts.
-# severity: critical is for whoever is on call, at any hour; warning for the next working day.
+# Prometheus alerting rules for a Holdfast cluster. Runbook: docs/operating/monitoring.md, Alerts.
+# severity: critical pages the on-call engineer; warning can wait until the next working day.
 groups:
   - name: holdfast
     rules:
@@ -9,32 +9,35 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
-          description: "The cluster serves as long as a majority of its voters does. The last line of the node's log says why it ended."
+          summary: "{{ $labels.instance }} is down"
+          description: >-
+            The cluster stays available while a majority of its voters is up. Check the last line of the node's log for
+            the cause.
 
       - alert: HoldfastGatewayDown
         expr: up{job="holdfast-gateway"} == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "the gateway {{ $labels.instance }} does not answer"
-          description: "Callers go to the other gateways, if there are any."
+          summary: "gateway {{ $labels.instance }} is down"
+          description: "Clients fail over to the other gateways, if there are any."
 
       - alert: HoldfastNoLeader
         expr: sum by (job) (holdfast_raft_leader) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "no node leads: nothing can be reserved or sold"
-          description: "Without a majority of the voters nobody is elected. Look for nodes that are down, or can't reach each other."
+          summary: "the cluster has no leader and cannot accept writes"
+          description: >-
+            An election needs a majority of the voters. Look for nodes that are down or cannot reach each other.
 
       - alert: HoldfastNotServing
         expr: holdfast_serving == 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} runs, and does not serve"
-          description: "It finds no leader, or still applies its log."
+          summary: "{{ $labels.instance }} is running but not serving"
+          description: "The node has no leader, or is still applying its log."
 
       - alert: HoldfastElections
         expr: max by (job) (changes(holdfast_raft_term[15m])) > 3
@@ -42,8 +45,8 @@ groups:
         annotations:
           summary: "{{ $value }} elections in 15 minutes"
           description: >-
-            Each stops writes for up to a second. The cause is a leader that is stopped again and again, or a network or machine that stalls for longer
-            than the election timeout.
+            Each election stops writes for up to a second. Look for a leader that keeps restarting, or for network or
+            host stalls longer than the election timeout.
 
       - alert: HoldfastMemberLags
         expr: holdfast_member_lag_entries > 100000
@@ -51,7 +54,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "node {{ $labels.member }} is {{ $value }} entries behind"
-          description: "Its disk or network is too slow, or it is down. Until it has caught up, it is no help when another node is lost."
+          description: >-
+            The node is down, or its disk or network is too slow. Fault tolerance is reduced until it catches up.
 
       - alert: HoldfastEvenVoters
         # As the leader sees it. The delay leaves time to replace a node.
@@ -69,19 +73,22 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} refuses commands, or would if it led"
-          description: "Its disk is nearly full, or no other node reaches it: holdfast cluster status says which."
+          summary: "{{ $labels.instance }} rejects commands, or would as leader"
+          description: >-
+            Its disk is nearly full, or the other nodes cannot reach it. Run holdfast cluster status for the reason.
 
       - alert: HoldfastDiskFillsUp
-        # An hour must have been seen before it says anything of a day.
+        # The one-day prediction needs at least an hour of data.
         expr: >-
           holdfast_disk_free_bytes < 2 * holdfast_disk_reserve_bytes
           or (predict_linear(holdfast_disk_free_bytes[6h], 86400) < holdfast_disk_reserve_bytes and holdfast_disk_free_bytes offset 1h > 0)
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} will have no room for commands soon"
-          description: "{{ $value | humanize1024 }}B are free, or will be in a day. Below the reserve it refuses commands."
+          summary: "{{ $labels.instance }} is running out of disk space"
+          description: >-
+            Free space is {{ $value | humanize1024 }}B now, or is predicted to be within a day. Below the disk reserve,
+            the node rejects commands.
 
       # ---- certificates ----
       # The share of the lifetime keeps short-lived certificates quiet while they are renewed on schedule.
@@ -112,7 +119,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the clock of {{ $labels.instance }} is wrong"
-          description: "One wrong clock of three does no harm, two do. Set it, and see that NTP runs."
+          description: >-
+            A three-node cluster tolerates one wrong clock, but not two. Correct the clock and check that NTP is
+            running.
 
       - alert: HoldfastDiskDamaged
         expr: holdfast_damage_info == 1
@@ -142,39 +151,42 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the nodes' states differ, and no majority agrees"
-          description: "Nobody knows which state is right. Run holdfast cluster verify."
+          description: "The cluster cannot determine which state is correct. Run holdfast cluster verify."
 
       - alert: HoldfastAuditFailed
         expr: holdfast_audit_violations > 0
         labels: {severity: critical}
         annotations:
-          summary: "the state of {{ $labels.instance }} breaks {{ $value }} rules of the ledger"
-          description: "holdfast cluster verify has found it, and names them. The stock that the node tells may be wrong."
+          summary: "the state of {{ $labels.instance }} has {{ $value }} invariant violations"
+          description: "The node may report wrong stock levels. Run holdfast cluster verify to list the violations."
 
       - alert: HoldfastStockOvercommitted
         expr: max by (job) (increase(holdfast_stock_changes_total{kind="OVERCOMMITTED"}[1h])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "orders hold more of a stock than there is"
+          summary: "more units are reserved than are on hand"
           description: >-
-            A stocktaking, or a SetStock with force, has found less than orders hold. holdfast stock list --overcommitted names the SKUs, holdfast order
-            list --sku SKU the orders.
+            A count or a forced SetStock reduced on_hand below the reserved quantity. List the SKUs with holdfast stock
+            list --overcommitted, and their orders with holdfast order list --sku SKU.
 
       - alert: HoldfastHistoryWaits
         expr: holdfast_history_waits == 1
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "history that is too old is kept, for it was not exported"
-          description: "The disk fills up with it. Run holdfast export history, or change the setting history_awaits_export."
+          summary: "expired history cannot be purged because it has not been exported"
+          description: >-
+            Disk usage keeps growing. Run holdfast export history, or change the setting history_awaits_export.
 
       - alert: HoldfastReadOnly
         expr: max by (job) (holdfast_read_only) == 1
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "the ledger has been read-only for an hour: nothing can be reserved or sold"
-          description: "Somebody has wanted it so, and may have forgotten it. holdfast cluster status says who, and why."
+          summary: "the ledger has been read-only for an hour"
+          description: >-
+            The read_only setting may have been left on by mistake. Run holdfast cluster status to see who set it and
+            why.
 
       # ---- load ----
       - alert: HoldfastOverloaded
@@ -182,8 +194,8 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} refuses calls for want of room"
-          description: "More comes than it can do, or its disk is nearly full. Clients try again, and wait."
+          summary: "{{ $labels.instance }} is rejecting calls because it is overloaded"
+          description: "The load exceeds the node's capacity, or its disk is nearly full. Clients back off and retry."
 
       - alert: HoldfastSlow
         expr: >-
@@ -192,17 +204,19 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "one order in a hundred takes longer than {{ $value }} s"
-          description: "A majority of the disks decides how fast writes are. Look at the panels Members and Loop."
+          summary: "p99 order latency is {{ $value }} s"
+          description: >-
+            Write latency depends on the disks of a majority of the voters. Check the Raft log write latency and Event
+            loop panels.
 
       - alert: HoldfastLoopFull
         expr: rate(holdfast_loop_cpu_seconds_total[5m]) > 0.9
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has hardly any time left"
+          summary: "the event loop of {{ $labels.instance }} is nearly saturated"
           description: >-
-            All calls of a node are one thread's work. Reads can go to the other nodes; several commands in one Execute cost less than each by itself.
+            One thread handles all calls on a node. Send reads to the other nodes, or batch commands with Execute.
 
       # ---- gateways ----
       - alert: HoldfastGatewayCutOff
@@ -210,23 +224,24 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "the cluster does not answer the gateway {{ $labels.instance }}"
-          description: "Do most of its nodes run, and does --endpoints name their client addresses?"
+          summary: "gateway {{ $labels.instance }} cannot reach the cluster"
+          description: >-
+            Check that a majority of the nodes is running and that --endpoints lists their client addresses.
 
       - alert: HoldfastGatewayWithoutBroker
         expr: holdfast_gateway_broker_connected == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "the gateway {{ $labels.instance }} has lost the message broker"
-          description: "The shop's events wait there, and changes are published when it is back."
+          summary: "gateway {{ $labels.instance }} is disconnected from the message broker"
+          description: "Incoming events wait in the broker. Stock changes are published after the gateway reconnects."
 
       - alert: HoldfastGatewayNotConsuming
         expr: holdfast_gateway_consuming == 0
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "the gateway {{ $labels.instance }} is not processing the shop's events"
+          summary: "gateway {{ $labels.instance }} is not consuming events"
           description: "Orders wait in the broker unless another gateway takes them. The gateway's log has the cause."
 
       - alert: HoldfastChangesNotPublished
@@ -242,12 +257,14 @@ groups:
         expr: holdfast_gateway_last_gap_timestamp_seconds > 0 and time() - holdfast_gateway_last_gap_timestamp_seconds < 3600
         labels: {severity: warning}
         annotations:
-          summary: "the gateway {{ $labels.instance }} found a gap in the change feed"
+          summary: "gateway {{ $labels.instance }} found a gap in the change feed"
           description: "It continued with the oldest change that the ledger keeps. Consumers should reload their stock levels."
 
       - alert: HoldfastUnreadableEvents
         expr: sum by (job) (increase(holdfast_gateway_unreadable_events_total[1h])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "events of the shop can't be read"
-          description: "They are in the queue holdfast.unreadable, each with the reason: a stock may not be as the shop believes."
+          summary: "the gateway received events that it cannot parse"
+          description: >-
+            The events were not applied, so stock levels may differ from what their sender expects. They are in the
+            queue holdfast.unreadable, each with the reason.

@@ -322,7 +322,7 @@ class Node(grpc.GenericRpcHandler):
         ledger = self._cluster.ledger
         position = attempt.message.position
         if position and attempt.message.from_oldest:
-            context.abort(grpc.StatusCode.INVALID_ARGUMENT, "position and from_oldest are both given")
+            context.abort(grpc.StatusCode.INVALID_ARGUMENT, "position and from_oldest cannot both be set")
         with ledger.changed:
             at = int(position.rpartition("-")[2]) if position else 0 if attempt.message.from_oldest else len(ledger.events)
         while limit != 0:

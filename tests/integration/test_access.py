@@ -324,7 +324,7 @@ class Changes(AccessCase):
             self.set_user("monitor", grant)
             token = self.add_token("monitor")
             told, _, text = ask_http(address, "/metrics", token)
-            self.assertEqual((told, "the role read for all stocks" in text), (status, status == 403), text[:300])
+            self.assertEqual((told, "the role read for all SKUs and warehouses" in text), (status, status == 403), text[:300])
             self.assertEqual(ask_http(address, "/openapi.json", token)[0], 200)
 
     def test_a_watch_ends_with_the_right_to_it(self):
@@ -549,7 +549,7 @@ class ByCertificate(AccessCase):
 
 class Warnings(harness.TestCase):
     def test_a_node_that_is_open_to_other_machines_says_so(self):
-        for turn, flags, words in ((0, (), "may do everything: --access on"), (1, ("--access", "on"), "--tls require")):
+        for turn, flags, words in ((0, (), "has full access. Set --access on"), (1, ("--access", "on"), "--tls require")):
             cluster = self.new_cluster(1)
             node = cluster.nodes[0]
             cluster.flags = ("--advertise-client", node.client_address, *flags)

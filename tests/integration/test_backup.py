@@ -200,7 +200,7 @@ class Refusals(BackupCase):
         self.expect_damage(missing, "No such file")
         undescribed = spoiled("undescribed")
         (undescribed / "backup").unlink()
-        self.expect_damage(undescribed, "is no backup, or not all of one")
+        self.expect_damage(undescribed, "is not a backup, or is incomplete")
         short = spoiled("short")
         (short / "backup").write_bytes((good / "backup").read_bytes()[:-1])
         self.expect_damage(short, "cut short")
@@ -228,7 +228,7 @@ class Refusals(BackupCase):
         node = self.new_cluster(1).nodes[0]
         node.data.mkdir()
         (node.data / "orders.csv").write_text("mine")
-        self.assertIn("is not empty, it holds orders.csv", self.restore(good, node, status=1).stderr)
+        self.assertIn("is not empty (it contains orders.csv)", self.restore(good, node, status=1).stderr)
         self.assertEqual((node.data / "orders.csv").read_text(), "mine")
         running = self.cluster.nodes[0]
         self.assertIn("is not empty", self.restore(good, running, status=1).stderr)

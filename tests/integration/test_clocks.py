@@ -47,7 +47,7 @@ class Clocks(harness.TestCase):
         wrong = cluster.leader()
         self.set_clock(wrong, 10 * YEAR_MS)
         # Seen by itself and by the others, and said.
-        wait_until(lambda: "ahead of what the clocks of a majority" in self.status(wrong).clock_warning, "the node sees that its clock is wrong", 10)
+        wait_until(lambda: "ahead of the clocks of a majority" in self.status(wrong).clock_warning, "the node sees that its clock is wrong", 10)
         wait_until(lambda: any("wall clock" in event["message"] for event in wrong.log_events("clock")), "the node says so", 10)
         other = next(node for node in cluster.nodes if node is not wrong)
         wait_until(

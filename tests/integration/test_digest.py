@@ -63,7 +63,7 @@ class Digest(harness.TestCase):
         self.assertNotEqual(victim.wait_exit(), 0)
         last = victim.log_events()[-1]
         self.assertEqual(last["level"], "error", last)
-        for words in ("the state of this node is wrong: at log index ", " its digest is ", "that of a majority of the voters is ", "replace the node"):
+        for words in ("the state of this node is wrong: at log index ", " its digest is ", "but a majority of the voters have ", "replace the node"):
             self.assertIn(words, last["message"])
 
     def test_verify_under_load(self):

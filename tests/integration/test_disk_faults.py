@@ -236,16 +236,16 @@ class Reserve(Faulty):
         with self.assertRaises(grpc.RpcError) as caught:
             stubs.ledger.Reserve(reserve("too-late", ("sku-0", 1)), timeout=seconds(5))
         self.assertEqual(caught.exception.code(), grpc.StatusCode.RESOURCE_EXHAUSTED)
-        self.assertIn(f"node {leader.id} has 300 MiB of its disk left, less than its reserve of 512 MiB", caught.exception.details())
+        self.assertIn(f"node {leader.id} has 300 MiB of free disk space, less than its reserve of 512 MiB", caught.exception.details())
         self.assertIn("nothing was executed", caught.exception.details())
         self.assertGreater(stubs.ledger.GetStock(get_stock("sku-0"), timeout=seconds(5)).stock.on_hand, 0)
         # An operator's command is one, too.
         upgrade = harness.holdfast("cluster", "upgrade", "--timeout", "500ms", endpoints=leader.client_address)
         self.assertEqual(upgrade.returncode, 3, upgrade.stderr)
-        self.assertIn(f"node {leader.id} has 300 MiB of its disk left", upgrade.stderr)
+        self.assertIn(f"node {leader.id} has 300 MiB of free disk space", upgrade.stderr)
         # The operator is told of each node, once.
         run = harness.holdfast("cluster", "status", endpoints=leader.client_address)
-        self.assertEqual([run.stderr.count(f"node {node.id} has 300 MiB of its disk left") for node in cluster.nodes], [1, 1, 1], run.stderr)
+        self.assertEqual([run.stderr.count(f"node {node.id} has 300 MiB of free disk space") for node in cluster.nodes], [1, 1, 1], run.stderr)
         # A little more than the reserve is not enough: it would flap.
         for node in cluster.nodes:
             self.low(node, 530 * MIB)

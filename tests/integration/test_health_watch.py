@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """grpc.health.v1.Health/Watch as a balancer uses it: one stream for each node, which tells every change and outlives whatever the node outlives."""
 
+import re
 import threading
 
 import harness  # first: it finds grpcio and the stubs
@@ -111,7 +112,7 @@ class HealthWatch(harness.TestCase):
         for number in range(100):
             node.stubs.ledger.SetStock(set_stock("sku", number), timeout=seconds(10))
         self.assertEqual(node.terminate(), 0)
-        self.assertFalse([entry for entry in node.log_events("stopping") if "cut off" in entry.get("message", "")])
+        self.assertFalse([entry for entry in node.log_events("stopping") if re.search("closing the remaining|cancelling calls", entry.get("message", ""))])
         for call in calls:
             with self.assertRaises(grpc.RpcError) as caught:
                 for _ in call:

@@ -56,11 +56,11 @@ class History(harness.TestCase):
         page = self.ledger.ListHistory(ListHistoryRequest(page_size=1, all_skus=True))
         self.assertFalse(page.HasField("incomplete_until"))  # a new cluster's history is whole
         invalid = grpc.StatusCode.INVALID_ARGUMENT
-        self.assertRefused(invalid, "until is not after since", self.ledger.ListHistory, ListHistoryRequest(sku="find-a", since=since, until=since))
+        self.assertRefused(invalid, "until must be later than since", self.ledger.ListHistory, ListHistoryRequest(sku="find-a", since=since, until=since))
         self.assertRefused(invalid, "page token", self.ledger.ListHistory, ListHistoryRequest(sku="find-a", page_token=page.next_page_token))
-        self.assertRefused(invalid, "all_skus, too", self.ledger.ListHistory, ListHistoryRequest(sku="find-a", all_skus=True))
+        self.assertRefused(invalid, "cannot both be set", self.ledger.ListHistory, ListHistoryRequest(sku="find-a", all_skus=True))
         self.assertRefused(invalid, "page token", self.ledger.SumHistory, SumHistoryRequest(page_token=page.next_page_token))
-        self.assertRefused(invalid, "at is missing", self.ledger.ListPastStock, ListPastStockRequest())
+        self.assertRefused(invalid, "at is required", self.ledger.ListPastStock, ListPastStockRequest())
 
     def test_where_units_went(self):
         """A page ends early rather than take long: most of it are transfers."""

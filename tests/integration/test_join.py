@@ -236,8 +236,8 @@ class Init(JoinCase):
 
         refused([*valid, "--id", 1], 2, "cannot be combined")
         refused([*valid, "--initial-cluster", f"1={node.peer_address}"], 2, "cannot be combined")
-        refused([*valid, "--access", "on"], 2, "--admin-token is needed")
-        refused(valid[:2], 2, "--peer-address is needed")
+        refused([*valid, "--access", "on"], 2, "--admin-token is required")
+        refused(valid[:2], 2, "--peer-address is required")
         refused(["--join", "a:1,a:1", *valid[2:]], 2, "listed twice")
         refused(["--join", "a:1,", *valid[2:]], 2, "--join")
         node.data.mkdir()

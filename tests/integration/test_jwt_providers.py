@@ -125,7 +125,7 @@ class Providers(harness.TestCase):
         self.assert_warns("--jwt-any-audience is on")
         both = [*map(str, self.node.command()), "--jwt-audience", "holdfast"]
         result = subprocess.run(both, capture_output=True, text=True, timeout=seconds(20), check=False)
-        self.assertIn("contradicts", result.stderr)
+        self.assertIn("conflicts with", result.stderr)
 
     def test_every_algorithm(self):
         names = [family + bits for family in ("RS", "PS", "ES", "HS") for bits in CURVES] + ["Ed25519", "Ed448"]

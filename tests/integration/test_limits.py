@@ -57,7 +57,7 @@ class ReadOnly(harness.TestCase):
         for node in self.cluster.nodes:  # each passes it on, or refuses it
             status, words = status_of(node.stubs.ledger.Reserve, again)
             self.assertEqual(status, "FAILED_PRECONDITION")
-            self.assertRegex(words, r"read-only since 20\S+Z: anna has switched that on \(moving house\); it ends with holdfast settings read_only=no")
+            self.assertRegex(words, r"read-only since 20\S+Z, set by anna \(moving house\)\. To allow writes, run: holdfast settings read_only=no")
             wait_until(lambda: "anna" in node.status().read_only, "a node does not tell")
             wait_until(lambda: self.health(node, "commands") == 503, "health does not tell")
             self.assertEqual(self.health(node, ""), 200)  # it answers reads
@@ -71,7 +71,7 @@ class ReadOnly(harness.TestCase):
         # Holds expire, and reads are answered.
         wait_until(lambda: ledger.GetStock(get_stock("TEA"), timeout=seconds(10)).stock.reserved == 0, "the hold does not end")
         tool = holdfast("cluster", "status", "--endpoints", leader.client_address)
-        self.assertEqual(tool.stderr.count("anna has switched that on"), 1, tool.stderr)
+        self.assertEqual(tool.stderr.count("set by anna"), 1, tool.stderr)
         self.assertIn("commands are refused", tool.stdout)
         tool = holdfast("stock", "set", "TEA", "7", "--endpoints", leader.client_address)
         self.assertEqual((tool.returncode, "(moving house)" in tool.stderr), (1, True), tool)
@@ -106,7 +106,7 @@ class OfAddresses(harness.TestCase):
         statuses = [status_of(ledger.GetStock, get_stock("NONE")) for _ in range(50)]
         refused = [words for status, words in statuses if status == "RESOURCE_EXHAUSTED"]
         self.assertGreater(len(refused), 0)
-        self.assertIn("this caller may send 5 calls a second", refused[0])
+        self.assertIn("this caller may send 5 calls per second", refused[0])
         # As HTTP has it.
         wait_until(lambda: ask_http(node.client_address, "/holdfast.v1.Ledger/GetStock?sku=NONE", None)[0] == 429, "it is let in")
         status, headers, _ = ask_http(node.client_address, "/holdfast.v1.Ledger/GetStock?sku=NONE", None)
@@ -178,7 +178,7 @@ class OfUsers(AccessCase):
         statuses = [status_of(ledger.AdjustStock, adjust_stock("MUG", 1, new_id())) for _ in range(20)]
         refused = [words for status, words in statuses if status == "RESOURCE_EXHAUSTED"]
         self.assertGreater(len(refused), 0)
-        self.assertIn("1 AdjustStock calls a second", refused[0])
+        self.assertIn("1 AdjustStock calls per second", refused[0])
         done = sum(status == "OK" for status, _ in statuses)
         self.assertEqual(ledger.GetStock(get_stock("MUG"), timeout=seconds(10)).stock.on_hand, done)
         # In an Execute they are calls, too, and may run up a debt.

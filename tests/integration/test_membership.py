@@ -131,9 +131,9 @@ class Growth(MembershipCase):
         cluster = self.open_cluster(1)
         node = cluster.new_node(2)
         for told, words in (
-            ([], "--id is needed"),
-            (["--id", "2"], "--cluster-id for one that joins"),
-            (["--id", "2", "--cluster-id", cluster.leader().status().cluster_id], "--peer-address is needed"),
+            ([], "--id is required"),
+            (["--id", "2"], "--cluster-id to join one"),
+            (["--id", "2", "--cluster-id", cluster.leader().status().cluster_id], "--peer-address is required"),
         ):
             node.told = told
             run = subprocess.run(
@@ -158,7 +158,7 @@ class Waiting(MembershipCase):
         with self.assertRaises(grpc.RpcError) as refused:
             node.stubs.ledger.Reserve(reserve("x", ("sku", 1)))
         self.assertEqual(refused.exception.code(), grpc.StatusCode.UNAVAILABLE)
-        self.assertIn("waits to be added", refused.exception.details())
+        self.assertIn("waiting to be added", refused.exception.details())
         self.assertEqual(node.terminate(), 0)
         node.told = []  # it was told where its peers connect, and its directory does not know it yet
         node.start()
@@ -287,14 +287,14 @@ class Disaster(MembershipCase):
             self.assertEqual(node.terminate(), 0)
         # Without a word it only tells, and that is no error.
         told = self.recover(kept.data, target, status=1)
-        self.assertIn("IS LOST", told.stdout)
+        self.assertIn("ARE LOST", told.stdout)
         self.assertIn(f"--confirm-data-loss {before.cluster_id}", told.stdout)
         self.assertEqual(told.stderr, "")
         # A wrong word is one.
-        self.assertIn(f"this directory is of cluster {before.cluster_id}", self.refused(kept.data, target, "--confirm-data-loss", "00000000deadbeef"))
+        self.assertIn(f"this directory belongs to cluster {before.cluster_id}", self.refused(kept.data, target, "--confirm-data-loss", "00000000deadbeef"))
         self.assertFalse(target.exists())
-        self.assertIn("is there already", self.refused(kept.data, kept.data, *confirm))
-        self.assertIn("is no node's data directory", self.refused(target, target.with_name("none"), status=2))
+        self.assertIn("already exists", self.refused(kept.data, kept.data, *confirm))
+        self.assertIn("is not a data directory", self.refused(target, target.with_name("none"), status=2))
         shutil.rmtree(lost.data)
         self.recover(kept.data, target, *confirm)
 

@@ -201,7 +201,7 @@ class Leadership(harness.TestCase):
         leader.stubs.ledger.SetStock(set_stock("sku", 1000))  # what the target lacks
         status, text, _ = ask(leader, "TransferLeadership", transfer(target.id))
         self.assertEqual(status, REFUSED, text)
-        self.assertIn("in time", text)
+        self.assertIn("the leadership transfer timed out", text)
         self.assertEqual(leader.status().term, term)
         leader.stubs.ledger.SetStock(set_stock("sku", 2000))
         target.resume()
@@ -316,7 +316,7 @@ class Verbs(harness.TestCase):
         dead.kill()
         endpoints = f"{leader.client_address},{alive.client_address}"
         wait_silent(self.cluster, leader, dead)
-        self.assertIn("no majority", self.verb("remove", alive.id, endpoints=endpoints, status=1).stderr)
+        self.assertIn("lose its quorum", self.verb("remove", alive.id, endpoints=endpoints, status=1).stderr)
         self.verb("remove", dead.id, endpoints=endpoints)
         self.assertEqual(set(self.rows(endpoints=endpoints)), {str(leader.id), str(alive.id)})
 

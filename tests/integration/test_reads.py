@@ -148,7 +148,7 @@ class Followers(harness.TestCase):
             with self.assertRaises(grpc.RpcError) as caught:
                 node.stubs.ledger.GetStock(stale(self.sku, min_log_index=2**64 - 1), timeout=seconds(2))
             self.assertEqual(caught.exception.code(), grpc.StatusCode.DEADLINE_EXCEEDED)
-            self.assertIn(f"log index {2**64 - 1} was not reached", caught.exception.details())
+            self.assertIn(f"timed out waiting for log index {2**64 - 1}", caught.exception.details())
             self.assertVerdictOk(node.stubs.ledger.GetStock(get_stock(self.sku), timeout=seconds(5)))
 
     def test_an_index_that_does_not_come_ends_without_a_deadline_too(self):
@@ -156,7 +156,7 @@ class Followers(harness.TestCase):
         waiting = [node.stubs.ledger.GetStock.future(stale(self.sku, min_log_index=2**64 - 1)) for node in self.cluster.nodes]
         for future in waiting:
             self.assertEqual(future.code(), grpc.StatusCode.UNAVAILABLE)
-            self.assertIn("was not reached", future.details())
+            self.assertIn("timed out waiting for log index", future.details())
         self.assertLess(time.monotonic() - begin, seconds(15))
 
     def assertVerdictOk(self, response):
@@ -207,13 +207,13 @@ class Age(harness.TestCase):
         with self.assertRaises(grpc.RpcError) as caught:
             survivor.stubs.ledger.GetStock(stale("sku"), timeout=seconds(5))
         self.assertEqual(caught.exception.code(), grpc.StatusCode.UNAVAILABLE)
-        self.assertIn("can't tell how old", caught.exception.details())
+        self.assertIn("the age of its state is unknown", caught.exception.details())
         for node in cluster.nodes:
             if node.paused:
                 node.resume()
         cluster.wait_ready()
         # Nothing is written: the log that it has tells that the leader's word may be believed.
-        wait_until(lambda: self.is_young(cluster, survivor), "a restarted node that follows can't tell how old it is")
+        wait_until(lambda: self.is_young(cluster, survivor), "a restarted node that follows the age of its state is unknown it is")
         cluster.check_sound()
 
     def is_young(self, cluster, node):

@@ -88,10 +88,10 @@ class CheckConfig(harness.TestCase):
     def test_refusals_are_those_of_a_start(self):
         self.refused(2, "unknown option --speed", "--speed", "9")
         self.refused(2, "at most a quarter", "--heartbeat-ms", "200")
-        self.refused(2, "runs no node", "--restore", "/nowhere", "--peer-address", new_address())
+        self.refused(2, "does not start a node", "--restore", "/nowhere", "--peer-address", new_address())
         self.refused(1, "does not have the address", "--client-address", "192.0.2.1:7070")
-        self.refused(1, "a port each", "--client-address", self.peer)
-        self.refused(1, "can't be made in", "--data", self.directory / "not" / "there")
+        self.refused(1, "use different ports", "--client-address", self.peer)
+        self.refused(1, "cannot create the data directory", "--data", self.directory / "not" / "there")
         self.refused(1, "Not a directory", "--data", self.file)
         self.refused(1, "the log can't be written to", "--log-file", self.directory / "not" / "there")
         self.refused(1, "TLS", "--tls", "accept", "--node-cert", "/nowhere", "--node-key", "/nowhere", "--tls-ca", "/nowhere")

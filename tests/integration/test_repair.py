@@ -171,7 +171,7 @@ class Repair(RepairCase):
             flip_table_list(node)
             node.start()
         for node in damaged:
-            wanted = ("no sound member has applied entry", "is damaged too", f"node {sound.id} does not answer")
+            wanted = ("no healthy member has applied entry", "is also damaged", f"node {sound.id} does not respond")
             wait_until(
                 lambda node=node, wanted=wanted: any(
                     all(words in message for words in wanted) for message in messages(node, "repair")

@@ -105,8 +105,8 @@ class Refused(harness.TestCase):
         self.refused(self.flags() + ["--log-level"], "--log-level", "value", status=2)
         self.refused(self.flags() + ["--id", "2"], "--id", "twice", status=2)
         for name in ("id", "data", "initial_cluster"):
-            self.refused(self.flags(**{name: None}), "--" + name.replace("_", "-"), "needed", status=2)
-        self.refused([], "--data", "needed", status=2)
+            self.refused(self.flags(**{name: None}), "--" + name.replace("_", "-"), "required", status=2)
+        self.refused([], "--data", "required", status=2)
 
     def test_values(self):
         for name, value in (
@@ -364,7 +364,7 @@ class FilesAsPeopleWriteThem(harness.TestCase):
 
     DIRECTORIES = {"hash-in-path.conf": "data#2", "path-space.conf": "data one"}
     RELATIVE = {"quoted-relative.conf"}
-    REFUSED = {"tilde.conf": "write the path itself, as /home/ann/data-tilde", "var.conf": "write the path itself, as /home/ann/data"}
+    REFUSED = {"tilde.conf": "Use the full path, such as /home/ann/data-tilde", "var.conf": "Use the full path, such as /home/ann/data"}
     INCOMPLETE = {"bom-comment.conf"}
 
     def test_each(self):
@@ -387,7 +387,7 @@ class FilesAsPeopleWriteThem(harness.TestCase):
         if path.name in self.INCOMPLETE or path.name in self.REFUSED:
             run = subprocess.run([HOLDFASTD, *command], capture_output=True, text=True, timeout=seconds(20), env=environment(HOME="/home/ann"), check=False)
             self.assertEqual(run.returncode, 2, run.stderr)
-            self.assertIn(self.REFUSED.get(path.name, "--data is needed"), run.stderr)
+            self.assertIn(self.REFUSED.get(path.name, "--data is required"), run.stderr)
             return
         if path.name in self.RELATIVE:
             command = ["--data", str(top / "data"), *command]
@@ -517,7 +517,7 @@ class Stop(harness.TestCase):
     def stops_unhurt(self, node):
         """It ends with 0, and has not had to wait in vain for somebody (DRAIN_MS)."""
         self.assertEqual(node.wait_exit(), 0)
-        self.assertNotIn("cut off", str(node.log_events("stopping")))
+        self.assertNotRegex(str(node.log_events("stopping")), "closing the remaining|cancelling calls")
 
     def test_who_waits_for_a_snapshot_does_not_hold_the_node(self):
         cluster = self.open_cluster(1)

@@ -83,7 +83,7 @@ class Stop(harness.TestCase):
         hung.pause()
         with self.assertRaises(grpc.RpcError) as caught:
             leader.stubs.cluster.TransferLeadership(cluster_pb2.TransferLeadershipRequest(node_id=hung.id), timeout=seconds(20))
-        self.assertIn("did not take over in time", caught.exception.details())
+        self.assertIn("the leadership transfer timed out", caught.exception.details())
         hung.resume()
         self.assertEqual([each for each in leader.log_events("failover") if each["term"] == term], [])
 

@@ -102,8 +102,8 @@ class Strangers(harness.TestCase):
         self.assertEqual((entry["level"], entry["listed"]), ("error", listed))
         with self.assertRaises(grpc.RpcError) as caught:
             moved.stubs.ledger.GetStock(get_stock("sku"), timeout=seconds(5))
-        self.assertIn(f"look for at {listed}", caught.exception.details())
-        self.assertIn(f"look for at {listed}", moved.status().refuses)
+        self.assertIn(f"cannot reach this node at {listed}", caught.exception.details())
+        self.assertIn(f"cannot reach this node at {listed}", moved.status().refuses)
         self.assertEqual(moved.terminate(), 0)
         moved.told = ["--peer-address", moved.peer_address]
         moved.start()

@@ -33,8 +33,8 @@ class Upgrade(harness.TestCase):
         newer = now + 1
         old = self.upgrade(cluster, "--to", newer)
         self.assertEqual(old.returncode, 1, old)
-        not_ready = ", ".join(f"node {node.id} knows {now}" for node in cluster.nodes)
-        self.assertIn(f"not every member knows ledger version {newer}: {not_ready}", old.stderr)
+        not_ready = ", ".join(f"node {node.id} supports {now}" for node in cluster.nodes)
+        self.assertIn(f"not every member supports ledger version {newer}: {not_ready}", old.stderr)
         for node in cluster.nodes[:2]:
             self.replace(cluster, node, HOLDFASTD_NEXT)
         self.write(cluster, 6)

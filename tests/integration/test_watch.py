@@ -203,9 +203,9 @@ class Requests(harness.TestCase):
             self.refused(grpc.StatusCode.INVALID_ARGUMENT, "position", position=bad)
         self.refused(grpc.StatusCode.INVALID_ARGUMENT, "position", position=f"{position}.6f", expiring_ahead=duration(1))
         self.refused(grpc.StatusCode.INVALID_ARGUMENT, "from_oldest", position=position, from_oldest=True)
-        self.refused(grpc.StatusCode.OUT_OF_RANGE, "another one", position=stranger)
-        self.refused(grpc.StatusCode.OUT_OF_RANGE, "nothing after", position=f"{cluster}.{int(index) + 100}.0")
-        words = self.refused(grpc.StatusCode.OUT_OF_RANGE, "not kept any more", position=f"{cluster}.0.0")
+        self.refused(grpc.StatusCode.OUT_OF_RANGE, "belongs to cluster", position=stranger)
+        self.refused(grpc.StatusCode.OUT_OF_RANGE, "the last committed index", position=f"{cluster}.{int(index) + 100}.0")
+        words = self.refused(grpc.StatusCode.OUT_OF_RANGE, "have been purged", position=f"{cluster}.0.0")
         oldest = words.split("position ")[-1].split(",")[0]
         self.assertEqual(next(watch(self.node, position=oldest)), next(watch(self.node, from_oldest=True)))
 
@@ -369,7 +369,7 @@ class Requests(harness.TestCase):
         self.assertEqual((run.returncode, run.stdout.splitlines()[1].split()[2:6]), (0, ["SET", "verb", "1", "+2"]), run)
         run = holdfast("watch", "--from", "0" * 16 + ".5.0", endpoints=self.cluster.endpoints)
         self.assertEqual(run.returncode, 1)
-        self.assertIn("Begin from the oldest", run.stderr)
+        self.assertIn("Resume from the oldest", run.stderr)
         # Until somebody has seen enough.
         follower = spawn([harness.HOLDFAST, "watch", "--endpoints", self.cluster.endpoints], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
         number = itertools.count(100)
@@ -394,7 +394,7 @@ class Nodes(harness.TestCase):
             for _ in stream:
                 pass
         self.assertEqual(caught.exception.code(), grpc.StatusCode.UNAVAILABLE)
-        self.assertIn("go on at another node", caught.exception.details())
+        self.assertIn("resume on another node", caught.exception.details())
         for node in cluster.nodes:
             if node is not last:
                 node.start()
@@ -421,7 +421,7 @@ class Nodes(harness.TestCase):
         with self.assertRaises(grpc.RpcError) as caught:
             next(watch(node, position=position))
         self.assertEqual(caught.exception.code(), grpc.StatusCode.OUT_OF_RANGE)
-        self.assertIn(f"of cluster {cluster_id}", caught.exception.details())
+        self.assertIn(f"belongs to cluster {cluster_id}", caught.exception.details())
         after, _ = take(watch(node, from_oldest=True), 5)
         self.assertEqual([event.change for event in after], [event.change for event in before])
 

@@ -201,9 +201,9 @@ static void warn(void *context, const char *what, const char *words)
     }
     if (strcmp(what, "snapshot") == 0) {
         /* What another node may come to; that it gave something wrong, none of these does. */
-        if (strstr(words, "it is gone there") == NULL &&
-            strstr(words, "it does not answer") == NULL &&
-            strstr(words, "the disk lacks") == NULL) {
+        if (strstr(words, "the sender no longer has it") == NULL &&
+            strstr(words, "the sender does not respond") == NULL &&
+            strstr(words, "more bytes are needed") == NULL) {
             world_fail(node->world, CHECK_SNAPSHOT, "n%zu is %s", node->number + 1, words);
         }
         world_count(node->world, STAT_FETCHES_GIVEN_UP);
@@ -222,7 +222,7 @@ static void warn(void *context, const char *what, const char *words)
         world_count(node->world, STAT_CLOCK_WARNINGS);
         return;
     }
-    if (strcmp(what, "members") == 0 && strstr(words, "it is not heard") != NULL) {
+    if (strcmp(what, "members") == 0 && strstr(words, "its messages are ignored") != NULL) {
         world_count(node->world, STAT_UNHEARD);
         return;
     }

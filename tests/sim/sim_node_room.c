@@ -20,7 +20,7 @@ bool node_is_look(const struct sim_node *node, const struct pool_work *work)
 void node_tells_room(struct sim_node *node, const char *words)
 {
     bool tells_of_want = strstr(words, "below the reserve") != NULL;
-    bool tells_of_room = strstr(words, "commands are taken again") != NULL;
+    bool tells_of_room = strstr(words, "accepting commands again") != NULL;
     if (node->has_told_room || tells_of_want == tells_of_room) {
         world_fail(node->world, CHECK_RESERVE, "n%zu tells of its disk once more: %s",
                    node->number + 1, words);

@@ -102,8 +102,9 @@ static void test_refusals(void **state)
     REFUSED("id = 7\n\n[node2]\n", ":3: '[node2]' begins a section, and there are none");
     REFUSED("speed = 9\n", ":1: unknown option 'speed'");
     REFUSED("config = other.conf\n", ":1: unknown option 'config'");
-    REFUSED("data = ~/data\n", ":1: data: '~/data' holds what only a shell fills in: write the "
-                               "path itself, as /home/ann/data");
+    REFUSED("data = ~/data\n",
+            ":1: data: '~/data' contains ~ or a variable, which is not expanded. Use the full "
+            "path, such as /home/ann/data");
     REFUSED("data = $HOME/data\n", "as /home/ann/data");
     REFUSED("data = /srv/${RACK}/data\n", "as /srv/.../data");
     REFUSED("data = /srv/${RACK/data\n", "as /srv/.../data");

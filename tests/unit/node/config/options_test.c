@@ -91,11 +91,11 @@ static void refused(const char *words, const char *const *flags)
 static void test_refusals(void **state)
 {
     (void)state;
-    REFUSED("--data is needed", "--id", "1");
+    REFUSED("--data is required", "--id", "1");
     REFUSED("--id is needed with --initial-cluster", "--data", "/d", "--initial-cluster", "1=a:1");
-    REFUSED("not the id of a cluster", "--data", "/d", "--cluster-id", "12ab");
-    REFUSED("not the id of a cluster", "--data", "/d", "--cluster-id", "0000000000000000");
-    REFUSED("not the id of a cluster", "--data", "/d", "--cluster-id", "-000000000000001");
+    REFUSED("not a cluster id", "--data", "/d", "--cluster-id", "12ab");
+    REFUSED("not a cluster id", "--data", "/d", "--cluster-id", "0000000000000000");
+    REFUSED("not a cluster id", "--data", "/d", "--cluster-id", "-000000000000001");
     REFUSED("--peer-address: 0.0.0.0:1 is nowhere", "--data", "/d", "--peer-address", "0.0.0.0:1");
     REFUSED("unknown option --speed", GOOD, "--speed", "9");
     REFUSED("--heartbeat-ms needs a value", GOOD, "--heartbeat-ms");
@@ -113,11 +113,12 @@ static void test_refusals(void **state)
     REFUSED("is not debug", GOOD, "--log-level", "loud");
     REFUSED("--client-address", GOOD, "--client-address", "nowhere");
     REFUSED("--advertise-peer", GOOD, "--advertise-peer", "10.0.0.1:5");
-    REFUSED("empty path", "--id", "1", "--data", "", "--initial-cluster", "1=a:1");
-    REFUSED("does not stand in it", "--id", "4", "--data", "/d", "--initial-cluster",
-            "1=a:1,2=b:2");
-    REFUSED("second time", "--id", "1", "--data", "/d", "--initial-cluster", "1=a:1,1=b:2");
-    REFUSED("second time", "--id", "1", "--data", "/d", "--initial-cluster", "1=a:1,2=a:1");
+    REFUSED("path is empty", "--id", "1", "--data", "", "--initial-cluster", "1=a:1");
+    REFUSED("is not in the list", "--id", "4", "--data", "/d", "--initial-cluster", "1=a:1,2=b:2");
+    REFUSED("duplicate id or address", "--id", "1", "--data", "/d", "--initial-cluster",
+            "1=a:1,1=b:2");
+    REFUSED("duplicate id or address", "--id", "1", "--data", "/d", "--initial-cluster",
+            "1=a:1,2=a:1");
     REFUSED("is not ID=HOST:PORT", "--id", "1", "--data", "/d", "--initial-cluster", "1:a:1");
     REFUSED("is not ID=HOST:PORT", "--id", "1", "--data", "/d", "--initial-cluster",
             "1=a:1,,2=b:2");
@@ -248,9 +249,9 @@ static void test_tls(void **state)
     options_free(&options);
     REFUSED("--tls: 'on' is none of off, accept, dial, require", GOOD, "--tls", "on");
     REFUSED("--client-certs: 'yes' is none of none, require", GOOD, "--client-certs", "yes");
-    REFUSED("--tls accept needs --node-cert and --node-key", GOOD, "--tls", "accept");
+    REFUSED("--tls accept requires --node-cert and --node-key", GOOD, "--tls", "accept");
     REFUSED("holdfast cert node", GOOD, "--tls", "dial", "--node-cert", "n.crt", "--tls-ca", "ca");
-    REFUSED("--tls accept needs --tls-ca, the CA that other nodes'", GOOD, CERTIFICATE, "--tls",
+    REFUSED("--tls accept requires --tls-ca, the CA that issues", GOOD, CERTIFICATE, "--tls",
             "accept");
     REFUSED("--client-certs goes with --tls", GOOD, "--client-certs", "require");
 #undef CERTIFICATE

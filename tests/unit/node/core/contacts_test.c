@@ -91,7 +91,7 @@ static void a_standby_counts_only_when_it_is_promoted(void **state)
     assert_true(allowed(members, 3, 1u << 2, REPLICA_PROMOTE, 3, &why)); /* 2 of 3 */
     assert_true(allowed(members, 3, 1u << 2, REPLICA_ADD_STANDBY, 4, &why));
     assert_false(allowed(members, 3, 1u << 3, REPLICA_PROMOTE, 3, &why));
-    assert_non_null(strstr(why.text, "node 3 is not heard from"));
+    assert_non_null(strstr(why.text, "node 3 is unreachable"));
     /* Three votes with two silent: no majority, though the standby is there. */
     const struct replica_member four[] = {{1, REPLICA_VOTER, "a:1"},
                                           {2, REPLICA_VOTER, "b:1"},

@@ -99,7 +99,7 @@ static void a_backup_is_whole_while_the_node_goes_on(void **state)
     struct bytes encoded;
     struct error why = {0};
     assert_false(backups_finish(core->backups, name, &encoded, &why));
-    assert_non_null(strstr(why.text, "was not read to its end"));
+    assert_non_null(strstr(why.text, "was not read completely"));
 
     uint32_t *sums = calloc(count, sizeof *sums);
     for (size_t i = 0; i < count; i++) {
@@ -142,10 +142,11 @@ static void parts_are_asked_for_in_order_and_again(void **state)
         file++;
         assert_true(file < list->count);
     }
-    assert_non_null(strstr(why_not_read(world, 1, name, file, 20), "were not read yet"));
-    assert_non_null(strstr(why_not_read(world, 1, name, list->count, 0), "there is none"));
-    assert_non_null(strstr(why_not_read(world, 1, name, file, UINT64_MAX), "there is none"));
-    assert_non_null(strstr(why_not_read(world, 1, (struct hash128){1, 2}, file, 0), "any more"));
+    assert_non_null(strstr(why_not_read(world, 1, name, file, 20), "have not been read yet"));
+    assert_non_null(strstr(why_not_read(world, 1, name, list->count, 0), "out of range"));
+    assert_non_null(strstr(why_not_read(world, 1, name, file, UINT64_MAX), "out of range"));
+    assert_non_null(
+        strstr(why_not_read(world, 1, (struct hash128){1, 2}, file, 0), "no longer available"));
     must_read(world, 1, name, file, 0, 20, &bytes);
     must_read(world, 1, name, file, 20, 15, &bytes);
     must_read(world, 1, name, file, 0, 20, &bytes);
@@ -182,14 +183,15 @@ static void one_at_a_time_and_only_while_it_is_asked_for(void **state)
     struct error why;
     struct hash128 name = must_begin(world, 1);
     assert_false(backups_begin(backups, &waiter.wait, &why));
-    assert_non_null(strstr(why.text, "another backup is being copied from this node"));
+    assert_non_null(strstr(why.text, "another backup of this node is in progress"));
     world_go(world, 4000);
     must_read_file(world, 1, name, 0);
     world_go(world, 4000); /* it counts from the last question on */
     assert_int_equal(world_count_names(world, 1, "checkpoint."), 1);
     world_go(world, 1200);
     assert_true(world_is_tidy(world, 1));
-    assert_non_null(strstr(why_not_read(world, 1, name, 0, 0), "does not have that backup"));
+    assert_non_null(
+        strstr(why_not_read(world, 1, name, 0, 0), "the backup is no longer available"));
     name = must_begin(world, 1);
 
     /* Unless whoever copied it says that it is not needed. */
@@ -252,7 +254,7 @@ static void a_disk_that_runs_low_comes_first(void **state)
     world->nodes[1].core.config.disk_reserve_bytes = UINT64_MAX / 4;
     WORLD_UNTIL(world, 5000, disk_watch_is_low(world->nodes[1].core.disk_watch));
     WORLD_UNTIL(world, 1000, world_count_names(world, 1, "checkpoint.") == 0);
-    assert_non_null(strstr(why_not_read(world, 1, name, 0, 0), "nearly full"));
+    assert_non_null(strstr(why_not_read(world, 1, name, 0, 0), "low disk space"));
     assert_false(backups_begin(world->nodes[1].core.backups, &waiter.wait, &why));
     assert_non_null(strstr(why.text, "nearly full"));
     world_free(world);

@@ -61,7 +61,8 @@ static void a_leader_without_room_hands_over(void **state)
     WORLD_UNTIL(world, 2000, world_has_caught_up(world, low)); /* it follows */
     struct error why;
     assert_true(disk_watch_refuses(watch_of(world, low), &why));
-    assert_non_null(strstr(why.text, "has 0 MiB of its disk left, less than its reserve of 1 MiB"));
+    assert_non_null(
+        strstr(why.text, "has 0 MiB of free disk space, less than its reserve of 1 MiB"));
     world_free(world);
 }
 

@@ -118,7 +118,7 @@ static void none_is_taken_for_a_call_while_one_is_fetched(void **state)
     world_start_3(world);
     WORLD_UNTIL(world, 5000, world->part_count > 1);
     assert_false(world_call_for(leader, &wait, &why));
-    assert_non_null(strstr(why.text, "another node fetches"));
+    assert_non_null(strstr(why.text, "is being sent to another node"));
     WORLD_UNTIL(world, 10000, world_has_caught_up(world, 3));
     assert_true(world_call_for(&world->nodes[3], &wait, &why));
     WORLD_UNTIL(world, 1000, wait.ended);
@@ -275,7 +275,7 @@ static void an_answer_that_is_lost_is_asked_for_again(void **state)
     world_start_3(world);
     world->drops_parts = true;
     world_go(world, 4000);
-    assert_false(world_node_warned(&world->nodes[3], "does not answer"));
+    assert_false(world_node_warned(&world->nodes[3], "does not respond"));
     world->drops_parts = false;
     WORLD_UNTIL(world, 5000, world_has_caught_up(world, 3));
     world_free(world);
@@ -288,7 +288,7 @@ static void a_node_that_does_not_answer_is_given_up(void **state)
     world_start_3(world);
     world->drops_parts = true;
     world_go(world, 1000 * (LIMIT_CHECKPOINT_ASKS + 2));
-    assert_true(world_node_warned(&world->nodes[3], "does not answer"));
+    assert_true(world_node_warned(&world->nodes[3], "does not respond"));
     world->drops_parts = false;
     WORLD_UNTIL(world, 5000, world_has_caught_up(world, 3));
     world_free(world);
@@ -365,7 +365,7 @@ static void a_list_that_was_not_offered_is_refused(void **state)
     spoilt = 1;
     world_start_3(world);
     WORLD_UNTIL(world, 10000, world_has_caught_up(world, 3));
-    assert_true(world_node_warned(&world->nodes[3], "not the one that was offered"));
+    assert_true(world_node_warned(&world->nodes[3], "does not match the offer"));
     world_free(world);
 }
 
@@ -386,7 +386,7 @@ static void a_state_at_another_index_is_refused(void **state)
     world->sees = lie;
     lies = 1;
     world_start_3(world);
-    WORLD_UNTIL(world, 5000, world_node_warned(&world->nodes[3], "and gave the one at"));
+    WORLD_UNTIL(world, 5000, world_node_warned(&world->nodes[3], "but sent one at"));
     assert_int_equal(data_directory_generation(world->nodes[3].core.directory), 1);
     lies = 0;
     WORLD_UNTIL(world, 10000, world_has_caught_up(world, 3));
@@ -436,7 +436,7 @@ static void a_disk_that_fails_behind_a_fetch_stops_the_node(void **state)
     WORLD_UNTIL(world, 5000, node->is_stopped);
     assert_non_null(strstr(node->error.text, "from node"));
     assert_non_null(strstr(node->error.text, "can't be read"));
-    assert_false(world_node_warned(node, "it is not used"));
+    assert_false(world_node_warned(node, "was not installed"));
     node->reads_no_state = false;
     world_crash(world, 3, SIM_LOSE_ALL);
     world_start_3(world);
@@ -505,7 +505,7 @@ static void a_disk_without_room_waits_for_room(void **state)
     sim_disk_set_capacity(world->nodes[3].disk, 20000);
     world_go(world, 3000);
     assert_false(world->nodes[3].is_stopped);
-    assert_true(world_node_warned(&world->nodes[3], "of the room that it needs"));
+    assert_true(world_node_warned(&world->nodes[3], "more bytes are needed"));
     sim_disk_set_capacity(world->nodes[3].disk, UINT64_MAX);
     WORLD_UNTIL(world, 10000, world_has_caught_up(world, 3));
     world_free(world);
@@ -524,7 +524,7 @@ static void a_disk_without_room_to_open_it_waits_for_room_too(void **state)
     sim_disk_set_capacity(node->disk, open_bytes);
     world_go(world, 3000);
     assert_false(node->is_stopped);
-    assert_true(world_node_warned(node, "of the room that it needs"));
+    assert_true(world_node_warned(node, "more bytes are needed"));
     assert_true(core_applied_index(&node->core) < 100);
     sim_disk_set_capacity(node->disk, 2 * open_bytes);
     WORLD_UNTIL(world, 10000, world_has_caught_up(world, 3));

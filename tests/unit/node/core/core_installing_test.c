@@ -76,7 +76,7 @@ static void an_audit_is_waited_for(void **state)
     struct audit second = {.ended = audit_ended};
     assert_false(audit_start(&second, &node->core, &why, &error));
     assert_int_equal(why, AUDIT_BUSY);
-    assert_non_null(strstr(error.text, "replace its state"));
+    assert_non_null(strstr(error.text, "install a snapshot"));
     WORLD_UNTIL(world, 5000, world_has_caught_up(world, 3));
     WORLD_UNTIL(world, 1000, world_is_tidy(world, 3));
     audit = begin_audit(node);
@@ -134,14 +134,14 @@ static void long_reads_are_few_and_waited_for(void **state)
         begin_long_read(node, &reads[i]);
     }
     assert_false(view_read_start(&another, &node->core, &error));
-    assert_non_null(strstr(error.text, "run on this node already"));
+    assert_non_null(strstr(error.text, "already running on this node"));
     WORLD_UNTIL(world, 10000, fetching_is_staged(node->core.fetching));
     for (int i = 0; i < LIMIT_VIEW_READS; i++) {
         world_go(world, 500);
         assert_int_equal(data_directory_generation(node->core.directory), 1);
         end_long_read(&reads[i]);
         assert_false(view_read_start(&another, &node->core, &error));
-        assert_non_null(strstr(error.text, "replace its state"));
+        assert_non_null(strstr(error.text, "install a snapshot"));
     }
     WORLD_UNTIL(world, 5000, world_has_caught_up(world, 3));
     assert_int_equal(data_directory_generation(node->core.directory), 2);

@@ -279,15 +279,14 @@ static void an_id_is_used_once(void **state)
     refused(world, REPLICA_ADD_STANDBY, 9, world->addresses[other - 1], "is the address of node");
     refused(world, REPLICA_ADD_STANDBY, 9, "no port", "no port");
     refused(world, REPLICA_ADD_STANDBY, 9, NULL, "needs an address");
-    refused(world, REPLICA_ADD_STANDBY, 0, fresh, "a number from 1 to");
-    refused(world, REPLICA_ADD_STANDBY, UINT64_C(1) << 32, fresh, "a number from 1 to");
+    refused(world, REPLICA_ADD_STANDBY, 0, fresh, "must be from 1 to");
+    refused(world, REPLICA_ADD_STANDBY, UINT64_C(1) << 32, fresh, "must be from 1 to");
     refused(world, REPLICA_PROMOTE, 9, NULL, "is no member");
     refused(world, REPLICA_REMOVE, 9, NULL, "is no member");
     refused(world, REPLICA_REMOVE, leader, NULL, "hand the leadership over first");
 
     change(world, REPLICA_REMOVE, other);
-    refused(world, REPLICA_ADD_STANDBY, other, fresh,
-            "was used: take a new id and an empty directory");
+    refused(world, REPLICA_ADD_STANDBY, other, fresh, "was used before, and reusing it");
     refused(world, REPLICA_ADD_STANDBY, other, world->addresses[other - 1], "was used");
     /* The next leader knows it too. */
     start(world, 4);
@@ -350,7 +349,7 @@ static void who_was_taken_in_too_early_is_not_heard(void **state)
     WORLD_UNTIL(world, 5000, is_registered(world, 4, lost));
     assert_false(core_hears(core, lost));
     assert_int_equal(world->nodes[4].warning_count, warnings + 1); /* once */
-    assert_non_null(strstr(world->nodes[4].warnings[warnings].text, "it is not heard"));
+    assert_non_null(strstr(world->nodes[4].warnings[warnings].text, "its messages are ignored"));
     core_peer_connected(core, lost, world->nodes[lost].incarnation);
     assert_true(core_hears(core, lost));
     world_free(world);
@@ -516,11 +515,11 @@ static void a_new_directory_must_be_told_its_cluster(void **state)
     world_stop(world, 2);
     world->cluster_id--;
     assert_false(world_start(world, 2));
-    assert_non_null(strstr(world->nodes[2].error.text, "and this node was told cluster"));
+    assert_non_null(strstr(world->nodes[2].error.text, "but --cluster-id is"));
     /* Told nothing: nobody has told its address to its directory yet. */
     world->nodes[2].is_told_nothing = true;
     assert_false(world_start(world, 2));
-    assert_non_null(strstr(world->nodes[2].error.text, "must be told the address"));
+    assert_non_null(strstr(world->nodes[2].error.text, "set --peer-address"));
     world_free(world);
 }
 

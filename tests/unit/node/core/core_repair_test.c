@@ -78,7 +78,7 @@ static void without_a_source_it_serves_and_remembers(void **state)
     struct core *core = &world->nodes[id].core;
     world->sees = answer_gone;
     report_state(core);
-    WORLD_UNTIL(world, 5000, strstr(damage_repair_status(core), "release without repair") != NULL);
+    WORLD_UNTIL(world, 5000, strstr(damage_repair_status(core), "does not support repair") != NULL);
     world_write(world, 20);
     assert_int_equal(world_leader(world), id);
     assert_true(core_can_serve(core));
@@ -131,7 +131,7 @@ static void two_nodes_without_incarnations_abstain_and_are_repaired(void **state
     for (uint64_t id = 1; id <= 3; id++) {
         assert_true(world_start(world, id));
     }
-    assert_true(world_node_warned(&world->nodes[1], "does not vote or campaign"));
+    assert_true(world_node_warned(&world->nodes[1], "will not vote or campaign"));
     uint64_t term = world->nodes[3].core.term;
     world_go(world, UINT64_C(20) * world->nodes[1].core.config.election_timeout_ms);
     for (uint64_t id = 1; id <= 3; id++) {

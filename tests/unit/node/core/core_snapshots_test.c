@@ -159,7 +159,7 @@ static void an_older_state_is_refused(void **state)
     assert_true(files->remove_tree(files->context, "data/state.1", &error));
     assert_true(files->make_directory(files->context, "data/state.1", &error));
     assert_false(world_start(world, 1));
-    assert_non_null(strstr(node->error.text, "has applied entry 0, and had applied "));
+    assert_non_null(strstr(node->error.text, "has applied entry 0, but had applied "));
     world_free(world);
 }
 
@@ -325,7 +325,7 @@ static void calls_are_bounded_and_end_with_the_node(void **state)
         assert_true(world_call_for(node, &waits[i], &why));
     }
     assert_false(world_call_for(node, &beyond, &why));
-    assert_non_null(strstr(why.text, "wait for a snapshot"));
+    assert_non_null(strstr(why.text, "waiting for a snapshot"));
     core_abandon(&node->core);
     for (size_t i = 0; i < LIMIT_SNAPSHOT_CALLS; i++) {
         assert_true(waits[i].ended && !waits[i].call.ok);
@@ -349,7 +349,7 @@ static void who_waits_in_vain_is_told(void **state)
     assert_false(wait.ended);
     WORLD_UNTIL(world, 2000, wait.ended);
     assert_false(wait.call.ok);
-    assert_non_null(strstr(wait.call.error.text, "in time"));
+    assert_non_null(strstr(wait.call.error.text, "timed out"));
     node->pool_is_shut = false;
     world_go(world, 200);
     world_free(world);

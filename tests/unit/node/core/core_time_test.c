@@ -91,7 +91,7 @@ static void one_clock_far_ahead_moves_nothing_whoever_leads(void **state)
         assert_in_range(ledger_off_ms(world) + 2000, 0, 4000);
     }
     assert_true(has_warned(&world->nodes[2], "clock: this node's wall clock is 315360000"));
-    assert_true(has_warned(&world->nodes[2], "ahead of what the clocks of a majority"));
+    assert_true(has_warned(&world->nodes[2], "ahead of the clocks of a majority"));
     assert_false(has_warned(&world->nodes[1], "clock"));
     world_free(world);
 }
@@ -105,7 +105,7 @@ static void nor_does_one_that_is_far_behind(void **state)
     let_lead(world, 2);
     assert_in_range(ledger_off_ms(world) + 2000, 0, 4000);
     ask_with_an_honest_time(world, LEDGER_OK);
-    assert_true(has_warned(&world->nodes[2], "behind what the clocks of a majority"));
+    assert_true(has_warned(&world->nodes[2], "behind the clocks of a majority"));
     world_free(world);
 }
 

@@ -67,7 +67,7 @@ static void all_must_know_it(void **state)
         assert_int_equal(ledger_version(world->nodes[id].core.applier.ledger), 2);
     }
     assert_false(core_may_raise_version(leader(world), 1, &why));
-    assert_non_null(strstr(why.text, "can't be lowered"));
+    assert_non_null(strstr(why.text, "cannot be lowered"));
     world_write(world, 3); /* stamped with the new one, and applied */
     start_again(world, 1, 2);
     assert_int_equal(ledger_version(world->nodes[1].core.applier.ledger), 2);
@@ -87,7 +87,7 @@ static void who_is_away_has_not_told(void **state)
     world_go(world, LIMIT_CLOCK_AGE_MS + 2000);
     assert_int_equal(core_version_known_to_all(leader(world)), 0);
     assert_false(core_may_raise_version(leader(world), 2, &why));
-    snprintf(words, sizeof words, "node %d has not told", (int)away);
+    snprintf(words, sizeof words, "node %d has not reported", (int)away);
     assert_non_null(strstr(why.text, words));
     world_free(world);
 }

@@ -210,8 +210,8 @@ static void a_leader_in_the_minority_stops_itself(void **state)
     assert_int_equal(fixture->stops, 1);
     assert_int_equal(fixture->sent_count, 0);
     assert_non_null(strstr(fixture->why, "at log index 10 its digest is "
-                                         "00000000000000030000000000000001, that of a majority of "
-                                         "the voters is 00000000000000020000000000000001"));
+                                         "00000000000000030000000000000001, but a majority of "
+                                         "the voters have 00000000000000020000000000000001"));
     assert_non_null(strstr(fixture->why, "replace the node"));
     end(fixture);
 }
@@ -261,7 +261,7 @@ static void a_voter_that_is_silent_is_not_waited_for_for_ever(void **state)
         expect_status(fixture, 0, false, "");
         digests_upkeep(fixture->digests);
     }
-    expect_status(fixture, 10, false, "none has a majority");
+    expect_status(fixture, 10, false, "no majority of the voters agrees");
     assert_int_equal(fixture->sent_count + fixture->stops, 0);
     /* It comes back, and decides. */
     report(fixture, 3, 10, right);
@@ -279,7 +279,7 @@ static void half_of_the_voters_is_no_majority(void **state)
     report(fixture, 3, 10, wrong);
     report(fixture, 4, 10, wrong);
     assert_int_equal(fixture->sent_count + fixture->stops, 0);
-    expect_status(fixture, 10, false, "none has a majority");
+    expect_status(fixture, 10, false, "no majority of the voters agrees");
     end(fixture);
 }
 

@@ -241,7 +241,7 @@ static void keys_that_are_none_are_refused(void **state)
     static const char *const cases[][2] = {
         {"", "line 1"},
         {"[]", "JWK set"},
-        {"{\"keys\":[]}", "no key"},
+        {"{\"keys\":[]}", "no usable signing key"},
         {"{\"keys\":[7]}", "keys[0]"},
         {"{\"keys\":[{\"kty\":\"oct\"," SECRET "}]}", "alg"},
         {"{\"keys\":[{\"kty\":\"oct\",\"alg\":\"none\"," SECRET "}]}", "alg"},

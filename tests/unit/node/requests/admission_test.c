@@ -220,11 +220,11 @@ static void test_bytes_that_protobuf_would_let_pass(void **state)
     RAW("\x20\x05", "unknown value"); /* mode 5 */
     RAW("\x20\x01", NULL);
     RAW("\x08\x01", "wire type"); /* order_id as a number */
-    RAW("\x0a\x05o", "cut off");
-    RAW("\x0a", "cut off");
+    RAW("\x0a\x05o", "is truncated");
+    RAW("\x0a", "is truncated");
     RAW("\x80", "not a protobuf message");
     RAW("\x00\x00", "not a protobuf message");
-    RAW("\x0a\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01", "cut off");
+    RAW("\x0a\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01", "is truncated");
     RAW("\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff", "not a protobuf message");
     RAW("\x0b\x0c", "wire type"); /* a group */
 }

@@ -205,15 +205,15 @@ static void test_who_is_refused_hears_what_works(void **state)
     set_stock(&world, 5);
     raise_version(&world);
     assert_true(ledger_has_unplaced_changes(world.ledger));
-    assert_ways(&world, "Begin from position 00000000000000c1.2.0, or from now on, and compare the "
-                        "stocks with yours. Older changes are being put in order: in some minutes "
-                        "you can begin from the oldest");
+    assert_ways(&world, "Resume from position 00000000000000c1.2.0, or from now, and reload your "
+                        "stock levels. Older changes are still being indexed, and will be "
+                        "available in a few minutes");
     world.time_ms += OLD_CHANGES_PAUSE_MS;
     set_stock(&world, 6);
     assert_false(ledger_has_unplaced_changes(world.ledger));
     assert_ways(&world,
-                "Begin from the oldest change that is kept, position 00000000000000c1.1.0, or from "
-                "now on, and compare the stocks with yours");
+                "Resume from the oldest retained change, position 00000000000000c1.1.0, or from "
+                "now, and reload your stock levels");
     world_close(&world);
 }
 
