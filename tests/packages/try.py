@@ -157,9 +157,9 @@ def check_removal(node, operator):
     node.do("test -s /etc/holdfast/node.key && test -s /var/lib/holdfast/manifest")
     said = node.do("apt-get -qq purge holdfastd")
     for directory in ("/etc/holdfast", "/var/lib/holdfast"):
-        expect(f"{directory} stays: " in said, f"who purges is not told that {directory} stays:\n{said}")
+        expect(f"{directory} was not removed: " in said, f"who purges is not told that {directory} stays:\n{said}")
     say("after a purge:")
-    print("".join(line for line in said.splitlines(keepends=True) if " stays: " in line))
+    print("".join(line for line in said.splitlines(keepends=True) if " was not removed: " in line))
     # apt's own lists are there; the network to the archive is not, nor is it needed.
     node.do(commands("Packages")[0].replace("apt install", "apt-get -qq install"))
     node.do("systemctl enable --now holdfastd")
