@@ -42,7 +42,7 @@ class Upgrade(harness.TestCase):
         def refused_for_one():
             result = self.upgrade(cluster, "--to", newer)
             self.assertEqual(result.returncode, 1, result)
-            return f"ledger version {newer}: node 3 knows {now}; upgrade them first" in result.stderr
+            return f"ledger version {newer}: node 3 supports {now}; upgrade them first" in result.stderr
 
         wait_until(refused_for_one, "all nodes have told what they know", 60, 0.1)
         self.assertTrue(all(status.ledger_version < newer for status in cluster.statuses()))

@@ -109,7 +109,8 @@ static void test_refusals(void **state)
     REFUSED("data = /srv/${RACK}/data\n", "as /srv/.../data");
     REFUSED("data = /srv/${RACK/data\n", "as /srv/.../data");
     REFUSED("data = /srv/${RACK\n", "as /srv/...");
-    REFUSED("data = /srv/a ; fast\n", ":1: data: '/srv/a ; fast' holds ' ;', which begins no");
+    REFUSED("data = /srv/a ; fast\n",
+            ":1: data: '/srv/a ; fast' contains ' ;', which does not start");
     REFUSED("data = \"/srv/a\n", ":1: data: a quote is opened in");
     REFUSED("data = /d\ndisk-reserve = 64MB\n", ":2: disk-reserve: '64MB' is not a number");
     REFUSED("data =\n", ":1: data: an empty path");

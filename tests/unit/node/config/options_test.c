@@ -92,7 +92,8 @@ static void test_refusals(void **state)
 {
     (void)state;
     REFUSED("--data is required", "--id", "1");
-    REFUSED("--id is needed with --initial-cluster", "--data", "/d", "--initial-cluster", "1=a:1");
+    REFUSED("--id is required with --initial-cluster", "--data", "/d", "--initial-cluster",
+            "1=a:1");
     REFUSED("not a cluster id", "--data", "/d", "--cluster-id", "12ab");
     REFUSED("not a cluster id", "--data", "/d", "--cluster-id", "0000000000000000");
     REFUSED("not a cluster id", "--data", "/d", "--cluster-id", "-000000000000001");
@@ -247,13 +248,13 @@ static void test_tls(void **state)
     assert_true(bytes_equal(buffer_bytes(&shared), bytes_of_string(told)));
     buffer_free(&shared);
     options_free(&options);
-    REFUSED("--tls: 'on' is none of off, accept, dial, require", GOOD, "--tls", "on");
+    REFUSED("--tls: 'on' is not one of off, accept, dial, require", GOOD, "--tls", "on");
     REFUSED("--client-certs: 'yes' is none of none, require", GOOD, "--client-certs", "yes");
     REFUSED("--tls accept requires --node-cert and --node-key", GOOD, "--tls", "accept");
     REFUSED("holdfast cert node", GOOD, "--tls", "dial", "--node-cert", "n.crt", "--tls-ca", "ca");
     REFUSED("--tls accept requires --tls-ca, the CA that issues", GOOD, CERTIFICATE, "--tls",
             "accept");
-    REFUSED("--client-certs goes with --tls", GOOD, "--client-certs", "require");
+    REFUSED("--client-certs requires --tls", GOOD, "--client-certs", "require");
 #undef CERTIFICATE
 }
 

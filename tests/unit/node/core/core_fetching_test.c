@@ -405,7 +405,8 @@ static void a_state_that_cant_be_opened_is_removed(void **state)
     node->core.config.staging_kept_ms = 5000;
     node->opens_no_state = true;
     uint64_t applied = core_applied_index(&node->core);
-    WORLD_UNTIL(world, 5000, world_node_warned(node, "has an unknown format; it is not used"));
+    WORLD_UNTIL(world, 5000,
+                world_node_warned(node, "has an unknown format; the snapshot was not installed"));
     WORLD_UNTIL(world, 1000, world_is_tidy(world, 3));
     size_t parts = world->part_count;
     world_write(world, 150); /* the leader has another one to offer by now */

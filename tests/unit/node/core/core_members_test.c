@@ -515,7 +515,7 @@ static void a_new_directory_must_be_told_its_cluster(void **state)
     world_stop(world, 2);
     world->cluster_id--;
     assert_false(world_start(world, 2));
-    assert_non_null(strstr(world->nodes[2].error.text, "but --cluster-id is"));
+    assert_non_null(strstr(world->nodes[2].error.text, "and this node was told cluster"));
     /* Told nothing: nobody has told its address to its directory yet. */
     world->nodes[2].is_told_nothing = true;
     assert_false(world_start(world, 2));
@@ -534,7 +534,7 @@ static void an_address_that_is_not_the_members_one_is_warned_of(void **state)
     start(world, 2);
     assert_string_equal(world->nodes[2].core.address, "n2:7000");
     assert_int_equal(world->nodes[2].warning_count, 1);
-    assert_non_null(strstr(world->nodes[2].warnings[0].text, "it was told moved:1"));
+    assert_non_null(strstr(world->nodes[2].warnings[0].text, "it is configured with moved:1"));
     world_free(world);
 }
 

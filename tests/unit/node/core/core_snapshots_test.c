@@ -138,7 +138,7 @@ static void a_lost_state_is_refused(void **state)
         assert_true(node->files.remove_tree(node->files.context, "data/state.1", &error));
         for (int attempt = 0; attempt < 2; attempt++) {
             assert_false(world_start(world, 1));
-            assert_non_null(strstr(node->error.text, "data/state.1 is gone"));
+            assert_non_null(strstr(node->error.text, "data/state.1 is missing"));
             assert_int_equal(world_count_names(world, 1, "state."), 0);
         }
         world_free(world);

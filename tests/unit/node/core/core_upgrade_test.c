@@ -52,14 +52,14 @@ static void all_must_know_it(void **state)
     struct error why;
     assert_int_equal(core_version_known_to_all(leader(world)), 1);
     assert_false(core_may_raise_version(leader(world), 2, &why));
-    assert_non_null(strstr(why.text, "node 1 knows 1, node 2 knows 1, node 3 knows 1"));
+    assert_non_null(strstr(why.text, "node 1 supports 1, node 2 supports 1, node 3 supports 1"));
     for (uint64_t id = 1; id <= 3; id++) {
         start_again(world, id, (uint16_t)(id + 1));
     }
     assert_int_equal(core_version_known_to_all(leader(world)), 2);
     assert_true(core_may_raise_version(leader(world), 2, &why));
     assert_false(core_may_raise_version(leader(world), 3, &why));
-    assert_non_null(strstr(why.text, "ledger version 3: node 1 knows 2; upgrade them first"));
+    assert_non_null(strstr(why.text, "ledger version 3: node 1 supports 2; upgrade them first"));
     raise(world, 2);
     WORLD_UNTIL(world, 5000, world_has_caught_up(world, 1) && world_has_caught_up(world, 2));
     WORLD_UNTIL(world, 5000, world_has_caught_up(world, 3));
