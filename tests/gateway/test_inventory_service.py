@@ -39,7 +39,7 @@ class WrongPort(InventoryCase):
 
     def test_a_shops_call_at_a_node(self):
         node = inventory_service_pb2_grpc.InventoryServiceStub(self.cluster.leader().stubs.channel)
-        self.assertRefused("UNIMPLEMENTED", node.Lock, sell_info(self.order), "InventoryService/Lock: this is a node", "holdfast-gateway")
+        self.assertRefused("UNIMPLEMENTED", node.Lock, sell_info(self.order), "InventoryService/Lock: this is a Holdfast node", "holdfast-gateway")
 
     def test_a_nodes_call_at_a_gateway(self):
         ledger = ledger_pb2_grpc.LedgerStub(self.gateway.channel)
