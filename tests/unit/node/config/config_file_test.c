@@ -113,7 +113,7 @@ static void test_refusals(void **state)
             ":1: data: '/srv/a ; fast' contains ' ;', which does not start");
     REFUSED("data = \"/srv/a\n", ":1: data: a quote is opened in");
     REFUSED("data = /d\ndisk-reserve = 64MB\n", ":2: disk-reserve: '64MB' is not a number");
-    REFUSED("data =\n", ":1: data: an empty path");
+    REFUSED("data =\n", ":1: data: the path is empty");
     REFUSED("data = /d\nid = 1\nid = \0\n", "it is no text, there is a NUL in it");
 }
 

@@ -249,7 +249,7 @@ static void test_tls(void **state)
     buffer_free(&shared);
     options_free(&options);
     REFUSED("--tls: 'on' is not one of off, accept, dial, require", GOOD, "--tls", "on");
-    REFUSED("--client-certs: 'yes' is none of none, require", GOOD, "--client-certs", "yes");
+    REFUSED("--client-certs: 'yes' is not one of none, require", GOOD, "--client-certs", "yes");
     REFUSED("--tls accept requires --node-cert and --node-key", GOOD, "--tls", "accept");
     REFUSED("holdfast cert node", GOOD, "--tls", "dial", "--node-cert", "n.crt", "--tls-ca", "ca");
     REFUSED("--tls accept requires --tls-ca, the CA that issues", GOOD, CERTIFICATE, "--tls",
