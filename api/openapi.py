@@ -24,15 +24,15 @@ SERVICES = ("holdfast.v1.Ledger", "holdfast.v1.Cluster", "grpc.health.v1.Health"
 LEFT_OUT = {"grpc.health.v1.Health.Watch"}  # for balancers, which speak gRPC
 
 ABOUT = """\
-Each method of the node's gRPC API, called with JSON: `POST` the request as `application/json`, or `GET` a read with its fields in the query.
+Every gRPC method accepts JSON. `POST` the request as `application/json`. Reads also accept `GET` with query parameters.
 
-- **Keys** are written in lowerCamelCase and read as in the .proto files, too (`on_hand`). One that is unknown, or comes twice, is refused. `null` means absent.
-- **Lists** whose absence means all that there is, such as the lines of a Release, can't be empty: `[]` is refused there.
-- **Numbers** above 2^53-1 are written as strings; both are read. Times are RFC 3339, durations seconds: `"1800s"`.
-- **Replies** have every key, also where it is 0, `""`, `false` or `[]`. Only what is an object, or one of several choices, is left out where there is none.
-- **A verdict** of the ledger has an HTTP status: 200 is OK, others are refusals, and the body is the same. Everything else that goes wrong is an `Error`.
-- **A deadline**: `Connect-Timeout-Ms: 5000`. Without it a call lasts until it is answered.
-- **Connect**: with `Connect-Protocol-Version: 1` this is the Connect protocol, in which a verdict travels in a 200.
+- **Keys** are lowerCamelCase; requests may also use the .proto names (`on_hand`). Unknown and duplicate keys are refused. `null` means absent.
+- **Lists** that mean "everything" when omitted, such as the lines of a Release, must not be empty: `[]` is refused.
+- **Numbers** above 2^53-1 are returned as strings; requests may use either form. Times are RFC 3339. Durations are in seconds: `"1800s"`.
+- **Replies** include every key, even if its value is 0, `""`, `false` or `[]`. Only unset objects and oneof fields are omitted.
+- **Verdicts** map to HTTP statuses: 200 for OK, others for refusals, all with the same body schema. Other failures return an `Error`.
+- **Deadlines** are set with a header: `Connect-Timeout-Ms: 5000`. Without it, a call never times out.
+- **Connect**: `Connect-Protocol-Version: 1` selects the Connect protocol, which returns every verdict with status 200.
 """
 
 # What requests can't do without, beside what the ledger's table of commands says: by message, or by the field that a message stands in.
@@ -105,7 +105,7 @@ class Document:
         return {
             "openapi": "3.1.0",
             "info": {"title": "Holdfast", "version": self.version, "summary": "A replicated stock ledger", "description": ABOUT},
-            "servers": [{"url": "/", "description": "the node that this document comes from"}],
+            "servers": [{"url": "/", "description": "The node that serves this document"}],
             "tags": [{"name": short(service), "description": self.api.words[service]} for service in SERVICES],
             "paths": paths,
             "components": {"schemas": dict(sorted(self.schemas.components.items())) | {"Error": self._error()}, "responses": {"Error": self._failure()}},
@@ -160,16 +160,16 @@ class Document:
         reply = self.schemas.reference(method.output_type.removeprefix("."), Side.REPLY)
         failure = {"default": {"$ref": "#/components/responses/Error"}}
         if method.server_streaming:
-            about = "One message a line, each as it comes. What ends the stream is a last line: an `Error`."
+            about = "A stream of JSON messages, one per line. The last line is an `Error` that explains why the stream ended."
             return {"200": {"description": about, "content": {"application/x-ndjson": {"schema": reply}}}} | failure
         by_http = {
             str(http): {"description": "\n".join(f"- `{verdict.name}`: {verdict.words}" for verdict in verdicts), "content": json_body(reply)}
             for http, verdicts in itertools.groupby(sorted(self._verdicts(method), key=lambda verdict: verdict.http), lambda verdict: verdict.http)
         }
         if not by_http:
-            by_http["200"] = {"description": "Done.", "content": json_body(reply)}
+            by_http["200"] = {"description": "Success.", "content": json_body(reply)}
         if method.output_type == ".grpc.health.v1.HealthCheckResponse":
-            by_http["503"] = {"description": "It does not serve, or not yet.", "content": json_body(reply)}
+            by_http["503"] = {"description": "The node is not serving.", "content": json_body(reply)}
         return by_http | failure
 
     def _verdicts(self, method: MethodDescriptorProto) -> list[facts.Answer]:
@@ -193,10 +193,10 @@ class Document:
     def _error(self) -> Schema:
         codes = [connect_code(row.name) for row in self.statuses if row.name != "OK"]
         about = (
-            "What went wrong, beside verdicts. Mostly nothing was executed. After `unknown` and `deadline_exceeded`, and whenever the header "
-            "`holdfast-node` is missing, for then a proxy speaks, something may have been: send the same request again, with its requestId."
+            "A failure other than a verdict. The command may have been executed if the code is `unknown` or `deadline_exceeded`, or if the "
+            "`holdfast-node` header is missing (the error came from a proxy). In those cases, retry with the same requestId."
         )
-        properties = {"code": {"type": "string", "enum": codes}, "message": {"type": "string", "description": "What happened, and what to do."}}
+        properties = {"code": {"type": "string", "enum": codes}, "message": {"type": "string", "description": "A human-readable description of the problem and its fix."}}
         return {"description": about, "type": "object", "properties": properties, "required": ["code", "message"]}
 
 

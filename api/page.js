@@ -73,7 +73,7 @@ const pretty = (text) => {
 const api = await fetch('/openapi.json')
   .then((response) => (response.ok ? response.json() : Promise.reject(new Error(`/openapi.json: HTTP status ${response.status}`))))
   .catch((error) => {
-    $('trouble').querySelector('p').textContent = `${error.message}. Is the node running? Then load this page again.`;
+    $('trouble').querySelector('p').textContent = `${error.message}. Check that the node is running, then reload this page.`;
     $('trouble').hidden = false;
     throw error;
   });
@@ -159,7 +159,7 @@ function fieldsOf(schema, isRequest, add) {
     const field = resolved(value);
     const inner = field.type === 'array' ? resolved(field.items) : field;
     const name = add
-      ? make('button', { type: 'button', title: 'Put it into the request', onclick: () => add(key, field) }, key)
+      ? make('button', { type: 'button', title: 'Add to the request', onclick: () => add(key, field) }, key)
       : make('code', {}, key);
     const head = make('dt', {}, name, make('span', { className: 'type' }, typeOf(field)));
     if (isRequest && schema.required?.includes(key)) {
@@ -235,7 +235,7 @@ function answersOf({ responses: { default: failure, ...responses } }) {
   return [
     make('dl', { className: 'statuses' }, ...rows),
     folded('Its fields', fieldsOf(schemaOf(responses[200]))),
-    folded('What else can go wrong', prose(component(failure.$ref).description)),
+    folded('Other errors', prose(component(failure.$ref).description)),
   ];
 }
 
@@ -249,7 +249,7 @@ function onBody() {
   try {
     JSON.parse(body.value);
   } catch (error) {
-    wrong = `This is no JSON: ${error.message}`;
+    wrong = `Invalid JSON: ${error.message}`;
   }
   $('wrong').textContent = wrong;
   body.rows = Math.min(Math.max(body.value.split('\n').length, 4), 30);
@@ -313,7 +313,7 @@ async function send() {
       signal: mine.signal,
     });
     if (response.headers.get('Content-Type')?.startsWith('application/x-ndjson')) {
-      tell(`${response.status}, and more as it comes`, response.ok);
+      tell(`${response.status}, streaming`, response.ok);
       await follow(response, out);
       tell(`${response.status}, ended after ${took()}`, response.ok);
     } else {
@@ -328,7 +328,7 @@ async function send() {
       tell(
         mine.signal.aborted
           ? `Stopped after ${took()}`
-          : `No answer: ${error.message}. Does the node run? It may have done what was asked: send the same again.`,
+          : `No response: ${error.message}. The request may have been executed. Check that the node is running, then retry with the same requestId.`,
         false,
       );
     }

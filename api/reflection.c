@@ -226,7 +226,7 @@ static void add_file(const struct reflection *reflection, size_t at, file_list *
 
 static bool missing(const char *what, const char *name, struct error *why)
 {
-    return error_set(why, "no %s %.*s is known here", what,
+    return error_set(why, "unknown %s %.*s", what,
                      bytes_shown_len(bytes_of_string(name), SHOWN_NAME), name);
 }
 
@@ -283,7 +283,7 @@ static bool find(const struct reflection *reflection, const question *asked, str
         reply->list_services_response = reflection->services;
         return true;
     default:
-        return error_refuse(why, ERROR_ARGUMENT, "the request has no question that is known here");
+        return error_refuse(why, ERROR_ARGUMENT, "unsupported reflection request");
     }
 }
 
@@ -291,13 +291,14 @@ bool reflection_answer(const struct reflection *reflection, struct bytes request
                        struct buffer *response, struct error *error)
 {
     if (request.len > LARGEST_QUESTION) {
-        return error_refuse(error, ERROR_ARGUMENT, "a question has at most %d bytes",
+        return error_refuse(error, ERROR_ARGUMENT, "the reflection request exceeds %d bytes",
                             LARGEST_QUESTION);
     }
     question *asked =
         grpc__reflection__v1__server_reflection_request__unpack(NULL, request.len, request.data);
     if (asked == NULL) {
-        return error_refuse(error, ERROR_ARGUMENT, "the message is no ServerReflectionRequest");
+        return error_refuse(error, ERROR_ARGUMENT,
+                            "the message is not a valid ServerReflectionRequest");
     }
     answer reply = GRPC__REFLECTION__V1__SERVER_REFLECTION_RESPONSE__INIT;
     reply.valid_host = asked->host;

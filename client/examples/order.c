@@ -1,46 +1,45 @@
 /*
- * order.c - one order from hold to sale, with libholdfast.
+ * order.c - takes one order from hold to sale with libholdfast.
  *
  *     cc order.c $(pkg-config --cflags --libs holdfast) -o order
  *     ./order 127.0.0.1:7070 order-17
  *
- * Takes two units of the SKU "mug" and one of "plate", and says what became of them. Run it again
- * with the same order id: it was sold already, and nothing is sold twice. Exit 0: sold; 1: refused;
- * 3: not known, try again.
+ * Orders two units of the SKU "mug" and one of "plate", and prints the result. Running it again
+ * with the same order id does not sell them twice. Exit status: 0 sold, 1 refused, 3 unknown
+ * (retry).
  */
 #include <inttypes.h>
 #include <stdint.h>
 #include <stdio.h>
 
-#include <holdfast/holdfast.h> /* the only header there is */
+#include <holdfast/holdfast.h> /* the library's only header */
 
-/* Creates a SKU with 100 units on hand, unless it is there already. */
+/* Creates a SKU with 100 units on hand, unless it already exists. */
 static hf_verdict create_stock(hf_client *client, const char *sku)
 {
-    /* Every command is a struct; what is not named is zero, and zero means "the default". */
+    /* Omitted fields are zero, which selects the default. */
     hf_command command = {
         .kind = HF_SET_STOCK,
         .sku = sku,
         .quantity = 100,
-        .has_expected_version = true, /* compare and set: only if its version is ... */
-        .expected_version = 0,        /* ... 0, which is to say: if there is no such stock */
+        .has_expected_version = true, /* compare and set */
+        .expected_version = 0,        /* 0: only if the stock level does not exist */
         .reason = "EXAMPLE",
     };
-    /* The last two: time limits (NULL: the client's), and where to put the details (NULL: nowhere).
-     */
+    /* The last two arguments are the call options and the result. Both may be NULL. */
     hf_verdict verdict = hf_call(client, &command, NULL, NULL);
-    /* The verdict is the return value. Refused because it exists: that is as good. */
+    /* The return value is the verdict. An existing stock level is fine here. */
     return verdict == HF_ALREADY_EXISTS ? HF_OK : verdict;
 }
 
-/* Stands for a payment service; yours may take minutes, and the hold lasts as long as its ttl. */
+/* A stand-in for a payment service. The hold lasts until its TTL expires. */
 static bool pay(const char *order_id)
 {
     printf("%s: paid\n", order_id);
     return true;
 }
 
-/* Details of a refusal: which lines could not be had. */
+/* Prints the lines that could not be fulfilled. */
 static void print_refusal(const hf_result *result)
 {
     printf("not held: %s\n", result->message);
@@ -51,8 +50,7 @@ static void print_refusal(const hf_result *result)
     }
 }
 
-/* OK says that this very request was granted, if not now, then by an attempt whose answer was lost.
- * The order's state says what has become of it since. */
+/* HF_OK may be the replayed result of an earlier attempt, so check the order's current state. */
 static hf_verdict verdict_of_now(const hf_result *result)
 {
     if (result->verdict != HF_OK) {
@@ -78,14 +76,14 @@ static hf_verdict sell(hf_client *client, const char *order_id)
     /* SKU, warehouse, quantity. */
     const hf_line lines[] = {{"mug", 1, 2}, {"plate", 1, 1}};
 
-    /* Holds both lines or none, for 15 minutes. The order id is the command's identity: whatever
-     * happens on the way, and however often this runs, the order holds its units once. */
+    /* Holds both lines or none, for 15 minutes. Reserve is idempotent by order id, so retries and
+     * repeated runs hold the units only once. */
     hf_result *result = NULL;
     hf_verdict verdict = hf_reserve(client, order_id, lines, 2, INT64_C(900000), &result);
     verdict = verdict > 0 ? verdict_of_now(result) : verdict;
-    if (verdict == HF_ORDER_DEDUCTED) { /* by an earlier run: nobody pays twice */
+    if (verdict == HF_ORDER_DEDUCTED) { /* sold by an earlier run: do not charge again */
         printf("%s: sold already\n", order_id);
-        hf_free(result); /* whatever the library hands out is freed so */
+        hf_free(result); /* free every returned object with hf_free */
         return HF_OK;
     }
     if (verdict != HF_OK) {
@@ -96,18 +94,18 @@ static hf_verdict sell(hf_client *client, const char *order_id)
     printf("%s: held%s\n", order_id, result->replayed ? " (by an earlier run)" : "");
     hf_free(result);
 
-    /* No payment: give the hold back. A release that is lost is no harm: the hold expires. */
+    /* The payment failed: release the hold. If the release fails, the hold expires anyway. */
     if (!pay(order_id)) {
         return hf_release(client, order_id, NULL);
     }
 
-    /* Payment is there: turn the hold into a sale. */
+    /* The payment succeeded: turn the hold into a sale. */
     verdict = hf_deduct(client, order_id, NULL);
     printf("%s: %s\n", order_id, verdict == HF_OK ? "sold" : hf_verdict_text(verdict));
     return verdict;
 }
 
-/* What is left of a SKU. Reads are linearizable: they see every command that returned before. */
+/* Prints a stock level. Reads are linearizable: they reflect every completed command. */
 static void print_stock(hf_client *client, const char *sku)
 {
     hf_stock_list *list = NULL;
@@ -116,7 +114,7 @@ static void print_stock(hf_client *client, const char *sku)
         printf("%s: %" PRId64 " on hand, %" PRId64 " held, %" PRId64 " available\n", sku,
                stock->on_hand, stock->reserved, stock->available);
     }
-    hf_free(list); /* set with every verdict; NULL would be fine, too */
+    hf_free(list); /* set for every verdict; hf_free also accepts NULL */
 }
 
 int main(int argc, char **argv)
@@ -130,9 +128,9 @@ int main(int argc, char **argv)
     hf_options_init(&options);       /* every field at its default */
     options.endpoints = argv[1];     /* any nodes of the cluster; the leader is found from them */
     options.timeout_ms = 5000;       /* for a call with all its retries */
-    options.actor = "order-example"; /* who did it, in the history */
+    options.actor = "order-example"; /* recorded in the history */
 
-    /* One client for the whole process; all threads may use it. It connects when it is needed. */
+    /* One thread-safe client serves the whole process. It connects on demand. */
     hf_client *client = hf_client_open(&options);
     if (client == NULL) {
         fprintf(stderr, "%s\n", hf_last_error());
@@ -151,7 +149,7 @@ int main(int argc, char **argv)
         print_stock(client, "plate");
     }
 
-    /* Positive verdicts are answers, negative ones say that there is none. Both have words. */
+    /* Positive verdicts are the ledger's decisions, and negative ones are errors. */
     if (verdict != HF_OK) {
         fprintf(stderr, "%s: %s\n", hf_verdict_name(verdict), hf_verdict_text(verdict));
     }

@@ -103,7 +103,7 @@ func checkLines(request proto.Message) error {
 	case *holdfastv1.ReleaseRequest, *holdfastv1.DeductRequest, *holdfastv1.ReturnOrderRequest, *holdfastv1.ReceiveTransferRequest,
 		*holdfastv1.OpenCountRequest, *holdfastv1.PostCountRequest:
 		if lines := request.(interface{ GetLines() []*holdfastv1.Line }).GetLines(); lines != nil && len(lines) == 0 {
-			return errors.New("the list of lines is empty: leave it nil to mean all of them")
+			return errors.New("the list of lines is empty; leave it nil to select all lines")
 		}
 	case *holdfastv1.ExecuteRequest:
 		for _, each := range request.Commands {
@@ -122,7 +122,7 @@ func checkLines(request proto.Message) error {
 func checkRequest(request proto.Message) error {
 	encoded, err := proto.Marshal(request)
 	if err == nil && len(encoded) > mostRequestBytes {
-		return fmt.Errorf("the request has %d bytes; at most %d: give it in parts", len(encoded), mostRequestBytes)
+		return fmt.Errorf("the request has %d bytes; the maximum is %d; split it into smaller requests", len(encoded), mostRequestBytes)
 	}
 	return err
 }
@@ -239,13 +239,13 @@ func isNodesOwn(err error, trailer metadata.MD) bool {
 	return len(trailer[metadataNode]) > 0 || (err != nil && strings.Contains(words(err), "nothing was executed"))
 }
 
-var errNoReply = errors.New("the answer is none of the ledger's: it has no verdict")
+var errNoReply = errors.New("invalid reply: it has no verdict")
 
 // checkReply: the ledger never leaves a verdict out, so an empty reply must not read as success.
 func checkReply(request proto.Message, reply any) error {
 	if executed, ok := reply.(*holdfastv1.ExecuteResponse); ok {
 		if len(executed.Results) != len(request.(*holdfastv1.ExecuteRequest).Commands) {
-			return errors.New("the answer has not one result for each command")
+			return errors.New("invalid reply: the number of results differs from the number of commands")
 		}
 		for _, each := range executed.Results {
 			if each.Verdict == holdfastv1.Verdict_VERDICT_UNSPECIFIED {

@@ -1,12 +1,12 @@
-// Package holdfast calls a Holdfast cluster, a replicated ledger of stock, through failures: it finds the leader, gives a command again
-// under the same identity, and tells apart what was refused, what surely did not happen and what is unknown.
+// Package holdfast is a client for Holdfast, a replicated stock ledger. It finds the leader, retries commands with the
+// same request id, and distinguishes refusals, commands that were not executed, and unknown outcomes.
 //
 //	client, err := holdfast.Open("127.0.0.1:7070,127.0.0.1:7071,127.0.0.1:7072", holdfast.Options{})
 //	…
 //	result, err := client.Reserve(ctx, &holdfastv1.ReserveRequest{OrderId: "order-1", Lines: []*holdfastv1.Line{{Sku: "TEAPOT", Quantity: 2}}})
 //
-// Every method of the service Ledger (package holdfastv1) is a method of Client. A refusal is a value, result.Verdict; errors are of type
-// *Error.
+// Client has every method of the Ledger service (package holdfastv1). Refusals are returned in result.Verdict. Errors
+// have the type *Error.
 package holdfast
 
 //go:generate ./generate
@@ -31,15 +31,15 @@ import (
 // What a reply may have: a refusal repeats its lines, so it may outgrow the request.
 const mostReplyBytes = 16 << 20
 
-// Options has what Open need not be told. The zero value is right for a cluster without TLS and tokens.
+// Options configures a Client. The zero value suits a cluster without TLS or tokens.
 type Options struct {
-	// How long a call may take, all attempts together, whose context has no deadline. 0: 10 s.
+	// The timeout of a call, including retries, if its context has no deadline. Default: 10 s.
 	Timeout time.Duration
-	// nil: without TLS. TLSFiles makes one of files.
+	// The TLS configuration, or nil for plaintext. See TLSFiles.
 	TLS *tls.Config
-	// Says who calls. nil: nobody says it. Token and TokenFile make one.
+	// The source of the authentication token, or nil for none. See Token and TokenFile.
 	Token TokenSource
-	// For what else gRPC can do, as interceptors that trace each attempt.
+	// Additional gRPC options, such as interceptors that trace each attempt.
 	DialOptions []grpc.DialOption
 	// DisableLeaderHints restricts the client to the addresses given to Open; followers forward its commands. By
 	// default the client calls the leader directly, after it has verified in the background that the address in a
@@ -47,10 +47,9 @@ type Options struct {
 	DisableLeaderHints bool
 }
 
-// Client is for a whole process: any number of goroutines may use it at once. Its methods are those of the ledger.
+// Client calls the ledger. It is safe for concurrent use, so one Client can serve a whole process.
 //
-// A call ends with its context, at the latest. Watch returns a stream that goes on at another node, after the last event, when its own is
-// gone: see Client.Watch.
+// A call returns no later than its context ends. A stream from Watch resumes on another node after a failure.
 type Client struct {
 	holdfastv1.LedgerClient
 
@@ -64,11 +63,11 @@ type Client struct {
 	random    *rand.Rand
 }
 
-// Open takes the addresses of some nodes, "host:port,host:port", and does not wait for any of them. The leader is found from them, and need
-// not be among them.
+// Open creates a client for the given node addresses, "host:port,host:port". It does not wait for a connection. The
+// list need not include the leader.
 func Open(addresses string, options Options) (*Client, error) {
 	if options.Timeout < 0 {
-		return nil, fmt.Errorf("holdfast: Options.Timeout is %v", options.Timeout)
+		return nil, fmt.Errorf("holdfast: Options.Timeout is %v; it must not be negative", options.Timeout)
 	}
 	seed := time.Now().UnixNano()
 	client := &Client{timeout: options.Timeout, token: options.Token, closing: make(chan struct{}), random: rand.New(rand.NewSource(seed))}
@@ -85,7 +84,7 @@ func Open(addresses string, options Options) (*Client, error) {
 	return client, nil
 }
 
-// Close ends what is under way: those calls return ErrClosed.
+// Close closes the client. Calls in flight return ErrClosed.
 func (client *Client) Close() {
 	client.lock.Lock()
 	defer client.lock.Unlock()

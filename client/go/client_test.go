@@ -108,7 +108,7 @@ func TestARequestThatIsTooLarge(t *testing.T) {
 	large := order("one")
 	large.Remark = strings.Repeat("x", mostRequestBytes)
 	_, err := client.Reserve(context.Background(), large)
-	if failure := failed(t, err, ErrInvalid); failure.Attempts != 0 || !strings.Contains(err.Error(), "in parts") {
+	if failure := failed(t, err, ErrInvalid); failure.Attempts != 0 || !strings.Contains(err.Error(), "split it into smaller requests") {
 		t.Errorf("%v", err)
 	}
 }

@@ -57,7 +57,7 @@ func checkAddress(address string) error {
 	host, port, err := net.SplitHostPort(address)
 	number, noNumber := strconv.ParseUint(port, 10, 16)
 	if err != nil || host == "" || noNumber != nil || number == 0 {
-		return fmt.Errorf("%q is no address: host:port is", address)
+		return fmt.Errorf("invalid address %q; expected host:port", address)
 	}
 	return nil
 }
@@ -76,7 +76,7 @@ func newEndpoints(list string, dial func(string) (*grpc.ClientConn, error), rand
 		}
 		if len(table.all) == mostGiven {
 			table.close()
-			return nil, fmt.Errorf("more than %d addresses: some of the nodes are enough", mostGiven)
+			return nil, fmt.Errorf("more than %d addresses; list only some of the nodes", mostGiven)
 		}
 		if err := table.add(&endpoint{address: address, isGiven: true}); err != nil {
 			table.close()

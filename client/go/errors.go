@@ -6,47 +6,49 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// A Kind says what an error means for the request. Ask for it with errors.Is:
+// A Kind classifies an error. Test for it with errors.Is:
 //
 //	if errors.Is(err, holdfast.ErrOutcomeUnknown) { … }
 //
-// A refusal of the ledger is no error: it is the result's verdict.
+// A refusal by the ledger is not an error; it is returned as the result's verdict.
 type Kind string
 
 func (kind Kind) Error() string { return string(kind) }
 
 const (
-	// No node could be reached, or the cluster has too much to do, until time was up. Surely not executed: again, when it suits.
-	ErrNotExecuted Kind = "not executed: no node could take it in time"
-	// It may have been executed. Give Error.Request again, now or after a restart, and learn what became of it.
-	ErrOutcomeUnknown Kind = "the outcome is unknown: give the same request again"
-	// The request has a mistake that the message names. Surely not executed, and so are the next three.
+	// No node was reachable, or the cluster was overloaded, until the deadline. The command was not executed and can be
+	// retried.
+	ErrNotExecuted Kind = "not executed: no node accepted the call before the deadline"
+	// The command may have been executed. Send Error.Request again, now or after a restart, to get its result.
+	ErrOutcomeUnknown Kind = "the outcome is unknown: retry the same request"
+	// The request is invalid. With this kind and the next three, the command was not executed.
 	ErrInvalid Kind = "invalid"
-	// Nobody is known by the token or certificate, or somebody who lacks a role.
+	// Authentication failed, or the user lacks a required role.
 	ErrDenied Kind = "denied"
-	// The nodes do not know this method, being of an older release.
+	// The nodes run an older release that does not support this method.
 	ErrUnsupported Kind = "not supported by the cluster"
-	// Not possible now; the message says why.
+	// The cluster's current state does not allow the call; the message has the reason.
 	ErrRefused Kind = "refused"
-	// The client was closed, before the call or meanwhile. MayHaveBeenExecuted tells what is known, also with ErrCancelled.
+	// The client was closed before or during the call. Check MayHaveBeenExecuted, as with ErrCancelled.
 	ErrClosed Kind = "the client is closed"
 	// The context was cancelled.
 	ErrCancelled Kind = "cancelled"
-	// What follows the position of a Watch is not kept any more, or it is another cluster's. Begin anew, and compare the stocks with yours.
-	ErrOutOfRange Kind = "what follows this position is not to be had"
+	// A Watch cannot resume: later events were purged, or the position is from another cluster. Start a new stream and
+	// reconcile your stock levels.
+	ErrOutOfRange Kind = "the stream cannot resume from this position"
 )
 
-// Error is the error of every call. Get it with errors.As.
+// Error is the error type of every call. Retrieve it with errors.As.
 //
-// Where time was up, errors.Is finds context.DeadlineExceeded in it, and context.Canceled where the context was cancelled. What the last
-// node or gRPC said is found by status.Code and status.Convert.
+// It matches context.DeadlineExceeded after a timeout, and context.Canceled after a cancellation. status.Code and
+// status.Convert return the gRPC status of the last attempt.
 type Error struct {
 	Kind   Kind
-	Method string // as Reserve
-	// With ErrOutcomeUnknown; may be with ErrClosed and ErrCancelled; never of a read.
+	Method string // such as Reserve
+	// Always true with ErrOutcomeUnknown, and possibly with ErrClosed and ErrCancelled. Never true for a read.
 	MayHaveBeenExecuted bool
-	// The command as it was sent, with its request_id and requested_at. The same again, in this process or another, is the same request, and
-	// is executed once. nil: a read.
+	// The command as it was sent, with its request_id and requested_at, or nil for a read. It is safe to send again, from
+	// any process.
 	Request  proto.Message
 	Attempts int
 
@@ -69,10 +71,10 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s (attempts: %d; %s: %s)", text, e.Attempts, e.where, words(e.cause))
 }
 
-// Is finds the kind, and the context's error.
+// Is matches the error's Kind and the context's error.
 func (e *Error) Is(target error) bool {
 	return target == e.Kind || (e.context != nil && target == e.context)
 }
 
-// Unwrap returns what an attempt has met, as gRPC has it.
+// Unwrap returns the underlying gRPC error.
 func (e *Error) Unwrap() error { return e.cause }

@@ -21,17 +21,17 @@ const (
 	fieldResent      = "resent"
 )
 
-// NewRequestID makes an id for a command that is to be the same request after a restart: keep it before the first call.
+// NewRequestID generates a request id. To retry a command after a restart, store the id before the first call.
 func NewRequestID() string {
 	var random [16]byte
 	if _, err := rand.Read(random[:]); err != nil {
-		panic("no random bytes from the system: " + err.Error())
+		panic("cannot read random bytes: " + err.Error())
 	}
 	return hex.EncodeToString(random[:])
 }
 
-// SentAs is an option of a call: it tells the request id under which a command was sent. Empty after an Execute that is not atomic, whose
-// commands have ids of their own.
+// SentAs is a call option that returns the request id with which a command was sent. The id is empty after a non-atomic
+// Execute, whose commands have their own ids.
 func SentAs(id *string) grpc.CallOption { return sentAs{id: id} }
 
 type sentAs struct {

@@ -14,16 +14,16 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// A TokenSource says who calls. It is asked for each attempt, so a token may be replaced while the client is in use; one that is costly to
-// get is kept by the source.
+// A TokenSource supplies the authentication token. It is called for each attempt, so the token can be rotated while the
+// client is in use. It should cache a token that is expensive to obtain.
 type TokenSource func(ctx context.Context) (string, error)
 
-// Token is always the same one.
+// Token returns a source that always supplies the given token.
 func Token(token string) TokenSource {
 	return func(context.Context) (string, error) { return token, nil }
 }
 
-// TokenFile reads it anew each time. White space round it does not count.
+// TokenFile returns a source that reads the file for each attempt. Surrounding white space is ignored.
 func TokenFile(path string) TokenSource {
 	return func(context.Context) (string, error) {
 		text, err := os.ReadFile(path)
@@ -38,17 +38,17 @@ func (client *Client) authorized(ctx context.Context) (context.Context, error) {
 	}
 	token, err := client.token(ctx)
 	if err != nil {
-		return nil, status.Errorf(codes.Unauthenticated, "no token: %v", err)
+		return nil, status.Errorf(codes.Unauthenticated, "cannot get the token: %v", err)
 	}
 	isWrong := func(letter rune) bool { return letter <= ' ' || letter > '~' }
 	if token == "" || strings.IndexFunc(token, isWrong) >= 0 {
-		return nil, status.Error(codes.Unauthenticated, "the token is empty, or has white space or letters that no token has")
+		return nil, status.Error(codes.Unauthenticated, "the token is empty, or contains white space or invalid characters")
 	}
 	return metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+token), nil
 }
 
-// TLSFiles makes Options.TLS of files in PEM: the authorities that vouch for the nodes ("": the system's), and a certificate with its key, if
-// nodes ask for one ("", "": none). The certificate is read anew for each connection, so it may be replaced while the client is in use.
+// TLSFiles builds Options.TLS from PEM files: the trusted CAs ("" for the system's), and a client certificate and key
+// (both "" for none). The certificate is reloaded for each connection, so it can be rotated while the client is in use.
 func TLSFiles(authorities, certificate, key string) (*tls.Config, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12}
 	if authorities != "" {
@@ -58,14 +58,14 @@ func TLSFiles(authorities, certificate, key string) (*tls.Config, error) {
 		}
 		config.RootCAs = x509.NewCertPool()
 		if !config.RootCAs.AppendCertsFromPEM(text) {
-			return nil, fmt.Errorf("holdfast: %s has no certificate in PEM", authorities)
+			return nil, fmt.Errorf("holdfast: %s contains no PEM certificate", authorities)
 		}
 	}
 	if certificate == "" && key == "" {
 		return config, nil
 	}
 	if certificate == "" || key == "" {
-		return nil, errors.New("holdfast: a certificate and its key go together, and one of them is missing")
+		return nil, errors.New("holdfast: a client certificate and its key must be set together")
 	}
 	read := func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 		pair, err := tls.LoadX509KeyPair(certificate, key)

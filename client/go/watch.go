@@ -41,7 +41,7 @@ type watch struct {
 // NewStream returns a stream that outlives its nodes.
 func (c *connection) NewStream(ctx context.Context, desc *grpc.StreamDesc, method string, options ...grpc.CallOption) (grpc.ClientStream, error) {
 	if method != holdfastv1.Ledger_Watch_FullMethodName {
-		return nil, &Error{Kind: ErrUnsupported, Method: desc.StreamName, cause: errors.New("this client knows one stream, Watch")}
+		return nil, &Error{Kind: ErrUnsupported, Method: desc.StreamName, cause: errors.New("the only supported streaming method is Watch")}
 	}
 	return &watch{client: (*Client)(c), ctx: ctx, desc: desc, options: options}, nil
 }
@@ -122,7 +122,7 @@ func (w *watch) receive(event *holdfastv1.WatchEvent) error {
 		return err
 	}
 	if event.Position == "" { // to go on from there would leave a gap
-		return errors.New("the answer is no event: it has no position")
+		return errors.New("invalid event: it has no position")
 	}
 	return nil
 }

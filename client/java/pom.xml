@@ -6,7 +6,7 @@
   <artifactId>holdfast-client</artifactId>
   <version>0.1.0</version>
   <name>Holdfast client</name>
-  <description>Calls the nodes of Holdfast, a replicated stock ledger, so that each command happens once.</description>
+  <description>Client for Holdfast, a replicated stock ledger, with failover and idempotent retries.</description>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

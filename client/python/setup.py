@@ -40,7 +40,7 @@ def compile_proto(out):
         ["protoc", f"-I{HERE / 'proto'}", f"-I{well_known}", f"--pyi_out={out}", f"--descriptor_set_out={described}", "--include_source_info", PROTO]
     )
     if status != 0:
-        raise SystemExit(f"protoc has refused {PROTO}: status {status}")
+        raise SystemExit(f"protoc failed on {PROTO} with status {status}")
     return descriptor_pb2.FileDescriptorSet.FromString(described.read_bytes()).file[0]
 
 

@@ -241,7 +241,7 @@ bool request_begin(struct request *request, hf_client *handle, enum request_mode
     request->object = object_new(shape->size, room_bytes);
     request->call = call_new(shape, request->object);
     if (client == NULL) {
-        error_set(&request->error, "client is NULL: hf_client_open has failed, or was not called");
+        error_set(&request->error, "client is NULL: hf_client_open failed or was not called");
         return refuse(request, HF_CLOSED);
     }
     pthread_mutex_lock(&client->lock);
@@ -256,7 +256,7 @@ bool request_begin(struct request *request, hf_client *handle, enum request_mode
     request->call->guest = guest_keep(handle->guest);
     uv_thread_t self = uv_thread_self();
     if (mode == REQUEST_WAITS && uv_thread_equal(&self, &client->thread) != 0) {
-        error_set(&request->error, "a blocking call within a callback would wait for itself: use "
+        error_set(&request->error, "a blocking call in a callback would deadlock; use "
                                    "hf_submit, or call from another thread");
         return refuse(request, HF_INVALID_ARGUMENT);
     }
@@ -295,7 +295,7 @@ static bool set_times(struct request *request, const hf_call_options *options)
         attempt_ms = options->attempt_timeout_ms != 0 ? options->attempt_timeout_ms : attempt_ms;
     }
     if (timeout_ms > LIMIT_DEADLINE_MS) {
-        return error_set(&request->error, "timeout_ms is %u; at most %d", timeout_ms,
+        return error_set(&request->error, "timeout_ms is %u; the maximum is %d", timeout_ms,
                          LIMIT_DEADLINE_MS);
     }
     request->call->deadline_ms = monotonic_ms() + timeout_ms;
@@ -310,7 +310,7 @@ static bool check_freshness(struct request *request, const hf_call_options *opti
 {
     return options == NULL || request->takes_freshness ||
            (options->consistency == HF_LINEARIZABLE && options->min_log_index == 0) ||
-           error_set(&request->error, "consistency and min_log_index are for reads of the ledger");
+           error_set(&request->error, "consistency and min_log_index apply only to ledger reads");
 }
 
 /* A place among the calls under way, or none. */
@@ -320,14 +320,14 @@ static bool take_place(struct request *request)
     size_t len = request->call->request.len;
     if (atomic_fetch_add(&client->calls, 1) >= client->max_waiting) {
         atomic_fetch_sub(&client->calls, 1);
-        return error_set(&request->error, "%u calls are under way already (max_waiting)",
+        return error_set(&request->error, "%u calls are already in flight (max_waiting)",
                          client->max_waiting);
     }
     request->call->held_bytes = len;
     if (atomic_fetch_add(&client->request_bytes, len) + len > LIMIT_CLIENT_CALL_BYTES) {
         atomic_fetch_sub(&client->request_bytes, len);
         atomic_fetch_sub(&client->calls, 1);
-        return error_set(&request->error, "the calls under way have %u bytes already",
+        return error_set(&request->error, "calls in flight already use %u bytes",
                          LIMIT_CLIENT_CALL_BYTES);
     }
     return true;
@@ -460,21 +460,22 @@ void hf_options_init(hf_options *options)
 static bool check_options(const hf_options *options)
 {
     if (options->endpoints == NULL) {
-        return error_set(&last_error, "endpoints is NULL; give \"host:port,...\"");
+        return error_set(&last_error, "endpoints is NULL; expected \"host:port,...\"");
     }
     if (options->timeout_ms < 1 || options->timeout_ms > LIMIT_DEADLINE_MS) {
-        return error_set(&last_error, "timeout_ms is %u; from 1 to %d", options->timeout_ms,
+        return error_set(&last_error, "timeout_ms is %u; it must be 1 to %d", options->timeout_ms,
                          LIMIT_DEADLINE_MS);
     }
     if (options->backoff_min_ms < 1 || options->backoff_min_ms > options->backoff_max_ms ||
         options->backoff_max_ms > LIMIT_CLIENT_BACKOFF_MS) {
-        return error_set(&last_error,
-                         "backoff_min_ms is %u and backoff_max_ms is %u; from 1 to %d, and the "
-                         "first not above the second",
-                         options->backoff_min_ms, options->backoff_max_ms, LIMIT_CLIENT_BACKOFF_MS);
+        return error_set(
+            &last_error,
+            "backoff_min_ms is %u and backoff_max_ms is %u; both must be 1 to %d, and the "
+            "minimum must not exceed the maximum",
+            options->backoff_min_ms, options->backoff_max_ms, LIMIT_CLIENT_BACKOFF_MS);
     }
     if (options->max_waiting < 1 || options->max_waiting > LIMIT_CLIENT_CALLS) {
-        return error_set(&last_error, "max_waiting is %u; from 1 to %d", options->max_waiting,
+        return error_set(&last_error, "max_waiting is %u; it must be 1 to %d", options->max_waiting,
                          LIMIT_CLIENT_CALLS);
     }
     return true;
@@ -511,7 +512,7 @@ static bool start_thread(struct background *client)
     int rc = uv_thread_create(&client->thread, run_loop, client);
     pthread_sigmask(SIG_SETMASK, &before, NULL);
     return rc == 0 ||
-           error_set(&last_error, "the background thread can't be started: %s", uv_strerror(rc));
+           error_set(&last_error, "cannot start the background thread: %s", uv_strerror(rc));
 }
 
 static void close_loop(struct background *client)
@@ -564,12 +565,12 @@ hf_client *hf_client_open_tls(const hf_options *given, const hf_tls *tls)
 
     int rc = uv_loop_init(&client->loop);
     if (rc != 0) {
-        error_set(&last_error, "the event loop can't be made: %s", uv_strerror(rc));
+        error_set(&last_error, "cannot create the event loop: %s", uv_strerror(rc));
         goto err_after_lock;
     }
     rc = uv_async_init(&client->loop, &client->wake, on_wake);
     if (rc != 0) {
-        error_set(&last_error, "the event loop can't be woken: %s", uv_strerror(rc));
+        error_set(&last_error, "cannot create the event loop's wakeup handle: %s", uv_strerror(rc));
         goto err_after_loop;
     }
     client->wake.data = client;
@@ -599,8 +600,8 @@ hf_verdict hf_client_set_token(hf_client *handle, const char *token)
     char *authorization = NULL;
     last_error.text[0] = '\0';
     if (handle->guest != NULL) {
-        error_set(&last_error, "this client is for a guest, who has shown what it has: make "
-                               "another one (hf_client_for)");
+        error_set(&last_error, "cannot change the token of a delegated client; create "
+                               "a new one with hf_client_for");
         return HF_INVALID_ARGUMENT;
     }
     if (token != NULL) {
@@ -638,7 +639,7 @@ hf_client *hf_client_for(hf_client *client, const hf_guest *guest)
 {
     last_error.text[0] = '\0';
     if (client == NULL) {
-        error_set(&last_error, "client is NULL: hf_client_open has failed, or was not called");
+        error_set(&last_error, "client is NULL: hf_client_open failed or was not called");
         return NULL;
     }
     struct guest *kept = guest_new(guest, &last_error);
@@ -668,7 +669,7 @@ void hf_client_close(hf_client *handle)
         return;
     }
     struct background *client = handle->background;
-    assert(atomic_load(&client->guests) == 0 && "clients for guests are closed first");
+    assert(atomic_load(&client->guests) == 0 && "delegated clients must be closed first");
     uv_thread_t self = uv_thread_self();
     assert(uv_thread_equal(&self, &client->thread) == 0 && "hf_client_close within a callback");
 

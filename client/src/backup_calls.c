@@ -17,7 +17,7 @@ static bool encode(struct request *request, const char *backup_id, const Protobu
     size_t size = protobuf_c_message_get_packed_size(message);
     if (backup_id == NULL || size > LIMIT_MESSAGE_BYTES) {
         return error_set(&request->error, "backup_id is %s",
-                         backup_id == NULL ? "NULL" : "far too long");
+                         backup_id == NULL ? "NULL" : "too long");
     }
     out->len += protobuf_c_message_pack(message, buffer_reserve(out, size));
     return true;
@@ -51,7 +51,7 @@ static hf_verdict decode_backup(void *object, struct bytes reply, uint32_t attem
         decode_unpack(&scratch, &holdfast__v1__begin_backup_response__descriptor, reply, error);
     bool good = message != NULL;
     if (good && (message->backup_id[0] == '\0' || message->n_files == 0)) {
-        good = error_set(error, "the reply names no backup");
+        good = error_set(error, "the reply has no backup id");
     }
     if (good) {
         backup->verdict = HF_OK;
@@ -91,7 +91,7 @@ static hf_verdict fill_part(hf_backup_part *part, const ProtobufCBinaryData *byt
                             uint32_t attempts, struct error *error)
 {
     if (bytes->len == 0) {
-        error_set(error, "the reply has no bytes");
+        error_set(error, "the reply has no data");
         return HF_VERDICT_UNSPECIFIED;
     }
     void *data = arena_alloc(object_arena(part), bytes->len);

@@ -125,7 +125,7 @@ size_t dispatch_find_endpoint(struct dispatch *dispatch, const char *address,
         index = endpoints_find(&dispatch->endpoints, address, origin, now_ms, &dropped);
         if (index == ENDPOINT_NONE) {
             rpc_client_close(connection, NULL, NULL);
-            error_set(error, "no place for %s: calls are under way to %d other nodes", address,
+            error_set(error, "cannot connect to %s: calls are in flight to %d other nodes", address,
                       LIMIT_CLIENT_ENDPOINTS);
             return ENDPOINT_NONE;
         }
@@ -473,7 +473,7 @@ static void attempt(struct call *call)
             .class = call->attempts > 0 ? call->last_class : ATTEMPT_NOT_EXECUTED,
             .ran_out_of_time = true,
         };
-        end_after_attempt(call, last, "not sent", "the deadline passed before it could be");
+        end_after_attempt(call, last, "not sent", "the deadline passed before the first attempt");
         return;
     }
     struct gather *gather = &dispatch->gathers[call->gathered_as];

@@ -34,16 +34,17 @@ bool endpoints_init(struct endpoints *endpoints, const char *list, uint64_t rand
     for (const char *next = list;;) {
         size_t len = strcspn(next, ",");
         if (len == 0) {
-            return error_set(error, "endpoints: an empty address in \"%s\"; give host:port,...",
+            return error_set(error, "endpoints: empty address in \"%s\"; expected host:port,...",
                              list);
         }
         if (len > LIMIT_ADDRESS_BYTES) {
-            return error_set(error, "endpoints: an address of %zu bytes; at most %d", len,
-                             LIMIT_ADDRESS_BYTES);
+            return error_set(error, "endpoints: an address is %zu bytes long; the maximum is %d",
+                             len, LIMIT_ADDRESS_BYTES);
         }
         if (find_address(endpoints, next, len) == ENDPOINT_NONE) {
             if (endpoints->count == LIMIT_CLIENT_GIVEN_ENDPOINTS) {
-                return error_set(error, "endpoints: more than %d; some of the nodes are enough",
+                return error_set(error,
+                                 "endpoints: more than %d addresses; list only some of the nodes",
                                  LIMIT_CLIENT_GIVEN_ENDPOINTS);
             }
             entry_set(&endpoints->items[endpoints->count++], next, len, ENDPOINT_GIVEN);

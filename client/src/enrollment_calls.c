@@ -38,7 +38,7 @@ static hf_verdict decode_enrollment(void *object, struct bytes reply, uint32_t a
     bool good = message != NULL;
     if (good && (message->state < HOLDFAST__V1__ENROLLMENT_RESPONSE__STATE__EMPTY ||
                  message->state > HOLDFAST__V1__ENROLLMENT_RESPONSE__STATE__MEMBER)) {
-        good = error_set(error, "the reply has no known state");
+        good = error_set(error, "the reply has an unknown enrollment state");
     }
     if (good) {
         enrollment->verdict = HF_OK;
@@ -89,7 +89,8 @@ hf_verdict hf_get_enrollment(hf_client *client, const char *endpoint,
 static bool encode_plan(struct request *request, const hf_enrollment_plan *plan)
 {
     if (plan == NULL || plan->size < sizeof *plan) {
-        return error_set(&request->error, "plan is NULL, or was not made with HF_ENROLLMENT_PLAN");
+        return error_set(&request->error,
+                         "plan is NULL, or was not initialized with HF_ENROLLMENT_PLAN");
     }
     for (size_t i = 0; i < plan->founder_count; i++) {
         if (plan->founders == NULL || plan->founders[i] == NULL) {

@@ -19,12 +19,12 @@ static bool check_token(const char *token, struct error *error)
 {
     size_t len = strlen(token);
     if (len == 0 || len > LIMIT_TOKEN_BYTES) {
-        return error_set(error, "the token has %zu characters; from 1 to %d", len,
+        return error_set(error, "the token has %zu characters; it must have 1 to %d", len,
                          LIMIT_TOKEN_BYTES);
     }
     return strspn(token, TOKEN_LETTERS) == len ||
-           error_set(error, "the token has characters that no token has: blanks, quotes, or the "
-                            "end of a line?");
+           error_set(error, "the token contains invalid characters; check for spaces, quotes or "
+                            "line breaks");
 }
 
 char *authorization_of(const char *token, struct error *error)
@@ -44,8 +44,9 @@ static bool check_address(const char *address, struct error *error)
     for (size_t i = 0; is_shown && i < len; i++) {
         is_shown = address[i] > 0x20 && address[i] < 0x7f;
     }
-    return is_shown || error_set(error, "guest.address: 1 to %d characters of ASCII, no blanks",
-                                 LIMIT_ADDRESS_BYTES);
+    return is_shown ||
+           error_set(error, "guest.address must be 1 to %d ASCII characters without spaces",
+                     LIMIT_ADDRESS_BYTES);
 }
 
 struct guest *guest_new(const hf_guest *about, struct error *error)
@@ -53,7 +54,7 @@ struct guest *guest_new(const hf_guest *about, struct error *error)
     char *authorization = NULL;
     if (about == NULL || about->size != sizeof *about) {
         error_set(error, about == NULL ? "guest is NULL"
-                                       : "guest.size is another one: make it with HF_GUEST");
+                                       : "guest.size is invalid; initialize it with HF_GUEST");
         return NULL;
     }
     if (about->address != NULL && !check_address(about->address, error)) {

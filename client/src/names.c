@@ -17,18 +17,18 @@ VERDICTS(X)
 
 /* Why there is no answer. */
 #define FAILURES(X)                                                                                \
-    X(UNREACHABLE, "no node could do it in the time it had; surely not executed")                  \
+    X(UNREACHABLE, "no node could serve the call before the deadline; not executed")               \
     X(OUTCOME_UNKNOWN,                                                                             \
-      "no answer before the deadline; the command may have been executed: give it again under "    \
-      "the same identity to learn")                                                                \
-    X(INVALID_ARGUMENT, "an argument breaks a rule of form; surely not executed")                  \
-    X(CLOSED, "the client was closed before an answer came")                                       \
-    X(OVERLOADED, "too much is under way, or too little room is left; surely not executed")        \
-    X(DENIED, "the node asks for rights that this client does not have; surely not executed")      \
-    X(UNSUPPORTED, "the node does not know this call; surely not executed")                        \
-    X(REFUSED, "the cluster is not in a state for this; surely not executed")                      \
-    X(OUT_OF_RANGE, "the stream can't go on from its position")                                    \
-    X(UNAUTHENTICATED, "the node does not know who calls; surely not executed")
+      "no reply before the deadline; the command may have been executed: retry it with "           \
+      "the same request id")                                                                       \
+    X(INVALID_ARGUMENT, "invalid argument; not executed")                                          \
+    X(CLOSED, "the client was closed before a reply arrived")                                      \
+    X(OVERLOADED, "too many calls in flight, or not enough capacity; not executed")                \
+    X(DENIED, "permission denied; not executed")                                                   \
+    X(UNSUPPORTED, "the node does not support this call; not executed")                            \
+    X(REFUSED, "the cluster's current state does not allow this; not executed")                    \
+    X(OUT_OF_RANGE, "the stream cannot resume from its position")                                  \
+    X(UNAUTHENTICATED, "authentication failed; not executed")
 
 static const char UNRECOGNISED[] = "UNRECOGNISED";
 
@@ -60,7 +60,7 @@ const char *hf_verdict_text(hf_verdict verdict)
         FAILURES(X)
 #undef X
     default:
-        return "refused for a reason that this version of the library does not know";
+        return "refused with a verdict that this library version does not recognize";
     }
 }
 

@@ -21,7 +21,7 @@ static bool take_freshness(struct request *request, const hf_call_options *optio
         return true;
     }
     if (options->consistency != HF_LINEARIZABLE && options->consistency != HF_STALE) {
-        return error_set(&request->error, "consistency is %d; HF_LINEARIZABLE or HF_STALE",
+        return error_set(&request->error, "consistency is %d; expected HF_LINEARIZABLE or HF_STALE",
                          (int)options->consistency);
     }
     request->call->is_spread = options->consistency == HF_STALE;
@@ -65,7 +65,7 @@ static bool check_keys(const hf_stock_key *keys, size_t count, struct error *err
         return error_set(error, "keys is NULL");
     }
     return (count >= 1 && count <= LIMIT_QUERY_ITEMS) ||
-           error_set(error, "%zu keys; from 1 to %d", count, LIMIT_QUERY_ITEMS);
+           error_set(error, "%zu keys given; expected 1 to %d", count, LIMIT_QUERY_ITEMS);
 }
 
 static const char *encode_keys(struct request *request, const hf_stock_key *keys, size_t count,

@@ -9,11 +9,11 @@
 struct tls_context *tls_files_open(const hf_tls *tls, struct error *error)
 {
     if (tls->size != sizeof(*tls)) { /* it has not grown yet */
-        error_set(error, "tls.size is %zu: make it with HF_TLS", tls->size);
+        error_set(error, "tls.size is %zu; initialize it with HF_TLS", tls->size);
         return NULL;
     }
     if ((tls->certificate_file == NULL) != (tls->key_file == NULL)) {
-        error_set(error, "a certificate and its key go together: %s is missing",
+        error_set(error, "%s is missing; a client certificate and its key must be set together",
                   tls->key_file == NULL ? "the key" : "the certificate");
         return NULL;
     }

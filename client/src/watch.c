@@ -70,7 +70,7 @@ static bool begin(struct hf_watch *watch, const hf_watch_options *options, struc
     const hf_watch_options from_now = HF_WATCH_OPTIONS;
     options = options != NULL ? options : &from_now;
     if (watch->background == NULL) {
-        return error_set(error, "client is NULL: hf_client_open has failed, or was not called");
+        return error_set(error, "client is NULL: hf_client_open failed or was not called");
     }
     background_describe(watch->background, &watch->timeout_ms, &watch->client_thread);
     if (!encode_watch(&watch->request, options, error)) {
@@ -163,8 +163,7 @@ static hf_event *next_event(struct hf_watch *watch, uint32_t timeout_ms)
     pthread_mutex_lock(&watch->lock);
     if (!watch->has_ended && uv_thread_equal(&self, &watch->client_thread) != 0) {
         pthread_mutex_unlock(&watch->lock);
-        return no_event(watch, HF_INVALID_ARGUMENT,
-                        "hf_watch_next within a callback would wait for itself");
+        return no_event(watch, HF_INVALID_ARGUMENT, "hf_watch_next in a callback would deadlock");
     }
     hf_event *event = take_event(watch, timeout_ms);
     if (event != NULL) {
@@ -175,8 +174,9 @@ static hf_event *next_event(struct hf_watch *watch, uint32_t timeout_ms)
     } else if (watch->is_served) {
         event = no_event(watch, HF_OK, "no event yet");
     } else {
-        event = no_event(watch, HF_UNREACHABLE,
-                         watch->words.text[0] != '\0' ? watch->words.text : "no node has answered");
+        event =
+            no_event(watch, HF_UNREACHABLE,
+                     watch->words.text[0] != '\0' ? watch->words.text : "no node has responded");
     }
     pthread_mutex_unlock(&watch->lock);
     return event;

@@ -223,7 +223,7 @@ static void begin(struct hf_watch *watch)
     atomic_fetch_add(&watch->users, 1); /* the stream's, until its timer is closed */
     TAILQ_INSERT_TAIL(streams, watch, link);
     if (count_streams(streams) > LIMIT_CLIENT_WATCHES) {
-        end(watch, HF_OVERLOADED, "this client follows as many streams as it may: open another");
+        end(watch, HF_OVERLOADED, "too many open streams on this client; open another client");
     } else {
         attempt(watch);
     }

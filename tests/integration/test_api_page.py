@@ -97,7 +97,7 @@ class ApiPage(harness.TestCase):
     def test_what_is_no_json(self):
         page = self.open("SetStock")
         self.fill('{"sku": "MUG",')
-        page.wait_text("This is no JSON", "#wrong")
+        page.wait_text("Invalid JSON", "#wrong")
         self.assertIn("invalid_argument", self.send()[0])
 
     def test_a_field_is_put_in(self):

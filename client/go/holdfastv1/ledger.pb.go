@@ -1,33 +1,33 @@
-// The ledger: what order services call. One source of truth for every face of Holdfast.
+// The ledger API: stock levels, orders and their history.
 //
-// Rules that hold for every call:
-//  - A verdict of the ledger travels in an OK reply: look at `verdict`, not only at the gRPC status. Statuses other than OK speak of
-//    transport, arguments, overload and unknown outcomes.
-//  - From a node, UNAVAILABLE and RESOURCE_EXHAUSTED mean surely not executed, UNKNOWN that the outcome is unknown. A node's own failures
-//    have the metadata `holdfast-node`, its id, beside the status (in gRPC libraries: trailing metadata). Without it the words are somebody
-//    else's: gRPC libraries and proxies say UNAVAILABLE when a connection breaks, RESOURCE_EXHAUSTED when a reply is too large for them,
-//    DEADLINE_EXCEEDED when time is up, and then the command may have been executed. To send it again under the same order id or request id
-//    is right after each of them.
-//  - A call without a deadline lasts until it is answered.
-//  - One request, one id: all attempts at a command carry the same request_id and requested_at, and differ in nothing but `resent`, trace_id
-//    and remark. Another command has another id (else IDEMPOTENCY_MISMATCH), and so has a new request for the same order: a refused one has not
-//    used the order's id up. Commands that their order tells from their repetition (Reserve; Deduct and Release without lines) may go without.
-//  - A refusal is final if the request has an id and every attempt but the first says `resent`: it is recorded then, and given to all attempts.
-//    Else the attempt that was sent first may arrive last, and be granted when another one's refusal has been told. The first says `resent` too
-//    where it may not be the first: where a process that is gone may have sent the id, or something on the way repeats calls by itself (a
-//    hedging policy of a gRPC library, a proxy). A library's retry policy says so by itself, in the header grpc-previous-rpc-attempts, which
-//    counts as `resent`. Of commands that need a request_id every answer is recorded in any case.
-//  - Where a number stands here that GetSettings has, it is the default: 30 minutes, 24 hours, 7 days, 90 days, 10,000 lines.
-//  - A request id is remembered for 24 hours, and that of the Reserve which made an order for as long as the order. requested_at tells when
-//    a command was first made, in UTC. REQUEST_EXPIRED refuses one that could not be told from a repetition any more: made more than 23 hours
-//    ago, or more than an hour ahead of the ledger's time, as a local time may be; `message` says which, and by how much. Without
-//    requested_at a repetition that late is done again.
-//  - docs/reference/verdicts.md describes each verdict and lists the commands that return it.
-//  - Ids (SKU, order, request) are 1 to 255 bytes of UTF-8 without NUL, compared byte for byte. Warehouse 0 or absent means 1.
+// Rules for all calls:
+//  - Check `verdict` as well as the gRPC status: refusals arrive with status OK. Other statuses report transport
+//    errors, invalid arguments, overload and unknown outcomes. docs/reference/verdicts.md describes each verdict.
+//  - From a node, UNAVAILABLE and RESOURCE_EXHAUSTED mean that the command was not executed, and UNKNOWN that it may
+//    have been. A node's errors carry its id in the trailing metadata `holdfast-node`. Errors without it come from a
+//    gRPC library or a proxy, and the command may have been executed. Retrying with the same order id or request id is
+//    always safe.
+//  - A call without a deadline never times out.
+//  - request_id is the idempotency key. Retries use the same request_id and requested_at, and may differ only in
+//    `resent`, trace_id and remark. Every new request needs a new id, even for the same order; reusing one for a
+//    different command returns IDEMPOTENCY_MISMATCH. From ledger version 4, different authenticated users may use the
+//    same id for different commands (see docs/operating/security.md).
+//  - Reserve, and Deduct and Release without lines, are idempotent by order id, so their request_id is optional. A
+//    refused request does not use up its order id.
+//  - A refusal is final if the request has an id and every retry sets `resent`. Otherwise a delayed first attempt may
+//    succeed after a retry was refused. Set `resent` on the first attempt too if a crashed process, gRPC hedging or a
+//    proxy may also send it. The header grpc-previous-rpc-attempts counts as `resent`. Commands that require a
+//    request_id always have their result recorded.
+//  - Request ids are kept for 24 hours; that of the Reserve that created an order, as long as the order.
+//    REQUEST_EXPIRED means that requested_at is more than 23 hours behind the ledger's time, or more than one hour
+//    ahead. Without requested_at, a retry after the id has expired is executed again.
+//  - Limits that are settings are given at their defaults: 30 minutes, 24 hours, 7 days, 90 days, 10,000 lines.
+//  - Ids (SKU, order, request) are 1 to 255 bytes of UTF-8 without NUL, compared byte for byte. Warehouse 0 or absent
+//    means 1.
 //  - Quantities are 1 to 2^53-1.
-//  - Unknown fields are refused with INVALID_ARGUMENT, nested ones too: every replica must read the same command.
-//  - Field numbers and names are forever. The same meaning has the same number in every command: 11 request_id, 12 requested_at,
-//    13 actor, 14 reason, 15 remark, 16 trace_id, 17 resent.
+//  - Unknown fields, including nested ones, are refused with INVALID_ARGUMENT.
+//  - Field numbers and names never change. All commands share 11 request_id, 12 requested_at, 13 actor, 14 reason, 15
+//    remark, 16 trace_id and 17 resent.
 
 // Code generated by protoc-gen-go. DO NOT EDIT.
 // versions:
@@ -53,7 +53,7 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// The ledger's answer to a command. 0 is never sent: an empty reply must not read as success.
+// The ledger's decision on a command. 0 is never sent, so an empty reply cannot be mistaken for success.
 type Verdict int32
 
 const (
@@ -80,14 +80,13 @@ const (
 	Verdict_LIMIT_EXCEEDED        Verdict = 20
 	Verdict_IDEMPOTENCY_MISMATCH  Verdict = 21
 	Verdict_REQUEST_EXPIRED       Verdict = 22
-	// The command breaks a rule of form (no lines, a quantity below 1). Nodes refuse such a command with INVALID_ARGUMENT before it
-	// reaches the ledger, so clients do not see it.
+	// Never returned to clients: nodes refuse malformed commands with INVALID_ARGUMENT.
 	Verdict_MALFORMED_COMMAND    Verdict = 23
-	Verdict_BATCH_REFUSED        Verdict = 24 // another command of an atomic Execute was refused, so nothing was done
+	Verdict_BATCH_REFUSED        Verdict = 24 // another command of the atomic batch was refused; nothing changed
 	Verdict_USER_NOT_FOUND       Verdict = 25
-	Verdict_AWAITS_APPROVAL      Verdict = 26 // nothing has changed yet: it waits until another person approves it, by the number in `adjustment`
-	Verdict_NOT_APPROVED         Verdict = 27 // it was rejected, or nobody has approved it in time; or who asked for it wants to approve it
-	Verdict_ADJUSTMENT_NOT_FOUND Verdict = 28 // none of this number waits, or not any more
+	Verdict_AWAITS_APPROVAL      Verdict = 26 // nothing changed yet; `adjustment` identifies the pending adjustment
+	Verdict_NOT_APPROVED         Verdict = 27 // rejected, expired, or the approver is the requester
+	Verdict_ADJUSTMENT_NOT_FOUND Verdict = 28 // no pending adjustment has this number
 )
 
 // Enum value maps for Verdict.
@@ -183,14 +182,13 @@ func (Verdict) EnumDescriptor() ([]byte, []int) {
 	return file_holdfast_v1_ledger_proto_rawDescGZIP(), []int{0}
 }
 
-// How fresh the answer to a read must be. Every node answers both kinds itself.
+// The consistency of a read. Any node serves both kinds.
 type Consistency int32
 
 const (
-	// It holds everything that was acknowledged to anybody before the read was sent. The cluster has vouched for that: without a majority
-	// nobody answers (UNAVAILABLE, or the deadline passes).
+	// Includes every write acknowledged before the read began. Requires a quorum.
 	Consistency_LINEARIZABLE Consistency = 0
-	// What this node has applied, whoever leads and whether or not anybody does. The reply tells its `age`.
+	// Reads the node's local state, even without a leader. The reply includes its `age`.
 	Consistency_STALE Consistency = 1
 )
 
@@ -296,9 +294,9 @@ type Grant_Role int32
 const (
 	Grant_ROLE_UNSPECIFIED Grant_Role = 0
 	Grant_READ             Grant_Role = 1
-	Grant_SELL             Grant_Role = 2 // orders: reserve, deduct, release and what belongs to them
-	Grant_STOCK            Grant_Role = 3 // stocks, warehouses, transfers, counts
-	Grant_ADMIN            Grant_Role = 4 // everything: the cluster, settings and users, too. Without sku_prefix and warehouse
+	Grant_SELL             Grant_Role = 2 // order commands
+	Grant_STOCK            Grant_Role = 3 // stock levels, warehouses, transfers, counts
+	Grant_ADMIN            Grant_Role = 4 // everything; cannot have sku_prefix or warehouse
 )
 
 // Enum value maps for Grant_Role.
@@ -349,10 +347,9 @@ func (Grant_Role) EnumDescriptor() ([]byte, []int) {
 type ReserveRequest_Mode int32
 
 const (
-	ReserveRequest_WHOLE     ReserveRequest_Mode = 0 // these are all lines of the order
-	ReserveRequest_ADD_LINES ReserveRequest_Mode = 1 // the order may have others: new lines are added, equal ones replay
-	// The order is edited: afterwards it holds exactly these lines, or nothing has changed. What was sold of it stays. Needs a request_id. From
-	// ledger version 2 on, as `replaces`, `sources` and `split`.
+	ReserveRequest_WHOLE     ReserveRequest_Mode = 0 // the lines are the complete order
+	ReserveRequest_ADD_LINES ReserveRequest_Mode = 1 // adds new lines to the order; identical lines are replayed
+	// Replaces the held lines atomically; sold units are kept. Requires request_id and ledger version 2.
 	ReserveRequest_SET_LINES ReserveRequest_Mode = 2
 )
 
@@ -453,8 +450,8 @@ type ListCountLinesRequest_Which int32
 
 const (
 	ListCountLinesRequest_COUNTED   ListCountLinesRequest_Which = 0
-	ListCountLinesRequest_DIFFERENT ListCountLinesRequest_Which = 1 // counted, and not what was expected
-	ListCountLinesRequest_TO_COUNT  ListCountLinesRequest_Which = 2 // not counted yet: of the SKUs that it was opened for, or of the whole warehouse
+	ListCountLinesRequest_DIFFERENT ListCountLinesRequest_Which = 1 // counted, with a difference
+	ListCountLinesRequest_TO_COUNT  ListCountLinesRequest_Which = 2 // not counted yet
 )
 
 // Enum value maps for ListCountLinesRequest_Which.
@@ -558,21 +555,20 @@ const (
 	HistoryRow_RELEASE        HistoryRow_Op = 5
 	HistoryRow_EXPIRE         HistoryRow_Op = 6
 	HistoryRow_RETURN         HistoryRow_Op = 7
-	HistoryRow_TRANSFER_OUT   HistoryRow_Op = 8 // the row of the other end has the same log_index and request_id
+	HistoryRow_TRANSFER_OUT   HistoryRow_Op = 8 // the matching TRANSFER_IN has the same log_index and request_id
 	HistoryRow_TRANSFER_IN    HistoryRow_Op = 9
 	HistoryRow_COUNT          HistoryRow_Op = 10
-	HistoryRow_BACKORDER      HistoryRow_Op = 11 // units are promised that are not there yet
-	HistoryRow_COVER          HistoryRow_Op = 12 // they are there, and reserved
-	// Alarms, each as a row of its own after the change that made it so; they change nothing. The first two only of stocks with a
-	// low_stock_threshold.
-	HistoryRow_LOW_STOCK     HistoryRow_Op = 20 // no more than the threshold is available
-	HistoryRow_RECOVERED     HistoryRow_Op = 21 // it is more again, or nobody wants to know any more
-	HistoryRow_OVERCOMMITTED HistoryRow_Op = 22 // orders hold more than is on hand: after a count, or a SetStock with `force`
-	HistoryRow_MADE_GOOD     HistoryRow_Op = 23 // there is enough for them again
-	// With the setting reserve_failed_events: an order was refused for want of stock. One row for a request, of the first line that lacked some.
+	HistoryRow_BACKORDER      HistoryRow_Op = 11 // units were backordered
+	HistoryRow_COVER          HistoryRow_Op = 12 // backordered units arrived and were reserved
+	// Alerts follow the change that caused them and change nothing. The first two require a low_stock_threshold.
+	HistoryRow_LOW_STOCK     HistoryRow_Op = 20 // available fell to the threshold or below
+	HistoryRow_RECOVERED     HistoryRow_Op = 21 // above the threshold again, or the threshold was removed
+	HistoryRow_OVERCOMMITTED HistoryRow_Op = 22 // reserved exceeds on_hand, after a count or a forced SetStock
+	HistoryRow_MADE_GOOD     HistoryRow_Op = 23 // no longer overcommitted
+	// With reserve_failed_events: an order lacked stock. One row per request, for its first short line.
 	HistoryRow_RESERVE_FAILED HistoryRow_Op = 24
-	HistoryRow_REJECTED       HistoryRow_Op = 25 // a change that waited for another person was turned down: by `actor`, for `reason`
-	HistoryRow_EXPIRING       HistoryRow_Op = 30 // in a Watch only, and not of a stock: an order's hold ends soon
+	HistoryRow_REJECTED       HistoryRow_Op = 25 // a pending adjustment was rejected
+	HistoryRow_EXPIRING       HistoryRow_Op = 30 // Watch only: a hold expires soon
 )
 
 // Enum value maps for HistoryRow_Op.
@@ -722,19 +718,19 @@ type Stock struct {
 	Warehouse         uint32                 `protobuf:"varint,2,opt,name=warehouse,proto3" json:"warehouse,omitempty"`
 	OnHand            int64                  `protobuf:"varint,3,opt,name=on_hand,json=onHand,proto3" json:"on_hand,omitempty"`
 	Reserved          int64                  `protobuf:"varint,4,opt,name=reserved,proto3" json:"reserved,omitempty"`
-	Available         int64                  `protobuf:"varint,5,opt,name=available,proto3" json:"available,omitempty"` // on_hand - reserved - safety_stock - backordered, and never below 0: what a new hold can take
-	Version           uint64                 `protobuf:"varint,6,opt,name=version,proto3" json:"version,omitempty"`     // grows when on_hand changes, not for holds
+	Available         int64                  `protobuf:"varint,5,opt,name=available,proto3" json:"available,omitempty"` // on_hand - reserved - safety_stock - backordered, at least 0
+	Version           uint64                 `protobuf:"varint,6,opt,name=version,proto3" json:"version,omitempty"`     // increases when on_hand changes
 	LowStockThreshold int64                  `protobuf:"varint,7,opt,name=low_stock_threshold,json=lowStockThreshold,proto3" json:"low_stock_threshold,omitempty"`
 	CreatedAt         *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"`
 	UpdatedAt         *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=updated_at,json=updatedAt,proto3" json:"updated_at,omitempty"`
 	LastIndex         uint64                 `protobuf:"varint,10,opt,name=last_index,json=lastIndex,proto3" json:"last_index,omitempty"`                // log index of the last change
-	SafetyStock       int64                  `protobuf:"varint,11,opt,name=safety_stock,json=safetyStock,proto3" json:"safety_stock,omitempty"`          // units that are kept back from sale
-	Retired           bool                   `protobuf:"varint,12,opt,name=retired,proto3" json:"retired,omitempty"`                                     // nothing of it is sold any more
-	Incoming          int64                  `protobuf:"varint,13,opt,name=incoming,proto3" json:"incoming,omitempty"`                                   // units on their way to it
-	Overcommitted     int64                  `protobuf:"varint,16,opt,name=overcommitted,proto3" json:"overcommitted,omitempty"`                         // units that orders hold, and that are not there: after a count, or a SetStock with `force`
-	CountedAt         *timestamppb.Timestamp `protobuf:"bytes,17,opt,name=counted_at,json=countedAt,proto3" json:"counted_at,omitempty"`                 // when people last said how many there are: by a count, or a SetStock that changed it
-	BackorderLimit    int64                  `protobuf:"varint,14,opt,name=backorder_limit,json=backorderLimit,proto3" json:"backorder_limit,omitempty"` // so many may be promised that are not there yet
-	Backordered       int64                  `protobuf:"varint,15,opt,name=backordered,proto3" json:"backordered,omitempty"`                             // so many are; they are not among the reserved ones
+	SafetyStock       int64                  `protobuf:"varint,11,opt,name=safety_stock,json=safetyStock,proto3" json:"safety_stock,omitempty"`          // units withheld from sale
+	Retired           bool                   `protobuf:"varint,12,opt,name=retired,proto3" json:"retired,omitempty"`                                     // no longer sold
+	Incoming          int64                  `protobuf:"varint,13,opt,name=incoming,proto3" json:"incoming,omitempty"`                                   // units in transit
+	Overcommitted     int64                  `protobuf:"varint,16,opt,name=overcommitted,proto3" json:"overcommitted,omitempty"`                         // reserved units that are not on hand
+	CountedAt         *timestamppb.Timestamp `protobuf:"bytes,17,opt,name=counted_at,json=countedAt,proto3" json:"counted_at,omitempty"`                 // the last count, or SetStock that changed on_hand
+	BackorderLimit    int64                  `protobuf:"varint,14,opt,name=backorder_limit,json=backorderLimit,proto3" json:"backorder_limit,omitempty"` // maximum backordered units
+	Backordered       int64                  `protobuf:"varint,15,opt,name=backordered,proto3" json:"backordered,omitempty"`                             // not included in `reserved`
 }
 
 func (x *Stock) Reset() {
@@ -895,13 +891,13 @@ type OrderLine struct {
 
 	Sku         string `protobuf:"bytes,1,opt,name=sku,proto3" json:"sku,omitempty"`
 	Warehouse   uint32 `protobuf:"varint,2,opt,name=warehouse,proto3" json:"warehouse,omitempty"`
-	Reserved    int64  `protobuf:"varint,3,opt,name=reserved,proto3" json:"reserved,omitempty"` // what was ordered; only SET_LINES changes it
+	Reserved    int64  `protobuf:"varint,3,opt,name=reserved,proto3" json:"reserved,omitempty"` // the ordered quantity; only SET_LINES changes it
 	Deducted    int64  `protobuf:"varint,4,opt,name=deducted,proto3" json:"deducted,omitempty"`
 	Released    int64  `protobuf:"varint,5,opt,name=released,proto3" json:"released,omitempty"`
 	Expired     int64  `protobuf:"varint,6,opt,name=expired,proto3" json:"expired,omitempty"`
-	Returned    int64  `protobuf:"varint,7,opt,name=returned,proto3" json:"returned,omitempty"`       // of the deducted units
-	Open        int64  `protobuf:"varint,8,opt,name=open,proto3" json:"open,omitempty"`               // reserved - deducted - released - expired: what is still held
-	Backordered int64  `protobuf:"varint,9,opt,name=backordered,proto3" json:"backordered,omitempty"` // of the open units: promised, and not there yet
+	Returned    int64  `protobuf:"varint,7,opt,name=returned,proto3" json:"returned,omitempty"`       // included in `deducted`
+	Open        int64  `protobuf:"varint,8,opt,name=open,proto3" json:"open,omitempty"`               // still held: reserved - deducted - released - expired
+	Backordered int64  `protobuf:"varint,9,opt,name=backordered,proto3" json:"backordered,omitempty"` // included in `open`
 }
 
 func (x *OrderLine) Reset() {
@@ -1005,10 +1001,10 @@ type Order struct {
 	unknownFields protoimpl.UnknownFields
 
 	OrderId   string                 `protobuf:"bytes,1,opt,name=order_id,json=orderId,proto3" json:"order_id,omitempty"`
-	State     Order_State            `protobuf:"varint,2,opt,name=state,proto3,enum=holdfast.v1.Order_State" json:"state,omitempty"` // closed: DEDUCTED if anything was sold, whatever was done last
+	State     Order_State            `protobuf:"varint,2,opt,name=state,proto3,enum=holdfast.v1.Order_State" json:"state,omitempty"` // a closed order is DEDUCTED if anything was sold
 	Lines     []*OrderLine           `protobuf:"bytes,3,rep,name=lines,proto3" json:"lines,omitempty"`                               // sorted by SKU, then warehouse
 	CreatedAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"`
-	ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"` // while it is ACTIVE, moves on by the time that the cluster was without a leader
+	ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"` // while ACTIVE, extended by any time without a leader
 	ClosedAt  *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=closed_at,json=closedAt,proto3" json:"closed_at,omitempty"`
 	Actor     string                 `protobuf:"bytes,7,opt,name=actor,proto3" json:"actor,omitempty"`
 	Reason    string                 `protobuf:"bytes,8,opt,name=reason,proto3" json:"reason,omitempty"`
@@ -1102,7 +1098,7 @@ func (x *Order) GetReason() string {
 	return ""
 }
 
-// Why a line could not be had.
+// A line that could not be fulfilled.
 type FailedLine struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
@@ -1182,32 +1178,32 @@ func (x *FailedLine) GetReason() Verdict {
 	return Verdict_VERDICT_UNSPECIFIED
 }
 
-// What a command did. The order of commands in the log is (log_index, log_position).
+// The result of a command. Commands are ordered by (log_index, log_position).
 type CommandResult struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
 	Verdict     Verdict                `protobuf:"varint,1,opt,name=verdict,proto3,enum=holdfast.v1.Verdict" json:"verdict,omitempty"`
-	Replayed    bool                   `protobuf:"varint,2,opt,name=replayed,proto3" json:"replayed,omitempty"`                 // nothing new was done: an earlier command had done it, or was refused so
-	Message     string                 `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`                    // the verdict in words, and which case of it this was
-	LogIndex    uint64                 `protobuf:"varint,4,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"` // where it stands in the log
+	Replayed    bool                   `protobuf:"varint,2,opt,name=replayed,proto3" json:"replayed,omitempty"`                 // this is an earlier command's result; nothing was executed
+	Message     string                 `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`                    // a human-readable explanation
+	LogIndex    uint64                 `protobuf:"varint,4,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"` // the command's log entry
 	LogPosition uint32                 `protobuf:"varint,5,opt,name=log_position,json=logPosition,proto3" json:"log_position,omitempty"`
-	OrderState  Order_State            `protobuf:"varint,6,opt,name=order_state,json=orderState,proto3,enum=holdfast.v1.Order_State" json:"order_state,omitempty"` // commands on an order: what has become of it
-	Existed     bool                   `protobuf:"varint,7,opt,name=existed,proto3" json:"existed,omitempty"`                                                      // Release: the order was known
-	ExpiresAt   *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`                                  // Reserve, Extend, and ReturnOrder with hold_again: when the hold ends; later, if the cluster is without a leader meanwhile
-	// In order of first appearance. PostCount names here, with OK, the stocks of which orders hold more (`requested`) than is there now
-	// (`available`): those that it has corrected; ListStock has all, with overcommitted_only. Of an Execute whose results would name more than 2 MiB
-	// of them, the later results name one each. A repetition names 100 at most, or one where a command without lines was refused.
+	OrderState  Order_State            `protobuf:"varint,6,opt,name=order_state,json=orderState,proto3,enum=holdfast.v1.Order_State" json:"order_state,omitempty"` // the order's current state
+	Existed     bool                   `protobuf:"varint,7,opt,name=existed,proto3" json:"existed,omitempty"`                                                      // Release: the order existed
+	ExpiresAt   *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`                                  // Reserve, Extend, ReturnOrder with hold_again: the hold's expiry
+	// In request order. PostCount, with OK, lists the corrected stock levels that are overcommitted. After the first 2
+	// MiB in a batch, each result lists one line. A replay lists at most 100, or one for a refused command without lines.
 	FailedLines []*FailedLine `protobuf:"bytes,9,rep,name=failed_lines,json=failedLines,proto3" json:"failed_lines,omitempty"`
-	Stock       *Stock        `protobuf:"bytes,10,opt,name=stock,proto3" json:"stock,omitempty"` // SetStock, AdjustStock, SetPolicy, RetireSku, ApproveAdjustment: as it is afterwards
-	// Of a command with `sources`, if it was granted: what the order has, and where. Results of an Execute that come after 2 MiB of its reply leave
-	// out more than one: GetOrder has them.
+	// SetStock, AdjustStock, SetPolicy, RetireSku, ApproveAdjustment: the new level
+	Stock *Stock `protobuf:"bytes,10,opt,name=stock,proto3" json:"stock,omitempty"`
+	// With `sources`: the lines and their chosen warehouses. Omitted after the first 2 MiB of a batch reply if there are
+	// several; use GetOrder.
 	PlacedLines []*Line      `protobuf:"bytes,11,rep,name=placed_lines,json=placedLines,proto3" json:"placed_lines,omitempty"`
-	Count       *CountTotals `protobuf:"bytes,13,opt,name=count,proto3" json:"count,omitempty"` // OpenCount, SubmitCount, PostCount, CancelCount: how far it has come by now
-	// Of a Reserve with `allow_backorder`, if it was granted: the units that the order waits for. None: all of them are there. Left out as above.
+	Count       *CountTotals `protobuf:"bytes,13,opt,name=count,proto3" json:"count,omitempty"` // count commands: the progress
+	// With `allow_backorder`: the backordered units. Omitted like placed_lines.
 	BackorderedLines []*Line `protobuf:"bytes,12,rep,name=backordered_lines,json=backorderedLines,proto3" json:"backordered_lines,omitempty"`
-	Adjustment       uint64  `protobuf:"varint,14,opt,name=adjustment,proto3" json:"adjustment,omitempty"` // SetStock, AdjustStock: the number by which it waits for another person, or has waited
+	Adjustment       uint64  `protobuf:"varint,14,opt,name=adjustment,proto3" json:"adjustment,omitempty"` // SetStock, AdjustStock: the adjustment number, if approval was required
 }
 
 func (x *CommandResult) Reset() {
@@ -1352,14 +1348,14 @@ type SetStockRequest struct {
 	//
 	//	*SetStockRequest_ExpectedVersion
 	Expected    isSetStockRequest_Expected `protobuf_oneof:"expected"`
-	Force       bool                       `protobuf:"varint,5,opt,name=force,proto3" json:"force,omitempty"`                                // even if orders hold more: see Stock.overcommitted. From ledger version 2 on
-	RequestId   string                     `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`       // made anew for each request, and the same in all attempts at it
-	RequestedAt *timestamppb.Timestamp     `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"` // when it was first made
-	Actor       string                     `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"`                                // who does it: kept in the history, as the three that follow
-	Reason      string                     `protobuf:"bytes,14,opt,name=reason,proto3" json:"reason,omitempty"`                              // why: a word of yours
-	Remark      string                     `protobuf:"bytes,15,opt,name=remark,proto3" json:"remark,omitempty"`                              // anything else
-	TraceId     string                     `protobuf:"bytes,16,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`             // where your own traces have it
-	Resent      bool                       `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`                             // this may not be the first attempt
+	Force       bool                       `protobuf:"varint,5,opt,name=force,proto3" json:"force,omitempty"`                                // allow on_hand below `reserved`; requires ledger version 2
+	RequestId   string                     `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`       // idempotency key: new for each request, the same for its retries
+	RequestedAt *timestamppb.Timestamp     `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"` // the time of the first attempt
+	Actor       string                     `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"`                                // who makes the change; stored in the history, like the next three
+	Reason      string                     `protobuf:"bytes,14,opt,name=reason,proto3" json:"reason,omitempty"`                              // a reason code of your choice
+	Remark      string                     `protobuf:"bytes,15,opt,name=remark,proto3" json:"remark,omitempty"`                              // free text
+	TraceId     string                     `protobuf:"bytes,16,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`             // your trace id
+	Resent      bool                       `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`                             // this may be a retry
 }
 
 func (x *SetStockRequest) Reset() {
@@ -1510,7 +1506,7 @@ type AdjustStockRequest struct {
 	RequestId   string                        `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt *timestamppb.Timestamp        `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
 	Actor       string                        `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"`
-	Reason      string                        `protobuf:"bytes,14,opt,name=reason,proto3" json:"reason,omitempty"` // RECEIVE, ADJUST, DAMAGE, RETURN, ...; needed
+	Reason      string                        `protobuf:"bytes,14,opt,name=reason,proto3" json:"reason,omitempty"` // required: RECEIVE, ADJUST, DAMAGE, RETURN, ...
 	Remark      string                        `protobuf:"bytes,15,opt,name=remark,proto3" json:"remark,omitempty"`
 	TraceId     string                        `protobuf:"bytes,16,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`
 	Resent      bool                          `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`
@@ -1642,17 +1638,17 @@ type AdjustStockRequest_ExpectedVersion struct {
 
 func (*AdjustStockRequest_ExpectedVersion) isAdjustStockRequest_Expected() {}
 
-// The stock may have changed since it was asked for. An AdjustStock adds what it says. A SetStock adds the difference that it would have made then, so
-// that what was sold meanwhile stays sold; COUNT_STALE if somebody has said since how many there are. What is refused waits on.
+// An AdjustStock applies its change. A SetStock applies the difference as of its request, which preserves later sales,
+// or fails with COUNT_STALE if the stock was counted or set since. After a refusal the adjustment stays pending.
 type ApproveAdjustmentRequest struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Adjustment  uint64                 `protobuf:"varint,1,opt,name=adjustment,proto3" json:"adjustment,omitempty"` // its number
+	Adjustment  uint64                 `protobuf:"varint,1,opt,name=adjustment,proto3" json:"adjustment,omitempty"` // the adjustment number
 	RequestId   string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
-	Actor       string                 `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"` // who approves it; needed
+	Actor       string                 `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"` // the approver; required
 	Reason      string                 `protobuf:"bytes,14,opt,name=reason,proto3" json:"reason,omitempty"`
 	Remark      string                 `protobuf:"bytes,15,opt,name=remark,proto3" json:"remark,omitempty"`
 	TraceId     string                 `protobuf:"bytes,16,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`
@@ -1755,8 +1751,8 @@ type RejectAdjustmentRequest struct {
 	Adjustment  uint64                 `protobuf:"varint,1,opt,name=adjustment,proto3" json:"adjustment,omitempty"`
 	RequestId   string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
-	Actor       string                 `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"`   // who rejects it, and
-	Reason      string                 `protobuf:"bytes,14,opt,name=reason,proto3" json:"reason,omitempty"` // why: who asks again under the first request_id is told
+	Actor       string                 `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"`   // required
+	Reason      string                 `protobuf:"bytes,14,opt,name=reason,proto3" json:"reason,omitempty"` // reported to retries of the original request
 	Remark      string                 `protobuf:"bytes,15,opt,name=remark,proto3" json:"remark,omitempty"`
 	TraceId     string                 `protobuf:"bytes,16,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`
 	Resent      bool                   `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`
@@ -1850,7 +1846,7 @@ func (x *RejectAdjustmentRequest) GetResent() bool {
 	return false
 }
 
-// What is not named stays as it is.
+// Omitted fields are unchanged.
 type SetPolicyRequest struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
@@ -2021,7 +2017,7 @@ type isSetPolicyRequest_Low interface {
 }
 
 type SetPolicyRequest_LowStockThreshold struct {
-	LowStockThreshold int64 `protobuf:"varint,3,opt,name=low_stock_threshold,json=lowStockThreshold,proto3,oneof"` // with so many available, or fewer, the stock is low
+	LowStockThreshold int64 `protobuf:"varint,3,opt,name=low_stock_threshold,json=lowStockThreshold,proto3,oneof"` // stock is low at or below this available quantity
 }
 
 func (*SetPolicyRequest_LowStockThreshold) isSetPolicyRequest_Low() {}
@@ -2031,7 +2027,7 @@ type isSetPolicyRequest_Safety interface {
 }
 
 type SetPolicyRequest_SafetyStock struct {
-	SafetyStock int64 `protobuf:"varint,4,opt,name=safety_stock,json=safetyStock,proto3,oneof"` // so many are not sold
+	SafetyStock int64 `protobuf:"varint,4,opt,name=safety_stock,json=safetyStock,proto3,oneof"` // units withheld from sale
 }
 
 func (*SetPolicyRequest_SafetyStock) isSetPolicyRequest_Safety() {}
@@ -2041,7 +2037,7 @@ type isSetPolicyRequest_Backorders interface {
 }
 
 type SetPolicyRequest_BackorderLimit struct {
-	BackorderLimit int64 `protobuf:"varint,5,opt,name=backorder_limit,json=backorderLimit,proto3,oneof"` // so many may be promised that are not there yet: to a Reserve with `allow_backorder`
+	BackorderLimit int64 `protobuf:"varint,5,opt,name=backorder_limit,json=backorderLimit,proto3,oneof"` // maximum backordered units
 }
 
 func (*SetPolicyRequest_BackorderLimit) isSetPolicyRequest_Backorders() {}
@@ -2051,10 +2047,10 @@ type ShipTransferRequest struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	TransferId  string                 `protobuf:"bytes,1,opt,name=transfer_id,json=transferId,proto3" json:"transfer_id,omitempty"` // yours; free again once nothing of it is on its way
-	Lines       []*Line                `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"`                             // each from its warehouse; from outside, they name none
+	TransferId  string                 `protobuf:"bytes,1,opt,name=transfer_id,json=transferId,proto3" json:"transfer_id,omitempty"` // reusable once nothing is in transit
+	Lines       []*Line                `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"`                             // with source warehouses, unless from_outside
 	ToWarehouse uint32                 `protobuf:"varint,3,opt,name=to_warehouse,json=toWarehouse,proto3" json:"to_warehouse,omitempty"`
-	FromOutside bool                   `protobuf:"varint,4,opt,name=from_outside,json=fromOutside,proto3" json:"from_outside,omitempty"` // a delivery: no stock of ours gets less
+	FromOutside bool                   `protobuf:"varint,4,opt,name=from_outside,json=fromOutside,proto3" json:"from_outside,omitempty"` // an external delivery; no stock is decreased
 	ExpectedAt  *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=expected_at,json=expectedAt,proto3" json:"expected_at,omitempty"`
 	RequestId   string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
@@ -2187,7 +2183,7 @@ type ReceiveTransferRequest struct {
 	unknownFields protoimpl.UnknownFields
 
 	TransferId  string                 `protobuf:"bytes,1,opt,name=transfer_id,json=transferId,proto3" json:"transfer_id,omitempty"`
-	Lines       []*Line                `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"` // with the warehouses that they came from; none: all that is on its way
+	Lines       []*Line                `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"` // with source warehouses; omit to receive everything
 	RequestId   string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
 	Actor       string                 `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"`
@@ -2292,7 +2288,7 @@ func (x *ReceiveTransferRequest) GetResent() bool {
 	return false
 }
 
-// What has not come is back where it was; from outside, it is expected no more.
+// Unreceived units return to their source warehouse, if any.
 type CancelTransferRequest struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
@@ -2396,7 +2392,7 @@ func (x *CancelTransferRequest) GetResent() bool {
 	return false
 }
 
-// What is not named stays as it is; a text may be named as empty.
+// Omitted fields are unchanged. An empty string clears a field.
 type PutWarehouseRequest struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
@@ -2625,7 +2621,7 @@ type isPutWarehouseRequest_AKind interface {
 }
 
 type PutWarehouseRequest_Kind struct {
-	Kind string `protobuf:"bytes,5,opt,name=kind,proto3,oneof"` // STORE, RETURNS, ...: a word of yours
+	Kind string `protobuf:"bytes,5,opt,name=kind,proto3,oneof"` // free-form: STORE, RETURNS, ...
 }
 
 func (*PutWarehouseRequest_Kind) isPutWarehouseRequest_AKind() {}
@@ -2635,7 +2631,7 @@ type isPutWarehouseRequest_WhetherEnabled interface {
 }
 
 type PutWarehouseRequest_Enabled struct {
-	Enabled bool `protobuf:"varint,6,opt,name=enabled,proto3,oneof"` // it takes new holds; so does one that nobody has put
+	Enabled bool `protobuf:"varint,6,opt,name=enabled,proto3,oneof"` // accepts new holds (the default)
 }
 
 func (*PutWarehouseRequest_Enabled) isPutWarehouseRequest_WhetherEnabled() {}
@@ -2645,10 +2641,10 @@ type OpenCountRequest struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	CountId     string                 `protobuf:"bytes,1,opt,name=count_id,json=countId,proto3" json:"count_id,omitempty"` // yours; not free again before 90 days are over
+	CountId     string                 `protobuf:"bytes,1,opt,name=count_id,json=countId,proto3" json:"count_id,omitempty"` // not reusable for 90 days
 	Warehouse   uint32                 `protobuf:"varint,2,opt,name=warehouse,proto3" json:"warehouse,omitempty"`
-	Lines       []*Line                `protobuf:"bytes,3,rep,name=lines,proto3" json:"lines,omitempty"`    // the SKUs that are to be counted, without warehouse and quantity; none: the whole warehouse
-	Strict      bool                   `protobuf:"varint,4,opt,name=strict,proto3" json:"strict,omitempty"` // a stock that has changed since it was counted is not posted: to be counted again
+	Lines       []*Line                `protobuf:"bytes,3,rep,name=lines,proto3" json:"lines,omitempty"`    // SKUs only; omit to count the whole warehouse
+	Strict      bool                   `protobuf:"varint,4,opt,name=strict,proto3" json:"strict,omitempty"` // require a recount if stock changes after it was counted
 	RequestId   string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
 	Actor       string                 `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"`
@@ -2767,20 +2763,20 @@ func (x *OpenCountRequest) GetResent() bool {
 	return false
 }
 
-// Count all that lies there, what orders hold too; and leave out what is sold and only waits to be fetched.
+// Include held units. Exclude sold units that await pickup.
 type SubmitCountRequest struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
 	CountId string  `protobuf:"bytes,1,opt,name=count_id,json=countId,proto3" json:"count_id,omitempty"`
-	Lines   []*Line `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"` // without warehouse; 0 is a quantity, too. A SKU that is submitted again takes the place of the first
-	// When the shelves were looked at, since the count was opened: what is sold or moved after that is no difference. Absent: now.
+	Lines   []*Line `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"` // without warehouse; quantity may be 0; replaces a SKU's earlier submission
+	// When the units were counted; not before the count was opened. Later movements are not differences. Default: now.
 	CountedAt   *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=counted_at,json=countedAt,proto3" json:"counted_at,omitempty"`
-	Add         bool                   `protobuf:"varint,4,opt,name=add,proto3" json:"add,omitempty"` // more of what was submitted before, from another shelf
+	Add         bool                   `protobuf:"varint,4,opt,name=add,proto3" json:"add,omitempty"` // add to the earlier submission instead
 	RequestId   string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
-	Actor       string                 `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"` // who has counted
+	Actor       string                 `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"` // who counted
 	Reason      string                 `protobuf:"bytes,14,opt,name=reason,proto3" json:"reason,omitempty"`
 	Remark      string                 `protobuf:"bytes,15,opt,name=remark,proto3" json:"remark,omitempty"`
 	TraceId     string                 `protobuf:"bytes,16,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`
@@ -2896,15 +2892,15 @@ func (x *SubmitCountRequest) GetResent() bool {
 	return false
 }
 
-// Each difference is added to what the stock has by now. Orders may hold more than is left: the answer names these stocks.
+// Adds each difference to the current on_hand. The result lists overcommitted stock levels.
 type PostCountRequest struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
 	CountId string `protobuf:"bytes,1,opt,name=count_id,json=countId,proto3" json:"count_id,omitempty"`
-	// SKUs, without warehouse and quantity. None: all that waits, 10,000 at most; send another while the answer's `count` has more counted than
-	// posted. The last one closes the count.
+	// SKUs only. Omit to post up to 10,000 counted lines, and repeat while count.posted is less than count.counted. The
+	// last call closes the count.
 	Lines       []*Line                `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"`
 	RequestId   string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
@@ -3010,7 +3006,7 @@ func (x *PostCountRequest) GetResent() bool {
 	return false
 }
 
-// What was posted stays.
+// Posted lines are not reverted.
 type CancelCountRequest struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
@@ -3230,7 +3226,7 @@ type TransferRequest struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Lines       []*Line                `protobuf:"bytes,1,rep,name=lines,proto3" json:"lines,omitempty"` // each from its warehouse
+	Lines       []*Line                `protobuf:"bytes,1,rep,name=lines,proto3" json:"lines,omitempty"` // with source warehouses
 	ToWarehouse uint32                 `protobuf:"varint,2,opt,name=to_warehouse,json=toWarehouse,proto3" json:"to_warehouse,omitempty"`
 	RequestId   string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
@@ -3336,16 +3332,15 @@ func (x *TransferRequest) GetResent() bool {
 	return false
 }
 
-// What is not named stays as it is, and so does what was granted: a hold keeps its end. GetSettings has the bounds of each. LIMIT_EXCEEDED: they
-// contradict each other.
+// Omitted settings and existing holds are unchanged. LIMIT_EXCEEDED: the settings conflict.
 type ChangeSettingsRequest struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	DefaultTtl  *durationpb.Duration `protobuf:"bytes,1,opt,name=default_ttl,json=defaultTtl,proto3" json:"default_ttl,omitempty"`    // of a Reserve that names none; at most longest_ttl
-	LongestTtl  *durationpb.Duration `protobuf:"bytes,2,opt,name=longest_ttl,json=longestTtl,proto3" json:"longest_ttl,omitempty"`    // that can be named; at most longest_hold
-	LongestHold *durationpb.Duration `protobuf:"bytes,3,opt,name=longest_hold,json=longestHold,proto3" json:"longest_hold,omitempty"` // of an order in all, from when it was made
+	DefaultTtl  *durationpb.Duration `protobuf:"bytes,1,opt,name=default_ttl,json=defaultTtl,proto3" json:"default_ttl,omitempty"`    // for a Reserve without ttl; at most longest_ttl
+	LongestTtl  *durationpb.Duration `protobuf:"bytes,2,opt,name=longest_ttl,json=longestTtl,proto3" json:"longest_ttl,omitempty"`    // maximum ttl; at most longest_hold
+	LongestHold *durationpb.Duration `protobuf:"bytes,3,opt,name=longest_hold,json=longestHold,proto3" json:"longest_hold,omitempty"` // maximum total duration of a hold
 	// Types that are assignable to AnAdjustment:
 	//
 	//	*ChangeSettingsRequest_LargestAdjustment
@@ -3354,10 +3349,10 @@ type ChangeSettingsRequest struct {
 	//
 	//	*ChangeSettingsRequest_MostLines
 	ALineCount isChangeSettingsRequest_ALineCount `protobuf_oneof:"a_line_count"`
-	// How long a request id is remembered; at most order_retention. A longer one holds for requests that are made from then on.
+	// How long request ids are kept; at most order_retention. An increase applies only to later requests.
 	RequestRetention *durationpb.Duration `protobuf:"bytes,6,opt,name=request_retention,json=requestRetention,proto3" json:"request_retention,omitempty"`
-	OrderRetention   *durationpb.Duration `protobuf:"bytes,7,opt,name=order_retention,json=orderRetention,proto3" json:"order_retention,omitempty"`       // how long an order is kept once it is closed
-	HistoryRetention *durationpb.Duration `protobuf:"bytes,8,opt,name=history_retention,json=historyRetention,proto3" json:"history_retention,omitempty"` // how long the changes of stocks are kept; 0: for ever
+	OrderRetention   *durationpb.Duration `protobuf:"bytes,7,opt,name=order_retention,json=orderRetention,proto3" json:"order_retention,omitempty"`       // how long closed orders are kept
+	HistoryRetention *durationpb.Duration `protobuf:"bytes,8,opt,name=history_retention,json=historyRetention,proto3" json:"history_retention,omitempty"` // how long history is kept; 0: forever
 	// Types that are assignable to WhetherItWaits:
 	//
 	//	*ChangeSettingsRequest_HistoryAwaitsExport
@@ -3613,7 +3608,7 @@ type isChangeSettingsRequest_AnAdjustment interface {
 }
 
 type ChangeSettingsRequest_LargestAdjustment struct {
-	LargestAdjustment int64 `protobuf:"varint,4,opt,name=largest_adjustment,json=largestAdjustment,proto3,oneof"` // by so many units one SetStock or AdjustStock can change a stock; 0: any
+	LargestAdjustment int64 `protobuf:"varint,4,opt,name=largest_adjustment,json=largestAdjustment,proto3,oneof"` // maximum change by one SetStock or AdjustStock; 0: unlimited
 }
 
 func (*ChangeSettingsRequest_LargestAdjustment) isChangeSettingsRequest_AnAdjustment() {}
@@ -3623,7 +3618,7 @@ type isChangeSettingsRequest_ALineCount interface {
 }
 
 type ChangeSettingsRequest_MostLines struct {
-	MostLines int64 `protobuf:"varint,5,opt,name=most_lines,json=mostLines,proto3,oneof"` // of an order
+	MostLines int64 `protobuf:"varint,5,opt,name=most_lines,json=mostLines,proto3,oneof"` // maximum lines per order
 }
 
 func (*ChangeSettingsRequest_MostLines) isChangeSettingsRequest_ALineCount() {}
@@ -3633,7 +3628,7 @@ type isChangeSettingsRequest_WhetherItWaits interface {
 }
 
 type ChangeSettingsRequest_HistoryAwaitsExport struct {
-	HistoryAwaitsExport bool `protobuf:"varint,9,opt,name=history_awaits_export,json=historyAwaitsExport,proto3,oneof"` // changes that are too old stay until they are exported
+	HistoryAwaitsExport bool `protobuf:"varint,9,opt,name=history_awaits_export,json=historyAwaitsExport,proto3,oneof"` // keep expired history until it is exported
 }
 
 func (*ChangeSettingsRequest_HistoryAwaitsExport) isChangeSettingsRequest_WhetherItWaits() {}
@@ -3643,7 +3638,7 @@ type isChangeSettingsRequest_AnIndex interface {
 }
 
 type ChangeSettingsRequest_HistoryExported struct {
-	HistoryExported int64 `protobuf:"varint,10,opt,name=history_exported,json=historyExported,proto3,oneof"` // all changes up to this log index are; `holdfast export history --done` says so
+	HistoryExported int64 `protobuf:"varint,10,opt,name=history_exported,json=historyExported,proto3,oneof"` // the last exported log index, set by `holdfast export history --done`
 }
 
 func (*ChangeSettingsRequest_HistoryExported) isChangeSettingsRequest_AnIndex() {}
@@ -3653,8 +3648,8 @@ type isChangeSettingsRequest_WhetherItIsTold interface {
 }
 
 type ChangeSettingsRequest_ReserveFailedEvents struct {
-	// An order that lacks stock (Reserve, DeductNow) leaves a RESERVE_FAILED in the history. Such a refusal is recorded under its request_id, whether
-	// or not it says `resent`.
+	// Record RESERVE_FAILED in the history when Reserve or DeductNow lacks stock. Such refusals are stored under their
+	// request_id even without `resent`.
 	ReserveFailedEvents bool `protobuf:"varint,18,opt,name=reserve_failed_events,json=reserveFailedEvents,proto3,oneof"`
 }
 
@@ -3665,7 +3660,7 @@ type isChangeSettingsRequest_WhetherLargerOnesWait interface {
 }
 
 type ChangeSettingsRequest_LargerAdjustmentsWait struct {
-	// What is beyond largest_adjustment waits until another person approves it, instead of being refused. From ledger version 3 on.
+	// Changes above largest_adjustment await approval instead of being refused. Requires ledger version 3.
 	LargerAdjustmentsWait bool `protobuf:"varint,19,opt,name=larger_adjustments_wait,json=largerAdjustmentsWait,proto3,oneof"`
 }
 
@@ -3676,21 +3671,21 @@ type isChangeSettingsRequest_WhetherItIsReadOnly interface {
 }
 
 type ChangeSettingsRequest_ReadOnly struct {
-	// All commands but this one are refused from then on with FAILED_PRECONDITION, in words that say who has switched it on, and are executed if they
-	// are sent again after it has ended. Reads are answered, and holds expire. From ledger version 3 on.
+	// Refuse all other commands with FAILED_PRECONDITION; they can be retried later. Reads continue and holds expire.
+	// Requires ledger version 3.
 	ReadOnly bool `protobuf:"varint,20,opt,name=read_only,json=readOnly,proto3,oneof"`
 }
 
 func (*ChangeSettingsRequest_ReadOnly) isChangeSettingsRequest_WhetherItIsReadOnly() {}
 
-// What a user may do: with some SKUs, in one warehouse, or everywhere.
+// A role, optionally limited to a SKU prefix and a warehouse.
 type Grant struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
 	Role      Grant_Role `protobuf:"varint,1,opt,name=role,proto3,enum=holdfast.v1.Grant_Role" json:"role,omitempty"`
-	SkuPrefix string     `protobuf:"bytes,2,opt,name=sku_prefix,json=skuPrefix,proto3" json:"sku_prefix,omitempty"` // SKUs that begin so; empty: all
+	SkuPrefix string     `protobuf:"bytes,2,opt,name=sku_prefix,json=skuPrefix,proto3" json:"sku_prefix,omitempty"` // empty: all SKUs
 	Warehouse uint32     `protobuf:"varint,3,opt,name=warehouse,proto3" json:"warehouse,omitempty"`                 // 0: all
 }
 
@@ -3747,17 +3742,16 @@ func (x *Grant) GetWarehouse() uint32 {
 	return 0
 }
 
-// How much a user may ask of each node, and of the leader in all. An Execute counts as each of its commands. What is more is refused with
-// RESOURCE_EXHAUSTED, and has changed nothing.
+// A user's rate limit on each node. Each command of a batch counts. Excess calls fail with RESOURCE_EXHAUSTED.
 type CallLimit struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Method    string `protobuf:"bytes,1,opt,name=method,proto3" json:"method,omitempty"`                         // as Reserve; empty: all together
-	PerSecond uint32 `protobuf:"varint,2,opt,name=per_second,json=perSecond,proto3" json:"per_second,omitempty"` // calls; 0: any
-	Burst     uint32 `protobuf:"varint,3,opt,name=burst,proto3" json:"burst,omitempty"`                          // so many may come at once after a pause; 0: as many as in a second
-	AtOnce    uint32 `protobuf:"varint,4,opt,name=at_once,json=atOnce,proto3" json:"at_once,omitempty"`          // calls under way; 0: any
+	Method    string `protobuf:"bytes,1,opt,name=method,proto3" json:"method,omitempty"`                         // such as Reserve; empty: all methods combined
+	PerSecond uint32 `protobuf:"varint,2,opt,name=per_second,json=perSecond,proto3" json:"per_second,omitempty"` // 0: unlimited
+	Burst     uint32 `protobuf:"varint,3,opt,name=burst,proto3" json:"burst,omitempty"`                          // 0: same as per_second
+	AtOnce    uint32 `protobuf:"varint,4,opt,name=at_once,json=atOnce,proto3" json:"at_once,omitempty"`          // concurrent calls; 0: unlimited
 }
 
 func (x *CallLimit) Reset() {
@@ -3825,14 +3819,14 @@ type SetUserRequest struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	User        string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`     // a name: that of a person, a service or a group
-	Grants      []*Grant               `protobuf:"bytes,2,rep,name=grants,proto3" json:"grants,omitempty"` // at most 16, in the place of those that the user had. None: the user may do nothing
-	Limits      []*CallLimit           `protobuf:"bytes,3,rep,name=limits,proto3" json:"limits,omitempty"` // at most 8, each for another method, in the place of those that the user had. None: those that nodes have for all
+	User        string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`     // the name of a person, service or group
+	Grants      []*Grant               `protobuf:"bytes,2,rep,name=grants,proto3" json:"grants,omitempty"` // at most 16; replaces all grants; empty: no access
+	Limits      []*CallLimit           `protobuf:"bytes,3,rep,name=limits,proto3" json:"limits,omitempty"` // at most 8, one per method; replaces all limits; empty: node defaults
 	RequestId   string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
 	Actor       string                 `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"`
 	Reason      string                 `protobuf:"bytes,14,opt,name=reason,proto3" json:"reason,omitempty"`
-	Remark      string                 `protobuf:"bytes,15,opt,name=remark,proto3" json:"remark,omitempty"` // kept with the user
+	Remark      string                 `protobuf:"bytes,15,opt,name=remark,proto3" json:"remark,omitempty"` // stored with the user
 	TraceId     string                 `protobuf:"bytes,16,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`
 	Resent      bool                   `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`
 }
@@ -4048,8 +4042,8 @@ type AddTokenRequest struct {
 	unknownFields protoimpl.UnknownFields
 
 	User        string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	TokenHash   string                 `protobuf:"bytes,2,opt,name=token_hash,json=tokenHash,proto3" json:"token_hash,omitempty"` // SHA-256 of the token: 64 hexadecimal digits in lower case. The token itself is nobody's to know but the user's
-	Ttl         *durationpb.Duration   `protobuf:"bytes,3,opt,name=ttl,proto3" json:"ttl,omitempty"`                              // how long it lasts, from now; 10 years at most. Absent: until it is removed
+	TokenHash   string                 `protobuf:"bytes,2,opt,name=token_hash,json=tokenHash,proto3" json:"token_hash,omitempty"` // SHA-256 of the token, as 64 lowercase hexadecimal digits
+	Ttl         *durationpb.Duration   `protobuf:"bytes,3,opt,name=ttl,proto3" json:"ttl,omitempty"`                              // at most 10 years; absent: never expires
 	RequestId   string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
 	Actor       string                 `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"`
@@ -4167,7 +4161,7 @@ type RemoveTokenRequest struct {
 	unknownFields protoimpl.UnknownFields
 
 	User        string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	TokenHash   string                 `protobuf:"bytes,2,opt,name=token_hash,json=tokenHash,proto3" json:"token_hash,omitempty"` // its id, as ListUsers has it: the first 8 digits. More of them may be named
+	TokenHash   string                 `protobuf:"bytes,2,opt,name=token_hash,json=tokenHash,proto3" json:"token_hash,omitempty"` // at least the first 8 digits (the token id)
 	RequestId   string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
 	Actor       string                 `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"`
@@ -4279,16 +4273,18 @@ type ReserveRequest struct {
 
 	OrderId string  `protobuf:"bytes,1,opt,name=order_id,json=orderId,proto3" json:"order_id,omitempty"`
 	Lines   []*Line `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"`
-	// The hold lasts at least so long; at most 7 days, with `allow_backorder` 90. Absent: 30 minutes, and an order that is there keeps its end.
+	// Minimum duration of the hold: up to 7 days, or 90 with `allow_backorder`. Default: 30 minutes; an existing order
+	// keeps its expiry.
 	Ttl  *durationpb.Duration `protobuf:"bytes,3,opt,name=ttl,proto3" json:"ttl,omitempty"`
 	Mode ReserveRequest_Mode  `protobuf:"varint,4,opt,name=mode,proto3,enum=holdfast.v1.ReserveRequest_Mode" json:"mode,omitempty"`
-	// A cart becomes an order: what this other order holds counts as free for this one, and is released in the same step.
+	// An order, such as a cart, to release in the same step; its units count as available. Requires ledger version 2.
 	Replaces string `protobuf:"bytes,5,opt,name=replaces,proto3" json:"replaces,omitempty"`
-	// Lines that name no warehouse come from the first of these that has all of them; at most 16, and at most 10,000 lines times sources.
+	// Lines without a warehouse use the first of these that has them all. At most 16, and lines times sources at most
+	// 10,000. Requires ledger version 2.
 	Sources []uint32 `protobuf:"varint,6,rep,packed,name=sources,proto3" json:"sources,omitempty"`
-	Split   bool     `protobuf:"varint,7,opt,name=split,proto3" json:"split,omitempty"` // if none has all: each line from the first that has it
-	// Units that are not there may be promised, up to the stock's backorder_limit: OK, and backordered_lines names them. They are the order's as soon
-	// as they come, the oldest order's first, and can't be sold before. From ledger version 2 on.
+	Split   bool     `protobuf:"varint,7,opt,name=split,proto3" json:"split,omitempty"` // if no source has them all, choose per line
+	// Backorder missing units, up to backorder_limit. Arriving stock covers the oldest order first; until then the units
+	// cannot be deducted. Requires ledger version 2.
 	AllowBackorder bool                   `protobuf:"varint,8,opt,name=allow_backorder,json=allowBackorder,proto3" json:"allow_backorder,omitempty"`
 	RequestId      string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt    *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
@@ -4442,9 +4438,9 @@ type DeductRequest struct {
 	unknownFields protoimpl.UnknownFields
 
 	OrderId string  `protobuf:"bytes,1,opt,name=order_id,json=orderId,proto3" json:"order_id,omitempty"`
-	Lines   []*Line `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"`  // none: everything that is open; refused while the order waits for some of it
+	Lines   []*Line `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"`  // omit to deduct all open units; refused while any are backordered
 	Final   bool    `protobuf:"varint,3,opt,name=final,proto3" json:"final,omitempty"` // with lines: release the rest
-	// The payment comes late: the hold has expired, or was released. What its end gave back is sold after all, if stock allows.
+	// For late payments: sell the units of an expired or released hold, if they are still available.
 	Reacquire   bool                   `protobuf:"varint,4,opt,name=reacquire,proto3" json:"reacquire,omitempty"`
 	RequestId   string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
@@ -4570,7 +4566,7 @@ type ReleaseRequest struct {
 	unknownFields protoimpl.UnknownFields
 
 	OrderId     string                 `protobuf:"bytes,1,opt,name=order_id,json=orderId,proto3" json:"order_id,omitempty"`
-	Lines       []*Line                `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"` // none: everything that is open
+	Lines       []*Line                `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"` // omit to release all open units
 	RequestId   string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
 	Actor       string                 `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"`
@@ -4919,7 +4915,7 @@ type ExtendRequest struct {
 	unknownFields protoimpl.UnknownFields
 
 	OrderId string `protobuf:"bytes,1,opt,name=order_id,json=orderId,proto3" json:"order_id,omitempty"`
-	// From now on, at most 7 days, or 90 while the order waits for units; an order that is held for longer keeps its end. 90 days in all at most.
+	// From now: up to 7 days, or 90 with backorders, and 90 days in total. Never shortens a hold.
 	Ttl         *durationpb.Duration   `protobuf:"bytes,3,opt,name=ttl,proto3" json:"ttl,omitempty"`
 	RequestId   string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
@@ -5031,8 +5027,8 @@ type ReturnOrderRequest struct {
 	unknownFields protoimpl.UnknownFields
 
 	OrderId     string                 `protobuf:"bytes,1,opt,name=order_id,json=orderId,proto3" json:"order_id,omitempty"`
-	Lines       []*Line                `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"`                          // at most what was deducted and has not come back; none: all of that
-	HoldAgain   string                 `protobuf:"bytes,3,opt,name=hold_again,json=holdAgain,proto3" json:"hold_again,omitempty"` // a shipment that failed: the same units are held at once for a new order of this id
+	Lines       []*Line                `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"`                          // omit to return all deducted units not yet returned
+	HoldAgain   string                 `protobuf:"bytes,3,opt,name=hold_again,json=holdAgain,proto3" json:"hold_again,omitempty"` // hold the returned units under this new order id
 	RequestId   string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"`
 	Actor       string                 `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"`
@@ -5144,7 +5140,7 @@ func (x *ReturnOrderRequest) GetResent() bool {
 	return false
 }
 
-// One of these. Numbers from 64 on never stand here: they are commands of the cluster itself.
+// One command. Field numbers from 64 are reserved for internal commands.
 type Command struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
@@ -5581,13 +5577,13 @@ type ExecuteRequest struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Commands []*Command `protobuf:"bytes,1,rep,name=commands,proto3" json:"commands,omitempty"` // at most 10,000, with at most 10,000 lines together
-	// All or none: each command is OK, or nothing has changed; then the first that was refused has its verdict, and the others BATCH_REFUSED. Needs
-	// a request_id, which is that of all commands: they have neither a request_id nor a requested_at of their own. From ledger version 2 on.
+	Commands []*Command `protobuf:"bytes,1,rep,name=commands,proto3" json:"commands,omitempty"` // at most 10,000 commands and 10,000 lines in total
+	// Execute all commands or none. The first refused command has its own verdict; the others have BATCH_REFUSED.
+	// Requires ledger version 2 and a request_id on the batch; the commands must omit request_id and requested_at.
 	Atomic      bool                   `protobuf:"varint,2,opt,name=atomic,proto3" json:"atomic,omitempty"`
 	RequestId   string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`       // only with `atomic`
-	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"` // the same
-	Resent      bool                   `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`                             // all of them
+	RequestedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=requested_at,json=requestedAt,proto3" json:"requested_at,omitempty"` // only with `atomic`
+	Resent      bool                   `protobuf:"varint,17,opt,name=resent,proto3" json:"resent,omitempty"`                             // applies to all commands
 }
 
 func (x *ExecuteRequest) Reset() {
@@ -5662,8 +5658,7 @@ type ExecuteResponse struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	// One for each command, in order. Commands that touch much may be executed some log entries later than those before them; other
-	// callers' commands may come in between.
+	// One per command, in order. A large batch may span log entries, interleaved with other clients' commands.
 	Results []*CommandResult `protobuf:"bytes,1,rep,name=results,proto3" json:"results,omitempty"`
 }
 
@@ -5714,7 +5709,7 @@ type GetStockRequest struct {
 	Sku         string      `protobuf:"bytes,1,opt,name=sku,proto3" json:"sku,omitempty"`
 	Warehouse   uint32      `protobuf:"varint,2,opt,name=warehouse,proto3" json:"warehouse,omitempty"`
 	Consistency Consistency `protobuf:"varint,3,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
-	MinLogIndex uint64      `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"` // answered once this node has applied so much: the log_index of an earlier answer, to see what it has told
+	MinLogIndex uint64      `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"` // wait until the node has applied this log index
 }
 
 func (x *GetStockRequest) Reset() {
@@ -5784,8 +5779,8 @@ type GetStockResponse struct {
 
 	Verdict  Verdict              `protobuf:"varint,1,opt,name=verdict,proto3,enum=holdfast.v1.Verdict" json:"verdict,omitempty"` // OK or SKU_NOT_FOUND
 	Stock    *Stock               `protobuf:"bytes,2,opt,name=stock,proto3" json:"stock,omitempty"`
-	LogIndex uint64               `protobuf:"varint,3,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"` // the answer holds everything up to here
-	Age      *durationpb.Duration `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"`                           // with STALE: the most that it lags behind
+	LogIndex uint64               `protobuf:"varint,3,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"` // the reply reflects the log up to this index
+	Age      *durationpb.Duration `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"`                           // with STALE: the maximum staleness
 }
 
 func (x *GetStockResponse) Reset() {
@@ -5971,9 +5966,9 @@ type BatchGetStockResponse struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Stocks   []*GetStockResponse  `protobuf:"bytes,1,rep,name=stocks,proto3" json:"stocks,omitempty"` // one for each key, in order, all at one index
+	Stocks   []*GetStockResponse  `protobuf:"bytes,1,rep,name=stocks,proto3" json:"stocks,omitempty"` // one per key, in order
 	LogIndex uint64               `protobuf:"varint,2,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
-	Age      *durationpb.Duration `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"` // of all
+	Age      *durationpb.Duration `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"` // applies to all
 }
 
 func (x *BatchGetStockResponse) Reset() {
@@ -6034,10 +6029,9 @@ type SumStockRequest struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	// At most 1,000, with at most 10,000 stocks together. With promise_by each time at which more of a stock is expected counts as one, too. What is
-	// beyond that is refused with INVALID_ARGUMENT.
+	// At most 1,000 SKUs with 10,000 stock levels in total. With promise_by, each arrival counts as one more.
 	Skus []string `protobuf:"bytes,1,rep,name=skus,proto3" json:"skus,omitempty"`
-	// How much can be promised for then? Only if this is set, the answer has `arriving` to `promisable`.
+	// The time to promise for. Required for `arriving`, `overdue`, `undated` and `promisable`.
 	PromiseBy   *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=promise_by,json=promiseBy,proto3" json:"promise_by,omitempty"`
 	Consistency Consistency            `protobuf:"varint,3,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
 	MinLogIndex uint64                 `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
@@ -6103,13 +6097,13 @@ func (x *SumStockRequest) GetMinLogIndex() uint64 {
 	return 0
 }
 
-// What transfers and deliveries together bring to a stock at one time.
+// The units expected at one time.
 type Arrival struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	ExpectedAt *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=expected_at,json=expectedAt,proto3" json:"expected_at,omitempty"` // absent: nobody has said
+	ExpectedAt *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=expected_at,json=expectedAt,proto3" json:"expected_at,omitempty"` // absent if unknown
 	Quantity   int64                  `protobuf:"varint,2,opt,name=quantity,proto3" json:"quantity,omitempty"`
 }
 
@@ -6159,19 +6153,19 @@ func (x *Arrival) GetQuantity() int64 {
 	return 0
 }
 
-// A SKU in one warehouse. What is incoming was shipped or announced by a ShipTransfer, which says when it is expected.
+// A SKU in one warehouse. Incoming units come from ShipTransfer.
 type StockPlace struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
 	Stock      *Stock     `protobuf:"bytes,1,opt,name=stock,proto3" json:"stock,omitempty"`
-	Disabled   bool       `protobuf:"varint,2,opt,name=disabled,proto3" json:"disabled,omitempty"`     // the warehouse takes no new holds: nothing here counts as available, or can be promised
-	Arriving   int64      `protobuf:"varint,3,opt,name=arriving,proto3" json:"arriving,omitempty"`     // of what is incoming: expected from now until promise_by
-	Overdue    int64      `protobuf:"varint,4,opt,name=overdue,proto3" json:"overdue,omitempty"`       // was expected before now
-	Undated    int64      `protobuf:"varint,5,opt,name=undated,proto3" json:"undated,omitempty"`       // nobody has said when
-	Promisable int64      `protobuf:"varint,6,opt,name=promisable,proto3" json:"promisable,omitempty"` // on_hand + arriving - reserved - safety_stock, and never below 0; 0 of a retired stock
-	Arrivals   []*Arrival `protobuf:"bytes,7,rep,name=arrivals,proto3" json:"arrivals,omitempty"`      // arriving, overdue and undated units: those without a time, then by time
+	Disabled   bool       `protobuf:"varint,2,opt,name=disabled,proto3" json:"disabled,omitempty"`     // the warehouse is disabled; nothing is available or promisable
+	Arriving   int64      `protobuf:"varint,3,opt,name=arriving,proto3" json:"arriving,omitempty"`     // incoming units expected between now and promise_by
+	Overdue    int64      `protobuf:"varint,4,opt,name=overdue,proto3" json:"overdue,omitempty"`       // incoming units expected before now
+	Undated    int64      `protobuf:"varint,5,opt,name=undated,proto3" json:"undated,omitempty"`       // incoming units without an expected time
+	Promisable int64      `protobuf:"varint,6,opt,name=promisable,proto3" json:"promisable,omitempty"` // on_hand + arriving - reserved - safety_stock, at least 0; 0 if retired
+	Arrivals   []*Arrival `protobuf:"bytes,7,rep,name=arrivals,proto3" json:"arrivals,omitempty"`      // undated first, then by time
 }
 
 func (x *StockPlace) Reset() {
@@ -6260,9 +6254,9 @@ type StockSum struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Verdict Verdict `protobuf:"varint,1,opt,name=verdict,proto3,enum=holdfast.v1.Verdict" json:"verdict,omitempty"` // OK, or SKU_NOT_FOUND: no warehouse has a stock of it
+	Verdict Verdict `protobuf:"varint,1,opt,name=verdict,proto3,enum=holdfast.v1.Verdict" json:"verdict,omitempty"` // OK or SKU_NOT_FOUND
 	Sku     string  `protobuf:"bytes,2,opt,name=sku,proto3" json:"sku,omitempty"`
-	// The sums of all places. Each counts what is on hand, retired stocks too; `available` and `promisable` only what a new order can have.
+	// Totals of all places, including retired ones. `available` and `promisable` count only what can be ordered.
 	OnHand     int64         `protobuf:"varint,3,opt,name=on_hand,json=onHand,proto3" json:"on_hand,omitempty"`
 	Reserved   int64         `protobuf:"varint,4,opt,name=reserved,proto3" json:"reserved,omitempty"`
 	Available  int64         `protobuf:"varint,5,opt,name=available,proto3" json:"available,omitempty"`
@@ -6388,7 +6382,7 @@ type SumStockResponse struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Sums     []*StockSum          `protobuf:"bytes,1,rep,name=sums,proto3" json:"sums,omitempty"` // one for each SKU, in order, all at one index
+	Sums     []*StockSum          `protobuf:"bytes,1,rep,name=sums,proto3" json:"sums,omitempty"` // one per SKU, in order
 	LogIndex uint64               `protobuf:"varint,2,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
 	Age      *durationpb.Duration `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"`
 }
@@ -6453,8 +6447,8 @@ type CheckStockRequest struct {
 
 	Lines          []*Line     `protobuf:"bytes,1,rep,name=lines,proto3" json:"lines,omitempty"` // at most 10,000; duplicate lines are summed
 	Consistency    Consistency `protobuf:"varint,2,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
-	Replaces       string      `protobuf:"bytes,3,opt,name=replaces,proto3" json:"replaces,omitempty"`                                    // what this order holds counts as free
-	AllowBackorder bool        `protobuf:"varint,4,opt,name=allow_backorder,json=allowBackorder,proto3" json:"allow_backorder,omitempty"` // what may be promised counts as available, too: as in ReserveRequest
+	Replaces       string      `protobuf:"bytes,3,opt,name=replaces,proto3" json:"replaces,omitempty"`                                    // count this order's held units as available
+	AllowBackorder bool        `protobuf:"varint,4,opt,name=allow_backorder,json=allowBackorder,proto3" json:"allow_backorder,omitempty"` // count units that can be backordered as available
 	MinLogIndex    uint64      `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
 }
 
@@ -6530,7 +6524,7 @@ type CheckStockResponse struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Available   bool                 `protobuf:"varint,1,opt,name=available,proto3" json:"available,omitempty"` // all of them
+	Available   bool                 `protobuf:"varint,1,opt,name=available,proto3" json:"available,omitempty"` // applies to all
 	FailedLines []*FailedLine        `protobuf:"bytes,2,rep,name=failed_lines,json=failedLines,proto3" json:"failed_lines,omitempty"`
 	LogIndex    uint64               `protobuf:"varint,3,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
 	Age         *durationpb.Duration `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"`
@@ -6601,16 +6595,16 @@ type ListStockRequest struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	PageSize    int32       `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`   // 0: 100; at most 1,000. A page may have fewer rows, or none, and yet a next_page_token: the list ends where that is empty
-	PageToken   string      `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"` // next_page_token of the page before; empty: the first page
+	PageSize    int32       `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`   // default 100, maximum 1,000
+	PageToken   string      `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"` // the previous next_page_token; empty for the first page
 	Consistency Consistency `protobuf:"varint,3,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
-	// Only stocks of which at most low_stock_threshold are available; without a threshold, those that are sold out.
+	// Only stock levels at or below their low-stock threshold, or sold out if they have none.
 	LowStockOnly      bool   `protobuf:"varint,4,opt,name=low_stock_only,json=lowStockOnly,proto3" json:"low_stock_only,omitempty"`
-	SkuPrefix         string `protobuf:"bytes,5,opt,name=sku_prefix,json=skuPrefix,proto3" json:"sku_prefix,omitempty"`     // only SKUs that begin like this
-	Warehouse         uint32 `protobuf:"varint,6,opt,name=warehouse,proto3" json:"warehouse,omitempty"`                     // only stocks of this warehouse; 0: of any
-	RetiredToo        bool   `protobuf:"varint,9,opt,name=retired_too,json=retiredToo,proto3" json:"retired_too,omitempty"` // those that lists leave out
+	SkuPrefix         string `protobuf:"bytes,5,opt,name=sku_prefix,json=skuPrefix,proto3" json:"sku_prefix,omitempty"`     // only SKUs with this prefix
+	Warehouse         uint32 `protobuf:"varint,6,opt,name=warehouse,proto3" json:"warehouse,omitempty"`                     // 0: all warehouses
+	RetiredToo        bool   `protobuf:"varint,9,opt,name=retired_too,json=retiredToo,proto3" json:"retired_too,omitempty"` // include retired SKUs
 	MinLogIndex       uint64 `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
-	OvercommittedOnly bool   `protobuf:"varint,16,opt,name=overcommitted_only,json=overcommittedOnly,proto3" json:"overcommitted_only,omitempty"` // only stocks of which orders hold more than is there; retired ones, too
+	OvercommittedOnly bool   `protobuf:"varint,16,opt,name=overcommitted_only,json=overcommittedOnly,proto3" json:"overcommitted_only,omitempty"` // only overcommitted stock levels, including retired ones
 }
 
 func (x *ListStockRequest) Reset() {
@@ -6714,7 +6708,7 @@ type ListStockResponse struct {
 	unknownFields protoimpl.UnknownFields
 
 	Stocks        []*Stock             `protobuf:"bytes,1,rep,name=stocks,proto3" json:"stocks,omitempty"`                                      // by SKU, then warehouse
-	NextPageToken string               `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"` // empty: that was the last page
+	NextPageToken string               `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"` // empty on the last page; earlier pages may be short or empty
 	LogIndex      uint64               `protobuf:"varint,3,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
 	Age           *durationpb.Duration `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"`
 }
@@ -6779,23 +6773,23 @@ func (x *ListStockResponse) GetAge() *durationpb.Duration {
 	return nil
 }
 
-// A SetStock or AdjustStock that waits until another person approves it.
+// A SetStock or AdjustStock that awaits approval.
 type WaitingAdjustment struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Adjustment uint64                 `protobuf:"varint,1,opt,name=adjustment,proto3" json:"adjustment,omitempty"` // its number
+	Adjustment uint64                 `protobuf:"varint,1,opt,name=adjustment,proto3" json:"adjustment,omitempty"` // the adjustment number
 	Sku        string                 `protobuf:"bytes,2,opt,name=sku,proto3" json:"sku,omitempty"`
 	Warehouse  uint32                 `protobuf:"varint,3,opt,name=warehouse,proto3" json:"warehouse,omitempty"`
-	Set        bool                   `protobuf:"varint,4,opt,name=set,proto3" json:"set,omitempty"`                     // a SetStock, and not an AdjustStock
-	Change     int64                  `protobuf:"varint,5,opt,name=change,proto3" json:"change,omitempty"`               // what it adds to the stock, or takes
-	OnHand     int64                  `protobuf:"varint,6,opt,name=on_hand,json=onHand,proto3" json:"on_hand,omitempty"` // what was there when it was asked for
-	Actor      string                 `protobuf:"bytes,7,opt,name=actor,proto3" json:"actor,omitempty"`                  // who has asked
+	Set        bool                   `protobuf:"varint,4,opt,name=set,proto3" json:"set,omitempty"`                     // true for SetStock, false for AdjustStock
+	Change     int64                  `protobuf:"varint,5,opt,name=change,proto3" json:"change,omitempty"`               // the change to on_hand
+	OnHand     int64                  `protobuf:"varint,6,opt,name=on_hand,json=onHand,proto3" json:"on_hand,omitempty"` // at the time of the request
+	Actor      string                 `protobuf:"bytes,7,opt,name=actor,proto3" json:"actor,omitempty"`                  // the requester
 	Reason     string                 `protobuf:"bytes,8,opt,name=reason,proto3" json:"reason,omitempty"`
 	Remark     string                 `protobuf:"bytes,9,opt,name=remark,proto3" json:"remark,omitempty"`
 	AskedAt    *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=asked_at,json=askedAt,proto3" json:"asked_at,omitempty"`
-	EndsAt     *timestamppb.Timestamp `protobuf:"bytes,11,opt,name=ends_at,json=endsAt,proto3" json:"ends_at,omitempty"` // nobody can approve it after that
+	EndsAt     *timestamppb.Timestamp `protobuf:"bytes,11,opt,name=ends_at,json=endsAt,proto3" json:"ends_at,omitempty"` // the deadline for approval
 	RequestId  string                 `protobuf:"bytes,12,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	Force      bool                   `protobuf:"varint,13,opt,name=force,proto3" json:"force,omitempty"`
 }
@@ -6928,7 +6922,7 @@ type ListWaitingAdjustmentsRequest struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	PageSize    int32       `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // 0: 100; at most 1,000, and no more than these wait
+	PageSize    int32       `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // default 100, maximum 1,000
 	PageToken   string      `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	Consistency Consistency `protobuf:"varint,3,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
 	MinLogIndex uint64      `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
@@ -7244,7 +7238,7 @@ type GetWarehouseResponse struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Verdict   Verdict              `protobuf:"varint,1,opt,name=verdict,proto3,enum=holdfast.v1.Verdict" json:"verdict,omitempty"` // OK, or WAREHOUSE_NOT_FOUND: nobody has put it, and it takes holds
+	Verdict   Verdict              `protobuf:"varint,1,opt,name=verdict,proto3,enum=holdfast.v1.Verdict" json:"verdict,omitempty"` // OK, or WAREHOUSE_NOT_FOUND if it was never created (it still accepts holds)
 	Warehouse *Warehouse           `protobuf:"bytes,2,opt,name=warehouse,proto3" json:"warehouse,omitempty"`
 	LogIndex  uint64               `protobuf:"varint,3,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
 	Age       *durationpb.Duration `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"`
@@ -7315,7 +7309,7 @@ type ListWarehousesRequest struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	PageSize    int32       `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // 0: 100; at most 1,000
+	PageSize    int32       `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // default 100, maximum 1,000
 	PageToken   string      `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	Consistency Consistency `protobuf:"varint,3,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
 	MinLogIndex uint64      `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
@@ -7464,7 +7458,7 @@ type TransferOnItsWay struct {
 	ExpectedAt  *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=expected_at,json=expectedAt,proto3" json:"expected_at,omitempty"`
 	Actor       string                 `protobuf:"bytes,6,opt,name=actor,proto3" json:"actor,omitempty"`
 	Reason      string                 `protobuf:"bytes,7,opt,name=reason,proto3" json:"reason,omitempty"`
-	Lines       []*Line                `protobuf:"bytes,8,rep,name=lines,proto3" json:"lines,omitempty"` // what is still on its way, by SKU, then warehouse; not in lists
+	Lines       []*Line                `protobuf:"bytes,8,rep,name=lines,proto3" json:"lines,omitempty"` // in transit, by SKU, then warehouse; omitted in lists
 	LineCount   uint32                 `protobuf:"varint,9,opt,name=line_count,json=lineCount,proto3" json:"line_count,omitempty"`
 }
 
@@ -7631,7 +7625,7 @@ type GetTransferResponse struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Verdict  Verdict              `protobuf:"varint,1,opt,name=verdict,proto3,enum=holdfast.v1.Verdict" json:"verdict,omitempty"` // OK, or TRANSFER_STATE: nothing is on its way under this id
+	Verdict  Verdict              `protobuf:"varint,1,opt,name=verdict,proto3,enum=holdfast.v1.Verdict" json:"verdict,omitempty"` // OK, or TRANSFER_STATE if nothing is in transit under this id
 	Transfer *TransferOnItsWay    `protobuf:"bytes,2,opt,name=transfer,proto3" json:"transfer,omitempty"`
 	LogIndex uint64               `protobuf:"varint,3,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
 	Age      *durationpb.Duration `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"`
@@ -7702,7 +7696,7 @@ type ListTransfersRequest struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	PageSize    int32       `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // 0: 100; at most 1,000. A page may have fewer rows, and yet a next_page_token
+	PageSize    int32       `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // default 100, maximum 1,000
 	PageToken   string      `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	Consistency Consistency `protobuf:"varint,3,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
 	MinLogIndex uint64      `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
@@ -7844,9 +7838,9 @@ type CountTotals struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Lines   uint32 `protobuf:"varint,1,opt,name=lines,proto3" json:"lines,omitempty"`     // SKUs that it was opened for, and others that were counted
-	Counted uint32 `protobuf:"varint,2,opt,name=counted,proto3" json:"counted,omitempty"` // of these
-	Posted  uint32 `protobuf:"varint,3,opt,name=posted,proto3" json:"posted,omitempty"`   // of these
+	Lines   uint32 `protobuf:"varint,1,opt,name=lines,proto3" json:"lines,omitempty"`     // SKUs in the count, including unplanned ones
+	Counted uint32 `protobuf:"varint,2,opt,name=counted,proto3" json:"counted,omitempty"` // lines counted
+	Posted  uint32 `protobuf:"varint,3,opt,name=posted,proto3" json:"posted,omitempty"`   // lines posted
 }
 
 func (x *CountTotals) Reset() {
@@ -8030,12 +8024,12 @@ type CountedLine struct {
 	Expected   int64                  `protobuf:"varint,2,opt,name=expected,proto3" json:"expected,omitempty"` // on hand at counted_at
 	Counted    int64                  `protobuf:"varint,3,opt,name=counted,proto3" json:"counted,omitempty"`
 	Difference int64                  `protobuf:"varint,4,opt,name=difference,proto3" json:"difference,omitempty"`               // counted - expected: what posting adds to on_hand
-	CountedAt  *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=counted_at,json=countedAt,proto3" json:"counted_at,omitempty"` // absent: it is still to be counted
-	Actor      string                 `protobuf:"bytes,6,opt,name=actor,proto3" json:"actor,omitempty"`                          // who has counted
+	CountedAt  *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=counted_at,json=countedAt,proto3" json:"counted_at,omitempty"` // absent if not counted yet
+	Actor      string                 `protobuf:"bytes,6,opt,name=actor,proto3" json:"actor,omitempty"`                          // who counted
 	Posted     bool                   `protobuf:"varint,7,opt,name=posted,proto3" json:"posted,omitempty"`
-	Stale      bool                   `protobuf:"varint,8,opt,name=stale,proto3" json:"stale,omitempty"`                 // can't be posted: the stock was corrected since, or in a strict count has changed. To be counted again
-	OnHand     int64                  `protobuf:"varint,9,opt,name=on_hand,json=onHand,proto3" json:"on_hand,omitempty"` // now
-	Reserved   int64                  `protobuf:"varint,10,opt,name=reserved,proto3" json:"reserved,omitempty"`          // now
+	Stale      bool                   `protobuf:"varint,8,opt,name=stale,proto3" json:"stale,omitempty"`                 // needs a recount: the stock was corrected since, or changed in a strict count
+	OnHand     int64                  `protobuf:"varint,9,opt,name=on_hand,json=onHand,proto3" json:"on_hand,omitempty"` // current
+	Reserved   int64                  `protobuf:"varint,10,opt,name=reserved,proto3" json:"reserved,omitempty"`          // current
 }
 
 func (x *CountedLine) Reset() {
@@ -8208,7 +8202,7 @@ type GetCountResponse struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Verdict  Verdict              `protobuf:"varint,1,opt,name=verdict,proto3,enum=holdfast.v1.Verdict" json:"verdict,omitempty"` // OK, or COUNT_CLOSED: there is no count of this id, or not any more
+	Verdict  Verdict              `protobuf:"varint,1,opt,name=verdict,proto3,enum=holdfast.v1.Verdict" json:"verdict,omitempty"` // OK, or COUNT_CLOSED if the count is unknown or was purged
 	Count    *Count               `protobuf:"bytes,2,opt,name=count,proto3" json:"count,omitempty"`
 	LogIndex uint64               `protobuf:"varint,3,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
 	Age      *durationpb.Duration `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"`
@@ -8279,7 +8273,7 @@ type ListCountsRequest struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	PageSize    int32       `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // 0: 100; at most 1,000
+	PageSize    int32       `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // default 100, maximum 1,000
 	PageToken   string      `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	Consistency Consistency `protobuf:"varint,3,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
 	MinLogIndex uint64      `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
@@ -8422,7 +8416,7 @@ type ListCountLinesRequest struct {
 	unknownFields protoimpl.UnknownFields
 
 	CountId     string                      `protobuf:"bytes,1,opt,name=count_id,json=countId,proto3" json:"count_id,omitempty"`
-	PageSize    int32                       `protobuf:"varint,2,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // 0: 100; at most 1,000. A page may have fewer rows, or none, and yet a next_page_token
+	PageSize    int32                       `protobuf:"varint,2,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // default 100, maximum 1,000
 	PageToken   string                      `protobuf:"bytes,3,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	Consistency Consistency                 `protobuf:"varint,4,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
 	Which       ListCountLinesRequest_Which `protobuf:"varint,5,opt,name=which,proto3,enum=holdfast.v1.ListCountLinesRequest_Which" json:"which,omitempty"`
@@ -8508,7 +8502,7 @@ type ListCountLinesResponse struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Verdict       Verdict              `protobuf:"varint,1,opt,name=verdict,proto3,enum=holdfast.v1.Verdict" json:"verdict,omitempty"` // OK, or COUNT_CLOSED: there is no count of this id, or not any more
+	Verdict       Verdict              `protobuf:"varint,1,opt,name=verdict,proto3,enum=holdfast.v1.Verdict" json:"verdict,omitempty"` // OK, or COUNT_CLOSED if the count is unknown or was purged
 	Lines         []*CountedLine       `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"`                               // by SKU
 	NextPageToken string               `protobuf:"bytes,3,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
 	LogIndex      uint64               `protobuf:"varint,4,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
@@ -8593,8 +8587,8 @@ type Setting struct {
 	DefaultValue int64        `protobuf:"varint,4,opt,name=default_value,json=defaultValue,proto3" json:"default_value,omitempty"`
 	Least        int64        `protobuf:"varint,5,opt,name=least,proto3" json:"least,omitempty"`
 	Most         int64        `protobuf:"varint,6,opt,name=most,proto3" json:"most,omitempty"`
-	Zero         string       `protobuf:"bytes,7,opt,name=zero,proto3" json:"zero,omitempty"`   // what 0 says, which is allowed then, whatever the least; empty: it is not
-	About        string       `protobuf:"bytes,8,opt,name=about,proto3" json:"about,omitempty"` // what it is, in words
+	Zero         string       `protobuf:"bytes,7,opt,name=zero,proto3" json:"zero,omitempty"`   // the meaning of 0 as a special value; empty if it has none
+	About        string       `protobuf:"bytes,8,opt,name=about,proto3" json:"about,omitempty"` // a description
 }
 
 func (x *Setting) Reset() {
@@ -8746,8 +8740,8 @@ type GetSettingsResponse struct {
 	unknownFields protoimpl.UnknownFields
 
 	Settings  []*Setting             `protobuf:"bytes,1,rep,name=settings,proto3" json:"settings,omitempty"`
-	ChangedAt *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=changed_at,json=changedAt,proto3" json:"changed_at,omitempty"` // absent: nobody has changed one
-	Actor     string                 `protobuf:"bytes,3,opt,name=actor,proto3" json:"actor,omitempty"`                          // who did last
+	ChangedAt *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=changed_at,json=changedAt,proto3" json:"changed_at,omitempty"` // absent if never changed
+	Actor     string                 `protobuf:"bytes,3,opt,name=actor,proto3" json:"actor,omitempty"`                          // who made the last change
 	LogIndex  uint64                 `protobuf:"varint,4,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
 	Age       *durationpb.Duration   `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"`
 }
@@ -8830,7 +8824,7 @@ type User struct {
 	Remark    string                 `protobuf:"bytes,4,opt,name=remark,proto3" json:"remark,omitempty"`
 	CreatedAt *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"`
 	UpdatedAt *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=updated_at,json=updatedAt,proto3" json:"updated_at,omitempty"`
-	Actor     string                 `protobuf:"bytes,7,opt,name=actor,proto3" json:"actor,omitempty"` // who has changed the user last
+	Actor     string                 `protobuf:"bytes,7,opt,name=actor,proto3" json:"actor,omitempty"` // who made the last change
 	Limits    []*CallLimit           `protobuf:"bytes,8,rep,name=limits,proto3" json:"limits,omitempty"`
 }
 
@@ -8965,7 +8959,7 @@ type IdentifyResponse struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"` // who was authenticated, or "anonymous"; empty: this node asks nobody who calls
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"` // the user name or "anonymous"; empty if access control is off
 }
 
 func (x *IdentifyResponse) Reset() {
@@ -9012,7 +9006,7 @@ type ListUsersRequest struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	PageSize    int32       `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // 0: 100; at most 1,000
+	PageSize    int32       `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // default 100, maximum 1,000
 	PageToken   string      `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	Consistency Consistency `protobuf:"varint,3,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
 	MinLogIndex uint64      `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
@@ -9288,13 +9282,13 @@ type ListOrdersRequest struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	PageSize      int32                  `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // 0: 100; at most 1,000
+	PageSize      int32                  `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // default 100, maximum 1,000
 	PageToken     string                 `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	Consistency   Consistency            `protobuf:"varint,3,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
-	State         Order_State            `protobuf:"varint,4,opt,name=state,proto3,enum=holdfast.v1.Order_State" json:"state,omitempty"`        // ACTIVE: in the order of their ends; another, or none for all of them: in the order of their ids
-	Sku           string                 `protobuf:"bytes,5,opt,name=sku,proto3" json:"sku,omitempty"`                                          // only orders that name it
-	Warehouse     uint32                 `protobuf:"varint,6,opt,name=warehouse,proto3" json:"warehouse,omitempty"`                             // ... in this warehouse; 0: in any
-	ExpiresBefore *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=expires_before,json=expiresBefore,proto3" json:"expires_before,omitempty"` // with ACTIVE: only those whose hold ends before
+	State         Order_State            `protobuf:"varint,4,opt,name=state,proto3,enum=holdfast.v1.Order_State" json:"state,omitempty"`        // ACTIVE orders are sorted by expiry; other lists by id
+	Sku           string                 `protobuf:"bytes,5,opt,name=sku,proto3" json:"sku,omitempty"`                                          // only orders with this SKU
+	Warehouse     uint32                 `protobuf:"varint,6,opt,name=warehouse,proto3" json:"warehouse,omitempty"`                             // the SKU's warehouse; 0: any
+	ExpiresBefore *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=expires_before,json=expiresBefore,proto3" json:"expires_before,omitempty"` // only with ACTIVE
 	MinLogIndex   uint64                 `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
 }
 
@@ -9391,8 +9385,7 @@ type ListOrdersResponse struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	// A page may have fewer than asked for, or none, and yet not be the last: next_page_token tells. An order whose end moves while somebody pages
-	// through the ACTIVE ones may be missing, or there twice.
+	// An ACTIVE order whose expiry changes during pagination may be skipped or repeated.
 	Orders        []*Order             `protobuf:"bytes,1,rep,name=orders,proto3" json:"orders,omitempty"`
 	NextPageToken string               `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
 	LogIndex      uint64               `protobuf:"varint,3,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
@@ -9473,8 +9466,8 @@ type HistoryRow struct {
 	ReservedChange    int64                  `protobuf:"varint,7,opt,name=reserved_change,json=reservedChange,proto3" json:"reserved_change,omitempty"`
 	ReservedBefore    int64                  `protobuf:"varint,8,opt,name=reserved_before,json=reservedBefore,proto3" json:"reserved_before,omitempty"`
 	ReservedAfter     int64                  `protobuf:"varint,9,opt,name=reserved_after,json=reservedAfter,proto3" json:"reserved_after,omitempty"`
-	OrderId           string                 `protobuf:"bytes,10,opt,name=order_id,json=orderId,proto3" json:"order_id,omitempty"`       // or the id of a transfer that takes some time, or of a count
-	RequestId         string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"` // of a command that needs one
+	OrderId           string                 `protobuf:"bytes,10,opt,name=order_id,json=orderId,proto3" json:"order_id,omitempty"`       // or the id of a shipped transfer or a count
+	RequestId         string                 `protobuf:"bytes,11,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"` // for commands that require one
 	Time              *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=time,proto3" json:"time,omitempty"`
 	Actor             string                 `protobuf:"bytes,13,opt,name=actor,proto3" json:"actor,omitempty"`
 	Reason            string                 `protobuf:"bytes,14,opt,name=reason,proto3" json:"reason,omitempty"`
@@ -9482,17 +9475,17 @@ type HistoryRow struct {
 	TraceId           string                 `protobuf:"bytes,16,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`
 	Sku               string                 `protobuf:"bytes,24,opt,name=sku,proto3" json:"sku,omitempty"`
 	Warehouse         uint32                 `protobuf:"varint,25,opt,name=warehouse,proto3" json:"warehouse,omitempty"`
-	LowStockThreshold int64                  `protobuf:"varint,20,opt,name=low_stock_threshold,json=lowStockThreshold,proto3" json:"low_stock_threshold,omitempty"` // of alarms: as they were then
+	LowStockThreshold int64                  `protobuf:"varint,20,opt,name=low_stock_threshold,json=lowStockThreshold,proto3" json:"low_stock_threshold,omitempty"` // alerts: the value at that time
 	SafetyStock       int64                  `protobuf:"varint,21,opt,name=safety_stock,json=safetyStock,proto3" json:"safety_stock,omitempty"`
-	Overcommitted     int64                  `protobuf:"varint,22,opt,name=overcommitted,proto3" json:"overcommitted,omitempty"`                         // OVERCOMMITTED: units that orders hold, and that are not there
-	Requested         int64                  `protobuf:"varint,23,opt,name=requested,proto3" json:"requested,omitempty"`                                 // RESERVE_FAILED: units that the line asked for; REJECTED: what would have been added, or taken (below 0)
-	Available         int64                  `protobuf:"varint,26,opt,name=available,proto3" json:"available,omitempty"`                                 // of alarms, as it was then; RESERVE_FAILED: what the order could have had
-	OtherWarehouse    uint32                 `protobuf:"varint,27,opt,name=other_warehouse,json=otherWarehouse,proto3" json:"other_warehouse,omitempty"` // of a Transfer: where the units went, or came from. One that takes some time has its id in order_id instead
+	Overcommitted     int64                  `protobuf:"varint,22,opt,name=overcommitted,proto3" json:"overcommitted,omitempty"`                         // reserved units that are not on hand
+	Requested         int64                  `protobuf:"varint,23,opt,name=requested,proto3" json:"requested,omitempty"`                                 // RESERVE_FAILED: the quantity requested; REJECTED: the signed change
+	Available         int64                  `protobuf:"varint,26,opt,name=available,proto3" json:"available,omitempty"`                                 // alerts and RESERVE_FAILED: the quantity available at that time
+	OtherWarehouse    uint32                 `protobuf:"varint,27,opt,name=other_warehouse,json=otherWarehouse,proto3" json:"other_warehouse,omitempty"` // Transfer: the source or destination; not set for shipped transfers
 	BackorderedChange int64                  `protobuf:"varint,17,opt,name=backordered_change,json=backorderedChange,proto3" json:"backordered_change,omitempty"`
 	BackorderedBefore int64                  `protobuf:"varint,18,opt,name=backordered_before,json=backorderedBefore,proto3" json:"backordered_before,omitempty"`
 	BackorderedAfter  int64                  `protobuf:"varint,19,opt,name=backordered_after,json=backorderedAfter,proto3" json:"backordered_after,omitempty"`
-	ApprovedBy        string                 `protobuf:"bytes,28,opt,name=approved_by,json=approvedBy,proto3" json:"approved_by,omitempty"` // SET and ADJUST that have waited for another person: who it was
-	AskedBy           string                 `protobuf:"bytes,29,opt,name=asked_by,json=askedBy,proto3" json:"asked_by,omitempty"`          // REJECTED: who wanted it
+	ApprovedBy        string                 `protobuf:"bytes,28,opt,name=approved_by,json=approvedBy,proto3" json:"approved_by,omitempty"` // SET, ADJUST: the approver, if any
+	AskedBy           string                 `protobuf:"bytes,29,opt,name=asked_by,json=askedBy,proto3" json:"asked_by,omitempty"`          // REJECTED: the requester
 }
 
 func (x *HistoryRow) Reset() {
@@ -9735,18 +9728,18 @@ type ListHistoryRequest struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Sku         string                 `protobuf:"bytes,1,opt,name=sku,proto3" json:"sku,omitempty"`                            // may be missing with order_id or all_skus
-	Warehouse   uint32                 `protobuf:"varint,2,opt,name=warehouse,proto3" json:"warehouse,omitempty"`               // without a SKU, 0 is any
-	PageSize    int32                  `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // 0: 100; at most 1,000. A page may have fewer rows, or none, and yet a next_page_token
+	Sku         string                 `protobuf:"bytes,1,opt,name=sku,proto3" json:"sku,omitempty"`                            // optional with order_id or all_skus
+	Warehouse   uint32                 `protobuf:"varint,2,opt,name=warehouse,proto3" json:"warehouse,omitempty"`               // without a SKU, 0 means all
+	PageSize    int32                  `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // default 100, maximum 1,000
 	PageToken   string                 `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	Consistency Consistency            `protobuf:"varint,5,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
-	Since       *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=since,proto3" json:"since,omitempty"` // at this time or later
-	Until       *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=until,proto3" json:"until,omitempty"` // ... and before this one
+	Since       *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=since,proto3" json:"since,omitempty"` // inclusive
+	Until       *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=until,proto3" json:"until,omitempty"` // exclusive
 	Actor       string                 `protobuf:"bytes,8,opt,name=actor,proto3" json:"actor,omitempty"`
-	OrderId     string                 `protobuf:"bytes,9,opt,name=order_id,json=orderId,proto3" json:"order_id,omitempty"` // what happened to this order, while GetOrder knows it; alarms and RESERVE_FAILED are no part of that
+	OrderId     string                 `protobuf:"bytes,9,opt,name=order_id,json=orderId,proto3" json:"order_id,omitempty"` // only this order's changes, until it is purged; excludes alerts and RESERVE_FAILED
 	MinLogIndex uint64                 `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
 	NewestFirst bool                   `protobuf:"varint,11,opt,name=newest_first,json=newestFirst,proto3" json:"newest_first,omitempty"`
-	AllSkus     bool                   `protobuf:"varint,12,opt,name=all_skus,json=allSkus,proto3" json:"all_skus,omitempty"` // instead of one: in the order of the log
+	AllSkus     bool                   `protobuf:"varint,12,opt,name=all_skus,json=allSkus,proto3" json:"all_skus,omitempty"` // all SKUs, in log order
 }
 
 func (x *ListHistoryRequest) Reset() {
@@ -9874,8 +9867,8 @@ type ListHistoryResponse struct {
 	Rows          []*HistoryRow `protobuf:"bytes,2,rep,name=rows,proto3" json:"rows,omitempty"`
 	NextPageToken string        `protobuf:"bytes,3,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
 	LogIndex      uint64        `protobuf:"varint,4,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
-	// Present if the answer may lack changes up to this time that were asked for: they are no longer kept. Without a SKU it also lacks those that were
-	// made before the cluster was raised to ledger version 2, for some minutes after that; each SKU's own history has them.
+	// Set if changes up to this time may be missing because they were purged. For a few minutes after the upgrade to
+	// ledger version 2, queries without a SKU also miss earlier changes.
 	IncompleteUntil *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=incomplete_until,json=incompleteUntil,proto3" json:"incomplete_until,omitempty"`
 	Age             *durationpb.Duration   `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"`
 }
@@ -9959,13 +9952,13 @@ type SumHistoryRequest struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Sku         string                 `protobuf:"bytes,1,opt,name=sku,proto3" json:"sku,omitempty"`                            // none: each SKU that has changes
-	Warehouse   uint32                 `protobuf:"varint,2,opt,name=warehouse,proto3" json:"warehouse,omitempty"`               // without a SKU, 0 is any
-	PageSize    int32                  `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // stocks; 0: 100; at most 1,000. A page may have fewer, or none, and yet a next_page_token
+	Sku         string                 `protobuf:"bytes,1,opt,name=sku,proto3" json:"sku,omitempty"`                            // empty: every SKU with changes
+	Warehouse   uint32                 `protobuf:"varint,2,opt,name=warehouse,proto3" json:"warehouse,omitempty"`               // without a SKU, 0 means all
+	PageSize    int32                  `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // default 100, maximum 1,000
 	PageToken   string                 `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	Consistency Consistency            `protobuf:"varint,5,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
-	Since       *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=since,proto3" json:"since,omitempty"` // at this time or later
-	Until       *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=until,proto3" json:"until,omitempty"` // ... and before this one. With a past time all pages are of the same changes
+	Since       *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=since,proto3" json:"since,omitempty"` // inclusive
+	Until       *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=until,proto3" json:"until,omitempty"` // exclusive; a past time makes all pages consistent
 	Actor       string                 `protobuf:"bytes,8,opt,name=actor,proto3" json:"actor,omitempty"`
 	MinLogIndex uint64                 `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
 }
@@ -10065,7 +10058,8 @@ func (x *SumHistoryRequest) GetMinLogIndex() uint64 {
 	return 0
 }
 
-// The changes of one kind. Units count whichever way they moved, those that orders wait for, too, and of RESERVE_FAILED as they were asked for; the two sums of changes have signs.
+// Totals for one operation. `units` is unsigned and includes backordered units, or requested units for RESERVE_FAILED.
+// The two `change` sums are signed.
 type KindSum struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
@@ -10074,7 +10068,7 @@ type KindSum struct {
 	Op             HistoryRow_Op `protobuf:"varint,1,opt,name=op,proto3,enum=holdfast.v1.HistoryRow_Op" json:"op,omitempty"`
 	Count          uint64        `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
 	Units          int64         `protobuf:"varint,3,opt,name=units,proto3" json:"units,omitempty"`
-	Smallest       int64         `protobuf:"varint,4,opt,name=smallest,proto3" json:"smallest,omitempty"` // units of one change
+	Smallest       int64         `protobuf:"varint,4,opt,name=smallest,proto3" json:"smallest,omitempty"` // units in one change
 	Largest        int64         `protobuf:"varint,5,opt,name=largest,proto3" json:"largest,omitempty"`
 	Mean           float64       `protobuf:"fixed64,6,opt,name=mean,proto3" json:"mean,omitempty"`
 	OnHandChange   int64         `protobuf:"varint,7,opt,name=on_hand_change,json=onHandChange,proto3" json:"on_hand_change,omitempty"`
@@ -10176,7 +10170,7 @@ type StockMovements struct {
 
 	Sku       string     `protobuf:"bytes,1,opt,name=sku,proto3" json:"sku,omitempty"`
 	Warehouse uint32     `protobuf:"varint,2,opt,name=warehouse,proto3" json:"warehouse,omitempty"`
-	Kinds     []*KindSum `protobuf:"bytes,3,rep,name=kinds,proto3" json:"kinds,omitempty"` // those that there were
+	Kinds     []*KindSum `protobuf:"bytes,3,rep,name=kinds,proto3" json:"kinds,omitempty"` // only operations that occurred
 }
 
 func (x *StockMovements) Reset() {
@@ -10324,9 +10318,9 @@ type ListPastStockRequest struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	At          *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=at,proto3" json:"at,omitempty"`                              // when everything that was done at this time is done
-	Keys        []*StockKey            `protobuf:"bytes,2,rep,name=keys,proto3" json:"keys,omitempty"`                          // at most 1,000; none: all stocks that there were, by pages
-	PageSize    int32                  `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // 0: 100; at most 1,000. A page may have fewer, or none, and yet a next_page_token
+	At          *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=at,proto3" json:"at,omitempty"`                              // inclusive
+	Keys        []*StockKey            `protobuf:"bytes,2,rep,name=keys,proto3" json:"keys,omitempty"`                          // at most 1,000; empty: all stock levels, paginated
+	PageSize    int32                  `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"` // default 100, maximum 1,000
 	PageToken   string                 `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	Consistency Consistency            `protobuf:"varint,5,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
 	MinLogIndex uint64                 `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
@@ -10413,10 +10407,10 @@ type PastStock struct {
 
 	Sku       string                 `protobuf:"bytes,1,opt,name=sku,proto3" json:"sku,omitempty"`
 	Warehouse uint32                 `protobuf:"varint,2,opt,name=warehouse,proto3" json:"warehouse,omitempty"`
-	Verdict   Verdict                `protobuf:"varint,3,opt,name=verdict,proto3,enum=holdfast.v1.Verdict" json:"verdict,omitempty"` // OK, or SKU_NOT_FOUND: there was none yet
+	Verdict   Verdict                `protobuf:"varint,3,opt,name=verdict,proto3,enum=holdfast.v1.Verdict" json:"verdict,omitempty"` // OK, or SKU_NOT_FOUND if it did not exist yet
 	OnHand    int64                  `protobuf:"varint,4,opt,name=on_hand,json=onHand,proto3" json:"on_hand,omitempty"`
 	Reserved  int64                  `protobuf:"varint,5,opt,name=reserved,proto3" json:"reserved,omitempty"`
-	CreatedAt *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // when it was made, if that was later, too; missing: there is none
+	CreatedAt *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // may be later than `at`; absent if never created
 }
 
 func (x *PastStock) Reset() {
@@ -10498,7 +10492,7 @@ type ListPastStockResponse struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Stocks        []*PastStock         `protobuf:"bytes,1,rep,name=stocks,proto3" json:"stocks,omitempty"` // one for each key, in order; else by SKU, then warehouse, without those that were not there
+	Stocks        []*PastStock         `protobuf:"bytes,1,rep,name=stocks,proto3" json:"stocks,omitempty"` // one per key, in order; without keys, by SKU, then warehouse
 	NextPageToken string               `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
 	LogIndex      uint64               `protobuf:"varint,3,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
 	Age           *durationpb.Duration `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"`
@@ -10564,24 +10558,24 @@ func (x *ListPastStockResponse) GetAge() *durationpb.Duration {
 	return nil
 }
 
-// A stream ends with UNAVAILABLE when its node stops, or can't tell for ten election timeouts, 3 s, whether it is up to date: go on at another node, from the last position.
-// Each event that is shown is committed, and stays so.
+// All events are committed. The stream ends with UNAVAILABLE if its node stops, or cannot confirm for ten election
+// timeouts (3 s) that it is current. Resume on another node.
 type WatchRequest struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	// Where to go on: the position of the last event that was dealt with. OUT_OF_RANGE if that is not possible without a gap: the events after it are
-	// not kept any more, or it is of another cluster, as before a restore; the message says where to begin instead. Empty: from now on.
+	// The position of the last processed event; empty: start now. OUT_OF_RANGE: later events were purged, or the position
+	// is from another cluster, as after a restore; the message says where to restart.
 	Position   string `protobuf:"bytes,1,opt,name=position,proto3" json:"position,omitempty"`
-	FromOldest bool   `protobuf:"varint,2,opt,name=from_oldest,json=fromOldest,proto3" json:"from_oldest,omitempty"` // without a position: from the oldest change that is kept
-	// Only what fits all of these is shown; what is empty lets everything pass.
+	FromOldest bool   `protobuf:"varint,2,opt,name=from_oldest,json=fromOldest,proto3" json:"from_oldest,omitempty"` // without a position: start at the oldest retained change
+	// At most 100. Events must match all filters that are set.
 	Skus       []string        `protobuf:"bytes,3,rep,name=skus,proto3" json:"skus,omitempty"`                            // at most 100
-	SkuPrefix  string          `protobuf:"bytes,4,opt,name=sku_prefix,json=skuPrefix,proto3" json:"sku_prefix,omitempty"` // with `skus`: those too
+	SkuPrefix  string          `protobuf:"bytes,4,opt,name=sku_prefix,json=skuPrefix,proto3" json:"sku_prefix,omitempty"` // matches in addition to `skus`
 	Warehouses []uint32        `protobuf:"varint,5,rep,packed,name=warehouses,proto3" json:"warehouses,omitempty"`        // at most 100
 	Ops        []HistoryRow_Op `protobuf:"varint,6,rep,packed,name=ops,proto3,enum=holdfast.v1.HistoryRow_Op" json:"ops,omitempty"`
-	OrderId    string          `protobuf:"bytes,7,opt,name=order_id,json=orderId,proto3" json:"order_id,omitempty"` // what happens to this order, as in ListHistory
-	// EXPIRING, so long before an order's hold ends; again, if it is prolonged. Holds that are made for a shorter time may go without. Absent: none.
+	OrderId    string          `protobuf:"bytes,7,opt,name=order_id,json=orderId,proto3" json:"order_id,omitempty"` // as in ListHistory
+	// Send EXPIRING this long before a hold expires, and again after an extension. Shorter holds may get no event.
 	ExpiringAhead *durationpb.Duration `protobuf:"bytes,8,opt,name=expiring_ahead,json=expiringAhead,proto3" json:"expiring_ahead,omitempty"`
 }
 
@@ -10678,13 +10672,12 @@ type WatchEvent struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Position  string      `protobuf:"bytes,1,opt,name=position,proto3" json:"position,omitempty"` // what to go on from once this event has been dealt with. Opaque: keep it as it is
-	Sku       string      `protobuf:"bytes,2,opt,name=sku,proto3" json:"sku,omitempty"`           // with `change`: whose it is
+	Position  string      `protobuf:"bytes,1,opt,name=position,proto3" json:"position,omitempty"` // opaque; store it after processing the event
+	Sku       string      `protobuf:"bytes,2,opt,name=sku,proto3" json:"sku,omitempty"`           // set with `change`
 	Warehouse uint32      `protobuf:"varint,3,opt,name=warehouse,proto3" json:"warehouse,omitempty"`
 	Change    *HistoryRow `protobuf:"bytes,4,opt,name=change,proto3" json:"change,omitempty"`
-	Expiring  *Order      `protobuf:"bytes,5,opt,name=expiring,proto3" json:"expiring,omitempty"` // EXPIRING: without its lines
-	// With neither: no news that fit the request, up to this position. Comes when there was nothing to send for 2 s. Everything that was acknowledged
-	// `age` ago has been sent, or did not fit.
+	Expiring  *Order      `protobuf:"bytes,5,opt,name=expiring,proto3" json:"expiring,omitempty"` // EXPIRING: the order, without lines
+	// Set in heartbeats, which are sent after 2 s without an event. All matching changes older than `age` have been sent.
 	Age *durationpb.Duration `protobuf:"bytes,6,opt,name=age,proto3" json:"age,omitempty"`
 }
 
@@ -10769,7 +10762,7 @@ type User_Token struct {
 
 	Id        string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"` // the first 8 digits of its hash
 	AddedAt   *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=added_at,json=addedAt,proto3" json:"added_at,omitempty"`
-	ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"` // absent: it has no end
+	ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"` // absent: never expires
 }
 
 func (x *User_Token) Reset() {

@@ -1,33 +1,33 @@
-// The ledger: what order services call. One source of truth for every face of Holdfast.
+// The ledger API: stock levels, orders and their history.
 //
-// Rules that hold for every call:
-//  - A verdict of the ledger travels in an OK reply: look at `verdict`, not only at the gRPC status. Statuses other than OK speak of
-//    transport, arguments, overload and unknown outcomes.
-//  - From a node, UNAVAILABLE and RESOURCE_EXHAUSTED mean surely not executed, UNKNOWN that the outcome is unknown. A node's own failures
-//    have the metadata `holdfast-node`, its id, beside the status (in gRPC libraries: trailing metadata). Without it the words are somebody
-//    else's: gRPC libraries and proxies say UNAVAILABLE when a connection breaks, RESOURCE_EXHAUSTED when a reply is too large for them,
-//    DEADLINE_EXCEEDED when time is up, and then the command may have been executed. To send it again under the same order id or request id
-//    is right after each of them.
-//  - A call without a deadline lasts until it is answered.
-//  - One request, one id: all attempts at a command carry the same request_id and requested_at, and differ in nothing but `resent`, trace_id
-//    and remark. Another command has another id (else IDEMPOTENCY_MISMATCH), and so has a new request for the same order: a refused one has not
-//    used the order's id up. Commands that their order tells from their repetition (Reserve; Deduct and Release without lines) may go without.
-//  - A refusal is final if the request has an id and every attempt but the first says `resent`: it is recorded then, and given to all attempts.
-//    Else the attempt that was sent first may arrive last, and be granted when another one's refusal has been told. The first says `resent` too
-//    where it may not be the first: where a process that is gone may have sent the id, or something on the way repeats calls by itself (a
-//    hedging policy of a gRPC library, a proxy). A library's retry policy says so by itself, in the header grpc-previous-rpc-attempts, which
-//    counts as `resent`. Of commands that need a request_id every answer is recorded in any case.
-//  - Where a number stands here that GetSettings has, it is the default: 30 minutes, 24 hours, 7 days, 90 days, 10,000 lines.
-//  - A request id is remembered for 24 hours, and that of the Reserve which made an order for as long as the order. requested_at tells when
-//    a command was first made, in UTC. REQUEST_EXPIRED refuses one that could not be told from a repetition any more: made more than 23 hours
-//    ago, or more than an hour ahead of the ledger's time, as a local time may be; `message` says which, and by how much. Without
-//    requested_at a repetition that late is done again.
-//  - docs/reference/verdicts.md describes each verdict and lists the commands that return it.
-//  - Ids (SKU, order, request) are 1 to 255 bytes of UTF-8 without NUL, compared byte for byte. Warehouse 0 or absent means 1.
+// Rules for all calls:
+//  - Check `verdict` as well as the gRPC status: refusals arrive with status OK. Other statuses report transport
+//    errors, invalid arguments, overload and unknown outcomes. docs/reference/verdicts.md describes each verdict.
+//  - From a node, UNAVAILABLE and RESOURCE_EXHAUSTED mean that the command was not executed, and UNKNOWN that it may
+//    have been. A node's errors carry its id in the trailing metadata `holdfast-node`. Errors without it come from a
+//    gRPC library or a proxy, and the command may have been executed. Retrying with the same order id or request id is
+//    always safe.
+//  - A call without a deadline never times out.
+//  - request_id is the idempotency key. Retries use the same request_id and requested_at, and may differ only in
+//    `resent`, trace_id and remark. Every new request needs a new id, even for the same order; reusing one for a
+//    different command returns IDEMPOTENCY_MISMATCH. From ledger version 4, different authenticated users may use the
+//    same id for different commands (see docs/operating/security.md).
+//  - Reserve, and Deduct and Release without lines, are idempotent by order id, so their request_id is optional. A
+//    refused request does not use up its order id.
+//  - A refusal is final if the request has an id and every retry sets `resent`. Otherwise a delayed first attempt may
+//    succeed after a retry was refused. Set `resent` on the first attempt too if a crashed process, gRPC hedging or a
+//    proxy may also send it. The header grpc-previous-rpc-attempts counts as `resent`. Commands that require a
+//    request_id always have their result recorded.
+//  - Request ids are kept for 24 hours; that of the Reserve that created an order, as long as the order.
+//    REQUEST_EXPIRED means that requested_at is more than 23 hours behind the ledger's time, or more than one hour
+//    ahead. Without requested_at, a retry after the id has expired is executed again.
+//  - Limits that are settings are given at their defaults: 30 minutes, 24 hours, 7 days, 90 days, 10,000 lines.
+//  - Ids (SKU, order, request) are 1 to 255 bytes of UTF-8 without NUL, compared byte for byte. Warehouse 0 or absent
+//    means 1.
 //  - Quantities are 1 to 2^53-1.
-//  - Unknown fields are refused with INVALID_ARGUMENT, nested ones too: every replica must read the same command.
-//  - Field numbers and names are forever. The same meaning has the same number in every command: 11 request_id, 12 requested_at,
-//    13 actor, 14 reason, 15 remark, 16 trace_id, 17 resent.
+//  - Unknown fields, including nested ones, are refused with INVALID_ARGUMENT.
+//  - Field numbers and names never change. All commands share 11 request_id, 12 requested_at, 13 actor, 14 reason, 15
+//    remark, 16 trace_id and 17 resent.
 
 // Code generated by protoc-gen-go-grpc. DO NOT EDIT.
 // versions:
@@ -106,113 +106,111 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 type LedgerClient interface {
-	// Create a SKU's stock in a warehouse, or set it. Needs a request_id.
+	// Creates a stock level or sets its on-hand quantity. Requires request_id.
 	SetStock(ctx context.Context, in *SetStockRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Add to or take from a stock: received, damaged, returned, ... Needs a request_id.
+	// Increases or decreases the on-hand quantity. Requires request_id.
 	AdjustStock(ctx context.Context, in *AdjustStockRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// What would change a stock by more than the setting largest_adjustment allows has waited for another person (AWAITS_APPROVAL): it is done now.
-	// Needs a request_id and an actor, who is not the one that asked for it. From ledger version 3 on.
+	// Approves and applies a pending adjustment. Requires request_id, an actor other than the requester, and ledger
+	// version 3.
 	ApproveAdjustment(ctx context.Context, in *ApproveAdjustmentRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// It is not done, and waits no more. Needs a request_id and an actor. From ledger version 3 on.
+	// Rejects a pending adjustment. Requires request_id, actor and ledger version 3.
 	RejectAdjustment(ctx context.Context, in *RejectAdjustmentRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Keep units of a stock back from sale, and tell from how many on it is low. Needs a request_id. From ledger version 2 on.
+	// Sets the safety stock, low-stock threshold or backorder limit. Requires request_id and ledger version 2.
 	SetPolicy(ctx context.Context, in *SetPolicyRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Take a SKU out of a warehouse's range: it is not sold any more, and lists leave it out, until a SetStock brings it back. Needs a request_id.
-	// From ledger version 2 on.
+	// Retires a SKU in a warehouse. It is not sold or listed until SetStock restores it. Requires request_id and ledger
+	// version 2.
 	RetireSku(ctx context.Context, in *RetireSkuRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Say what a warehouse is called, and whether it takes new holds. Needs a request_id. From ledger version 2 on.
+	// Creates, updates, enables or disables a warehouse. Requires request_id and ledger version 2.
 	PutWarehouse(ctx context.Context, in *PutWarehouseRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Move units from one warehouse to another, all lines or none. Needs a request_id. From ledger version 2 on.
+	// Moves units between warehouses atomically. Requires request_id and ledger version 2.
 	Transfer(ctx context.Context, in *TransferRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Move units over some time: they leave now, and are received later; or a delivery is expected from outside. Needs a request_id. From ledger
-	// version 2 on.
+	// Ships a transfer to be received later, or announces an external delivery. Requires request_id and ledger version 2.
 	ShipTransfer(ctx context.Context, in *ShipTransferRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// What was on its way has come, all of it or a part. Needs a request_id. From ledger version 2 on.
+	// Receives all or part of a transfer. Requires request_id and ledger version 2.
 	ReceiveTransfer(ctx context.Context, in *ReceiveTransferRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// What has not come of a transfer does not come any more. Needs a request_id. From ledger version 2 on.
+	// Cancels the part of a transfer that has not been received. Requires request_id and ledger version 2.
 	CancelTransfer(ctx context.Context, in *CancelTransferRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Begin a stocktaking, of a warehouse or some of its SKUs: people submit what they have counted, in any number of parts, and the differences are
-	// posted, while goods go on to be sold and moved. Needs a request_id. From ledger version 2 on.
+	// Opens a count of a warehouse or some of its SKUs. Sales and transfers continue. Requires request_id and ledger
+	// version 2.
 	OpenCount(ctx context.Context, in *OpenCountRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Say how much there is of some SKUs of an open count. Needs a request_id. From ledger version 2 on.
+	// Submits counted quantities to an open count. Requires request_id and ledger version 2.
 	SubmitCount(ctx context.Context, in *SubmitCountRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Correct the stocks by what was counted. Needs a request_id. From ledger version 2 on.
+	// Applies a count's differences to the stock levels. Requires request_id and ledger version 2.
 	PostCount(ctx context.Context, in *PostCountRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Close a count without posting the rest of it. Needs a request_id. From ledger version 2 on.
+	// Closes a count without posting its remaining lines. Requires request_id and ledger version 2.
 	CancelCount(ctx context.Context, in *CancelCountRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Change the numbers that the ledger goes by, on all nodes at one place in the log. Needs a request_id. From ledger version 2 on.
+	// Changes ledger settings on all nodes. Requires request_id and ledger version 2.
 	ChangeSettings(ctx context.Context, in *ChangeSettingsRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Make a user, or say anew what one may do. Tokens stay. Needs a request_id. From ledger version 3 on.
+	// Creates a user, or replaces its grants and limits. Tokens are kept. Requires request_id and ledger version 3.
 	SetUser(ctx context.Context, in *SetUserRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// A user is there no more, nor are the user's tokens. Needs a request_id. From ledger version 3 on.
+	// Removes a user and its tokens. Requires request_id and ledger version 3.
 	RemoveUser(ctx context.Context, in *RemoveUserRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Whoever shows this token is the user. Needs a request_id. From ledger version 3 on.
+	// Adds a token to a user. Requires request_id and ledger version 3.
 	AddToken(ctx context.Context, in *AddTokenRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// A token counts no more. Needs a request_id. From ledger version 3 on.
+	// Revokes a token. Requires request_id and ledger version 3.
 	RemoveToken(ctx context.Context, in *RemoveTokenRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Hold the lines of an order, all or nothing. OK: these units are the order's, and none of them was given back. The same request again is
-	// OK whatever has become of the order: look at order_state. Idempotent by the order id; with a request_id a refusal is final, too.
+	// Places a hold on all lines of an order, or none. Idempotent by order id. A retry returns OK even if the order has
+	// since closed, so check order_state.
 	Reserve(ctx context.Context, in *ReserveRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Turn a hold into a sale. Whole (no lines): idempotent by the order. With lines: needs a request_id.
+	// Turns a hold into a sale. Idempotent by order id without lines; with lines, requires request_id.
 	Deduct(ctx context.Context, in *DeductRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Give a hold back. Whole (no lines): idempotent by the order. With lines: needs a request_id.
+	// Releases a hold. Idempotent by order id without lines; with lines, requires request_id.
 	Release(ctx context.Context, in *ReleaseRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Paid at once: the lines of a new order are sold in one step, all or nothing. Idempotent by the order id, as Reserve. From ledger version 2
-	// on.
+	// Sells all lines of a new order, or none, without a hold. Idempotent by order id. Requires ledger version 2.
 	DeductNow(ctx context.Context, in *DeductNowRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// The order is off, whatever has become of it: what it holds is given back, what was sold comes back. Needs a request_id. From ledger
-	// version 2 on.
+	// Cancels an order in any state. Held units are released and sold units returned. Requires request_id and ledger
+	// version 2.
 	Cancel(ctx context.Context, in *CancelRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// The order is held for longer. Needs a request_id. From ledger version 2 on.
+	// Extends a hold. Requires request_id and ledger version 2.
 	Extend(ctx context.Context, in *ExtendRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// What was sold comes back: whole (no lines), or by line. Needs a request_id. From ledger version 2 on.
+	// Returns sold units to stock. Requires request_id and ledger version 2.
 	ReturnOrder(ctx context.Context, in *ReturnOrderRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Many commands in one call, each judged on its own, in order, each with its own result.
+	// Executes a batch of commands in order, with a result for each.
 	Execute(ctx context.Context, in *ExecuteRequest, opts ...grpc.CallOption) (*ExecuteResponse, error)
-	// How much there is of a SKU in a warehouse, and how much of it can be had.
+	// Returns the stock level of a SKU in a warehouse.
 	GetStock(ctx context.Context, in *GetStockRequest, opts ...grpc.CallOption) (*GetStockResponse, error)
-	// The stocks of many SKUs at once.
+	// Returns several stock levels at one log index.
 	BatchGetStock(ctx context.Context, in *BatchGetStockRequest, opts ...grpc.CallOption) (*BatchGetStockResponse, error)
-	// How much there is of a SKU in all warehouses together, and where; how much of it can be promised for a later time.
+	// Returns each SKU's totals across warehouses, and the quantity available to promise.
 	SumStock(ctx context.Context, in *SumStockRequest, opts ...grpc.CallOption) (*SumStockResponse, error)
-	// Are all these quantities available, at one log index?
+	// Checks whether all lines are available, at one log index.
 	CheckStock(ctx context.Context, in *CheckStockRequest, opts ...grpc.CallOption) (*CheckStockResponse, error)
-	// All stocks, by pages.
+	// Lists stock levels.
 	ListStock(ctx context.Context, in *ListStockRequest, opts ...grpc.CallOption) (*ListStockResponse, error)
-	// What waits until another person approves it, by number: the oldest first.
+	// Lists pending adjustments, oldest first.
 	ListWaitingAdjustments(ctx context.Context, in *ListWaitingAdjustmentsRequest, opts ...grpc.CallOption) (*ListWaitingAdjustmentsResponse, error)
-	// What a warehouse is called, and whether it takes new holds.
+	// Returns a warehouse.
 	GetWarehouse(ctx context.Context, in *GetWarehouseRequest, opts ...grpc.CallOption) (*GetWarehouseResponse, error)
-	// The warehouses that somebody has put, by number.
+	// Lists the warehouses created with PutWarehouse.
 	ListWarehouses(ctx context.Context, in *ListWarehousesRequest, opts ...grpc.CallOption) (*ListWarehousesResponse, error)
-	// What of a transfer is still on its way.
+	// Returns the part of a transfer that is in transit.
 	GetTransfer(ctx context.Context, in *GetTransferRequest, opts ...grpc.CallOption) (*GetTransferResponse, error)
-	// All that is on its way, by transfer id, without the lines.
+	// Lists transfers in transit by id, without their lines.
 	ListTransfers(ctx context.Context, in *ListTransfersRequest, opts ...grpc.CallOption) (*ListTransfersResponse, error)
-	// How far a stocktaking has come.
+	// Returns a count and its progress.
 	GetCount(ctx context.Context, in *GetCountRequest, opts ...grpc.CallOption) (*GetCountResponse, error)
-	// Stocktakings, by their ids, for 90 days after they were opened.
+	// Lists the counts opened in the last 90 days, by id.
 	ListCounts(ctx context.Context, in *ListCountsRequest, opts ...grpc.CallOption) (*ListCountsResponse, error)
-	// The variance report: what was expected and what was counted, by SKU; or what is still to be counted.
+	// Lists a count's expected and counted quantities, or its uncounted SKUs.
 	ListCountLines(ctx context.Context, in *ListCountLinesRequest, opts ...grpc.CallOption) (*ListCountLinesResponse, error)
-	// What an order holds, and what has become of it.
+	// Returns an order and its lines.
 	GetOrder(ctx context.Context, in *GetOrderRequest, opts ...grpc.CallOption) (*GetOrderResponse, error)
-	// Orders by state and SKU; the open ones whose hold ends next come first.
+	// Lists orders by state and SKU.
 	ListOrders(ctx context.Context, in *ListOrdersRequest, opts ...grpc.CallOption) (*ListOrdersResponse, error)
-	// The numbers that the ledger goes by: what they are, would be if nobody had changed them, and can be.
+	// Returns the ledger settings with their defaults and ranges.
 	GetSettings(ctx context.Context, in *GetSettingsRequest, opts ...grpc.CallOption) (*GetSettingsResponse, error)
-	// Who is calling, as the cluster sees it.
+	// Returns the authenticated user.
 	Identify(ctx context.Context, in *IdentifyRequest, opts ...grpc.CallOption) (*IdentifyResponse, error)
-	// Who may do what, by name.
+	// Lists users and their grants.
 	ListUsers(ctx context.Context, in *ListUsersRequest, opts ...grpc.CallOption) (*ListUsersResponse, error)
-	// What has changed: one SKU in one warehouse, one order, or everything; by time and actor, oldest or newest first.
+	// Lists stock changes by SKU, order, time or actor.
 	ListHistory(ctx context.Context, in *ListHistoryRequest, opts ...grpc.CallOption) (*ListHistoryResponse, error)
-	// How many changes of each kind there were, and how many units they moved: of one SKU, or of each. May take seconds.
+	// Totals the stock changes by operation, for one SKU or each. May take seconds.
 	SumHistory(ctx context.Context, in *SumHistoryRequest, opts ...grpc.CallOption) (*SumHistoryResponse, error)
-	// Stocks as they were at a past time: some, or all.
+	// Returns stock levels as of a past time.
 	ListPastStock(ctx context.Context, in *ListPastStockRequest, opts ...grpc.CallOption) (*ListPastStockResponse, error)
-	// Everything that happens in the ledger, in the order of the log, as it happens. Whoever keeps the position of each event that it has dealt with
-	// gets each event once, on any node, whatever fails in between. From ledger version 2 on.
+	// Streams the change feed in log order. A client that resumes from its last position, on any node, receives each
+	// event once. Requires ledger version 2.
 	Watch(ctx context.Context, in *WatchRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[WatchEvent], error)
 }
 
@@ -737,113 +735,111 @@ type Ledger_WatchClient = grpc.ServerStreamingClient[WatchEvent]
 // All implementations must embed UnimplementedLedgerServer
 // for forward compatibility.
 type LedgerServer interface {
-	// Create a SKU's stock in a warehouse, or set it. Needs a request_id.
+	// Creates a stock level or sets its on-hand quantity. Requires request_id.
 	SetStock(context.Context, *SetStockRequest) (*CommandResult, error)
-	// Add to or take from a stock: received, damaged, returned, ... Needs a request_id.
+	// Increases or decreases the on-hand quantity. Requires request_id.
 	AdjustStock(context.Context, *AdjustStockRequest) (*CommandResult, error)
-	// What would change a stock by more than the setting largest_adjustment allows has waited for another person (AWAITS_APPROVAL): it is done now.
-	// Needs a request_id and an actor, who is not the one that asked for it. From ledger version 3 on.
+	// Approves and applies a pending adjustment. Requires request_id, an actor other than the requester, and ledger
+	// version 3.
 	ApproveAdjustment(context.Context, *ApproveAdjustmentRequest) (*CommandResult, error)
-	// It is not done, and waits no more. Needs a request_id and an actor. From ledger version 3 on.
+	// Rejects a pending adjustment. Requires request_id, actor and ledger version 3.
 	RejectAdjustment(context.Context, *RejectAdjustmentRequest) (*CommandResult, error)
-	// Keep units of a stock back from sale, and tell from how many on it is low. Needs a request_id. From ledger version 2 on.
+	// Sets the safety stock, low-stock threshold or backorder limit. Requires request_id and ledger version 2.
 	SetPolicy(context.Context, *SetPolicyRequest) (*CommandResult, error)
-	// Take a SKU out of a warehouse's range: it is not sold any more, and lists leave it out, until a SetStock brings it back. Needs a request_id.
-	// From ledger version 2 on.
+	// Retires a SKU in a warehouse. It is not sold or listed until SetStock restores it. Requires request_id and ledger
+	// version 2.
 	RetireSku(context.Context, *RetireSkuRequest) (*CommandResult, error)
-	// Say what a warehouse is called, and whether it takes new holds. Needs a request_id. From ledger version 2 on.
+	// Creates, updates, enables or disables a warehouse. Requires request_id and ledger version 2.
 	PutWarehouse(context.Context, *PutWarehouseRequest) (*CommandResult, error)
-	// Move units from one warehouse to another, all lines or none. Needs a request_id. From ledger version 2 on.
+	// Moves units between warehouses atomically. Requires request_id and ledger version 2.
 	Transfer(context.Context, *TransferRequest) (*CommandResult, error)
-	// Move units over some time: they leave now, and are received later; or a delivery is expected from outside. Needs a request_id. From ledger
-	// version 2 on.
+	// Ships a transfer to be received later, or announces an external delivery. Requires request_id and ledger version 2.
 	ShipTransfer(context.Context, *ShipTransferRequest) (*CommandResult, error)
-	// What was on its way has come, all of it or a part. Needs a request_id. From ledger version 2 on.
+	// Receives all or part of a transfer. Requires request_id and ledger version 2.
 	ReceiveTransfer(context.Context, *ReceiveTransferRequest) (*CommandResult, error)
-	// What has not come of a transfer does not come any more. Needs a request_id. From ledger version 2 on.
+	// Cancels the part of a transfer that has not been received. Requires request_id and ledger version 2.
 	CancelTransfer(context.Context, *CancelTransferRequest) (*CommandResult, error)
-	// Begin a stocktaking, of a warehouse or some of its SKUs: people submit what they have counted, in any number of parts, and the differences are
-	// posted, while goods go on to be sold and moved. Needs a request_id. From ledger version 2 on.
+	// Opens a count of a warehouse or some of its SKUs. Sales and transfers continue. Requires request_id and ledger
+	// version 2.
 	OpenCount(context.Context, *OpenCountRequest) (*CommandResult, error)
-	// Say how much there is of some SKUs of an open count. Needs a request_id. From ledger version 2 on.
+	// Submits counted quantities to an open count. Requires request_id and ledger version 2.
 	SubmitCount(context.Context, *SubmitCountRequest) (*CommandResult, error)
-	// Correct the stocks by what was counted. Needs a request_id. From ledger version 2 on.
+	// Applies a count's differences to the stock levels. Requires request_id and ledger version 2.
 	PostCount(context.Context, *PostCountRequest) (*CommandResult, error)
-	// Close a count without posting the rest of it. Needs a request_id. From ledger version 2 on.
+	// Closes a count without posting its remaining lines. Requires request_id and ledger version 2.
 	CancelCount(context.Context, *CancelCountRequest) (*CommandResult, error)
-	// Change the numbers that the ledger goes by, on all nodes at one place in the log. Needs a request_id. From ledger version 2 on.
+	// Changes ledger settings on all nodes. Requires request_id and ledger version 2.
 	ChangeSettings(context.Context, *ChangeSettingsRequest) (*CommandResult, error)
-	// Make a user, or say anew what one may do. Tokens stay. Needs a request_id. From ledger version 3 on.
+	// Creates a user, or replaces its grants and limits. Tokens are kept. Requires request_id and ledger version 3.
 	SetUser(context.Context, *SetUserRequest) (*CommandResult, error)
-	// A user is there no more, nor are the user's tokens. Needs a request_id. From ledger version 3 on.
+	// Removes a user and its tokens. Requires request_id and ledger version 3.
 	RemoveUser(context.Context, *RemoveUserRequest) (*CommandResult, error)
-	// Whoever shows this token is the user. Needs a request_id. From ledger version 3 on.
+	// Adds a token to a user. Requires request_id and ledger version 3.
 	AddToken(context.Context, *AddTokenRequest) (*CommandResult, error)
-	// A token counts no more. Needs a request_id. From ledger version 3 on.
+	// Revokes a token. Requires request_id and ledger version 3.
 	RemoveToken(context.Context, *RemoveTokenRequest) (*CommandResult, error)
-	// Hold the lines of an order, all or nothing. OK: these units are the order's, and none of them was given back. The same request again is
-	// OK whatever has become of the order: look at order_state. Idempotent by the order id; with a request_id a refusal is final, too.
+	// Places a hold on all lines of an order, or none. Idempotent by order id. A retry returns OK even if the order has
+	// since closed, so check order_state.
 	Reserve(context.Context, *ReserveRequest) (*CommandResult, error)
-	// Turn a hold into a sale. Whole (no lines): idempotent by the order. With lines: needs a request_id.
+	// Turns a hold into a sale. Idempotent by order id without lines; with lines, requires request_id.
 	Deduct(context.Context, *DeductRequest) (*CommandResult, error)
-	// Give a hold back. Whole (no lines): idempotent by the order. With lines: needs a request_id.
+	// Releases a hold. Idempotent by order id without lines; with lines, requires request_id.
 	Release(context.Context, *ReleaseRequest) (*CommandResult, error)
-	// Paid at once: the lines of a new order are sold in one step, all or nothing. Idempotent by the order id, as Reserve. From ledger version 2
-	// on.
+	// Sells all lines of a new order, or none, without a hold. Idempotent by order id. Requires ledger version 2.
 	DeductNow(context.Context, *DeductNowRequest) (*CommandResult, error)
-	// The order is off, whatever has become of it: what it holds is given back, what was sold comes back. Needs a request_id. From ledger
-	// version 2 on.
+	// Cancels an order in any state. Held units are released and sold units returned. Requires request_id and ledger
+	// version 2.
 	Cancel(context.Context, *CancelRequest) (*CommandResult, error)
-	// The order is held for longer. Needs a request_id. From ledger version 2 on.
+	// Extends a hold. Requires request_id and ledger version 2.
 	Extend(context.Context, *ExtendRequest) (*CommandResult, error)
-	// What was sold comes back: whole (no lines), or by line. Needs a request_id. From ledger version 2 on.
+	// Returns sold units to stock. Requires request_id and ledger version 2.
 	ReturnOrder(context.Context, *ReturnOrderRequest) (*CommandResult, error)
-	// Many commands in one call, each judged on its own, in order, each with its own result.
+	// Executes a batch of commands in order, with a result for each.
 	Execute(context.Context, *ExecuteRequest) (*ExecuteResponse, error)
-	// How much there is of a SKU in a warehouse, and how much of it can be had.
+	// Returns the stock level of a SKU in a warehouse.
 	GetStock(context.Context, *GetStockRequest) (*GetStockResponse, error)
-	// The stocks of many SKUs at once.
+	// Returns several stock levels at one log index.
 	BatchGetStock(context.Context, *BatchGetStockRequest) (*BatchGetStockResponse, error)
-	// How much there is of a SKU in all warehouses together, and where; how much of it can be promised for a later time.
+	// Returns each SKU's totals across warehouses, and the quantity available to promise.
 	SumStock(context.Context, *SumStockRequest) (*SumStockResponse, error)
-	// Are all these quantities available, at one log index?
+	// Checks whether all lines are available, at one log index.
 	CheckStock(context.Context, *CheckStockRequest) (*CheckStockResponse, error)
-	// All stocks, by pages.
+	// Lists stock levels.
 	ListStock(context.Context, *ListStockRequest) (*ListStockResponse, error)
-	// What waits until another person approves it, by number: the oldest first.
+	// Lists pending adjustments, oldest first.
 	ListWaitingAdjustments(context.Context, *ListWaitingAdjustmentsRequest) (*ListWaitingAdjustmentsResponse, error)
-	// What a warehouse is called, and whether it takes new holds.
+	// Returns a warehouse.
 	GetWarehouse(context.Context, *GetWarehouseRequest) (*GetWarehouseResponse, error)
-	// The warehouses that somebody has put, by number.
+	// Lists the warehouses created with PutWarehouse.
 	ListWarehouses(context.Context, *ListWarehousesRequest) (*ListWarehousesResponse, error)
-	// What of a transfer is still on its way.
+	// Returns the part of a transfer that is in transit.
 	GetTransfer(context.Context, *GetTransferRequest) (*GetTransferResponse, error)
-	// All that is on its way, by transfer id, without the lines.
+	// Lists transfers in transit by id, without their lines.
 	ListTransfers(context.Context, *ListTransfersRequest) (*ListTransfersResponse, error)
-	// How far a stocktaking has come.
+	// Returns a count and its progress.
 	GetCount(context.Context, *GetCountRequest) (*GetCountResponse, error)
-	// Stocktakings, by their ids, for 90 days after they were opened.
+	// Lists the counts opened in the last 90 days, by id.
 	ListCounts(context.Context, *ListCountsRequest) (*ListCountsResponse, error)
-	// The variance report: what was expected and what was counted, by SKU; or what is still to be counted.
+	// Lists a count's expected and counted quantities, or its uncounted SKUs.
 	ListCountLines(context.Context, *ListCountLinesRequest) (*ListCountLinesResponse, error)
-	// What an order holds, and what has become of it.
+	// Returns an order and its lines.
 	GetOrder(context.Context, *GetOrderRequest) (*GetOrderResponse, error)
-	// Orders by state and SKU; the open ones whose hold ends next come first.
+	// Lists orders by state and SKU.
 	ListOrders(context.Context, *ListOrdersRequest) (*ListOrdersResponse, error)
-	// The numbers that the ledger goes by: what they are, would be if nobody had changed them, and can be.
+	// Returns the ledger settings with their defaults and ranges.
 	GetSettings(context.Context, *GetSettingsRequest) (*GetSettingsResponse, error)
-	// Who is calling, as the cluster sees it.
+	// Returns the authenticated user.
 	Identify(context.Context, *IdentifyRequest) (*IdentifyResponse, error)
-	// Who may do what, by name.
+	// Lists users and their grants.
 	ListUsers(context.Context, *ListUsersRequest) (*ListUsersResponse, error)
-	// What has changed: one SKU in one warehouse, one order, or everything; by time and actor, oldest or newest first.
+	// Lists stock changes by SKU, order, time or actor.
 	ListHistory(context.Context, *ListHistoryRequest) (*ListHistoryResponse, error)
-	// How many changes of each kind there were, and how many units they moved: of one SKU, or of each. May take seconds.
+	// Totals the stock changes by operation, for one SKU or each. May take seconds.
 	SumHistory(context.Context, *SumHistoryRequest) (*SumHistoryResponse, error)
-	// Stocks as they were at a past time: some, or all.
+	// Returns stock levels as of a past time.
 	ListPastStock(context.Context, *ListPastStockRequest) (*ListPastStockResponse, error)
-	// Everything that happens in the ledger, in the order of the log, as it happens. Whoever keeps the position of each event that it has dealt with
-	// gets each event once, on any node, whatever fails in between. From ledger version 2 on.
+	// Streams the change feed in log order. A client that resumes from its last position, on any node, receives each
+	// event once. Requires ledger version 2.
 	Watch(*WatchRequest, grpc.ServerStreamingServer[WatchEvent]) error
 	mustEmbedUnimplementedLedgerServer()
 }

@@ -1,5 +1,5 @@
 /**
- * A small order service: carts, payments, cancellations and refunds of a shop, whose units are held and sold in Holdfast.
+ * A small order service that handles carts, payments, cancellations and refunds with Holdfast.
  *
  *     node orders.mjs 127.0.0.1:7070,127.0.0.1:7071,127.0.0.1:7072 orders.journal <<END
  *     cart order-1 TEAPOT=2 MUG=1
@@ -9,27 +9,27 @@
  *     cancel order-2
  *     END
  *
- * Each step is written to the journal before it is asked for, with the id of its request. Kill the program at any time, and start it again with the same
- * journal: it asks for what it has not seen the end of under the same ids, and nothing is held, sold or taken back twice.
+ * Each step is written to a journal, with its request id, before it is sent. After a crash, restart the program with
+ * the same journal: it retries unfinished steps with the same ids, so nothing is executed twice.
  */
 import { randomUUID } from "node:crypto";
 import { closeSync, fsyncSync, openSync, readFileSync, truncateSync, writeSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Client, HoldfastError } from "@holdfast/client";
 
-/** One line a step before it is asked for, { id, at, words }, and one when it is done, { done: id }. */
+/** Records { id, at, words } before a step is sent, and { done: id } when it is done. */
 class Journal {
   constructor(path) {
     this.file = openSync(path, "a");
     const text = readFileSync(path, "utf8");
-    const whole = text.slice(0, text.lastIndexOf("\n") + 1); // what was being written when the program died had not been asked for
+    const whole = text.slice(0, text.lastIndexOf("\n") + 1); // an incomplete last line was never sent
     truncateSync(path, Buffer.byteLength(whole));
     const lines = whole.split("\n").filter(Boolean).map((line) => JSON.parse(line));
     const done = new Set(lines.map((line) => line.done));
     this.left = lines.filter((line) => line.id !== undefined && !done.has(line.id));
   }
 
-  /** Returns when it is on the disk. */
+  /** Returns once the line is on disk. */
   write(line) {
     writeSync(this.file, `${JSON.stringify(line)}\n`);
     fsyncSync(this.file);
@@ -50,13 +50,13 @@ function linesOf(words) {
   });
 }
 
-/** What each word of a customer asks of the ledger. */
+/** The ledger call for each kind of step. */
 const STEPS = {
   async cart(client, identity, orderId, words) {
     const lines = linesOf(words);
-    const { available } = await client.checkStock({ lines }); // for a friendly word only: the Reserve decides
+    const { available } = await client.checkStock({ lines }); // advisory only: the Reserve decides
     if (!available) {
-      console.error(`${orderId}: there may not be enough`);
+      console.error(`${orderId}: stock may be insufficient`);
     }
     return client.reserve({ ...identity, orderId, lines, ttl: { seconds: 900n } });
   },
@@ -67,26 +67,26 @@ const STEPS = {
 
 function check([verb, orderId, ...more]) {
   if (!Object.hasOwn(STEPS, verb) || orderId === undefined || (verb === "cart") !== more.length > 0) {
-    throw new Error("give: cart ORDER SKU=QUANTITY..., or pay, cancel or refund, and an order");
+    throw new Error("expected cart ORDER SKU=QUANTITY... or pay|cancel|refund ORDER");
   }
   linesOf(more);
 }
 
-/** Until the ledger has answered. Each call is the same request, so it does not matter which of them was executed. */
+/** Retries the same request until the ledger returns a verdict. */
 async function ask(client, { id, at, words: [verb, orderId, ...more] }) {
   for (;;) {
     try {
       const { verdict, failedLines } = await STEPS[verb](client, { requestId: id, requestedAt: new Date(at) }, orderId, more);
       const why = failedLines.map((line) => `, ${line.sku}: ${line.requested} wanted, ${line.available} available`);
-      return verdict + why.join(""); // a refusal is an answer like another one
+      return verdict + why.join(""); // a refusal is a normal result
     } catch (error) {
       if (error instanceof HoldfastError && error.kind === "invalid") {
-        return `INVALID, ${error.message}`; // it never will be taken, and must not hold up the steps after it
+        return `INVALID, ${error.message}`; // retrying cannot help, and would block later steps
       }
       if (!(error instanceof HoldfastError && (error.kind === "notExecuted" || error.kind === "unknown"))) {
-        throw error; // a mistake of ours: the step stays in the journal
+        throw error; // unexpected: the step stays in the journal
       }
-      console.error(`${error.message}; going on`);
+      console.error(`${error.message}; retrying`);
     }
   }
 }
@@ -112,7 +112,7 @@ async function main(endpoints, path) {
         continue;
       }
       const step = { id: randomUUID(), at: new Date(), words };
-      journal.write(step); // from now on it will be done, once
+      journal.write(step); // from here on it is executed exactly once
       await finish(client, journal, step);
     }
   } finally {

@@ -6,17 +6,17 @@ import { readFileSync } from "node:fs";
 import { credentials, type ChannelCredentials } from "@grpc/grpc-js";
 import { HoldfastError, wordsOf } from "./errors";
 
-/** Files in PEM. */
+/** Paths of PEM files. */
 export interface TlsOptions {
-  /** Whose certificates nodes must have. Default: of those that Node.js trusts. */
+  /** The trusted certificate authorities. Default: the Node.js trust store. */
   caFile?: string;
-  /** Who this client is, for nodes that ask, */
+  /** The client certificate. */
   certificateFile?: string;
-  /** and its private key. */
+  /** The private key of the client certificate. */
   keyFile?: string;
 }
 
-/** A token, or a function that gives the present one; it is asked before each attempt. */
+/** A token, or a function that returns the current one and is called before each attempt. */
 export type Token = string | (() => string | Promise<string>);
 
 const LOOK_AGAIN_MS = 1000;
@@ -79,14 +79,14 @@ export function loadTls(tls: TlsOptions | undefined): () => ChannelCredentials {
 /** What a header can hold. The token itself is in no message. */
 function checkToken(token: string): string {
   if (!/^[\x21-\x7e]{1,8192}$/.test(token)) {
-    throw new HoldfastError("invalid", "token: it is empty, longer than 8,192 bytes, or has other characters than tokens have");
+    throw new HoldfastError("invalid", "token is empty, is longer than 8,192 bytes, or contains invalid characters");
   }
   return token;
 }
 
 export function loadToken(token: Token | undefined, file: string | undefined): (() => string | Promise<string>) | undefined {
   if (token !== undefined && file !== undefined) {
-    throw new HoldfastError("invalid", "token and tokenFile: give one of them");
+    throw new HoldfastError("invalid", "token and tokenFile are mutually exclusive");
   }
   if (file !== undefined) {
     return load("tokenFile", [file], ([content]) => checkToken(String(content).trim()));

@@ -32,13 +32,13 @@ interface Failed {
 type Outcome = { reply: object } | Failed;
 
 export const WORDS: Record<Failure, string> = {
-  notExecuted: "no node could be brought to answer",
-  overloaded: "the cluster has too much to do",
-  unknown: "the outcome is unknown: give the same request again to learn it",
+  notExecuted: "no node accepted the call before the deadline",
+  overloaded: "the cluster is overloaded",
+  unknown: "the outcome is unknown: retry the same request to get its result",
   invalid: "",
   refused: "",
-  denied: "this client may not do that",
-  unsupported: "the node does not know this call",
+  denied: "permission denied",
+  unsupported: "the node does not support this call",
   outOfRange: "",
 };
 
@@ -51,7 +51,7 @@ export async function presentToken(nodes: Pick<Nodes, "token">, timeoutMs: numbe
   let giveUp = (): void => undefined;
   const late = new Promise<never>((_, reject) => {
     giveUp = () => {
-      reject(new Error("it did not come in time"));
+      reject(new Error("timed out"));
     };
   });
   const timer = setTimeout(giveUp, signal.aborted ? 0 : timeoutMs);
@@ -83,7 +83,7 @@ async function attempt(nodes: Nodes, call: Call, bytes: Buffer, until: number, s
     token = await presentToken(nodes, until - performance.now(), signal);
     signal.throwIfAborted();
   } catch (error) {
-    return { failure: "denied", where: "not sent", words: `no token: ${wordsOf(error)}` };
+    return { failure: "denied", where: "not sent", words: `cannot get the token: ${wordsOf(error)}` };
   }
   const beganAt = performance.now();
   const endpoint = call.isSpread ? endpoints.chooseAny(Math.random(), beganAt) : endpoints.choose(beganAt);
@@ -96,7 +96,7 @@ async function attempt(nodes: Nodes, call: Call, bytes: Buffer, until: number, s
   if (!signal.aborted) {
     learn(nodes, endpoint, beganAt, reply === undefined ? failure : undefined, end.report);
   }
-  const words = end.code === status.OK ? "the reply is none" : end.words;
+  const words = end.code === status.OK ? "invalid reply" : end.words;
   return reply === undefined ? { failure, where: endpoint.address, words, toldMs: end.toldMs } : { reply };
 }
 

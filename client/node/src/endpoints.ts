@@ -46,10 +46,10 @@ function readAddresses(list: string | readonly string[]): string[] {
   const addresses = [...new Set((typeof list === "string" ? list.split(",") : list).map((address) => address.trim()))];
   const wrong = addresses.find((address) => !isAddress(address));
   if (wrong !== undefined || addresses.length === 0) {
-    throw new HoldfastError("invalid", `endpoints: "${wrong ?? ""}" is no address; give "host:port,host:port"`);
+    throw new HoldfastError("invalid", `endpoints: invalid address "${wrong ?? ""}"; expected "host:port,host:port"`);
   }
   if (addresses.length > MOST_GIVEN) {
-    throw new HoldfastError("invalid", `endpoints: more than ${MOST_GIVEN}; some of the nodes are enough`);
+    throw new HoldfastError("invalid", `endpoints: more than ${MOST_GIVEN} addresses; list only some of the nodes`);
   }
   return addresses;
 }

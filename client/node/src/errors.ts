@@ -1,15 +1,12 @@
-/**
- * errors.ts - why there is no answer, and whether the command may have been executed all the same. A refusal by the ledger is none of these: it is an
- * answer, and comes back as a result with its verdict.
- */
+/** errors.ts - errors of calls that get no verdict. Refusals by the ledger are returned as results instead. */
 
 /**
- * - `notExecuted`: surely not executed; no node could be reached, or the cluster had too much to do. Again, when it suits.
- * - `unknown`: may have been executed. Give the error's `request` again to learn what became of it.
- * - `invalid`, `denied`, `unsupported`, `refused`: surely not executed, and the same again would be refused again. `refused`: not possible now, as while
- *   the ledger is read-only.
- * - `outOfRange`: a watch can't go on from its position without a gap.
- * - `cancelled`: the call's signal was aborted; `closed`: its client was closed. `mayHaveBeenExecuted` tells the rest.
+ * - `notExecuted`: no node was reachable, or the cluster was overloaded. The command can be retried.
+ * - `unknown`: the command may have been executed. Send the error's `request` again to get its result.
+ * - `invalid`, `denied`, `unsupported`: not executed; retrying does not help.
+ * - `refused`: not executed; the cluster's state, such as read-only mode, does not allow it.
+ * - `outOfRange`: a watch cannot resume without a gap.
+ * - `cancelled`, `closed`: the signal was aborted, or the client was closed. Check `mayHaveBeenExecuted`.
  */
 export type ErrorKind = "notExecuted" | "unknown" | "invalid" | "denied" | "unsupported" | "refused" | "outOfRange" | "cancelled" | "closed";
 
@@ -23,12 +20,12 @@ export interface ErrorDetails {
 export class HoldfastError extends Error {
   override readonly name = "HoldfastError";
   readonly kind: ErrorKind;
-  /** `notExecuted` because the cluster, or this client, has too much to do. */
+  /** True if the kind is `notExecuted` because the cluster or this client is overloaded. */
   readonly overloaded: boolean;
   readonly mayHaveBeenExecuted: boolean;
   /**
-   * The command as it was sent, with its `requestId` and `requestedAt`, and `resent` if an attempt may have been executed. Given again, in this process
-   * or in another, it is the same request, and gets the same answer.
+   * The command as it was sent, with its `requestId` and `requestedAt`, and `resent` if it may have been executed. It
+   * is safe to send again, from any process.
    */
   readonly request: object | undefined;
 

@@ -65,12 +65,12 @@ function checkAbsence(method: string, request: Fields): void {
   if (quantity !== undefined) {
     const holders = quantity.list === undefined ? [request] : elements(request[quantity.list]);
     if (holders.some((holder) => holder[quantity.field] === undefined || holder[quantity.field] === null)) {
-      throw new TypeError(`${quantity.field} is missing: without it the request would say 0`);
+      throw new TypeError(`${quantity.field} is required`);
     }
   }
   const hasNoLines = Array.isArray(request["lines"]) && request["lines"].length === 0;
   if (ALL_IF_ABSENT.has(method) && hasNoLines && !isWholeMessage(method, request)) {
-    throw new TypeError("lines is empty: leave it out to mean all of them");
+    throw new TypeError("lines is empty. To select all lines, omit it.");
   }
 }
 
@@ -101,7 +101,7 @@ function checkValue(name: string, given: unknown, sent: unknown): void {
     }
     checkFields(given, sent);
   } else if (sent === "UNRECOGNIZED" && given !== sent) {
-    throw new TypeError(`${name} has no value "${typeof given === "string" ? given : typeof given}": give one of its names, in capitals`);
+    throw new TypeError(`${name} has no value "${typeof given === "string" ? given : typeof given}"; expected an uppercase enum name`);
   } else if (given !== sent && !isSame(given, sent)) {
     throw new TypeError(`${name} must be a ${typeof sent}`);
   }
@@ -111,7 +111,7 @@ function checkValue(name: string, given: unknown, sent: unknown): void {
 function checkFields(given: Fields, sent: Fields): void {
   for (const [name, value] of Object.entries(given)) {
     if (!(name in sent)) {
-      throw new TypeError(`there is no field ${name}`);
+      throw new TypeError(`unknown field ${name}`);
     }
     checkValue(name, value, sent[name]);
   }
@@ -134,7 +134,7 @@ function identify(request: Fields): Fields {
 function kindOf(command: Fields): [string, Fields] {
   const [kind, ...more] = Object.entries(command).filter(([, value]) => isFields(value)) as [string, Fields][];
   if (kind === undefined || more.length > 0) {
-    throw new TypeError("each of commands is one command, as { reserve: {...} }");
+    throw new TypeError("each element of commands must contain exactly one command, such as { reserve: {...} }");
   }
   return kind;
 }
@@ -215,7 +215,7 @@ export function makeCall(name: MethodName, request: object): Call {
     const command = isRead ? undefined : identified;
     const bytes = Buffer.from(method.requestType.encode(message).finish());
     if (bytes.length > MOST_BYTES) {
-      throw new RangeError(`the request has ${bytes.length} bytes; at most ${MOST_BYTES}: give it in parts`);
+      throw new RangeError(`the request has ${bytes.length} bytes; the maximum is ${MOST_BYTES}. Split it into smaller requests`);
     }
     checkFields(identified, method.requestType.decode(bytes));
     return {

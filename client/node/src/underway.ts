@@ -50,7 +50,7 @@ export class UnderWay {
       throw interrupted(controller.signal);
     }
     if (this.#controllers.size >= MOST) {
-      throw new HoldfastError("notExecuted", `${MOST} calls are under way already`, { overloaded: true });
+      throw new HoldfastError("notExecuted", `${MOST} calls are already in flight`, { overloaded: true });
     }
     if (given !== undefined) {
       setMaxListeners(0, given); // one signal may end many calls: no leak

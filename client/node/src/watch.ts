@@ -46,7 +46,7 @@ async function* readFrom(nodes: Nodes, request: object, signal: AbortSignal): As
     token = await presentToken(nodes, SILENCE_MS, signal);
     signal.throwIfAborted();
   } catch (error) {
-    throw new StreamEnd("denied", `no token: ${wordsOf(error)}`);
+    throw new StreamEnd("denied", `cannot get the token: ${wordsOf(error)}`);
   }
   const { endpoints, connections } = nodes;
   const call = makeCall("watch", request);
@@ -64,7 +64,7 @@ async function* readFrom(nodes: Nodes, request: object, signal: AbortSignal): As
     cancel();
   };
   const giveUpSilent = (): void => {
-    giveUp(`it said nothing for ${SILENCE_MS / 1000} s`);
+    giveUp(`no message received for ${SILENCE_MS / 1000} s`);
   };
   signal.addEventListener("abort", cancel);
   try {
@@ -72,7 +72,7 @@ async function* readFrom(nodes: Nodes, request: object, signal: AbortSignal): As
       const event = call.decode(body) as WatchEvent | undefined;
       if (event === undefined || event.position === "") {
         // To go on from no position would leave a gap.
-        giveUp("what it sent is no event");
+        giveUp("invalid event");
         break;
       }
       endpoints.answered(endpoint);
@@ -83,7 +83,7 @@ async function* readFrom(nodes: Nodes, request: object, signal: AbortSignal): As
     if (!signal.aborted && failure !== "overloaded") {
       learn(nodes, endpoint, beganAt, failure, end.report);
     }
-    const words = isRefusal(failure) && WORDS[failure] === "" ? end.words : `${endpoint.address}: ${ownWords ?? (end.words || "it ended the stream")}`;
+    const words = isRefusal(failure) && WORDS[failure] === "" ? end.words : `${endpoint.address}: ${ownWords ?? (end.words || "the node ended the stream")}`;
     throw new StreamEnd(failure, words, end.toldMs);
   } finally {
     signal.removeEventListener("abort", cancel);

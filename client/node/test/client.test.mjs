@@ -69,7 +69,7 @@ test("an omitted request is an empty one", async (context) => {
   context.after(() => client.close());
   assert.equal((await client.getStock()).verdict, "OK");
   await assert.rejects(client.listStock(), { kind: "unsupported" }); // it was sent, to a node that has only GetStock
-  await assert.rejects(client.setStock(), { kind: "invalid", message: /onHand is missing/ });
+  await assert.rejects(client.setStock(), { kind: "invalid", message: /onHand is required/ });
 });
 
 test("wrong options are refused with their names", () => {
@@ -170,7 +170,7 @@ test("a token that can't be had ends the call, and is in no message", async () =
   for (const [token, words] of [
     [() => Promise.reject(new Error("the vault is shut")), /the vault is shut/],
     [() => "sec\nret", /^(?!.*sec\nret)/s],
-    [() => new Promise(() => {}), /did not come in time/],
+    [() => new Promise(() => {}), /cannot get the token: timed out/],
   ]) {
     const client = new Client({ endpoints: node.address, token, timeoutMs: 500 });
     await assert.rejects(client.deduct({ orderId: "o" }), { kind: "denied", mayHaveBeenExecuted: false, message: words });

@@ -28,7 +28,7 @@ test("a list is a string or an array, and a repeated address counts once", () =>
 
 test("what is no address is refused, and named", () => {
   for (const wrong of ["", "a", "a:", ":1", "a:0", "a:65536", "::1:70", "http://a:1", "a:1,,b:2"]) {
-    assert.throws(() => nodes(wrong), { kind: "invalid", message: /^endpoints: "/ });
+    assert.throws(() => nodes(wrong), { kind: "invalid", message: /^endpoints: invalid address "/ });
   }
   nodes("[::1]:7070");
   const many = Array.from({ length: 17 }, (_, index) => `a:${index + 1}`);

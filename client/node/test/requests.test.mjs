@@ -6,10 +6,10 @@ import { asResent, makeCall } from "../dist/requests.js";
 const refused = (method, request, words) => assert.throws(() => makeCall(method, request), { name: "HoldfastError", kind: "invalid", message: words });
 
 test("a number of which 0 destroys something must be given", () => {
-  refused("setStock", { sku: "A" }, /^setStock: onHand is missing/);
-  refused("setStock", { sku: "A", onHand: undefined }, /onHand is missing/);
-  refused("submitCount", { countId: "c", lines: [{ sku: "A", quantity: 1n }, { sku: "B" }] }, /quantity is missing/);
-  refused("execute", { commands: [{ setStock: { sku: "A" } }] }, /onHand is missing/);
+  refused("setStock", { sku: "A" }, /^setStock: onHand is required/);
+  refused("setStock", { sku: "A", onHand: undefined }, /onHand is required/);
+  refused("submitCount", { countId: "c", lines: [{ sku: "A", quantity: 1n }, { sku: "B" }] }, /quantity is required/);
+  refused("execute", { commands: [{ setStock: { sku: "A" } }] }, /onHand is required/);
   assert.equal(SetStockRequest.decode(makeCall("setStock", { sku: "A", onHand: 0n }).bytes).onHand, 0n);
 });
 
@@ -31,10 +31,10 @@ test("a request can be kept as JSON, and given again", () => {
 });
 
 test("a misspelt field is refused wherever it stands", () => {
-  refused("release", { orderId: "o", line: [{ sku: "A" }] }, /there is no field line$/);
-  refused("reserve", { orderId: "o", lines: [{ sku: "A", quantity: 1n }, { sku: "A", qty: 1n }] }, /there is no field qty$/);
-  refused("reserve", { orderId: "o", ttl: { minutes: 5n } }, /there is no field minutes$/);
-  refused("execute", { commands: [{ reserve: { order: "o" } }] }, /there is no field order$/);
+  refused("release", { orderId: "o", line: [{ sku: "A" }] }, /unknown field line$/);
+  refused("reserve", { orderId: "o", lines: [{ sku: "A", quantity: 1n }, { sku: "A", qty: 1n }] }, /unknown field qty$/);
+  refused("reserve", { orderId: "o", ttl: { minutes: 5n } }, /unknown field minutes$/);
+  refused("execute", { commands: [{ reserve: { order: "o" } }] }, /unknown field order$/);
 });
 
 test("what is no value of a field's type is refused", () => {

@@ -1,4 +1,4 @@
-"""A small order service: carts, payments, cancellations and refunds of a shop, whose units are held and sold in Holdfast.
+"""A small order service that handles carts, payments, cancellations and refunds with Holdfast.
 
     python order_service.py 127.0.0.1:7070,127.0.0.1:7071,127.0.0.1:7072 orders.journal <<END
     cart order-1 TEAPOT=2 MUG=1
@@ -8,8 +8,8 @@
     cancel order-2
     END
 
-Each step is written to the journal before it is asked for, with the id of its request. Kill the program at any time, and start it again with the same
-journal: it asks for what it has not seen the end of under the same ids, and nothing is held, sold or taken back twice.
+Each step is written to a journal, with its request id, before it is sent. After a crash, restart the program with the
+same journal: it retries unfinished steps with the same ids, so nothing is executed twice.
 """
 
 import dataclasses
@@ -29,7 +29,7 @@ import holdfast
 
 @dataclasses.dataclass(frozen=True)
 class Step:
-    """One request: whoever asks again says the same id and time."""
+    """One request. Every retry uses the same id and time."""
 
     id: str
     at: float
@@ -37,20 +37,20 @@ class Step:
 
 
 class Journal:
-    """One line of JSON before a step is asked for, and one when it is done."""
+    """Records one line of JSON before a step is sent, and one when it is done."""
 
     def __init__(self, file: BinaryIO) -> None:
         self.file = file
         file.seek(0)
         text = file.read()
-        whole = text[: text.rfind(b"\n") + 1]  # what was being written when the program died had not been asked for
+        whole = text[: text.rfind(b"\n") + 1]  # an incomplete last line was never sent
         file.truncate(len(whole))
         lines = [json.loads(line) for line in whole.splitlines()]
         done = {line.get("done") for line in lines}
         self.left = [Step(**line) for line in lines if "id" in line and line["id"] not in done]
 
     def write(self, line: dict[str, Any]) -> None:
-        """Returns when it is on the disk."""
+        """Returns once the line is on disk."""
         self.file.write(json.dumps(line).encode() + b"\n")
         self.file.flush()
         os.fsync(self.file.fileno())
@@ -66,24 +66,23 @@ def call(ledger: holdfast.Client, step: Step) -> pb.CommandResult:
     if verb == "refund":
         return ledger.return_order(order_id=order, request_id=step.id, requested_at=at)
     lines = [pb.Line(sku=sku, quantity=int(quantity)) for sku, _, quantity in (word.rpartition("=") for word in cart)]
-    if not ledger.check_stock(lines=lines).available:  # for a friendly word only: the Reserve decides
-        print(f"{order}: there may not be enough", file=sys.stderr)
+    if not ledger.check_stock(lines=lines).available:  # advisory only: the Reserve decides
+        print(f"{order}: stock may be insufficient", file=sys.stderr)
     return ledger.reserve(order_id=order, lines=lines, ttl=datetime.timedelta(minutes=15), request_id=step.id, requested_at=at)
 
 
 def ask(ledger: holdfast.Client, step: Step) -> str:
-    """Until the ledger has answered. Each call is the same request, so it does not matter which of them was executed. What else is raised is a mistake of
-    ours: the step stays in the journal."""
+    """Retries until the ledger returns a verdict. After an unexpected error the step stays in the journal."""
     while True:
         try:
             result = call(ledger, step)
         except (holdfast.NotExecuted, holdfast.OutcomeUnknown) as error:
-            print(f"{error}; going on", file=sys.stderr)
+            print(f"{error}; retrying", file=sys.stderr)
             continue
-        except holdfast.Invalid as error:  # it never will be taken, and must not hold up the steps after it
+        except holdfast.Invalid as error:  # retrying cannot help, and would block later steps
             return f"INVALID, {error}"
         why = "".join(f", {line.sku}: {line.requested} wanted, {line.available} available" for line in result.failed_lines)
-        return holdfast.Verdict.Name(result.verdict) + why  # a refusal is an answer like another one
+        return holdfast.Verdict.Name(result.verdict) + why  # a refusal is a normal result
 
 
 def finish(ledger: holdfast.Client, journal: Journal, step: Step) -> None:
@@ -100,10 +99,10 @@ def main(endpoints: str, path: str) -> None:
             words = line.split()
             if re.fullmatch(r"cart \S+( \S+=[1-9][0-9]{0,8})+|(pay|cancel|refund) \S+", " ".join(words)):
                 step = Step(uuid.uuid4().hex, time.time(), words)
-                journal.write(dataclasses.asdict(step))  # from now on it will be done, once
+                journal.write(dataclasses.asdict(step))  # from here on it is executed exactly once
                 finish(ledger, journal, step)
             else:
-                print(f"{line.strip()}: give cart ORDER SKU=QUANTITY..., or pay, cancel or refund, and an order", file=sys.stderr)
+                print(f"{line.strip()}: expected cart ORDER SKU=QUANTITY... or pay|cancel|refund ORDER", file=sys.stderr)
 
 
 if __name__ == "__main__":

@@ -84,9 +84,9 @@ class Mistakes(Node):
 
     def test_what_would_destroy_something(self):
         for kind, fields, words in (
-            ("set_stock", {"sku": "A"}, "on_hand is missing"),
+            ("set_stock", {"sku": "A"}, "on_hand is required"),
             ("release", {"order_id": "o", "lines": []}, "lines is empty"),
-            ("submit_count", {"count_id": "c", "lines": [{"sku": "A", "quantity": None}]}, "without quantity"),
+            ("submit_count", {"count_id": "c", "lines": [{"sku": "A", "quantity": None}]}, "requires a quantity"),
         ):
             self.refused(words, kind, **fields)
             self.refused(words, "execute", commands=[{kind: fields}])

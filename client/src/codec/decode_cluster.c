@@ -104,7 +104,7 @@ static hf_verdict decode_status(void *object, struct bytes reply, uint32_t attem
         decode_unpack(&scratch, &holdfast__v1__status_response__descriptor, reply, error);
     bool good = message != NULL;
     if (good && message->node_id == 0) { /* an empty reply must not read as a status */
-        good = error_set(error, "the reply names no node");
+        good = error_set(error, "the reply has no node id");
     }
     if (good) {
         status->verdict = HF_OK;
@@ -188,7 +188,7 @@ static hf_verdict decode_snapshot(void *object, struct bytes reply, uint32_t att
         decode_unpack(&scratch, &holdfast__v1__take_snapshot_response__descriptor, reply, error);
     bool good = message != NULL;
     if (good && message->snapshot_index == 0) {
-        good = error_set(error, "the reply names no snapshot");
+        good = error_set(error, "the reply has no snapshot index");
     }
     if (good) {
         snapshot->verdict = HF_OK;
@@ -225,7 +225,7 @@ static hf_verdict decode_membership(void *object, struct bytes reply, uint32_t a
         decode_unpack(&scratch, &holdfast__v1__change_members_response__descriptor, reply, error);
     bool good = message != NULL;
     if (good && message->n_members == 0) { /* an empty reply must not read as done */
-        good = error_set(error, "the reply names no member");
+        good = error_set(error, "the reply has no members");
     }
     if (good) {
         membership->verdict = HF_OK;
@@ -265,7 +265,7 @@ static hf_verdict decode_leadership(void *object, struct bytes reply, uint32_t a
         &scratch, &holdfast__v1__transfer_leadership_response__descriptor, reply, error);
     bool good = message != NULL;
     if (good && message->leader_id == 0) {
-        good = error_set(error, "the reply names no leader");
+        good = error_set(error, "the reply has no leader id");
     }
     if (good) {
         leadership->verdict = HF_OK;
@@ -303,7 +303,7 @@ static hf_verdict decode_upgrade(void *object, struct bytes reply, uint32_t atte
         &scratch, &holdfast__v1__raise_ledger_version_response__descriptor, reply, error);
     bool good = message != NULL;
     if (good && message->ledger_version == 0) {
-        good = error_set(error, "the reply names no version");
+        good = error_set(error, "the reply has no ledger version");
     }
     if (good) {
         upgrade->verdict = HF_OK;

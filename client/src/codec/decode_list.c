@@ -86,7 +86,7 @@ hf_verdict decode_list(const struct list_reply *kind, void *object, struct bytes
         bool told = take(message, "verdict", &verdict, sizeof(verdict));
         list.verdict = told ? decode_verdict(verdict, error) : HF_OK;
         if (list.verdict == HF_OK && !fill_items(kind, &list, arena, message)) {
-            error_set(error, "the reply says OK and has no %s", kind->field);
+            error_set(error, "the reply is OK but has no %s", kind->field);
             list.verdict = HF_VERDICT_UNSPECIFIED;
         }
         const char *token = NULL;

@@ -44,7 +44,7 @@ static hf_verdict decode_order(void *object, struct bytes reply, uint32_t attemp
     if (message != NULL) {
         verdict = decode_verdict((int)message->verdict, error);
         if (verdict == HF_OK && message->order == NULL) {
-            error_set(error, "the reply says OK and has no order");
+            error_set(error, "the reply is OK but has no order");
             verdict = HF_VERDICT_UNSPECIFIED;
         }
         if (verdict == HF_OK) {

@@ -10,7 +10,7 @@ void *decode_unpack(struct scratch *scratch, const ProtobufCMessageDescriptor *d
     ProtobufCAllocator allocator = arena_allocator(&scratch->arena);
     void *message = protobuf_c_message_unpack(descriptor, &allocator, reply.len, reply.data);
     if (message == NULL) {
-        error_set(error, "the reply of %zu bytes is no %s", reply.len, descriptor->name);
+        error_set(error, "the reply of %zu bytes is not a valid %s", reply.len, descriptor->name);
     }
     return message;
 }
@@ -42,7 +42,7 @@ const char *decode_text(struct arena *arena, const char *text)
 hf_verdict decode_verdict(int number, struct error *error)
 {
     if (number <= 0) {
-        error_set(error, "the reply has verdict %d, which no node sends", number);
+        error_set(error, "the reply has invalid verdict %d", number);
         return HF_VERDICT_UNSPECIFIED;
     }
     return (hf_verdict)number;

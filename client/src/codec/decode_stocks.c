@@ -44,7 +44,7 @@ static bool fill_stock_item(hf_stock_list *list, size_t at,
         return false;
     }
     if (verdict == HF_OK && reply->stock == NULL) {
-        return error_set(error, "the reply says OK and has no stock");
+        return error_set(error, "the reply is OK but has no stock");
     }
     item->verdict = verdict;
     if (verdict == HF_OK) {
@@ -106,7 +106,7 @@ static bool fill_stocks(hf_stock_list *list, const Holdfast__V1__BatchGetStockRe
                         uint32_t attempts, struct error *error)
 {
     if (reply->n_stocks != list->count) {
-        return error_set(error, "the reply has %zu stocks for %zu keys", reply->n_stocks,
+        return error_set(error, "the reply has %zu stock levels for %zu keys", reply->n_stocks,
                          list->count);
     }
     for (size_t i = 0; i < list->count; i++) {
@@ -189,14 +189,14 @@ static hf_verdict fill_availability(hf_availability *availability, struct arena 
                                     struct error *error)
 {
     if (reply->available != (reply->n_failed_lines == 0)) {
-        error_set(error, "the reply says available: %s, and names %zu failed lines",
+        error_set(error, "the reply has available: %s, but %zu failed lines",
                   reply->available ? "true" : "false", reply->n_failed_lines);
         return HF_VERDICT_UNSPECIFIED;
     }
     hf_verdict verdict =
         reply->available ? HF_OK : decode_verdict((int)reply->failed_lines[0]->reason, error);
     if (!reply->available && verdict == HF_OK) {
-        error_set(error, "the reply names a failed line whose reason is OK");
+        error_set(error, "the reply has a failed line whose reason is OK");
         return HF_VERDICT_UNSPECIFIED;
     }
     availability->verdict = verdict;

@@ -27,8 +27,9 @@ static bool pack(struct buffer *out, const ProtobufCMessage *message, struct err
 {
     size_t size = protobuf_c_message_get_packed_size(message);
     if (size > ENCODE_MOST_BYTES) {
-        return error_set(error, "the request has %zu bytes; at most %u: give it in parts", size,
-                         ENCODE_MOST_BYTES);
+        return error_set(
+            error, "the request has %zu bytes; the maximum is %u. Split it into smaller requests",
+            size, ENCODE_MOST_BYTES);
     }
     uint8_t *end = buffer_reserve(out, size);
     size_t packed = protobuf_c_message_pack(message, end);
@@ -120,8 +121,9 @@ bool encode_sum_stock(struct buffer *out, const char *const *skus, size_t count,
                       struct error *error)
 {
     if (skus == NULL || count == 0 || count > LIMIT_SUMMED_SKUS) {
-        return skus == NULL ? error_set(error, "skus is NULL")
-                            : error_set(error, "%zu skus; from 1 to %d", count, LIMIT_SUMMED_SKUS);
+        return skus == NULL
+                   ? error_set(error, "skus is NULL")
+                   : error_set(error, "%zu skus given; expected 1 to %d", count, LIMIT_SUMMED_SKUS);
     }
     for (size_t i = 0; i < count; i++) {
         if (skus[i] == NULL) {
@@ -141,7 +143,7 @@ bool encode_check_stock(struct buffer *out, const hf_order_check *check,
                         const struct encode_freshness *freshness, struct error *error)
 {
     if (check == NULL || check->size != sizeof(*check)) { /* it has not grown yet */
-        return error_set(error, "the check's size is %zu: make it with HF_ORDER_CHECK",
+        return error_set(error, "the check's size is %zu; initialize it with HF_ORDER_CHECK",
                          check != NULL ? check->size : 0);
     }
     if (check->line_count == 0) {
@@ -166,7 +168,7 @@ bool encode_check_stock(struct buffer *out, const hf_order_check *check,
 static bool check_page(uint32_t page_size, struct error *error)
 {
     return page_size <= LIMIT_PAGE_ROWS ||
-           error_set(error, "page_size is %u; at most %d", page_size, LIMIT_PAGE_ROWS);
+           error_set(error, "page_size is %u; the maximum is %d", page_size, LIMIT_PAGE_ROWS);
 }
 
 bool encode_list_stock(struct buffer *out, const hf_stock_filter *filter, uint32_t page_size,
@@ -176,7 +178,7 @@ bool encode_list_stock(struct buffer *out, const hf_stock_filter *filter, uint32
     const hf_stock_filter all = HF_STOCK_FILTER;
     filter = filter != NULL ? filter : &all;
     if (filter->size != sizeof(*filter)) { /* it has not grown yet */
-        return error_set(error, "the filter's size is %zu: make it with HF_STOCK_FILTER",
+        return error_set(error, "the filter's size is %zu; initialize it with HF_STOCK_FILTER",
                          filter->size);
     }
     if (!check_page(page_size, error)) {
@@ -331,7 +333,7 @@ bool encode_list_orders(struct buffer *out, const hf_order_filter *filter, uint3
     Holdfast__V1__ListOrdersRequest request = HOLDFAST__V1__LIST_ORDERS_REQUEST__INIT;
     filter = filter != NULL ? filter : &all;
     if (filter->size != sizeof(*filter)) { /* it has not grown yet */
-        return error_set(error, "the filter's size is %zu: make it with HF_ORDER_FILTER",
+        return error_set(error, "the filter's size is %zu; initialize it with HF_ORDER_FILTER",
                          filter->size);
     }
     if (!check_page(page_size, error)) {
@@ -380,7 +382,7 @@ bool encode_list_history(struct buffer *out, const hf_stock_key *key, uint32_t p
 static bool check_filter(const hf_history_filter *filter, struct error *error)
 {
     return filter->size == sizeof(*filter) || /* it has not grown yet */
-           error_set(error, "the filter's size is %zu: make it with HF_HISTORY_FILTER",
+           error_set(error, "the filter's size is %zu; initialize it with HF_HISTORY_FILTER",
                      filter->size);
 }
 
@@ -423,7 +425,7 @@ bool encode_sum_history(struct buffer *out, const hf_history_filter *filter, uin
         return false;
     }
     if (filter->order_id != NULL || filter->newest_first) {
-        return error_set(error, "%s is not for sums",
+        return error_set(error, "%s is not supported by hf_sum_history",
                          filter->order_id != NULL ? "order_id" : "newest_first");
     }
     request.sku = (char *)filter->sku;
@@ -447,8 +449,8 @@ bool encode_list_past_stock(struct buffer *out, const struct past_question *ques
     }
     if (question->keys == NULL ? question->key_count != 0
                                : question->key_count < 1 || question->key_count > LIMIT_PAGE_ROWS) {
-        return error_set(error, "%zu keys; from 1 to %d, or keys is NULL", question->key_count,
-                         LIMIT_PAGE_ROWS);
+        return error_set(error, "%zu keys given; expected 1 to %d, or NULL for all",
+                         question->key_count, LIMIT_PAGE_ROWS);
     }
     struct scratch scratch;
     scratch_init(&scratch);

@@ -223,7 +223,7 @@ static const char *first_name(field_set set)
 bool encode_check_lines(const hf_line *lines, size_t count, struct error *error)
 {
     if (count > LIMIT_LINES) {
-        return error_set(error, "%zu lines; at most %d", count, LIMIT_LINES);
+        return error_set(error, "%zu lines; the maximum is %d", count, LIMIT_LINES);
     }
     if (count > 0 && lines == NULL) {
         return error_set(error, "lines is NULL, and line_count is %zu", count);
@@ -255,7 +255,7 @@ static bool check_settings(const hf_request *request, struct error *error)
         }
         if (setting_field(name) == NULL) {
             return error_set(
-                error, "there is no setting \"%.60s\": hf_get_settings has their names", name);
+                error, "unknown setting \"%.60s\"; hf_get_settings lists the valid names", name);
         }
     }
     return true;
@@ -266,7 +266,7 @@ static bool check_command(const hf_request *request, struct error *error)
     const hf_command *command = &request->command;
     const struct command_form *form = form_of(command->kind);
     if (form == NULL) {
-        return error_set(error, "kind %d is no kind of command", (int)command->kind);
+        return error_set(error, "unknown command kind %d", (int)command->kind);
     }
     field_set set = fields_set(request);
     if ((form->needed & ~set) != 0) {
@@ -276,26 +276,27 @@ static bool check_command(const hf_request *request, struct error *error)
         return error_set(error, "%s does not take %s", form->name, first_name(set & ~form->taken));
     }
     if (command->add_lines && request->set_lines) {
-        return error_set(error, "add_lines and set_lines are both set: an order is added to, or "
-                                "edited");
+        return error_set(error, "add_lines and set_lines are mutually exclusive");
     }
     if (request->source_count > 0 && request->sources == NULL) {
         return error_set(error, "sources is NULL, and source_count is %zu", request->source_count);
     }
     if (request->source_count > LIMIT_SOURCES) {
-        return error_set(error, "%zu sources; at most %d", request->source_count, LIMIT_SOURCES);
+        return error_set(error, "%zu sources; the maximum is %d", request->source_count,
+                         LIMIT_SOURCES);
     }
     if (request->grant_count > 0 && request->grants == NULL) {
         return error_set(error, "grants is NULL, and grant_count is %zu", request->grant_count);
     }
     if (request->grant_count > LIMIT_GRANTS) {
-        return error_set(error, "%zu grants; at most %d", request->grant_count, LIMIT_GRANTS);
+        return error_set(error, "%zu grants; the maximum is %d", request->grant_count,
+                         LIMIT_GRANTS);
     }
     if (request->limit_count > 0 && request->limits == NULL) {
         return error_set(error, "limits is NULL, and limit_count is %zu", request->limit_count);
     }
     if (command->request_id != NULL && command->request_id[0] == '\0') {
-        return error_set(error, "request_id is empty; NULL has one made where it is needed");
+        return error_set(error, "request_id is empty; pass NULL to generate one");
     }
     return check_settings(request, error) &&
            encode_check_lines(command->lines, command->line_count, error);
@@ -310,14 +311,15 @@ static bool take_request(const hf_request *given, hf_request *request, struct er
 {
     size_t size = given->size;
     if (size < LEAST_REQUEST_BYTES) {
-        return error_set(error, "size is %zu: make it with HF_REQUEST", size);
+        return error_set(error, "size is %zu; initialize it with HF_REQUEST", size);
     }
     for (size_t i = sizeof(*request); i < size; i++) {
         if (((const char *)given)[i] != 0) {
-            return error_set(error,
-                             "it has a field that is newer than this library (%s): the program was "
-                             "built for a later one",
-                             hf_version());
+            return error_set(
+                error,
+                "a field is set that this library (%s) does not support; the program was "
+                "built for a newer version",
+                hf_version());
         }
     }
     memcpy(request, given, size < sizeof(*request) ? size : sizeof(*request));
@@ -345,7 +347,8 @@ bool encode_check_commands(const struct given_commands *given, struct error *err
         return error_set(error, "command%s is NULL", given->count == 1 ? "" : "s");
     }
     if (given->count < 1 || given->count > LIMIT_BATCH_COMMANDS) {
-        return error_set(error, "%zu commands; from 1 to %d", given->count, LIMIT_BATCH_COMMANDS);
+        return error_set(error, "%zu commands given; expected 1 to %d", given->count,
+                         LIMIT_BATCH_COMMANDS);
     }
     for (size_t i = 0; i < given->count; i++) {
         hf_request request;
@@ -356,14 +359,14 @@ bool encode_check_commands(const struct given_commands *given, struct error *err
             (request.command.request_id != NULL || request.command.requested_at_ms != 0)) {
             return error_set(
                 error,
-                "commands[%zu] has a request_id or requested_at_ms of its own: what is "
-                "done together is one request",
+                "commands[%zu] has a request_id or requested_at_ms of its own; in an atomic "
+                "batch, set them only on the batch",
                 i);
         }
         line_count += request.command.line_count; /* each at most LIMIT_LINES: no overflow */
     }
     return line_count <= LIMIT_LINES ||
-           error_set(error, "the commands have %zu lines together; at most %d", line_count,
+           error_set(error, "the commands have %zu lines in total; the maximum is %d", line_count,
                      LIMIT_LINES);
 }
 
@@ -682,8 +685,9 @@ bool encode_commands(struct buffer *out, const struct given_commands *given,
     }
     if (message.size > ENCODE_MOST_BYTES) {
         buffer_clear(out);
-        return error_set(error, "the request has %zu bytes; at most %u: give it in parts",
-                         message.size, ENCODE_MOST_BYTES);
+        return error_set(
+            error, "the request has %zu bytes; the maximum is %u. Split it into smaller requests",
+            message.size, ENCODE_MOST_BYTES);
     }
     return true;
 }

@@ -16,7 +16,7 @@ static void pack(struct buffer *out, const Holdfast__V1__WatchRequest *request)
 static bool check_array(const char *name, const void *items, size_t count, struct error *error)
 {
     if (count > LIMIT_WATCHED) {
-        return error_set(error, "%zu %s; at most %d", count, name, LIMIT_WATCHED);
+        return error_set(error, "%zu %s; the maximum is %d", count, name, LIMIT_WATCHED);
     }
     return count == 0 || items != NULL || error_set(error, "%s is NULL", name);
 }
@@ -24,7 +24,7 @@ static bool check_array(const char *name, const void *items, size_t count, struc
 static bool check(const hf_watch_options *options, struct error *error)
 {
     if (options->size != sizeof(*options)) { /* it has not grown yet */
-        return error_set(error, "the options' size is %zu: make them with HF_WATCH_OPTIONS",
+        return error_set(error, "the options' size is %zu; initialize them with HF_WATCH_OPTIONS",
                          options->size);
     }
     if (!check_array("skus", options->skus, options->sku_count, error) ||
@@ -41,7 +41,7 @@ static bool check(const hf_watch_options *options, struct error *error)
         return error_set(error, "expiring_ahead_ms is negative");
     }
     return !options->from_oldest || options->position == NULL || options->position[0] == '\0' ||
-           error_set(error, "position and from_oldest are both given");
+           error_set(error, "position and from_oldest are mutually exclusive");
 }
 
 bool encode_watch(struct buffer *out, const hf_watch_options *options, struct error *error)

@@ -138,7 +138,7 @@ static void test_a_file_comes_with_its_imports(void **state)
     assert_file(reply, 2, "google/protobuf/timestamp.proto");
     assert_int_equal(reply->file_descriptor_response->n_file_descriptor_proto, 3);
     done(reply);
-    assert_error(ask_file("ledger.proto"), RPC_NOT_FOUND, "no file ledger.proto is known here");
+    assert_error(ask_file("ledger.proto"), RPC_NOT_FOUND, "unknown file ledger.proto");
 }
 
 static void test_symbols(void **state)
@@ -188,7 +188,7 @@ static void test_symbols_that_are_none(void **state)
     };
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         char words[128];
-        snprintf(words, sizeof words, "no symbol %s is known here", names[i]);
+        snprintf(words, sizeof words, "unknown symbol %s", names[i]);
         assert_error(ask_symbol(names[i]), RPC_NOT_FOUND, words);
     }
 }
@@ -202,7 +202,7 @@ static void test_there_are_no_extensions(void **state)
     assert_int_equal(reply->all_extension_numbers_response->n_extension_number, 0);
     done(reply);
     assert_error(ask_extensions("holdfast.v1.Verdict"), RPC_NOT_FOUND,
-                 "no message type holdfast.v1.Verdict is known here");
+                 "unknown message type holdfast.v1.Verdict");
 
     Grpc__Reflection__V1__ExtensionRequest extension =
         GRPC__REFLECTION__V1__EXTENSION_REQUEST__INIT;
@@ -211,20 +211,19 @@ static void test_there_are_no_extensions(void **state)
     question asked = GRPC__REFLECTION__V1__SERVER_REFLECTION_REQUEST__INIT;
     asked.message_request_case = QUESTION(FILE_CONTAINING_EXTENSION);
     asked.file_containing_extension = &extension;
-    assert_error(ask(&asked), RPC_NOT_FOUND, "no extension of holdfast.v1.Line is known here");
+    assert_error(ask(&asked), RPC_NOT_FOUND, "unknown extension of holdfast.v1.Line");
 }
 
 static void test_what_is_no_question(void **state)
 {
     (void)state;
     question nothing = GRPC__REFLECTION__V1__SERVER_REFLECTION_REQUEST__INIT;
-    assert_error(ask(&nothing), RPC_INVALID_ARGUMENT,
-                 "the request has no question that is known here");
+    assert_error(ask(&nothing), RPC_INVALID_ARGUMENT, "unsupported reflection request");
 
     struct buffer response = {0};
     struct error error = {0};
     assert_false(reflection_answer(reflection, BYTES_LITERAL("\x1a\xff"), &response, &error));
-    assert_string_equal(error.text, "the message is no ServerReflectionRequest");
+    assert_string_equal(error.text, "the message is not a valid ServerReflectionRequest");
     assert_int_equal(response.len, 0);
     buffer_free(&response);
 }
@@ -246,7 +245,7 @@ static void test_a_question_is_short(void **state)
     request.len = grpc__reflection__v1__server_reflection_request__pack(
         &asked, buffer_reserve(&request, len));
     assert_false(reflection_answer(reflection, buffer_bytes(&request), &response, &error));
-    assert_string_equal(error.text, "a question has at most 4096 bytes");
+    assert_string_equal(error.text, "the reflection request exceeds 4096 bytes");
     buffer_free(&request);
     buffer_free(&response);
 }

@@ -226,11 +226,12 @@ static void wrong_words_on_tls_are_refused_with_a_reason(void **state)
     assert_string_equal(hf_last_error(), "/does/not/exist: No such file or directory");
     tls.certificate_file = "/some.crt";
     assert_null(hf_client_open_tls(NULL, &tls));
-    assert_string_equal(hf_last_error(),
-                        "a certificate and its key go together: the key is missing");
+    assert_string_equal(
+        hf_last_error(),
+        "the key is missing; a client certificate and its key must be set together");
     tls.size = 1;
     assert_null(hf_client_open_tls(NULL, &tls));
-    assert_string_equal(hf_last_error(), "tls.size is 1: make it with HF_TLS");
+    assert_string_equal(hf_last_error(), "tls.size is 1; initialize it with HF_TLS");
 }
 
 static void what_is_no_token_is_refused_with_a_reason(void **state)
@@ -276,7 +277,8 @@ static void wrong_arguments_never_leave_the_process(void **state)
     /* How fresh an answer must be is asked of reads. */
     options = (hf_call_options){.consistency = HF_STALE};
     assert_int_equal(hf_call(client, &command, &options, &result), HF_INVALID_ARGUMENT);
-    assert_non_null(strstr(result->message, "consistency and min_log_index are for reads"));
+    assert_non_null(
+        strstr(result->message, "consistency and min_log_index apply only to ledger reads"));
     hf_free(result);
     options = (hf_call_options){.min_log_index = 1};
     assert_int_equal(hf_execute(client, &command, 1, &options, NULL), HF_INVALID_ARGUMENT);

@@ -274,7 +274,7 @@ static void too_many_calls_are_refused_here(void **state)
     }
     assert_int_equal(hf_submit(fixture->client, &command, 1, NULL, on_results, &gathered),
                      HF_OVERLOADED);
-    assert_non_null(strstr(hf_last_error(), "2 calls are under way"));
+    assert_non_null(strstr(hf_last_error(), "2 calls are already in flight"));
     hf_result *result = NULL;
     assert_int_equal(hf_deduct(fixture->client, "o", &result), HF_OVERLOADED);
     assert_false(result->may_have_executed);

@@ -138,10 +138,10 @@ static void wrong_guests_are_refused_with_a_reason(void **state)
         hf_guest guest;
         const char *words;
     } cases[] = {
-        {{sizeof(hf_guest), "a b", NULL}, "the token has characters that no token has"},
+        {{sizeof(hf_guest), "a b", NULL}, "the token contains invalid characters"},
         {{sizeof(hf_guest), "", NULL}, "the token has 0 characters"},
         {{sizeof(hf_guest), NULL, "a b"}, "guest.address"},
-        {{1, NULL, NULL}, "make it with HF_GUEST"},
+        {{1, NULL, NULL}, "initialize it with HF_GUEST"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         assert_null(hf_client_for(fixture->client, &cases[i].guest));

@@ -293,7 +293,7 @@ static void an_answer_without_its_item_is_none(void **state)
     reply.verdict = HOLDFAST__V1__VERDICT__OK;
     hf_count_list *list = object_new(REPLY_COUNT.size, 0);
     assert_int_equal(decode(&REPLY_COUNT, list, &reply.base), HF_VERDICT_UNSPECIFIED);
-    assert_string_equal(decode_error.text, "the reply says OK and has no count");
+    assert_string_equal(decode_error.text, "the reply is OK but has no count");
     /* A refusal needs none. */
     reply.verdict = HOLDFAST__V1__VERDICT__COUNT_CLOSED;
     assert_int_equal(decode(&REPLY_COUNT, list, &reply.base), HF_COUNT_CLOSED);

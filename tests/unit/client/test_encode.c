@@ -293,8 +293,8 @@ static void what_would_be_lost_is_refused(void **state)
         hf_command command;
         const char *text;
     } cases[] = {
-        {{.kind = 0}, "kind 0 is no kind"},
-        {{.kind = (hf_command_kind)63}, "kind 63 is no kind"},
+        {{.kind = 0}, "unknown command kind 0"},
+        {{.kind = (hf_command_kind)63}, "unknown command kind 63"},
         {{.kind = HF_SET_STOCK, .quantity = 1}, "SetStock needs sku"},
         {{.kind = HF_SET_STOCK, .sku = "A", .ttl_ms = 1}, "SetStock does not take ttl_ms"},
         {{.kind = HF_SET_STOCK, .sku = "A", .order_id = "o"}, "SetStock does not take order_id"},
@@ -339,7 +339,7 @@ static void a_request_beyond_a_message_is_refused(void **state)
     sku[LIMIT_MESSAGE_BYTES] = '\0';
     hf_command command = {.kind = HF_SET_STOCK, .sku = sku};
     assert_false(encode(fixture, &command));
-    assert_non_null(strstr(fixture->error.text, "at most 4194301"));
+    assert_non_null(strstr(fixture->error.text, "the maximum is 4194301"));
     sku[LIMIT_MESSAGE_BYTES - 1000] = '\0';
     assert_true(encode(fixture, &command));
     /* As long as can be: there is room for `resent`, and no more. */
@@ -407,7 +407,7 @@ static void requests_go_by_their_size(void **state)
     newer[1].later = 1;
     buffer_clear(&fixture->out);
     assert_false(encode_commands(&fixture->out, &given, &DEFAULTS, results, kept, &fixture->error));
-    assert_non_null(strstr(fixture->error.text, "commands[1]: it has a field that is newer"));
+    assert_non_null(strstr(fixture->error.text, "commands[1]: a field is set that this library"));
     newer[0].known.size = 0;
     assert_false(encode_commands(&fixture->out, &given, &DEFAULTS, results, kept, &fixture->error));
     assert_non_null(strstr(fixture->error.text, "HF_REQUEST"));
@@ -649,7 +649,7 @@ static void a_batch_is_refused_whole(void **state)
     commands[2] =
         (hf_command){.kind = HF_RESERVE, .order_id = "p", .lines = lines, .line_count = 1};
     assert_false(encode_batch(fixture, commands, 3, results));
-    assert_non_null(strstr(fixture->error.text, "10001 lines together"));
+    assert_non_null(strstr(fixture->error.text, "10001 lines in total"));
     free(lines);
 }
 

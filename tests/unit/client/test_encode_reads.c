@@ -174,7 +174,7 @@ static void questions_about_the_past_have_every_field(void **state)
     buffer_clear(out);
     filter.order_id = "o";
     assert_false(encode_sum_history(out, &filter, 4, "token", &STALE, error));
-    assert_string_equal(error->text, "order_id is not for sums");
+    assert_string_equal(error->text, "order_id is not supported by hf_sum_history");
     filter.newest_first = true;
     assert_true(encode_find_history(out, &filter, 4, "token", &STALE, error));
     Holdfast__V1__ListHistoryRequest *history =
@@ -236,7 +236,7 @@ static void reads_without_what_they_need_are_refused(void **state)
     assert_false(encode_check_stock(out, NULL, &STALE, error));
     check.size++; /* from a later release, with a field that nobody here knows */
     assert_false(encode_check_stock(out, &check, &STALE, error));
-    assert_non_null(strstr(error->text, "make it with HF_ORDER_CHECK"));
+    assert_non_null(strstr(error->text, "initialize it with HF_ORDER_CHECK"));
     const char *const no_sku[] = {"A", NULL};
     assert_false(encode_sum_stock(out, no_sku, 2, 0, &STALE, error));
     assert_string_equal(error->text, "skus[1] is NULL");
@@ -247,7 +247,7 @@ static void reads_without_what_they_need_are_refused(void **state)
     hf_stock_filter filter = HF_STOCK_FILTER;
     filter.size++;
     assert_false(encode_list_stock(out, &filter, 1, NULL, &STALE, error));
-    assert_non_null(strstr(error->text, "make it with HF_STOCK_FILTER"));
+    assert_non_null(strstr(error->text, "initialize it with HF_STOCK_FILTER"));
     assert_false(encode_get_order(out, NULL, &STALE, error));
     assert_false(encode_list_history(out, &keys[1], 0, NULL, &STALE, error));
     assert_false(encode_list_history(out, &keys[0], LIMIT_PAGE_ROWS + 1, NULL, &STALE, error));

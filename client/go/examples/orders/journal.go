@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// A step stands in the journal twice: before it is asked for, and once it is done.
+// A step is written to the journal twice: before it is sent, and when it is done.
 type step struct {
-	ID     string    `json:"id"` // its request's, in every attempt at it
+	ID     string    `json:"id"` // the request id, the same for all attempts
 	At     time.Time `json:"at"`
 	Words  []string  `json:"words"`
 	IsDone bool      `json:"is_done,omitempty"`
@@ -18,7 +18,7 @@ type step struct {
 
 type journal struct{ file *os.File }
 
-// openJournal returns the steps that were begun and are not known to be done, too, in their order.
+// openJournal opens the journal and returns its unfinished steps, in order.
 func openJournal(path string) (*journal, []step, error) {
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
@@ -28,7 +28,7 @@ func openJournal(path string) (*journal, []step, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	// A last line without an end was being written when the program died: nothing had been asked for.
+	// An incomplete last line was being written during a crash, so its step was never sent.
 	whole := bytes.LastIndexByte(text, '\n') + 1
 	if err := file.Truncate(int64(whole)); err != nil {
 		return nil, nil, err
@@ -51,7 +51,7 @@ func openJournal(path string) (*journal, []step, error) {
 	return &journal{file: file}, left, nil
 }
 
-// write returns when the step is on the disk.
+// write returns once the step is on disk.
 func (journal *journal) write(step step) error {
 	line, err := json.Marshal(step)
 	if err != nil {

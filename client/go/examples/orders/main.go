@@ -1,4 +1,4 @@
-// A small order service: carts, payments, cancellations and refunds of a shop, whose units are held and sold in Holdfast.
+// A small order service that handles carts, payments, cancellations and refunds with Holdfast.
 //
 //	go run . 127.0.0.1:7070,127.0.0.1:7071,127.0.0.1:7072 orders.journal <<END
 //	cart order-1 TEAPOT=2 MUG=1
@@ -8,8 +8,8 @@
 //	cancel order-2
 //	END
 //
-// Each step is written to the journal before it is asked for, with the id of its request. Kill the program at any time, and start it again with
-// the same journal: it asks for what it has not seen the end of under the same ids, and nothing is held, sold or taken back twice.
+// Each step is written to a journal, with its request id, before it is sent. After a crash, restart the program with
+// the same journal: it retries unfinished steps with the same ids, so nothing is executed twice.
 package main
 
 import (
@@ -64,7 +64,7 @@ type shop struct {
 	journal *journal
 }
 
-// begin makes a step of a customer's words. From the moment at which it stands in the journal it will be done, once.
+// begin turns an input line into a step. Once it is in the journal, it will be executed exactly once.
 func (shop *shop) begin(words []string) {
 	if _, err := parse(words); err != nil {
 		log.Print(err)
@@ -72,7 +72,7 @@ func (shop *shop) begin(words []string) {
 	}
 	step := step{ID: holdfast.NewRequestID(), At: time.Now(), Words: words}
 	if err := shop.journal.write(step); err != nil {
-		log.Fatal(err) // what is not written down must not be done
+		log.Fatal(err) // never send a step that is not in the journal
 	}
 	shop.finish(step)
 }
@@ -80,7 +80,7 @@ func (shop *shop) begin(words []string) {
 func (shop *shop) finish(step step) {
 	answer, err := shop.ask(step)
 	if err != nil {
-		log.Fatalf("%s: %v", strings.Join(step.Words, " "), err) // a mistake of ours: it stays in the journal
+		log.Fatalf("%s: %v", strings.Join(step.Words, " "), err) // unexpected: the step stays in the journal
 	}
 	fmt.Printf("%s: %s\n", strings.Join(step.Words[:2], " "), answer)
 	step.IsDone = true
@@ -89,17 +89,17 @@ func (shop *shop) finish(step step) {
 	}
 }
 
-// ask goes on until the ledger has answered. Each call is the same request, so it does not matter which of them was executed.
+// ask retries the same request until the ledger returns a verdict.
 func (shop *shop) ask(step step) (string, error) {
 	for {
 		answer, err := shop.call(context.Background(), step)
-		if errors.Is(err, holdfast.ErrInvalid) { // it never will be taken, and must not hold up the steps after it
+		if errors.Is(err, holdfast.ErrInvalid) { // retrying cannot help, and would block later steps
 			return "INVALID, " + err.Error(), nil
 		}
 		if !errors.Is(err, holdfast.ErrNotExecuted) && !errors.Is(err, holdfast.ErrOutcomeUnknown) {
 			return answer, err
 		}
-		log.Printf("%v; going on", err)
+		log.Printf("%v; retrying", err)
 	}
 }
 
@@ -112,13 +112,13 @@ func (shop *shop) call(ctx context.Context, step step) (string, error) {
 	var result *holdfastv1.CommandResult
 	switch step.Words[0] {
 	case "cart":
-		// For a friendly word only: the Reserve decides.
+		// Advisory only: the Reserve decides.
 		check, err := shop.client.CheckStock(ctx, &holdfastv1.CheckStockRequest{Lines: order.lines})
 		if err != nil {
 			return "", err
 		}
 		if !check.Available {
-			log.Printf("%s: there may not be enough", order.id)
+			log.Printf("%s: stock may be insufficient", order.id)
 		}
 		result, err = shop.client.Reserve(ctx, &holdfastv1.ReserveRequest{
 			OrderId: order.id, Lines: order.lines, Ttl: durationpb.New(15 * time.Minute), RequestId: step.ID, RequestedAt: at,
@@ -134,7 +134,7 @@ func (shop *shop) call(ctx context.Context, step step) (string, error) {
 	return tell(result, err)
 }
 
-// A refusal is an answer like another one: the customer is told why.
+// A refusal is a normal result: report its reason.
 func tell(result *holdfastv1.CommandResult, err error) (string, error) {
 	if err != nil {
 		return "", err
@@ -151,11 +151,11 @@ type order struct {
 	lines []*holdfastv1.Line
 }
 
-// parse takes "cart ORDER SKU=QUANTITY...", or another step and an order.
+// parse accepts "cart ORDER SKU=QUANTITY..." or "pay|cancel|refund ORDER".
 func parse(words []string) (order, error) {
 	text := strings.Join(words, " ")
 	if len(words) < 2 {
-		return order{}, fmt.Errorf("%s: which order?", text)
+		return order{}, fmt.Errorf("%s: missing order id", text)
 	}
 	parsed := order{id: words[1]}
 	switch words[0] {
@@ -177,5 +177,5 @@ func parse(words []string) (order, error) {
 			return parsed, nil
 		}
 	}
-	return order{}, fmt.Errorf("%s: cart, pay, cancel or refund, and an order", text)
+	return order{}, fmt.Errorf("%s: expected cart, pay, cancel or refund, followed by an order id", text)
 }

@@ -1,4 +1,4 @@
-"""Client of Holdfast, a replicated stock ledger.
+"""Client for Holdfast, a replicated stock ledger.
 
     import holdfast
 
@@ -6,8 +6,8 @@
         result = ledger.reserve(order_id="order-17", lines=[{"sku": "TEAPOT", "quantity": 1}])
         if result.verdict == holdfast.Verdict.OK: ...
 
-Every call of the ledger is a method, with the fields of its request as keywords. A refusal is a result with its verdict; what is raised says whether
-the command may have been executed. AsyncClient is the same for asyncio.
+Each ledger call is a method that takes the request's fields as keyword arguments. Refusals are returned as verdicts.
+The type of an exception indicates whether the command may have been executed. For asyncio, use AsyncClient.
 """
 
 from holdfast._asyncio import AsyncClient, AsyncWatch

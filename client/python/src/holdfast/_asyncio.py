@@ -20,8 +20,10 @@ from holdfast.v1 import ledger_pb2 as pb
 
 
 class AsyncClient(AsyncCalls):
-    """One client serves an event loop, from many tasks; its arguments are those of Client. A task that is cancelled ends its call
-    at once: Cancelled.of(error) tells whether it may have been executed."""
+    """An asyncio client, shared by the tasks of one event loop. Takes the same arguments as Client.
+
+    Cancelling a task ends its call immediately. Cancelled.of(error) reports whether it may have been executed.
+    """
 
     def __init__(
         self,
@@ -42,7 +44,7 @@ class AsyncClient(AsyncCalls):
         self._is_closed = False
 
     async def close(self) -> None:
-        """Ends every call under way: it raises Closed."""
+        """Closes the client. Calls in flight raise Closed."""
         self._is_closed = True
         for wait in list(self._waits):
             wait.cancel()
@@ -87,7 +89,7 @@ class AsyncClient(AsyncCalls):
                 if self._is_closed:
                     raise errors.Closed(CLOSED, request) from None
                 # Of just this class: asyncio's timeouts and groups know no other.
-                raise error from errors.Cancelled("the task was cancelled before an answer came", request)
+                raise error from errors.Cancelled("the task was cancelled before a reply arrived", request)
 
     async def _wait(self, wait: Any) -> Any:
         self._waits.add(wait)
@@ -134,7 +136,7 @@ class AsyncClient(AsyncCalls):
 
 
 class AsyncWatch:
-    """As Watch, for `async for`."""
+    """Like Watch, for use with `async for`."""
 
     def __init__(self, client: AsyncClient, method: Method, request: Any, timeout: Optional[float]) -> None:
         self._stream: Any = None
@@ -200,7 +202,7 @@ class AsyncWatch:
             self._silence += time.monotonic() - begun
             if self._silence < SILENCE:
                 return None
-            return End(code=grpc.StatusCode.DEADLINE_EXCEEDED, words=f"it has said nothing for {SILENCE:.0f} s")
+            return End(code=grpc.StatusCode.DEADLINE_EXCEEDED, words=f"no message received for {SILENCE:.0f} s")
         self._reading = None
         self._silence = 0.0
         try:
@@ -208,11 +210,11 @@ class AsyncWatch:
         except grpc.aio.AioRpcError as error:
             return read_failure(error)
         if body is grpc.aio.EOF:
-            return End(code=grpc.StatusCode.UNAVAILABLE, words="the node has ended the stream")
+            return End(code=grpc.StatusCode.UNAVAILABLE, words="the node ended the stream")
         return read_event(self._method, body)
 
     def close(self) -> None:
-        """Ends the node's stream. Asked again, the iterator begins another one where it was."""
+        """Closes the stream. Iterating again resumes from the last position."""
         self._silence = 0.0
         if self._reading is not None:
             self._reading.cancel()

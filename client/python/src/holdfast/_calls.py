@@ -9,7 +9,7 @@ def _method(described):
 
     names = ", ".join(field.name for field in described.request.DESCRIPTOR.fields)
     call.__name__ = described.python_name
-    call.__doc__ = f"{described.name} of ledger.proto, with these fields as keywords: {names}. Or give one {described.request.__name__}."
+    call.__doc__ = f"Calls {described.name} (see ledger.proto). Takes one {described.request.__name__}, or these keyword arguments: {names}."
     return call
 
 

@@ -25,7 +25,7 @@ OPTIONS = [
     ("grpc.max_receive_message_length", 16 << 20),  # as much as nodes send
 ]
 
-CLOSED = "the client was closed before an answer came"
+CLOSED = "the client was closed before a reply arrived"
 
 Token = Union[str, Callable[[], str], None]
 
@@ -51,7 +51,7 @@ class Caller:
 
     def __init__(self, token: Token, token_file: Optional[str]) -> None:
         if token is not None and token_file is not None:
-            raise ValueError("give a token or a token_file, and not both")
+            raise ValueError("token and token_file are mutually exclusive")
         self._token = token if token_file is None else lambda: pathlib.Path(token_file).read_text().strip()
 
     def metadata(self) -> list[tuple[str, str]]:
@@ -59,11 +59,11 @@ class Caller:
         try:
             token = self._token() if callable(self._token) else self._token
         except Exception as error:  # the program's own code
-            raise Denied(f"no token: {error}") from error
+            raise Denied(f"cannot get the token: {error}") from error
         if token is None:
             return []
         if not isinstance(token, str) or not re.fullmatch("[!-~]{1,8192}", token):
-            raise Denied("no token: a token has 1 to 8192 characters of ASCII, and no space")
+            raise Denied("invalid token: it must be 1 to 8192 ASCII characters without spaces")
         return [("authorization", f"Bearer {token}")]
 
 
@@ -71,7 +71,7 @@ def read_answer(method: Method, body: bytes, metadata: Iterable[Any]) -> End:
     try:
         reply = method.reply.FromString(body)
     except DecodeError as error:
-        return End(words=f"the answer can't be read: {error}")
+        return End(words=f"cannot parse the reply: {error}")
     return End(reply, metadata=_texts(metadata))
 
 
@@ -84,7 +84,7 @@ def read_event(method: Method, body: bytes) -> Any:
     read = read_answer(method, body, ())
     if read.reply is None:
         return read
-    return read.reply if read.reply.position else End(words="the answer is no event: it has no position")
+    return read.reply if read.reply.position else End(words="invalid event: it has no position")
 
 
 def read_failure(error: Any) -> End:

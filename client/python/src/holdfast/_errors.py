@@ -1,27 +1,30 @@
-"""What is raised where there is no answer. Each kind says whether the command may have been executed."""
+"""Exceptions for calls that get no verdict. The type indicates whether the command may have been executed."""
 
 from typing import Any, Optional
 
 
 class Error(Exception):
-    """The ledger has not answered."""
+    """Base class: the call ended without a verdict."""
 
 
 class NotExecuted(Error):
-    """Surely not executed: the same call again, when it suits."""
+    """The command was not executed and can be retried."""
 
 
 class Unreachable(NotExecuted):
-    """No node could be brought to take the call. A read that got no answer is this, too."""
+    """No node accepted the command, or answered the read, before the deadline."""
 
 
 class Overloaded(NotExecuted):
-    """The cluster has too much to do."""
+    """The cluster is overloaded."""
 
 
 class OutcomeUnknown(Error):
-    """The command may have been executed. `request` is the message with the id and the time that it was sent under: give it to the same method again,
-    now or after a restart, and the answer tells what became of it. It happens once."""
+    """The command may have been executed.
+
+    `request` is the message as it was sent, with its id and time. Pass it to the same method, now or after a restart,
+    to get the result. It is executed only once.
+    """
 
     def __init__(self, message: str, request: Any) -> None:
         super().__init__(message, request)
@@ -32,27 +35,30 @@ class OutcomeUnknown(Error):
 
 
 class Invalid(Error, ValueError):
-    """The request breaks a rule of form. It was not executed, and would be refused again."""
+    """The request is invalid and was not executed. Retrying does not help."""
 
 
 class Denied(Error):
-    """Not executed: nodes ask for a token or for roles that this client does not have."""
+    """Not executed: the client lacks a valid token or a required role."""
 
 
 class Unsupported(Error):
-    """Not executed: the node does not know this call."""
+    """Not executed: the node does not support this call."""
 
 
 class Refused(Error):
-    """Not executed: it is not possible now, and the message says why."""
+    """Not executed: the cluster's current state does not allow it. The message has the reason."""
 
 
 class OutOfRange(Error):
-    """A watch can't go on from its position without a gap: begin anew, and compare."""
+    """A watch cannot resume without a gap. Start a new one and reconcile your data."""
 
 
 class Closed(Error):
-    """The client was closed before an answer came. `request` is None if nothing was sent that may have been executed; else as in OutcomeUnknown."""
+    """The client was closed before a reply arrived.
+
+    `request` is set, as in OutcomeUnknown, if the command may have been executed. Otherwise it is None.
+    """
 
     def __init__(self, message: str, request: Optional[Any] = None) -> None:
         super().__init__(message, request)
@@ -64,7 +70,7 @@ class Closed(Error):
 
 
 class Cancelled(Error):
-    """The cause of the CancelledError by which a call of AsyncClient ends when its task is cancelled. Its fields are as in Closed."""
+    """The cause of the CancelledError that ends a cancelled AsyncClient call. Has the same fields as Closed."""
 
     def __init__(self, message: str, request: Optional[Any] = None) -> None:
         super().__init__(message, request)
@@ -76,7 +82,7 @@ class Cancelled(Error):
 
     @staticmethod
     def of(error: Optional[BaseException]) -> "Optional[Cancelled]":
-        """What a CancelledError tells, or a TimeoutError that asyncio has made of one. None: no call was under way."""
+        """Extracts the cause from a CancelledError or asyncio TimeoutError. Returns None if no call was in flight."""
         while error is not None and not isinstance(error, Cancelled):
             error = error.__cause__
         return error

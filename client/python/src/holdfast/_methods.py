@@ -30,7 +30,7 @@ class Method:
         """The request, given as one or by its fields."""
         if request is not None:
             if fields or not isinstance(request, self.request):
-                raise errors.Invalid(f"{self.python_name}: give one {self.request.__name__}, or its fields as keywords")
+                raise errors.Invalid(f"{self.python_name}: pass one {self.request.__name__}, or its fields as keyword arguments")
             return request
         try:
             return self.request(**_checked(self.python_name, fields))
@@ -65,11 +65,11 @@ def _checked(kind: str, given: Mapping[str, Any]) -> dict[str, Any]:
     if isinstance(fields.get("skus"), (str, Mapping)):  # protobuf would take each letter or key for a SKU
         raise errors.Invalid(f"{kind}: skus must be a list, such as ['TEAPOT']")
     if kind in _NEEDED and fields.get(_NEEDED[kind]) is None:
-        raise errors.Invalid(f"{kind}: {_NEEDED[kind]} is missing, and would count as 0")
+        raise errors.Invalid(f"{kind}: {_NEEDED[kind]} is required")
     if kind in _LINES_OR_ABSENT and lines is not None and not lines:
-        raise errors.Invalid(f"{kind}: lines is empty; leave it out if all there is is meant")
+        raise errors.Invalid(f"{kind}: lines is empty. To select all lines, omit it.")
     if kind == "submit_count" and any(isinstance(line, Mapping) and line.get("quantity") is None for line in lines or ()):
-        raise errors.Invalid(f"{kind}: a line without quantity would count as 0")
+        raise errors.Invalid(f"{kind}: every line requires a quantity")
     if kind == "execute":
         fields["commands"] = [_checked_command(command) for command in fields.get("commands") or ()]
     return fields

@@ -82,9 +82,9 @@ class Places:
         addresses = [address.strip() for address in (endpoints.split(",") if isinstance(endpoints, str) else endpoints)]
         for address in addresses:
             if not is_address(address):
-                raise ValueError(f"endpoints: {address!r} is no address: give host:port, or several with commas between")
+                raise ValueError(f"endpoints: invalid address {address!r}; expected host:port or a comma-separated list")
         if not 0 < len(addresses) < MOST:
-            raise ValueError(f"endpoints: {len(addresses)} addresses; give 1 to {MOST - 1}")
+            raise ValueError(f"endpoints: {len(addresses)} addresses given; expected 1 to {MOST - 1}")
         self._lock = threading.Lock()
         self._places = [Place(address, True) for address in dict.fromkeys(addresses)]
         self._preferred = random.choice(self._places)

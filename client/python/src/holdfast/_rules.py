@@ -117,7 +117,7 @@ class Call:
         self._method = method
         self._timeout = DEFAULT_TIMEOUT if timeout is None else timeout
         if not self._timeout > 0:
-            raise errors.Invalid(f"timeout: {timeout!r} is no number of seconds above 0")
+            raise errors.Invalid(f"timeout must be a positive number of seconds, not {timeout!r}")
         self._request = type(request)()
         self._request.CopyFrom(request)
         self._may_have_been_executed = False
@@ -125,7 +125,7 @@ class Call:
             for message in method.identified(self._request):
                 _identify(message)
         if self._request.ByteSize() > MOST_BYTES:
-            raise errors.Invalid(f"{method.python_name}: the request has {self._request.ByteSize()} bytes; at most {MOST_BYTES}: give it in parts")
+            raise errors.Invalid(f"{method.python_name}: the request has {self._request.ByteSize()} bytes; the maximum is {MOST_BYTES}. Split it into smaller requests")
 
     def steps(self) -> Generator[Union[Pause, Attempt], Optional[End], Any]:
         deadline = time.monotonic() + self._timeout
@@ -154,12 +154,12 @@ class Call:
 
     def _error(self, sense: Sense, end: End, where: str) -> errors.Error:
         if self._may_have_been_executed:
-            return errors.OutcomeUnknown(f"it may have been executed; send `request` again to learn ({where})", self.doubtful())
+            return errors.OutcomeUnknown(f"the command may have been executed; send `request` again to get its result ({where})", self.doubtful())
         if sense is Sense.REFUSED:
             return REFUSALS[end.code](end.words)
         if sense is Sense.OVERLOADED:
-            return errors.Overloaded(f"not executed: the cluster has too much to do ({where})")
-        return errors.Unreachable(f"{'no answer' if self._method.is_read else 'not executed'} before the deadline ({where})")
+            return errors.Overloaded(f"not executed: the cluster is overloaded ({where})")
+        return errors.Unreachable(f"{'no reply' if self._method.is_read else 'not executed'} before the deadline ({where})")
 
     def without_token(self, error: errors.Denied) -> errors.Error:
         """What ends a call whose next attempt can't say who calls."""

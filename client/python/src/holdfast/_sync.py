@@ -24,13 +24,18 @@ ROOM = 64  # events that wait for a slow program
 
 
 class Client(Calls):
-    """One client serves a process, from many threads. It connects when it is first used.
+    """A thread-safe client that connects on first use. One client can serve a whole process.
 
-    endpoints: any nodes of the cluster, "host:port,host:port" or a list. timeout: of a call that names none, in seconds, all its attempts included. Who
-    calls, where nodes ask for it: `token`, as text or a function that gives it, or `token_file`, which is read anew for each attempt.
+    endpoints: node addresses, as "host:port,host:port" or a list.
 
-    leader_hints: by default the client calls the leader directly, after it has verified in the background that the address in a follower's hint is
-    reachable and leads to that leader. False restricts it to `endpoints`; followers forward its commands.
+    timeout: the default timeout of a call in seconds, including retries.
+
+    token, token_file: the authentication token, as a string, a function that returns it, or a file that is read for
+    each attempt.
+
+    leader_hints: by default the client calls the leader directly, after it has verified in the background that the
+    address in a follower's hint is reachable and leads to that leader. False restricts it to `endpoints`; followers
+    forward its commands.
     """
 
     def __init__(
@@ -53,7 +58,7 @@ class Client(Calls):
         self._closed = threading.Event()
 
     def close(self) -> None:
-        """Ends every call under way: it raises Closed."""
+        """Closes the client. Calls in flight raise Closed."""
         self._closed.set()
         with self._lock:
             for channel in [*self._channels.values(), *self._stream_channels]:
@@ -171,7 +176,7 @@ class _Stream(threading.Thread):
         self.start()
 
     def run(self) -> None:
-        end = End(code=grpc.StatusCode.UNAVAILABLE, words="the node has ended the stream")
+        end = End(code=grpc.StatusCode.UNAVAILABLE, words="the node ended the stream")
         try:
             for body in self._call:
                 item = read_event(self._method, body)
@@ -209,10 +214,10 @@ class _Stream(threading.Thread):
 
 
 class Watch:
-    """Events, each once, in the order of the log: an iterator. It goes on at another node by itself, after the last event that it gave.
+    """An iterator that yields each event once, in log order. It resumes on another node after a failure.
 
-    An event with neither `change` nor `expiring` says that there is no other news up to its `position`. With a `timeout`, Unreachable is raised where
-    nothing has come for so long; the iterator can be asked again.
+    An event with neither `change` nor `expiring` is a heartbeat: there are no other events up to its `position`. With a
+    `timeout`, Unreachable is raised if nothing arrives in time; iteration can continue afterwards.
     """
 
     def __init__(self, client: Client, method: Method, request: Any, timeout: Optional[float]) -> None:
@@ -272,10 +277,10 @@ class Watch:
             self._silence += time.monotonic() - begun
             if self._silence < SILENCE:
                 return None
-            return End(code=grpc.StatusCode.DEADLINE_EXCEEDED, words=f"it has said nothing for {SILENCE:.0f} s")
+            return End(code=grpc.StatusCode.DEADLINE_EXCEEDED, words=f"no message received for {SILENCE:.0f} s")
 
     def close(self) -> None:
-        """Ends the node's stream. Asked again, the iterator begins another one where it was."""
+        """Closes the stream. Iterating again resumes from the last position."""
         self._silence = 0.0
         if self._stream is not None:
             self._stream.abandon()

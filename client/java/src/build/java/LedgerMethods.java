@@ -23,7 +23,7 @@ final class LedgerMethods {
                     + "import io.grpc.MethodDescriptor;\n"
                     + "import io.grpc.MethodDescriptor.MethodType;\n"
                     + "import java.time.Duration;\n\n"
-                    + "/** The calls of the ledger, as ledger.proto has them. */\n"
+                    + "/** The ledger methods, generated from ledger.proto. */\n"
                     + "public abstract class LedgerMethods {\n"
                     + "    LedgerMethods() {}\n\n"
                     + "    abstract <Q extends Message, R extends Message> R call(\n"
@@ -45,30 +45,30 @@ final class LedgerMethods {
 
     private static final String METHODS =
             "\n    /**\n%8$s     *\n"
-                    + "     * @param request what is asked\n"
-                    + "     * @return the ledger's answer, a refusal too: look at its verdict, if it has one\n"
-                    + "     * @throws HoldfastException if there is none\n"
+                    + "     * @param request the request\n"
+                    + "     * @return the reply, which may be a refusal; check its verdict\n"
+                    + "     * @throws HoldfastException if the call fails without a reply\n"
                     + "     */\n"
                     + "    public final holdfast.v1.%5$s %3$s(holdfast.v1.%4$s request) {\n"
                     + "        return call(%1$s, request, timeout());\n    }\n"
                     + "\n    /**\n%8$s     *\n"
-                    + "     * @param request what is asked\n"
-                    + "     * @param timeout how long it may take, with all attempts\n"
-                    + "     * @return the ledger's answer, a refusal too: look at its verdict, if it has one\n"
-                    + "     * @throws HoldfastException if there is none\n"
+                    + "     * @param request the request\n"
+                    + "     * @param timeout the timeout, including retries\n"
+                    + "     * @return the reply, which may be a refusal; check its verdict\n"
+                    + "     * @throws HoldfastException if the call fails without a reply\n"
                     + "     */\n"
                     + "    public final holdfast.v1.%5$s %3$s(holdfast.v1.%4$s request, Duration timeout) {\n"
                     + "        return call(%1$s, request, timeout);\n    }\n"
                     + "\n    /**\n%8$s     *\n"
-                    + "     * @param request what is asked\n"
-                    + "     * @return the answer to come, or a {@link HoldfastException}\n"
+                    + "     * @param request the request\n"
+                    + "     * @return a future that completes with the reply or a {@link HoldfastException}\n"
                     + "     */\n"
                     + "    public final PendingCall<holdfast.v1.%5$s> %3$sAsync(holdfast.v1.%4$s request) {\n"
                     + "        return begin(%1$s, request, timeout());\n    }\n"
                     + "\n    /**\n%8$s     *\n"
-                    + "     * @param request what is asked\n"
-                    + "     * @param timeout how long it may take, with all attempts\n"
-                    + "     * @return the answer to come, or a {@link HoldfastException}\n"
+                    + "     * @param request the request\n"
+                    + "     * @param timeout the timeout, including retries\n"
+                    + "     * @return a future that completes with the reply or a {@link HoldfastException}\n"
                     + "     */\n"
                     + "    public final PendingCall<holdfast.v1.%5$s> %3$sAsync(holdfast.v1.%4$s request, Duration timeout) {\n"
                     + "        return begin(%1$s, request, timeout);\n    }\n";
@@ -122,6 +122,6 @@ final class LedgerMethods {
                 return text.lines().map(line -> "     * " + line.strip() + "\n").reduce("", String::concat);
             }
         }
-        throw new IllegalArgumentException("ledger.proto says nothing about a method: " + path);
+        throw new IllegalArgumentException("ledger.proto has no comment for method: " + path);
     }
 }

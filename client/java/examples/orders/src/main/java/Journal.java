@@ -9,12 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/**
- * What the program is about to do: a line with the id of the request, its time and its words before
- * it is asked for, and one with the id alone once it is done.
- */
+/** Records each step twice: its request id, time and input before it is sent, and the id alone when it is done. */
 final class Journal implements AutoCloseable {
-    /** One request: whoever asks again says the same id and time. */
+    /** One request. Every retry uses the same id and time. */
     static final class Step {
         final String id;
         final Instant at;
@@ -33,12 +30,12 @@ final class Journal implements AutoCloseable {
         file = new RandomAccessFile(path.toFile(), "rw");
     }
 
-    /** The steps that have begun, and may or may not have been done. */
+    /** Returns the unfinished steps, which may or may not have been executed. */
     List<Step> left() throws IOException {
         byte[] bytes = new byte[Math.toIntExact(file.length())];
         file.seek(0);
         file.readFully(bytes);
-        int whole = bytes.length; // a line without an end was being written when the program died: nothing had been asked for
+        int whole = bytes.length; // an incomplete last line was never sent
         while (whole > 0 && bytes[whole - 1] != '\n') {
             whole--;
         }
@@ -65,7 +62,7 @@ final class Journal implements AutoCloseable {
         write(step.id);
     }
 
-    /** Returns when it is on the disk. */
+    /** Returns once the line is on disk. */
     private void write(String line) throws IOException {
         file.write((line + "\n").getBytes(StandardCharsets.UTF_8));
         file.getFD().sync();

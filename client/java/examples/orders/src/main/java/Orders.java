@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A small order service: carts, payments, cancellations and refunds of a shop, whose units are held
- * and sold in Holdfast. It reads what customers do, one line each:
+ * A small order service that handles carts, payments, cancellations and refunds with Holdfast. It reads one step per
+ * line:
  *
  * <pre>
  * cart order-1 TEAPOT=2 MUG=1
@@ -30,9 +30,8 @@ import java.util.stream.Collectors;
  * cancel order-2
  * </pre>
  *
- * Each step is in a journal before it is asked for, with the id of its request. Kill the program at
- * any time, and start it again with the same journal: it asks for what it has not seen the end of
- * under the same ids, and nothing is held, sold or taken back twice.
+ * Each step is written to a journal, with its request id, before it is sent. After a crash, restart the program with
+ * the same journal: it retries unfinished steps with the same ids, so nothing is executed twice.
  */
 public final class Orders {
     private static final int HELD_FOR_S = 900;
@@ -64,9 +63,9 @@ public final class Orders {
 
     private void take(String line) throws IOException {
         if (line.matches("cart \\S+( \\S+=[1-9]\\d{0,8})+|(pay|cancel|refund) \\S+")) {
-            finish(journal.begin(List.of(line.split(" ")))); // from now on it will be done, once
+            finish(journal.begin(List.of(line.split(" ")))); // from here on it is executed exactly once
         } else {
-            System.err.println(line + ": give cart ORDER SKU=QUANTITY..., or pay, cancel or refund, and an order");
+            System.err.println(line + ": expected cart ORDER SKU=QUANTITY... or pay|cancel|refund ORDER");
         }
     }
 
@@ -79,22 +78,22 @@ public final class Orders {
         return ", " + line.getSku() + ": " + line.getRequested() + " wanted, " + line.getAvailable() + " available";
     }
 
-    /** Until the ledger has answered. Each call is the same request: it does not matter which of them was executed. */
+    /** Retries the same request until the ledger returns a verdict. */
     private String ask(Journal.Step step) {
         while (true) {
             try {
-                CommandResult result = askOnce(step); // a refusal is an answer like another one
+                CommandResult result = askOnce(step); // a refusal is a normal result
                 return result.getVerdict() + result.getFailedLinesList().stream().map(Orders::describe).collect(Collectors.joining());
             } catch (HoldfastException e) {
                 switch (e.reason()) {
                     case UNREACHABLE:
                     case OVERLOADED:
                     case OUTCOME_UNKNOWN:
-                        System.err.println(e.getMessage() + "; going on");
+                        System.err.println(e.getMessage() + "; retrying");
                         break;
-                    case INVALID: // it never will be taken, and must not hold up the steps after it
+                    case INVALID: // retrying cannot help, and would block later steps
                         return "INVALID, " + e.getMessage();
-                    default: // a mistake of ours: the step stays in the journal
+                    default: // unexpected: the step stays in the journal
                         throw e;
                 }
             }
@@ -119,7 +118,7 @@ public final class Orders {
     private CommandResult cart(Journal.Step step, String order, Timestamp at) {
         List<Line> lines = step.words.stream().skip(2).map(Orders::line).collect(Collectors.toList());
         if (!ledger.checkStock(CheckStockRequest.newBuilder().addAllLines(lines).build()).getAvailable()) {
-            System.err.println(order + ": there may not be enough"); // a friendly word only: the Reserve decides
+            System.err.println(order + ": stock may be insufficient"); // advisory only: the Reserve decides
         }
         return ledger.reserve(ReserveRequest.newBuilder()
                 .setOrderId(order)

@@ -74,7 +74,7 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
     /** Nobody waits for it any more; nothing is said against the node. */
     final void giveUp() {
         isGivenUp = true;
-        call.cancel("the caller gave it up", null);
+        call.cancel("cancelled by the caller", null);
     }
 
     /** It brings nothing of use; it ends as a failure of the node. */
@@ -145,7 +145,7 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
             }
             return token;
         } catch (RuntimeException e) { // the program's own code
-            throw HoldfastException.of(Reason.DENIED, false, null, "no token: " + e.getMessage());
+            throw HoldfastException.of(Reason.DENIED, false, null, "cannot get the token: " + e.getMessage());
         }
     }
 

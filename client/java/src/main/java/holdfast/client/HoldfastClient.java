@@ -10,10 +10,10 @@ import java.util.LinkedHashSet;
 import java.util.function.Supplier;
 
 /**
- * A cluster of Holdfast, as its callers see it: one client serves a process, from many threads.
+ * A thread-safe client for a Holdfast cluster. One client can serve a whole process.
  *
- * <p>Each command is sent until the ledger has answered, to one node after another, as one request:
- * it happens once. A refusal is an answer. Look at its verdict:
+ * <p>Commands are retried across nodes with the same request id, so each is executed only once.
+ * Refusals are returned, not thrown, so check the verdict:
  *
  * <pre>{@code
  * try (HoldfastClient ledger = HoldfastClient.open("127.0.0.1:7070,127.0.0.1:7071,127.0.0.1:7072")) {
@@ -37,9 +37,9 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
     }
 
     /**
-     * A client with all defaults. It does not wait for a connection.
+     * Opens a client with default settings. Does not wait for a connection.
      *
-     * @param endpoints some nodes of the cluster, as "host:port,host:port"
+     * @param endpoints node addresses, as "host:port,host:port"
      * @return the client
      */
     public static HoldfastClient open(String endpoints) {
@@ -47,38 +47,37 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
     }
 
     /**
-     * Makes a client with TLS, a token, or another timeout.
+     * Creates a builder, for setting TLS, a token or a timeout.
      *
-     * @return a builder with all defaults
+     * @return a builder with default settings
      */
     public static Builder builder() {
         return new Builder();
     }
 
     /**
-     * The command with the {@code request_id} and {@code requested_at} that the client would give it.
-     * Who writes that down before the call can give the same request again after a crash: it happens
-     * once.
+     * Adds a {@code request_id} and {@code requested_at} to a command. Store the result before the call, so that you
+     * can retry it safely after a crash.
      *
      * @param command any request that changes the ledger
      * @param <Q> its type
-     * @return the same, with an identity; what it had of it stays
+     * @return the command with both fields set; existing values are kept
      */
     public static <Q extends Message> Q identified(Q command) {
         return Requests.identified(command);
     }
 
     /**
-     * Follows what happens in the ledger.
+     * Opens a stream of the change feed.
      *
-     * @param request where to begin, and what to show
-     * @return the events, until it is closed
+     * @param request the start position and filters
+     * @return the stream
      */
     public Watch watch(WatchRequest request) {
         return Watch.begin(nodes, request, timeout);
     }
 
-    /** Ends every call and watch that is under way. Nothing can be called any more. */
+    /** Closes the client and ends all calls and watches in flight. */
     @Override
     public void close() {
         nodes.close();
@@ -101,12 +100,12 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
 
     private static Duration checked(Duration timeout) {
         if (timeout.toMillis() < 1 || timeout.compareTo(LONGEST_TIMEOUT) > 0) {
-            throw new IllegalArgumentException("a timeout of " + timeout + "; from 1 ms to " + LONGEST_TIMEOUT);
+            throw new IllegalArgumentException("timeout is " + timeout + "; it must be 1 ms to " + LONGEST_TIMEOUT);
         }
         return timeout;
     }
 
-    /** Makes clients. */
+    /** Builds a client. */
     public static final class Builder {
         private LinkedHashSet<String> endpoints = new LinkedHashSet<>(Arrays.asList("127.0.0.1:7070"));
         private Duration timeout = Duration.ofSeconds(10);
@@ -117,7 +116,7 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
         private Builder() {}
 
         /**
-         * Some nodes of the cluster, 1 to 16; the leader is found from them. Default: 127.0.0.1:7070.
+         * Sets 1 to 16 node addresses, which need not include the leader. Default: 127.0.0.1:7070.
          *
          * @param list "host:port,host:port"; IPv6 as "[::1]:7070"
          * @return this
@@ -125,11 +124,11 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
         public Builder endpoints(String list) {
             LinkedHashSet<String> given = new LinkedHashSet<>(Arrays.asList(list.strip().split("\\s*,\\s*", -1)));
             if (given.size() > Endpoints.MOST_GIVEN) {
-                throw new IllegalArgumentException(given.size() + " endpoints; at most " + Endpoints.MOST_GIVEN + ": some of the nodes are enough");
+                throw new IllegalArgumentException(given.size() + " endpoints given; the maximum is " + Endpoints.MOST_GIVEN);
             }
             for (String address : given) {
                 if (!Connections.isAddress(address)) {
-                    throw new IllegalArgumentException("\"" + address + "\" in \"" + list + "\" is no host:port");
+                    throw new IllegalArgumentException("invalid address \"" + address + "\" in \"" + list + "\"; expected host:port");
                 }
             }
             endpoints = given;
@@ -137,7 +136,7 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
         }
 
         /**
-         * How long a call may take, with all attempts, where it does not say so itself.
+         * Sets the default timeout of a call, including retries.
          *
          * @param most up to 10 minutes; default: 10 seconds
          * @return this
@@ -161,9 +160,9 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
         }
 
         /**
-         * Who calls, for nodes that ask.
+         * Sets the authentication token.
          *
-         * @param bearer a token, as "holdfast user token add" makes one, or a JWT
+         * @param bearer a token from "holdfast user token add", or a JWT
          * @return this
          */
         public Builder token(String bearer) {
@@ -174,9 +173,9 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
         }
 
         /**
-         * The same, with a token that changes.
+         * Sets a supplier of the authentication token, for tokens that change.
          *
-         * @param source is asked for each attempt, by many threads; null: nobody calls
+         * @param source called for each attempt, from any thread; null for no token
          * @return this
          */
         public Builder token(Supplier<String> source) {
@@ -185,9 +184,9 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
         }
 
         /**
-         * The same, from a file, which is read for each attempt.
+         * Reads the authentication token from a file for each attempt.
          *
-         * @param file has the token and nothing else
+         * @param file a file that contains only the token
          * @return this
          */
         public Builder tokenFile(Path file) {
@@ -195,7 +194,7 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
         }
 
         /**
-         * Nodes speak TLS, with certificates that this system trusts.
+         * Enables TLS with the system's trust store.
          *
          * @return this
          */
@@ -205,9 +204,9 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
         }
 
         /**
-         * Nodes speak TLS, with certificates of these authorities.
+         * Enables TLS with the given certificate authorities.
          *
-         * @param caFile in PEM; it is read again when it has changed
+         * @param caFile a PEM file, reloaded when it changes
          * @return this
          */
         public Builder tls(Path caFile) {
@@ -216,10 +215,10 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
         }
 
         /**
-         * Who this client is, for nodes that ask for a certificate.
+         * Sets the client certificate. Both files are reloaded when they change.
          *
-         * @param certificateFile in PEM, with those between it and the authority's
-         * @param keyFile its private key, in PEM (PKCS #8). Both are read again when they have changed
+         * @param certificateFile the certificate and any intermediates, in PEM
+         * @param keyFile its private key, in PEM (PKCS #8)
          * @return this
          */
         public Builder certificate(Path certificateFile, Path keyFile) {
@@ -232,7 +231,7 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
          * down.
          *
          * @return the client
-         * @throws IllegalArgumentException if a file with certificates can't be used
+         * @throws IllegalArgumentException if a certificate or key file is invalid
          */
         public HoldfastClient build() {
             return new HoldfastClient(this);

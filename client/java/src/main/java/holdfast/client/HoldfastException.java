@@ -2,35 +2,32 @@ package holdfast.client;
 
 import com.google.protobuf.Message;
 
-/**
- * A call that ended without the ledger's answer. A refusal is none of these: it is an answer, with
- * a verdict.
- */
+/** Thrown when a call ends without a reply from the ledger. Refusals are returned as verdicts instead. */
 public class HoldfastException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** Why there is no answer. */
+    /** The reason for the failure. */
     public enum Reason {
-        /** No node could execute it in time; surely not executed. Again, when it suits. */
-        UNREACHABLE("no node could take the call in time; it was not executed"),
-        /** The cluster, or this client, has too much to do; surely not executed. Again, later. */
-        OVERLOADED("there is too much to do; the call was not executed"),
-        /** It may have been executed: see {@link OutcomeUnknownException}. */
-        OUTCOME_UNKNOWN("the command may have been executed: give the same request again"),
-        /** The request breaks a rule of form; surely not executed. The message says which. */
+        /** No node accepted the call before the deadline. It was not executed and can be retried. */
+        UNREACHABLE("no node accepted the call before the deadline; it was not executed"),
+        /** The cluster or this client is overloaded. The call was not executed; retry later. */
+        OVERLOADED("the cluster or client is overloaded; the call was not executed"),
+        /** The command may have been executed. See {@link OutcomeUnknownException}. */
+        OUTCOME_UNKNOWN("the command may have been executed: retry the same request"),
+        /** The request is invalid and was not executed. The message has the reason. */
         INVALID("the request is not valid"),
-        /** The nodes ask for credentials or rights that this client lacks; surely not executed. */
+        /** The client lacks the required credentials or permissions. The call was not executed. */
         DENIED("the call was denied; it was not executed"),
-        /** The nodes do not know this call; surely not executed. */
-        UNSUPPORTED("the node does not know this call; it was not executed"),
-        /** Not possible now, and surely not executed: the ledger is read-only, for example. */
-        REFUSED("the call is not possible now"),
+        /** The nodes do not support this call. It was not executed. */
+        UNSUPPORTED("the node does not support this call; it was not executed"),
+        /** The cluster's state, such as read-only mode, does not allow the call. It was not executed. */
+        REFUSED("the cluster's current state does not allow the call"),
         /** The client or the watch was closed; {@link #mayHaveBeenExecuted} tells the rest. */
         CLOSED("the client was closed"),
         /** The caller gave it up; {@link #mayHaveBeenExecuted} tells the rest. */
         CANCELLED("the caller cancelled the call"),
-        /** A watch can't go on from its position without a gap. The message says where to begin. */
-        OUT_OF_RANGE("the watch can't go on from its position");
+        /** A watch cannot resume without a gap. The message says where to restart. */
+        OUT_OF_RANGE("the watch cannot resume from its position");
 
         private final String words;
 
@@ -70,7 +67,7 @@ public class HoldfastException extends RuntimeException {
     }
 
     /**
-     * Why there is no answer.
+     * Returns the reason for the failure.
      *
      * @return the reason
      */
@@ -79,17 +76,17 @@ public class HoldfastException extends RuntimeException {
     }
 
     /**
-     * Whether a command may have been executed. If so, only the same {@link #request} again tells.
+     * Returns whether the command may have been executed. If so, send {@link #request} again to get its result.
      *
-     * @return false if it surely was not, and for reads
+     * @return false if it was definitely not executed, and for reads
      */
     public final boolean mayHaveBeenExecuted() {
         return mayHaveBeenExecuted;
     }
 
     /**
-     * What was asked, with the {@code request_id} and {@code requested_at} of all attempts. Given
-     * again, in a later call or by another process, it is the same request, and is executed once.
+     * Returns the request as it was sent, with its {@code request_id} and {@code requested_at}. It is safe to send
+     * again, from any process.
      *
      * @return the request; null after the exception was serialized
      */

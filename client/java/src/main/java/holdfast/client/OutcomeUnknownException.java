@@ -3,8 +3,8 @@ package holdfast.client;
 import com.google.protobuf.Message;
 
 /**
- * A command may have been executed, and no node has said what came of it. Give the same
- * {@link #request} again, now or after a restart: it is executed once, and answered once.
+ * Thrown when a command may have been executed. Send {@link #request} again, now or after a restart, to get its result.
+ * It is executed only once.
  */
 public final class OutcomeUnknownException extends HoldfastException {
     private static final long serialVersionUID = 1;

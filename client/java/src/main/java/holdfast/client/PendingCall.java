@@ -8,11 +8,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
 /**
- * The answer to a call, once it is there. Without one it ends with a {@link HoldfastException}; if
- * it was cancelled, that is the cause of the {@link CancellationException}. What follows from it
- * may take its time, and block.
+ * The future result of a call. If there is no reply, it fails with a {@link HoldfastException}, which after a
+ * cancellation is the cause of the {@link CancellationException}. Dependent actions may block.
  *
- * @param <R> the answer
+ * @param <R> the reply type
  */
 public final class PendingCall<R extends Message> extends CompletableFuture<R> {
     private final Nodes.Ongoing call;
@@ -26,7 +25,7 @@ public final class PendingCall<R extends Message> extends CompletableFuture<R> {
     }
 
     /**
-     * What is asked, with the {@code request_id} and {@code requested_at} of all attempts.
+     * Returns the request as it is sent, with its {@code request_id} and {@code requested_at}.
      *
      * @return the request
      */
@@ -34,7 +33,7 @@ public final class PendingCall<R extends Message> extends CompletableFuture<R> {
         return request;
     }
 
-    /** Ends the call at once. A command may have been executed: the cause tells. */
+    /** Cancels the call immediately. The exception's cause reports whether a command may have been executed. */
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
         call.stop(Reason.CANCELLED);

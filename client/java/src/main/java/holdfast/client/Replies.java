@@ -14,7 +14,7 @@ final class Replies {
     /** What is wrong with it; null: nothing. */
     static String complaint(Message request, Message reply) {
         if (reply == null) {
-            return "the node said OK without a reply";
+            return "the node returned OK without a reply";
         }
         if (reply instanceof ExecuteResponse) {
             int asked = ((ExecuteRequest) request).getCommandsCount();

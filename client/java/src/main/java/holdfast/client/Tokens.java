@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 /** What says who calls, in the header {@code authorization}. */
 final class Tokens {
-    static final String RULE = "a token has 1 to 8192 characters of ASCII, and no space";
+    static final String RULE = "a token must be 1 to 8192 ASCII characters without spaces";
 
     private Tokens() {}
 
@@ -22,7 +22,7 @@ final class Tokens {
             try {
                 return Files.readString(file).strip();
             } catch (IOException e) {
-                throw new UncheckedIOException(file + " can't be read: " + e, e);
+                throw new UncheckedIOException("cannot read " + file + ": " + e, e);
             }
         };
     }

@@ -71,7 +71,7 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
         if (refusal != null) {
             call.end(refusal, "it was not sent");
         } else if (identified.getSerializedSize() > Requests.MOST_BYTES) {
-            call.end(Reason.INVALID, "it has " + identified.getSerializedSize() + " bytes; at most " + Requests.MOST_BYTES + ": give it in parts");
+            call.end(Reason.INVALID, "it has " + identified.getSerializedSize() + " bytes; the maximum is " + Requests.MOST_BYTES + ". Split it into smaller requests");
         } else {
             call.attempt();
         }

@@ -12,13 +12,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What happens in the ledger, each change once, in the order of the log, whichever node sends it.
- * When that one stops, is cut off or says nothing for 10 s, another one is asked for what follows the
- * last event that came.
+ * A stream of the change feed that delivers each event once, in log order. If its node stops, is partitioned or is
+ * silent for 10 s, the stream resumes on another node.
  *
- * <p>Once is what you keep: write the event's position down together with what you have made of it,
- * and begin with it after a restart. An event with neither {@code change} nor {@code expiring} says
- * that there is no other news up to its position.
+ * <p>For exactly-once processing, store each event's position in the same transaction as your result, and resume from
+ * it after a restart. An event with neither {@code change} nor {@code expiring} is a heartbeat: there are no other
+ * events up to its position.
  */
 public final class Watch implements Iterator<WatchEvent>, AutoCloseable {
     /** So many events may wait here. A program that is slow holds back its own stream only. */
@@ -38,7 +37,7 @@ public final class Watch implements Iterator<WatchEvent>, AutoCloseable {
     private int wanted;
     private int failures;
     private boolean isServed;
-    private String lastFailure = "no node has answered";
+    private String lastFailure = "no node has responded";
     private long heardAtMs = Nodes.nowMs();
     private long askedAtMs;
     private Future<?> pause;
@@ -85,9 +84,9 @@ public final class Watch implements Iterator<WatchEvent>, AutoCloseable {
     }
 
     /**
-     * Whether it is open, or has events that came before. The next one need not be there yet.
+     * Returns whether the stream is open or has buffered events. {@link #next} may still block.
      *
-     * @return false once it, or the client, was closed
+     * @return false once the stream or the client is closed
      */
     @Override
     public synchronized boolean hasNext() {
@@ -95,13 +94,12 @@ public final class Watch implements Iterator<WatchEvent>, AutoCloseable {
     }
 
     /**
-     * Waits for the next event, for as long as a node serves the stream.
+     * Waits for the next event.
      *
      * @return the event
-     * @throws HoldfastException with {@link Reason#UNREACHABLE} if no node has served the stream for as
-     *     long as a call may take: call again, and it goes on when one does. With {@link
-     *     Reason#CANCELLED} if the thread is interrupted; the stream is still open. Else the stream has
-     *     ended; with {@link Reason#OUT_OF_RANGE} because it can't go on from its position without a gap
+     * @throws HoldfastException with {@link Reason#UNREACHABLE} if no node served the stream within the call
+     *     timeout, or {@link Reason#CANCELLED} if the thread is interrupted; the stream stays open in both
+     *     cases. Any other reason ends it. {@link Reason#OUT_OF_RANGE} means it cannot resume without a gap
      */
     @Override
     public WatchEvent next() {
@@ -118,10 +116,10 @@ public final class Watch implements Iterator<WatchEvent>, AutoCloseable {
     }
 
     /**
-     * Waits for the next event for so long at most.
+     * Waits up to the given time for the next event.
      *
      * @param timeout zero or more
-     * @return the event, or null: none has come
+     * @return the event, or null if none arrived
      * @throws HoldfastException as {@link #next} does
      */
     public synchronized WatchEvent poll(Duration timeout) {
@@ -148,7 +146,7 @@ public final class Watch implements Iterator<WatchEvent>, AutoCloseable {
         return event;
     }
 
-    /** Ends the stream. A thread that waits for an event is told so. */
+    /** Closes the stream and wakes any thread that is waiting for an event. */
     @Override
     public synchronized void close() {
         end(HoldfastException.watchClosed(request));
@@ -200,7 +198,7 @@ public final class Watch implements Iterator<WatchEvent>, AutoCloseable {
         }
         if (event.getPosition().isEmpty()) { // to go on from there would leave a gap
             from.isSpoilt = true;
-            from.giveUpNode("the answer is no event: it has no position");
+            from.giveUpNode("invalid event: it has no position");
             return;
         }
         events.add(event);

@@ -1,5 +1,5 @@
 /**
- * Calls a cluster of Holdfast so that each command happens once, whatever fails on the way. Begin
- * with {@link holdfast.client.HoldfastClient}; the messages are those of {@code holdfast.v1}.
+ * A client for Holdfast, with failover and idempotent retries. Start with {@link holdfast.client.HoldfastClient}. The
+ * messages are in {@code holdfast.v1}.
  */
 package holdfast.client;
