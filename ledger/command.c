@@ -42,7 +42,8 @@ bool ledger_text_check(const char *field, struct bytes text, struct error *error
 {
     const char *fault = text_fault(text);
     return fault == NULL ||
-           error_set(error, "%s %s: it may be up to 255 bytes of UTF-8 without NUL", field, fault);
+           error_set(error, "%s %s: it must be at most 255 bytes of UTF-8 without NUL", field,
+                     fault);
 }
 
 static bool check_time(const char *field, int64_t time_ms, struct error *error)
@@ -62,8 +63,7 @@ static bool check_lines(const struct ledger_line *lines, uint32_t count, int64_t
                         struct error *error)
 {
     if (count > LIMIT_LINES) {
-        return error_set(error, "there are %" PRIu32 " lines: at most %d are allowed", count,
-                         LIMIT_LINES);
+        return error_set(error, "too many lines: %" PRIu32 " (maximum: %d)", count, LIMIT_LINES);
     }
     for (uint32_t i = 0; i < count; i++) {
         if (!ledger_id_check("sku", lines[i].sku, error) ||
@@ -93,15 +93,17 @@ static bool refuse_missing(unsigned number, struct error *error)
     const char *name = ledger_fields[number].name;
     switch (number) {
     case LEDGER_FIELD_request_id:
-        return error_set(error, "request_id is missing: without it a repetition could not be told "
-                                "from a new request");
+        return error_set(
+            error,
+            "request_id is missing: it is required to distinguish a retry from a new request");
     case LEDGER_FIELD_reason:
-        return error_set(error, "reason is missing: say why the stock changes, RECEIVE or DAMAGE "
-                                "for example");
+        return error_set(
+            error,
+            "reason is missing: specify why the stock changes, for example RECEIVE or DAMAGE");
     case LEDGER_FIELD_change:
-        return error_set(error, "change is 0: it must add or take something");
+        return error_set(error, "change is 0: it must be positive or negative");
     case LEDGER_FIELD_lines:
-        return error_set(error, "lines are missing: there must be at least one");
+        return error_set(error, "lines are missing: at least one is required");
     default:
         return ledger_fields[number].type == FIELD_ID
                    ? ledger_id_check(name, bytes_of(NULL, 0), error)
@@ -112,8 +114,7 @@ static bool refuse_missing(unsigned number, struct error *error)
 static bool check_choice(unsigned field_number, unsigned value, struct error *error)
 {
     return value == 0 || ledger_choice_since(field_number, value) != LEDGER_SINCE_LATER ||
-           error_set(error, "%s is %u: there is no such choice", ledger_fields[field_number].name,
-                     value);
+           error_set(error, "%s has the unknown value %u", ledger_fields[field_number].name, value);
 }
 
 /* Each line may be looked up in each of them. */
@@ -124,7 +125,8 @@ static bool check_sources(const struct ledger_command *command, struct error *er
             error_set(error, "sources has more than %d warehouses", LIMIT_SOURCES)) &&
            ((uint64_t)count * command->line_count <= LIMIT_LINES ||
             error_set(error,
-                      "%" PRIu32 " lines and %" PRIu32 " sources: their product is at most %d",
+                      "too many combinations of %" PRIu32 " lines and %" PRIu32
+                      " sources (maximum: %d)",
                       command->line_count, count, LIMIT_LINES));
 }
 
@@ -133,15 +135,16 @@ bool ledger_member_check(const struct ledger_command *command, struct error *err
     struct ledger_command member = *command;
     struct ledger_command_form form;
     if (command->kind == LEDGER_BATCH || command->kind >= LEDGER_CLIENT_KINDS) {
-        return error_set(error, "a batch can't hold it");
+        return error_set(error, "this command is not allowed in a batch");
     }
     if (ledger_decides_adjustment(command->kind)) {
-        return error_set(error, "each adjustment is approved or rejected by itself: a batch can't "
-                                "hold it");
+        return error_set(
+            error,
+            "adjustments cannot be approved or rejected in a batch; send each decision separately");
     }
     if (command->request_id.len != 0 || command->requested_at_ms != 0 || command->resent) {
-        return error_set(error, "it has a request_id, requested_at or resent of its own: all that "
-                                "is done together is one request");
+        return error_set(error, "a command in a batch must not set request_id, requested_at or "
+                                "resent; set them on the batch");
     }
     member.request_id = BYTES_LITERAL("the batch's"); /* which is judged with the batch */
     return ledger_command_check(&member, &form, error) || form.verdict == LEDGER_OVERFLOW;
@@ -155,7 +158,7 @@ static bool check_batch(const struct ledger_command *batch, struct error *error)
     uint64_t lines = 0;
     bool good = true;
     if (batch->commands.count > LIMIT_BATCH_COMMANDS) {
-        return error_set(error, "there are %" PRIu32 " commands: at most %d are allowed",
+        return error_set(error, "too many commands: %" PRIu32 " (maximum: %d)",
                          batch->commands.count, LIMIT_BATCH_COMMANDS);
     }
     while (good && ledger_entry_next(&reader, &command, &room, error)) {
@@ -168,7 +171,7 @@ static bool check_batch(const struct ledger_command *batch, struct error *error)
         return false; /* the bytes are damaged */
     }
     return good && (lines <= LIMIT_LINES ||
-                    error_set(error, "the commands have more than %d lines together", LIMIT_LINES));
+                    error_set(error, "the commands have more than %d lines in total", LIMIT_LINES));
 }
 
 /* A field that is set, or must be. */
@@ -191,7 +194,7 @@ static bool check_field(const struct ledger_command *command, unsigned number, s
         return check_time(field->name, *(const int64_t *)value, error);
     case FIELD_DURATION:
         return *(const int64_t *)value >= 1 ||
-               error_set(error, "%s is %" PRId64 " ms: it must be at least one", field->name,
+               error_set(error, "%s is %" PRId64 " ms: it must be at least 1 ms", field->name,
                          *(const int64_t *)value);
     case FIELD_LINES:
         return check_lines(command->lines, command->line_count,
@@ -242,10 +245,11 @@ static bool check_fields(const struct ledger_command *command, unsigned *since, 
         }
     }
     if (command->replaces.len != 0 && bytes_equal(command->replaces, command->order_id)) {
-        return error_set(error, "replaces names the order itself");
+        return error_set(error,
+                         "an order cannot replace itself: replaces must differ from order_id");
     }
     return !command->split || command->sources.count != 0 ||
-           error_set(error, "split is set, and there are no sources to split the lines between");
+           error_set(error, "split requires sources");
 }
 
 /* Of what goes from one place to another. */
@@ -256,15 +260,15 @@ static bool check_way(const struct ledger_command *command, struct error *error)
     for (uint32_t i = 0; moves && i < command->line_count; i++) {
         uint32_t from = ledger_warehouse(command->lines[i].warehouse);
         if (command->from_outside && from != 1) {
-            return error_set(error,
-                             "line %" PRIu32 " names warehouse %" PRIu32 ", and comes from outside",
-                             i + 1, from);
+            return error_set(
+                error, "line %" PRIu32 " has source warehouse %" PRIu32 ", but from_outside is set",
+                i + 1, from);
         }
         if (!command->from_outside && from == to) {
             return error_set(error, "line %" PRIu32 " goes from warehouse %" PRIu32 " to itself%s",
                              i + 1, to,
                              command->kind == LEDGER_SHIP_TRANSFER
-                                 ? "; a delivery from a supplier comes from outside"
+                                 ? "; for a supplier delivery, set from_outside"
                                  : "");
         }
     }
@@ -279,13 +283,15 @@ static bool check_counted(const struct ledger_command *command, struct error *er
         const struct ledger_line *line = &command->lines[i];
         if (line->warehouse != 0) {
             return error_set(error,
-                             "line %" PRIu32 " names warehouse %" PRIu32
-                             ": leave it out, the lines of a count are of its warehouse",
+                             "line %" PRIu32 " specifies warehouse %" PRIu32
+                             ": omit it, because count lines use the count's warehouse",
                              i + 1, line->warehouse);
         }
         if (line->quantity != 0 && command->kind != LEDGER_SUBMIT_COUNT) {
-            return error_set(
-                error, "line %" PRIu32 " has a quantity: only what is submitted has one", i + 1);
+            return error_set(error,
+                             "line %" PRIu32
+                             " has a quantity: quantities are allowed only in SubmitCount",
+                             i + 1);
         }
     }
     return true;
@@ -304,7 +310,8 @@ static bool check_token_hash(const struct ledger_command *command, struct error 
                (hash.data[i] >= 'a' && hash.data[i] <= 'f');
     }
     return hash.len == 0 || good ||
-           error_set(error, "token_hash is not the token's SHA-256, %d digits of 0-9 and a-f%s",
+           error_set(error,
+                     "token_hash must be the token's SHA-256 as %d lowercase hexadecimal digits%s",
                      TOKEN_HASH_DIGITS, may_be_short ? ", or the first 8 of them" : "");
 }
 
@@ -354,7 +361,7 @@ bool ledger_command_check(const struct ledger_command *command, struct ledger_co
         !check_counted(command, error) || !check_token_hash(command, error)) {
         verdict = LEDGER_MALFORMED_COMMAND;
     } else if (!sums_fit(command)) {
-        error_set(error, "lines of one SKU and warehouse sum up to more than %" PRId64,
+        error_set(error, "the total quantity for one SKU and warehouse exceeds %" PRId64,
                   LIMIT_QUANTITY);
         verdict = LEDGER_OVERFLOW;
     }

@@ -280,7 +280,8 @@ bool ledger_entry_open(struct ledger_entry_reader *reader, struct bytes entry, s
     header->outage_credit_ms = read_i64(&in);
     header->count = read_u32(&in);
     if (in.failed) {
-        return error_set(error, "the entry is damaged: its header is cut at %zu bytes", entry.len);
+        return error_set(error, "the entry is damaged: its header is truncated at %zu bytes",
+                         entry.len);
     }
     if (header->format == 0 || header->ledger_version == 0) {
         return error_set(error, "the entry is damaged: format %u, ledger version %u",
@@ -288,7 +289,7 @@ bool ledger_entry_open(struct ledger_entry_reader *reader, struct bytes entry, s
     }
     if (header->format > LEDGER_ENTRY_FORMAT) {
         return error_refuse(error, ERROR_NEWER,
-                            "the entry was written by a newer release (format %u, known here: %d): "
+                            "the entry was written by a newer release (format %u, supported: %d): "
                             "upgrade this node",
                             header->format, LEDGER_ENTRY_FORMAT);
     }
@@ -300,7 +301,8 @@ bool ledger_entry_open(struct ledger_entry_reader *reader, struct bytes entry, s
     }
     reader->rest = bytes_of(in.next, reader_left(&in));
     if (header->count > reader->rest.len / LEDGER_COMMAND_LEAST_BYTES) {
-        return error_set(error, "the entry is damaged: %zu bytes can't hold %" PRIu32 " commands",
+        return error_set(error,
+                         "the entry is damaged: %zu bytes are too few for %" PRIu32 " commands",
                          reader->rest.len, header->count);
     }
     return true;
@@ -532,9 +534,10 @@ bool ledger_entry_next(struct ledger_entry_reader *reader, struct ledger_command
         ledger_command_row(kind) != NULL ? (enum ledger_command_kind)kind : LEDGER_OF_LATER_VERSION;
     read_command(&in, command, flags, lines);
     if (in.failed) {
-        return error_set(
-            error, "the entry is damaged: command %" PRIu32 " of %" PRIu32 " is cut or impossible",
-            reader->read + 1, reader->header.count);
+        return error_set(error,
+                         "the entry is damaged: command %" PRIu32 " of %" PRIu32
+                         " is truncated or invalid",
+                         reader->read + 1, reader->header.count);
     }
     reader->rest = bytes_of(in.next, reader_left(&in));
     reader->read++;

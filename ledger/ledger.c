@@ -33,7 +33,7 @@ static bool load_clock(struct ledger *ledger, struct error *error)
     }
     ledger->clock_hash = ledger_record_hash(&key, value);
     if (!clock_record_decode(value, &ledger->clock, error) ||
-        !ledger_version_is_known(ledger, "the state is of", ledger->clock.ledger_version, error) ||
+        !ledger_version_is_known(ledger, "the state uses", ledger->clock.ledger_version, error) ||
         !ledger_load_changes(ledger, ledger->clock.changes, error)) {
         return false;
     }
@@ -51,7 +51,7 @@ static bool load_digest(struct ledger *ledger, struct error *error)
         return false;
     }
     if (found != ledger->clock_stored) {
-        return ledger_contradiction(error, "of clock and digest only one is there");
+        return ledger_contradiction(error, "only one of the clock and digest records exists");
     }
     return !found || digest_record_decode(value, &ledger->digest, error);
 }
@@ -72,7 +72,7 @@ struct ledger *ledger_open_knowing(struct ledger_store store, uint16_t version_k
         !ledger_load_settings(ledger, error) || !ledger_load_users(ledger, error) ||
         !ledger_load_trimmed(ledger, error) || !ledger_load_due(ledger, error) ||
         !ledger_load_disabled(ledger, error) || !ledger_load_to_cover(ledger, error)) {
-        error_wrap(error, "the ledger can't be opened");
+        error_wrap(error, "cannot open the ledger");
         ledger_close(ledger);
         return NULL;
     }
@@ -312,7 +312,7 @@ bool ledger_touch(struct ledger *ledger, uint32_t lines, struct error *error)
 {
     ledger->touched += lines;
     ledger->gave_up = ledger->touched_most != 0 && ledger->touched > ledger->touched_most;
-    return !ledger->gave_up || error_set(error, "the entry touches too many lines to be tried");
+    return !ledger->gave_up || error_set(error, "the entry affects too many lines for a dry run");
 }
 
 bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
@@ -320,9 +320,9 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
 {
     struct ledger_entry_reader reader;
     if (index <= ledger->clock.last_index) {
-        return error_set(error,
-                         "log entry %" PRIu64 " can't be applied: the ledger stands at %" PRIu64,
-                         index, ledger->clock.last_index);
+        return error_set(
+            error, "cannot apply log entry %" PRIu64 ": the ledger is already at index %" PRIu64,
+            index, ledger->clock.last_index);
     }
     if (!ledger_entry_open(&reader, entry, error) ||
         !ledger_begin_version(ledger, &reader.header, error) ||

@@ -27,7 +27,8 @@ static bool check_server(const struct server_view *servers, size_t position, uin
         return error_set(why, "member %zu has the id 0", position + 1);
     }
     if (server->address.len == 0 || server->address.len > LIMIT_ADDRESS_BYTES) {
-        return error_set(why, "the address of member %" PRIu64 " has %zu bytes, not 1 to %d",
+        return error_set(why,
+                         "the address of member %" PRIu64 " has %zu bytes; it must have 1 to %d",
                          server->id, server->address.len, LIMIT_ADDRESS_BYTES);
     }
     if (role != RAFT_VOTER && role != RAFT_STANDBY) {
@@ -35,7 +36,7 @@ static bool check_server(const struct server_view *servers, size_t position, uin
     }
     for (size_t i = 0; i < position; i++) {
         if (servers[i].id == server->id) {
-            return error_set(why, "the id %" PRIu64 " is given twice", server->id);
+            return error_set(why, "duplicate member id %" PRIu64, server->id);
         }
         if (bytes_equal(servers[i].address, server->address)) {
             return error_set(why, "members %" PRIu64 " and %" PRIu64 " have the same address",
@@ -66,18 +67,18 @@ bool configuration_is_sound(struct bytes encoded, struct error *why)
     uint8_t format = read_u8(&in);
     uint64_t count = read_u64(&in);
     if (in.failed || format != CONFIGURATION_FORMAT) {
-        return error_set(why, "not a configuration of format %d", CONFIGURATION_FORMAT);
+        return error_set(why, "the configuration is not in format %d", CONFIGURATION_FORMAT);
     }
     if (count == 0 || count > LIMIT_NODES) {
-        return error_set(why, "a configuration has 1 to %d members, not %" PRIu64, LIMIT_NODES,
-                         count);
+        return error_set(why, "a configuration must have 1 to %d members, not %" PRIu64,
+                         LIMIT_NODES, count);
     }
     for (size_t i = 0; i < count; i++) {
         servers[i].id = read_u64(&in);
         servers[i].address = read_address(&in);
         uint8_t role = read_u8(&in);
         if (in.failed) {
-            return error_set(why, "the configuration ends inside member %zu", i + 1);
+            return error_set(why, "the configuration is truncated at member %zu", i + 1);
         }
         if (!check_server(servers, i, role, why)) {
             return false;
@@ -85,7 +86,7 @@ bool configuration_is_sound(struct bytes encoded, struct error *why)
         voters += role == RAFT_VOTER;
     }
     if (voters == 0) {
-        return error_set(why, "no member has a vote");
+        return error_set(why, "the configuration has no voter");
     }
     size_t padding = (8 - (encoded.len - reader_left(&in)) % 8) % 8;
     bool zeros = reader_left(&in) == padding;
@@ -93,7 +94,7 @@ bool configuration_is_sound(struct bytes encoded, struct error *why)
         zeros = read_u8(&in) == 0;
     }
     if (!zeros) {
-        return error_set(why, "the configuration goes on after its last member");
+        return error_set(why, "the configuration has trailing data");
     }
     return true;
 }
@@ -106,7 +107,7 @@ bool configuration_encode(const struct replica_member *members, size_t count, st
     size_t begin = out->len;
     int rv = 0;
     if (count == 0 || count > LIMIT_NODES) {
-        return error_set(error, "a cluster has 1 to %d members, not %zu", LIMIT_NODES, count);
+        return error_set(error, "a cluster must have 1 to %d members, not %zu", LIMIT_NODES, count);
     }
     raft_configuration_init(&configuration);
     for (size_t i = 0; i < count && rv == 0; i++) {

@@ -61,7 +61,7 @@ static const char *event_name(enum raft_event_type type)
     case RAFT_TRANSFER:
         return "TRANSFER";
     default:
-        return "an event of a kind that is not used";
+        return "an unexpected event";
     }
 }
 
@@ -74,7 +74,7 @@ struct raft_entry *replica_raft_entries(struct replica *replica, struct entry *c
     }
     void *batch = raft_malloc(1);
     if (batch == NULL) {
-        error_set(error, "no memory for a batch of %zu entries", count);
+        error_set(error, "out of memory for a batch of %zu entries", count);
         return NULL;
     }
     for (size_t i = 0; i < count; i++) {
@@ -230,8 +230,8 @@ static bool take_entries(struct replica *replica, const struct raft_update *upda
     if (count == 0 || index == 0 || index > replica->last_index + 1 ||
         index <= replica->commit_index) {
         return error_set(error,
-                         "libraft gives %u entries from %" PRIu64 ", the log ends at %" PRIu64
-                         " and is committed up to %" PRIu64,
+                         "libraft returned %u entries from %" PRIu64
+                         ", but the log ends at %" PRIu64 " and is committed up to %" PRIu64,
                          count, index, replica->last_index, replica->commit_index);
     }
     if (index <= replica->last_index) {
@@ -242,7 +242,9 @@ static bool take_entries(struct replica *replica, const struct raft_update *upda
     } else {
         uint64_t skipped = source_count > 0 ? index - source[0]->index : 0;
         if (source_count == 0 || index < source[0]->index || skipped + count != source_count) {
-            return error_set(error, "libraft gives %u entries from %" PRIu64 " of %zu others",
+            return error_set(error,
+                             "libraft returned %u entries from %" PRIu64
+                             " that do not match the %zu submitted",
                              count, index, source_count);
         }
         for (size_t i = skipped; i < source_count; i++) {
@@ -349,7 +351,7 @@ bool replica_feed(struct replica *replica, struct raft_event *event, struct entr
             raft_free(event->submit.entries[0].batch);
         }
         const char *detail = raft_errmsg(&replica->raft);
-        return error_set(error, "libraft can't go on after %s: %s%s%s", event_name(event->type),
+        return error_set(error, "libraft failed after %s: %s%s%s", event_name(event->type),
                          raft_strerror(rv), detail[0] != '\0' ? ": " : "", detail);
     }
     bool has_entries = (update.flags & RAFT_UPDATE_ENTRIES) != 0 && update.entries.n > 0;

@@ -24,19 +24,19 @@ static bool request_vote_is_sound(uint64_t peer_id, const struct peer_message *m
     /* A pre-vote asks for the term after the asker's (dissertation, section 9.6). */
     uint64_t expected = message->sent_term + (message->request_vote.pre_vote ? 1 : 0);
     if (message->request_vote.candidate_id != peer_id) {
-        return error_set(why, "peer %" PRIu64 " asks for votes for %" PRIu64, peer_id,
+        return error_set(why, "peer %" PRIu64 " requested votes for node %" PRIu64, peer_id,
                          message->request_vote.candidate_id);
     }
     if (message->request_vote.term == 0 || message->request_vote.term != expected) {
-        return error_set(why, "a vote for term %" PRIu64 " is asked for in term %" PRIu64,
+        return error_set(why, "vote request for term %" PRIu64 " sent in term %" PRIu64,
                          message->request_vote.term, message->sent_term);
     }
     if (!is_plausible(message->request_vote.term) ||
         !is_plausible(message->request_vote.last_log_index) ||
         message->request_vote.last_log_term >= message->request_vote.term) {
         return error_set(why,
-                         "a vote request whose log can't be: last entry %" PRIu64
-                         " of term %" PRIu64 " for term %" PRIu64,
+                         "invalid vote request: last entry %" PRIu64 " of term %" PRIu64
+                         " for term %" PRIu64,
                          message->request_vote.last_log_index, message->request_vote.last_log_term,
                          message->request_vote.term);
     }
@@ -47,7 +47,7 @@ static bool entry_is_sound(const struct entry *entry, uint64_t index, uint64_t l
                            uint64_t most_term, struct error *why)
 {
     if (entry->index != index) {
-        return error_set(why, "entry %" PRIu64 " where %" PRIu64 " belongs", entry->index, index);
+        return error_set(why, "found entry %" PRIu64 ", expected %" PRIu64, entry->index, index);
     }
     if (entry->term == 0 || entry->term < least_term || entry->term > most_term) {
         return error_set(why, "entry %" PRIu64 " has term %" PRIu64 ", not %" PRIu64 " to %" PRIu64,
@@ -83,7 +83,8 @@ static bool append_entries_is_sound(const struct peer_message *message, struct e
                          term, index, last_term);
     }
     if (count > LIMIT_APPEND_ENTRIES) {
-        return error_set(why, "%zu entries at once, more than %d", count, LIMIT_APPEND_ENTRIES);
+        return error_set(why, "%zu entries in one message (maximum: %d)", count,
+                         LIMIT_APPEND_ENTRIES);
     }
     for (size_t i = 0; i < count; i++) {
         const struct entry *entry = message->append_entries.entries[i];
@@ -104,7 +105,7 @@ static bool append_entries_result_is_sound(const struct peer_message *message, s
         message->append_entries_result.term < message->sent_term || !is_plausible(rejected) ||
         !is_plausible(last) || (rejected != 0 && last >= rejected)) {
         return error_set(why,
-                         "an append reply that can't be: term %" PRIu64 " to a question of %" PRIu64
+                         "invalid append reply: term %" PRIu64 ", request term %" PRIu64
                          ", rejected %" PRIu64 ", last %" PRIu64,
                          message->append_entries_result.term, message->sent_term, rejected, last);
     }
@@ -124,8 +125,8 @@ static bool install_snapshot_is_sound(const struct peer_message *message, struct
     if (index == 0 || !is_plausible(index) || last_term == 0 || last_term > term ||
         configuration->index == 0 || configuration->index > index) {
         return error_set(why,
-                         "a snapshot that can't be: at %" PRIu64 " of term %" PRIu64
-                         ", with the members of entry %" PRIu64,
+                         "invalid snapshot: index %" PRIu64 ", term %" PRIu64
+                         ", configuration index %" PRIu64,
                          index, last_term, configuration->index);
     }
     return configuration_is_sound(configuration->data, why) ||
@@ -139,8 +140,8 @@ static bool read_is_sound(const struct peer_message *message, uint64_t round, ui
     return (message->sent_term > 0 && is_plausible(message->sent_term) && round > 0 &&
             is_plausible(number)) ||
            error_set(why,
-                     "a message about reads that can't be: type %d, term %" PRIu64
-                     ", round %" PRIu64 ", number %" PRIu64,
+                     "invalid read message: type %d, term %" PRIu64 ", round %" PRIu64
+                     ", number %" PRIu64,
                      (int)message->type, message->sent_term, round, number);
 }
 

@@ -34,16 +34,16 @@ static bool add_standby(struct replica_member *members, size_t *count,
         return error_set(why, "a new member needs an id above 0 and an address");
     }
     if (find_id(members, *count, change->id) < *count) {
-        return error_set(why, "node %" PRIu64 " is a member already", change->id);
+        return error_set(why, "node %" PRIu64 " is already a member", change->id);
     }
     for (size_t i = 0; i < *count; i++) {
         if (strcmp(members[i].address, change->address) == 0) {
-            return error_set(why, "%s is the address of node %" PRIu64 " already", change->address,
+            return error_set(why, "%s is already the address of node %" PRIu64, change->address,
                              members[i].id);
         }
     }
     if (*count == LIMIT_NODES) {
-        return error_set(why, "the cluster has %d members, and that is the limit", LIMIT_NODES);
+        return error_set(why, "the cluster already has the maximum of %d members", LIMIT_NODES);
     }
     members[(*count)++] = (struct replica_member){change->id, REPLICA_STANDBY, change->address};
     return true;
@@ -54,24 +54,24 @@ static bool promote(const struct replica *replica, struct replica_member *member
 {
     size_t i = find_id(members, count, change->id);
     if (i == count) {
-        return error_set(why, "node %" PRIu64 " is no member: add it first", change->id);
+        return error_set(why, "node %" PRIu64 " is not a member; add it first", change->id);
     }
     if (members[i].role == REPLICA_VOTER) {
-        return error_set(why, "node %" PRIu64 " has a vote already", change->id);
+        return error_set(why, "node %" PRIu64 " is already a voter", change->id);
     }
     /* A voter that is far behind makes the others' majority wait for it (section 4.2.1). */
     uint64_t match = replica_match_index(replica, change->id);
     if (replica->last_index - match > LIMIT_PROMOTION_LAG) {
         return error_set(why,
-                         "node %" PRIu64 " lacks %" PRIu64
-                         " entries, and %d are allowed: try again when it has caught up",
+                         "node %" PRIu64 " is %" PRIu64
+                         " entries behind (maximum: %d); try again when it has caught up",
                          change->id, replica->last_index - match, LIMIT_PROMOTION_LAG);
     }
     /* However few they are: those that are gone from the log come with a whole state. */
     if (match + 1 < replica->first_index) {
         return error_set(why,
-                         "node %" PRIu64 " lacks entries up to %" PRIu64
-                         ", which only a snapshot holds: try again when it has got that",
+                         "node %" PRIu64 " needs a snapshot for the entries up to %" PRIu64
+                         "; try again when it has received one",
                          change->id, replica->first_index - 1);
     }
     members[i].role = REPLICA_VOTER;
@@ -83,10 +83,11 @@ static bool remove_member(const struct replica *replica, struct replica_member *
 {
     size_t i = find_id(members, *count, change->id);
     if (i == *count) {
-        return error_set(why, "node %" PRIu64 " is no member", change->id);
+        return error_set(why, "node %" PRIu64 " is not a member", change->id);
     }
     if (change->id == replica->id) {
-        return error_set(why, "node %" PRIu64 " leads: hand the leadership over first", change->id);
+        return error_set(why, "node %" PRIu64 " is the leader; transfer leadership first",
+                         change->id);
     }
     memmove(&members[i], &members[i + 1], (*count - i - 1) * sizeof members[0]);
     (*count)--;
@@ -97,11 +98,11 @@ static bool may_change(const struct replica *replica, struct error *why)
 {
     if (!replica_can_submit(replica) ||
         (!replica_barrier_is_applied(replica) && !PLANTED(CHANGE_BEFORE_BARRIER))) {
-        return error_set(why, "this node does not lead, or not for long enough yet");
+        return error_set(why, "this node is not the leader, or was only just elected");
     }
     if ((replica->raft.configuration_uncommitted_index != 0 || replica->change_count > 0) &&
         !PLANTED(CHANGE_BEFORE_CHANGE)) {
-        return error_set(why, "another change of members is under way: wait for it to end");
+        return error_set(why, "another membership change is in progress; wait for it to finish");
     }
     return true;
 }

@@ -124,10 +124,9 @@ static bool log_written(struct replica *replica, uint64_t generation, uint64_t l
                         struct error *error)
 {
     if (!complete_writes(replica, generation, last_index)) {
-        return error_set(error,
-                         "the log reports a write up to %" PRIu64 " of generation %" PRIu64
-                         " that was not asked for",
-                         last_index, generation);
+        return error_set(
+            error, "the log reported an unexpected write up to %" PRIu64 " of generation %" PRIu64,
+            last_index, generation);
     }
     if (generation != replica->generation && !PLANTED(OLD_GENERATION_COMPLETION)) {
         return true; /* rule 4: of entries that are gone */
@@ -138,7 +137,8 @@ static bool log_written(struct replica *replica, uint64_t generation, uint64_t l
         return true; /* entry 1 of a new node, durable for libraft since START */
     }
     if (replica->state == REPLICA_CANDIDATE) {
-        return error_set(error, "a write up to %" PRIu64 " completes while we are candidate",
+        return error_set(error,
+                         "a write up to %" PRIu64 " completed while this node was a candidate",
                          last_index);
     }
     struct raft_event event = {.type = RAFT_PERSISTED_ENTRIES,

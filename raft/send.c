@@ -98,7 +98,7 @@ size_t replica_entries_get(struct replica *replica, uint64_t first, size_t max_c
         }
         if (!sound) {
             error_set(error,
-                      "the log on disk gives %zu entries where %zu from %" PRIu64 " were asked for",
+                      "the log on disk returned %zu entries, expected %zu from index %" PRIu64,
                       count, max_count, first);
             return 0;
         }

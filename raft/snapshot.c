@@ -156,8 +156,8 @@ static bool feed_snapshot(struct replica *replica, const struct replica_snapshot
     };
     if (configuration->index > replica->raft.configuration_committed_index) {
         return error_set(error,
-                         "a snapshot at %" PRIu64 " has the members of entry %" PRIu64
-                         ", libraft knows those of %llu to be committed",
+                         "a snapshot at %" PRIu64 " has the configuration of entry %" PRIu64
+                         ", but libraft's committed configuration is entry %llu",
                          snapshot->index, configuration->index,
                          replica->raft.configuration_committed_index);
     }

@@ -51,8 +51,8 @@ struct replica *replica_open(const struct replica_config *config, const struct r
     }
     if (replica->heartbeat_ms == 0 || replica->heartbeat_ms > longest_heartbeat_ms) {
         error_set(error,
-                  "a heartbeat of %u ms leaves an election timeout of %u ms no room: it may be "
-                  "%u ms at most",
+                  "the heartbeat interval of %u ms is too long for an election timeout of %u ms "
+                  "(maximum: %u ms)",
                   replica->heartbeat_ms, replica->election_timeout_ms, longest_heartbeat_ms);
         goto err;
     }
@@ -65,8 +65,8 @@ struct replica *replica_open(const struct replica_config *config, const struct r
         }
         if (config->cluster_id != 0 && config->cluster_id != cluster_id) {
             error_set(error,
-                      "the initial members make cluster %016" PRIx64 ", and this is cluster "
-                      "%016" PRIx64,
+                      "the initial members define cluster %016" PRIx64
+                      ", but this is cluster %016" PRIx64,
                       cluster_id, config->cluster_id);
             goto err;
         }
@@ -146,9 +146,8 @@ static bool check_entries(const struct replica_disk *disk, struct error *error)
         const struct entry *entry = disk->entries[i];
         if (entry->index != first + i || entry->term < term || entry->term > disk->term) {
             return error_set(error,
-                             "the log on disk is damaged: entry %" PRIu64 " of term %" PRIu64
-                             " stands where %" PRIu64 " of a term from %" PRIu64 " to %" PRIu64
-                             " belongs",
+                             "the log on disk is damaged: found entry %" PRIu64 " of term %" PRIu64
+                             ", expected entry %" PRIu64 " of a term from %" PRIu64 " to %" PRIu64,
                              entry->index, entry->term, first + i, term, disk->term);
         }
         term = entry->term;
@@ -176,9 +175,9 @@ static bool check_applied(const struct replica_disk *disk, struct error *error)
     }
     if (disk->applied_index < disk->snapshot.index) {
         return error_set(error,
-                         "the state has applied entry %" PRIu64 ", but the snapshot says that it "
-                         "stands at %" PRIu64 ", and the log may begin there: the state is not the "
-                         "one that this node had; " ADVICE_NODE_LOST,
+                         "the state has applied entry %" PRIu64
+                         ", but the snapshot is at entry %" PRIu64
+                         ": the state is outdated or belongs to another node; " ADVICE_NODE_LOST,
                          disk->applied_index, disk->snapshot.index);
     }
     return true;
@@ -195,8 +194,8 @@ static bool check_founders(const struct replica *replica, const struct replica_d
                             replica_cluster_id(first->data) == replica->cluster_id) {
         return true;
     }
-    return error_set(error, "the log on disk was founded by other members than those configured: "
-                            "start this node with the members it was founded with");
+    return error_set(error, "the log on disk was initialized with different members than those "
+                            "configured; start this node with its original initial members");
 }
 
 /* Do snapshot and log tell one history? */
@@ -207,7 +206,7 @@ static bool check_snapshot(const struct replica_disk *disk, struct error *error)
         return first_index_of(disk) == 1 ||
                error_set(error,
                          "the log on disk begins at entry %" PRIu64
-                         ", and there is no snapshot that it follows; " ADVICE_NODE_LOST,
+                         ", but no snapshot precedes it; " ADVICE_NODE_LOST,
                          first_index_of(disk));
     }
     if (snapshot->index >= LIMIT_RAFT_NUMBER || snapshot->term == 0 ||
@@ -221,7 +220,7 @@ static bool check_snapshot(const struct replica_disk *disk, struct error *error)
     }
     if (first_index_of(disk) > snapshot->index + 1 || last_index_of(disk) < snapshot->index) {
         return error_set(error,
-                         "the log on disk reaches from entry %" PRIu64 " to %" PRIu64
+                         "the log on disk has entries %" PRIu64 " to %" PRIu64
                          " and does not follow the snapshot at %" PRIu64 "; " ADVICE_NODE_LOST,
                          first_index_of(disk), last_index_of(disk), snapshot->index);
     }
@@ -240,7 +239,7 @@ static bool check_snapshot(const struct replica_disk *disk, struct error *error)
         }
     }
     return agree || error_set(error,
-                              "the log on disk tells another history than the snapshot at %" PRIu64
+                              "the log on disk conflicts with the snapshot at %" PRIu64
                               " of term %" PRIu64 "; " ADVICE_NODE_LOST,
                               snapshot->index, snapshot->term);
 }
@@ -307,7 +306,7 @@ static bool feed_start(struct replica *replica, const struct replica_disk *disk,
     void *batch = raft_malloc(1);
     struct raft_entry *array = disk->entry_count > 0 ? start_entries(disk, batch) : NULL;
     if (batch == NULL || (array == NULL && disk->entry_count > 0)) {
-        return error_set(error, "no memory for a log of %zu entries", disk->entry_count);
+        return error_set(error, "out of memory for a log of %zu entries", disk->entry_count);
     }
     struct raft_event event = {
         .type = RAFT_START,
@@ -421,8 +420,8 @@ bool replica_start_from(struct replica *replica, const struct replica_disk *disk
     replica->stored_term = disk->term;
     replica->stored_vote = disk->voted_for;
     if (disk->term >= LIMIT_RAFT_NUMBER || disk->entry_count > UINT_MAX) {
-        return error_set(error, "term %" PRIu64 " or log of %zu entries on disk can't be true",
-                         disk->term, disk->entry_count);
+        return error_set(error, "invalid term %" PRIu64 " or log length %zu on disk", disk->term,
+                         disk->entry_count);
     }
     if (disk->entry_count > 0 || disk->snapshot.index > 0) {
         if (!check_entries(disk, error) || !check_snapshot(disk, error) ||

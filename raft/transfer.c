@@ -57,30 +57,30 @@ static bool may_hand_over(const struct replica *replica, uint64_t to, bool is_ab
 {
     if (replica->state != REPLICA_LEADER ||
         !(is_abdication || replica_barrier_is_applied(replica))) {
-        return error_set(why, "this node does not lead, or not for long enough yet");
+        return error_set(why, "this node is not the leader, or was only just elected");
     }
     if (replica->transfer.to != 0) {
-        return error_set(why, "the leadership is being handed to node %" PRIu64 " already",
+        return error_set(why, "a leadership transfer to node %" PRIu64 " is already in progress",
                          replica->transfer.to);
     }
     if (to == 0) {
-        return error_set(why, "there is no other voter to hand the leadership to");
+        return error_set(why, "there is no other voter to transfer leadership to");
     }
     if (to == replica->id) {
-        return error_set(why, "node %" PRIu64 " leads already", to);
+        return error_set(why, "node %" PRIu64 " is already the leader", to);
     }
     const struct raft_server *server = find(replica, to);
     if (server == NULL) {
-        return error_set(why, "node %" PRIu64 " is no member", to);
+        return error_set(why, "node %" PRIu64 " is not a member", to);
     }
     if (server->role != RAFT_VOTER) {
-        return error_set(why, "node %" PRIu64 " has no vote: promote it first", to);
+        return error_set(why, "node %" PRIu64 " is not a voter; promote it first", to);
     }
     uint64_t lacks = replica->last_index - replica_match_index(replica, to);
     if (lacks > LIMIT_TRANSFER_LAG) {
         return error_set(why,
-                         "node %" PRIu64 " lacks %" PRIu64
-                         " entries, and %d are allowed: try again when it has caught up",
+                         "node %" PRIu64 " is %" PRIu64
+                         " entries behind (maximum: %d); try again when it has caught up",
                          to, lacks, LIMIT_TRANSFER_LAG);
     }
     return true;

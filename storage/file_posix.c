@@ -43,7 +43,7 @@ struct file {
 static bool failed(struct error *error, const char *what, const char *path, int code)
 {
     char words[128];
-    return error_set(error, "%s: can't %s: %s%s", path, what,
+    return error_set(error, "%s: cannot %s: %s%s", path, what,
                      strerror_r(code, words, sizeof words), /* GNU's: returns the text */
                      error_disk_advice(code));
 }
@@ -65,8 +65,8 @@ static struct file *posix_open(void *context, const char *path, bool create, str
         fd = open(path, O_RDWR | O_CLOEXEC | (create ? O_CREAT : 0), FILE_MODE);
     } while (fd < 0 && errno == EINTR);
     if (fd < 0) {
-        failed(error, create ? "open or create it for writing" : "open it for writing", path,
-               errno);
+        failed(error, create ? "open or create the file for writing" : "open the file for writing",
+               path, errno);
         return NULL;
     }
     size_t len = strlen(path) + 1;
@@ -110,7 +110,7 @@ static bool posix_size(struct file *file, uint64_t *size, struct error *error)
 {
     struct stat status;
     if (fstat(file->fd, &status) != 0) {
-        return failed(error, "find its size", file->path, errno);
+        return failed(error, "get the file size", file->path, errno);
     }
     *size = (uint64_t)status.st_size;
     return true;
@@ -126,7 +126,7 @@ static bool posix_write(struct file *file, uint64_t offset, const void *data, si
             if (errno == EINTR) {
                 continue;
             }
-            return failed_at(error, "write to it", file, offset, errno);
+            return failed_at(error, "write", file, offset, errno);
         }
         next += written;
         offset += (uint64_t)written;
@@ -146,7 +146,7 @@ static bool posix_read(struct file *file, uint64_t offset, void *data, size_t le
             if (errno == EINTR) {
                 continue;
             }
-            return failed_at(error, "read it", file, offset + *got, errno);
+            return failed_at(error, "read", file, offset + *got, errno);
         }
         if (count == 0) {
             break;
@@ -187,14 +187,14 @@ static bool posix_allocate(struct file *file, uint64_t size, struct error *error
         return true;
     }
     if (errno != EOPNOTSUPP && errno != ENOSYS) {
-        return failed(error, "allocate space for it", file->path, errno);
+        return failed(error, "allocate disk space", file->path, errno);
     }
     return write_zeros(file, now, size, error);
 }
 
 static bool posix_sync(struct file *file, struct error *error)
 {
-    return fdatasync(file->fd) == 0 || failed(error, "sync it to disk", file->path, errno);
+    return fdatasync(file->fd) == 0 || failed(error, "sync the file to disk", file->path, errno);
 }
 
 /* The process id that a holder left in the file, or 0. */
@@ -218,7 +218,7 @@ static bool make_empty(struct file *file, struct error *error)
     do {
         result = ftruncate(file->fd, 0);
     } while (result != 0 && errno == EINTR);
-    return result == 0 || failed(error, "empty it", file->path, errno);
+    return result == 0 || failed(error, "truncate the file", file->path, errno);
 }
 
 static bool posix_lock(struct file *file, struct error *error)
@@ -229,7 +229,7 @@ static bool posix_lock(struct file *file, struct error *error)
     } while (result != 0 && errno == EINTR);
     if (result != 0) {
         if (errno != EWOULDBLOCK) {
-            return failed(error, "lock it", file->path, errno);
+            return failed(error, "lock the file", file->path, errno);
         }
         long pid = holder_of(file);
         if (pid != 0) {
@@ -272,7 +272,7 @@ static bool posix_list(void *context, const char *directory,
 static bool posix_remove(void *context, const char *path, struct error *error)
 {
     (void)context;
-    return unlink(path) == 0 || failed(error, "remove it", path, errno);
+    return unlink(path) == 0 || failed(error, "remove the file", path, errno);
 }
 
 static int remove_visited(const char *path, const struct stat *status, int type, struct FTW *walk)
@@ -288,13 +288,13 @@ static bool posix_remove_tree(void *context, const char *path, struct error *err
     (void)context;
     /* Depth first, links not followed: nothing outside the tree is touched. */
     return nftw(path, remove_visited, TREE_DESCRIPTORS, FTW_DEPTH | FTW_PHYS) == 0 ||
-           failed(error, "remove the directory with what is in it", path, errno);
+           failed(error, "remove the directory and its contents", path, errno);
 }
 
 static bool posix_rename(void *context, const char *from, const char *to, struct error *error)
 {
     (void)context;
-    return rename(from, to) == 0 || failed(error, "put it in its place", from, errno);
+    return rename(from, to) == 0 || failed(error, "rename", from, errno);
 }
 
 static bool posix_make_directory(void *context, const char *path, struct error *error)
@@ -306,10 +306,9 @@ static bool posix_make_directory(void *context, const char *path, struct error *
     int code = errno;
     struct stat status;
     if (code == EEXIST && stat(path, &status) == 0) {
-        return S_ISDIR(status.st_mode) ||
-               error_set(error, "%s is not a directory, and one is needed there", path);
+        return S_ISDIR(status.st_mode) || error_set(error, "%s is not a directory", path);
     }
-    return failed(error, "make the directory", path, code);
+    return failed(error, "create the directory", path, code);
 }
 
 static bool posix_sync_directory(void *context, const char *directory, struct error *error)
@@ -338,7 +337,7 @@ static bool posix_free_bytes(void *context, const char *directory, uint64_t *byt
         result = statvfs(directory, &status);
     } while (result != 0 && errno == EINTR);
     if (result != 0) {
-        return failed(error, "find the free space of its file system", directory, errno);
+        return failed(error, "get the free disk space", directory, errno);
     }
     *bytes = (uint64_t)status.f_bavail * status.f_frsize; /* without what is root's */
     return true;

@@ -101,7 +101,7 @@ static bool check_kind(struct audit_run *run, enum ledger_kind kind, audit_recor
     bool read;
     do {
         if (run->stop != NULL && atomic_load(run->stop)) {
-            read = error_set(error, "the audit was told to stop");
+            read = error_set(error, "the audit was cancelled");
             break;
         }
         buffer_clear(&page.records);
@@ -128,7 +128,7 @@ bool audit_row(struct audit_run *run, const struct ledger_key *row, const char *
     if (result == STORE_ABSENT) {
         audit_violation(run, "%s of %.*s is missing", what, (int)id.len, (const char *)id.data);
     } else if (!bytes_equal(value, bytes_of(ledger_row_mark, sizeof ledger_row_mark))) {
-        audit_violation(run, "%s of %.*s has a strange value", what, (int)id.len,
+        audit_violation(run, "%s of %.*s has an invalid value", what, (int)id.len,
                         (const char *)id.data);
     }
     return true;
@@ -149,7 +149,7 @@ static bool check_node(struct audit_run *run, struct bytes key, struct bytes val
     struct error why;
     struct node_record node;
     if (key.len != 8 || !node_record_decode(value, &node, &why)) {
-        audit_violation(run, "a node's record can't be read");
+        audit_violation(run, "cannot decode a node record");
     }
     return true;
 }
@@ -161,7 +161,7 @@ static bool check_warehouse(struct audit_run *run, struct bytes key, struct byte
     struct warehouse_record warehouse;
     uint32_t number;
     if (!ledger_key_read_warehouse(key, &number)) {
-        audit_violation(run, "a warehouse's key of %zu bytes has no number", key.len);
+        audit_violation(run, "invalid warehouse key (%zu bytes)", key.len);
         return true;
     }
     if (!warehouse_record_decode(value, &warehouse, &why)) {
@@ -169,7 +169,9 @@ static bool check_warehouse(struct audit_run *run, struct bytes key, struct byte
         return true;
     }
     if (run->has_clock && run->clock.ledger_version < 2) {
-        audit_violation(run, "warehouse %" PRIu32 ": ledger version 1 keeps none", number);
+        audit_violation(
+            run, "warehouse %" PRIu32 ": ledger version 1 does not support warehouse records",
+            number);
     }
     if (warehouse.enabled) {
         return true;
@@ -179,7 +181,7 @@ static bool check_warehouse(struct audit_run *run, struct bytes key, struct byte
     struct ledger_key row;
     ledger_key_warehouse(&row, LEDGER_KIND_DISABLED, number);
     run->disabled_warehouses++;
-    return audit_row(run, &row, "the disabling row", bytes_of(id, (size_t)length), error);
+    return audit_row(run, &row, "the disabled marker", bytes_of(id, (size_t)length), error);
 }
 
 static bool count_disabled(struct audit_run *run, struct bytes key, struct bytes value,
@@ -222,36 +224,39 @@ static void check_sums(struct audit_run *run)
                         run->rows_of_expiry, run->records_to_expire);
     }
     if (run->rows_of_disabled != run->disabled_warehouses) {
-        audit_violation(run, "%" PRIu64 " rows for %" PRIu64 " disabled warehouses",
+        audit_violation(run, "%" PRIu64 " disabled markers for %" PRIu64 " disabled warehouses",
                         run->rows_of_disabled, run->disabled_warehouses);
     }
     if (run->count_lines != run->lines_of_counts) {
-        audit_violation(run, "%" PRIu64 " lines of counts, which have %" PRIu64, run->count_lines,
+        audit_violation(run, "found %" PRIu64 " count lines, expected %" PRIu64, run->count_lines,
                         run->lines_of_counts);
     }
     if (run->adjustments_found != run->adjustments.waiting) {
-        audit_violation(run, "%" PRIu64 " adjustments wait, and %" PRIu32 " should",
+        audit_violation(run, "found %" PRIu64 " pending adjustments, expected %" PRIu32,
                         run->adjustments_found, run->adjustments.waiting);
     }
     if (run->backorder_records != run->waiting_lines) {
-        audit_violation(run, "%" PRIu64 " records for %" PRIu64 " lines and stocks with backorders",
-                        run->backorder_records, run->waiting_lines);
+        audit_violation(
+            run, "%" PRIu64 " backorder records for %" PRIu64 " backordered lines and stock levels",
+            run->backorder_records, run->waiting_lines);
     }
     if (run->rows_of_purge != run->records_to_purge) {
-        audit_violation(run, "%" PRIu64 " purge rows for %" PRIu64 " records that end by age",
+        audit_violation(run,
+                        "%" PRIu64 " purge rows for %" PRIu64 " records with a retention period",
                         run->rows_of_purge, run->records_to_purge);
     }
     if (!hash128_equal(run->rows_named, run->rows_found)) {
-        audit_violation(run, "the order of changes names other rows than the history has");
+        audit_violation(run, "the change feed index does not match the history");
     }
     if (run->units_shipped != run->units_expected) {
-        audit_violation(run, "stocks expect other units, or at other times, than transfers bring");
+        audit_violation(run,
+                        "expected arrivals do not match the quantities or times of the transfers");
     }
     if (run->has_clock != run->has_digest) {
-        audit_violation(run, "of clock and digest only one is there");
+        audit_violation(run, "only one of the clock and digest records exists");
     }
     if (!hash128_equal(audit->stored_digest, audit->recomputed_digest)) {
-        audit_violation(run, "the stored digest is not that of the records");
+        audit_violation(run, "the stored digest does not match the records");
     }
 }
 

@@ -23,10 +23,11 @@ static bool check_request(struct audit_run *run, uint64_t number,
     if (result == STORE_FOUND &&
         (!request_record_decode(value, &request, &run->failed_lines, &why) ||
          request.adjustment != number || request.verdict != LEDGER_AWAITS_APPROVAL)) {
-        audit_violation(run, "adjustment %" PRIu64 " waits, and its request says something else",
+        audit_violation(run, "adjustment %" PRIu64 " is pending, but its request record disagrees",
                         number);
     } else if (result == STORE_ABSENT) {
-        audit_violation(run, "adjustment %" PRIu64 " waits, and its request is not known", number);
+        audit_violation(run, "adjustment %" PRIu64 " is pending, but its request record is missing",
+                        number);
     }
     return result != STORE_ERROR;
 }
@@ -38,7 +39,7 @@ bool audit_adjustment(struct audit_run *run, struct bytes key, struct bytes valu
     struct error why;
     uint64_t number;
     if (!ledger_key_read_adjustment(key, &number)) {
-        audit_violation(run, "an adjustment's key of %zu bytes has no number", key.len);
+        audit_violation(run, "invalid adjustment key (%zu bytes)", key.len);
         return true;
     }
     if (!adjustment_record_decode(value, &adjustment, &why)) {
@@ -46,8 +47,9 @@ bool audit_adjustment(struct audit_run *run, struct bytes key, struct bytes valu
         return true;
     }
     if (number > run->adjustments.last) {
-        audit_violation(run, "adjustment %" PRIu64 " waits, and the last one was %" PRIu64, number,
-                        run->adjustments.last);
+        audit_violation(
+            run, "adjustment %" PRIu64 " is pending, but the last number assigned is %" PRIu64,
+            number, run->adjustments.last);
     }
     char id[32];
     int length = snprintf(id, sizeof id, "adjustment %" PRIu64, number);

@@ -28,14 +28,15 @@ static bool check_line(void *context, struct bytes key, struct bytes value)
     struct ledger_key stock;
     ledger_key_stock(&stock, sku, count->warehouse);
     if (audit_total(check->run, ledger_key_bytes(&stock)) == NULL) {
-        audit_violation(check->run, "count %.*s: there is no stock of %.*s", (int)id.len,
+        audit_violation(check->run, "count %.*s: the stock level of %.*s is missing", (int)id.len,
                         (const char *)id.data, (int)sku.len, (const char *)sku.data);
     }
     bool waits = line.is_counted && !line.is_posted;
     if (bytes_compare(sku, count->lines_from) < 0 ||
         (waits && bytes_compare(sku, count->waiting_from) < 0)) {
-        audit_violation(check->run, "count %.*s: the line of %.*s would not be found", (int)id.len,
-                        (const char *)id.data, (int)sku.len, (const char *)sku.data);
+        audit_violation(check->run,
+                        "count %.*s: the line for %.*s is outside the count's scan range",
+                        (int)id.len, (const char *)id.data, (int)sku.len, (const char *)sku.data);
     }
     check->found.counted += line.is_counted;
     check->found.posted += line.is_posted;
@@ -60,8 +61,8 @@ static bool check_lines(struct audit_run *run, struct bytes id, const struct cou
     if (said->lines != found->lines || said->counted != found->counted ||
         said->posted != found->posted) {
         audit_violation(run,
-                        "count %.*s: %" PRIu32 " lines, %" PRIu32 " counted, %" PRIu32
-                        " posted; there are %" PRIu32 ", %" PRIu32 ", %" PRIu32,
+                        "count %.*s: expected %" PRIu32 " lines, %" PRIu32 " counted, %" PRIu32
+                        " posted; found %" PRIu32 ", %" PRIu32 ", %" PRIu32,
                         (int)id.len, (const char *)id.data, said->lines, said->counted,
                         said->posted, found->lines, found->counted, found->posted);
     }
@@ -78,15 +79,15 @@ bool audit_count(struct audit_run *run, struct bytes key, struct bytes value, st
     if (key.len != 0 && key.data[0] == 0) {
         run->count_lines++;
         if (!ledger_key_read_count_line(key, &sku)) {
-            audit_violation(run, "the key of a count's line names no SKU");
+            audit_violation(run, "invalid count line key");
         } else if (!count_line_decode(value, &line, &why)) {
-            audit_violation(run, "a count's line of %.*s: %s", (int)sku.len, (const char *)sku.data,
+            audit_violation(run, "count line for %.*s: %s", (int)sku.len, (const char *)sku.data,
                             why.text);
         }
         return true;
     }
     if (!audit_is_id(key)) {
-        audit_violation(run, "a count's key of %zu bytes is no id", key.len);
+        audit_violation(run, "invalid count key (%zu bytes)", key.len);
         return true;
     }
     if (!count_record_decode(value, &count, &why)) {

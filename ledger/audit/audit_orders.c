@@ -26,8 +26,9 @@ static bool check_waiting(struct audit_run *run, struct bytes id, const struct o
     }
     if (result == STORE_ABSENT || !ledger_read_waiting(value, &order_id) ||
         !bytes_equal(order_id, id)) {
-        audit_violation(run, "order %.*s waits for %.*s, and has no place there", (int)id.len,
-                        (const char *)id.data, (int)line->sku.len, (const char *)line->sku.data);
+        audit_violation(
+            run, "order %.*s has a backorder for %.*s but is not in the backorder queue",
+            (int)id.len, (const char *)id.data, (int)line->sku.len, (const char *)line->sku.data);
     }
     struct ledger_key stock_key;
     ledger_key_stock(&stock_key, line->sku, line->warehouse);
@@ -36,8 +37,9 @@ static bool check_waiting(struct audit_run *run, struct bytes id, const struct o
     if (total != NULL &&
         ledger_position_is_before(
             place, (struct ledger_position){total->stock.waits_index, total->stock.waits_sub})) {
-        audit_violation(run, "order %.*s waits for %.*s, and would not be found", (int)id.len,
-                        (const char *)id.data, (int)line->sku.len, (const char *)line->sku.data);
+        audit_violation(run, "order %.*s has a backorder for %.*s before the start of the queue",
+                        (int)id.len, (const char *)id.data, (int)line->sku.len,
+                        (const char *)line->sku.data);
     }
     return true;
 }
@@ -68,7 +70,7 @@ static int64_t check_order_lines(struct audit_run *run, struct bytes id,
         ledger_key_stock(&key, line->sku, line->warehouse);
         struct stock_total *total = audit_total(run, ledger_key_bytes(&key));
         if (total == NULL) {
-            audit_violation(run, "order %.*s: line %" PRIu32 " names a stock that is not there",
+            audit_violation(run, "order %.*s: line %" PRIu32 " refers to a missing stock level",
                             (int)id.len, (const char *)id.data, i + 1);
         } else {
             total->held += (uint64_t)order_line_held(line);
@@ -104,20 +106,21 @@ static void check_past(struct audit_run *run, struct bytes id, const struct orde
         has_moved = has_moved || moved_by(order->state, &order->lines[i]) > 0;
     }
     if (!has_moved) {
-        audit_violation(run, "order %.*s: closed by act %d, which has moved nothing", (int)id.len,
-                        (const char *)id.data, (int)order->state);
+        audit_violation(run,
+                        "order %.*s: closed in state %d, but no line has a quantity in that state",
+                        (int)id.len, (const char *)id.data, (int)order->state);
     }
     if (is_of_2 && (order->tombstone || (run->has_clock && run->clock.ledger_version < 2))) {
-        audit_violation(run, "order %.*s: %s has what ledger version 2 keeps", (int)id.len,
+        audit_violation(run, "order %.*s: %s has fields of ledger version 2", (int)id.len,
                         (const char *)id.data,
-                        order->tombstone ? "a tombstone" : "one of version 1");
+                        order->tombstone ? "a tombstone" : "a version 1 record");
     }
     if (order->expires_ms != 0 &&
         (order->expires_ms <= order->created_ms ||
          (order->state == ORDER_EXPIRED && order->expires_ms >= order->closed_ms))) {
         audit_violation(run,
-                        "order %.*s: made at %" PRId64 ", its hold ends at %" PRId64
-                        ", and it was closed at %" PRId64,
+                        "order %.*s: inconsistent times: created at %" PRId64
+                        ", expires at %" PRId64 ", closed at %" PRId64,
                         (int)id.len, (const char *)id.data, order->created_ms, order->expires_ms,
                         order->closed_ms);
     }
@@ -129,7 +132,7 @@ bool audit_order(struct audit_run *run, struct bytes id, struct bytes value, str
     struct order_record order;
     run->audit->orders++;
     if (!audit_is_id(id)) {
-        audit_violation(run, "an order's key of %zu bytes is no id", id.len);
+        audit_violation(run, "invalid order key (%zu bytes)", id.len);
         return true;
     }
     if (!order_record_decode(value, &order, &run->order_lines, &why)) {
@@ -146,7 +149,8 @@ bool audit_order(struct audit_run *run, struct bytes id, struct bytes value, str
     }
     if (order.tombstone != (order.line_count == 0)) {
         audit_violation(run, "order %.*s: %s", (int)id.len, (const char *)id.data,
-                        order.tombstone ? "a tombstone with lines" : "no lines and no tombstone");
+                        order.tombstone ? "a tombstone with lines"
+                                        : "has no lines but is not a tombstone");
     }
     check_past(run, id, &order);
     if (open) {
@@ -187,7 +191,7 @@ bool audit_transfer(struct audit_run *run, struct bytes id, struct bytes value, 
     struct error why;
     struct transfer_record transfer;
     if (!audit_is_id(id)) {
-        audit_violation(run, "a transfer's key of %zu bytes is no id", id.len);
+        audit_violation(run, "invalid transfer key (%zu bytes)", id.len);
         return true;
     }
     if (!transfer_record_decode(value, &transfer, &run->transfer_lines, &why)) {
@@ -205,8 +209,7 @@ bool audit_transfer(struct audit_run *run, struct bytes id, struct bytes value, 
                             (const char *)id.data, i + 1);
         }
         if (total == NULL) {
-            audit_violation(run,
-                            "transfer %.*s: line %" PRIu32 " goes to a stock that is not there",
+            audit_violation(run, "transfer %.*s: line %" PRIu32 " refers to a missing stock level",
                             (int)id.len, (const char *)id.data, i + 1);
         } else {
             total->incoming += (uint64_t)line->quantity;
@@ -258,7 +261,7 @@ bool audit_request(struct audit_run *run, struct bytes id, struct bytes value, s
     struct request_record request;
     bool is_shared = shared_id_is_result(id) || shared_id_is_alias(id);
     if (!is_shared && !audit_is_id(id)) {
-        audit_violation(run, "a request's key of %zu bytes is no id", id.len);
+        audit_violation(run, "invalid request key (%zu bytes)", id.len);
         return true;
     }
     if (!request_record_decode(value, &request, &run->failed_lines, &why)) {

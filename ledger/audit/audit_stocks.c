@@ -26,7 +26,7 @@ static struct ledger_position add_changes(struct audit_run *run, struct bytes ch
         }
     }
     if (!reader_finished(&reader.in)) {
-        audit_violation(run, "the changes behind index %" PRIu64 " are damaged", change.at.index);
+        audit_violation(run, "the changes after index %" PRIu64 " are damaged", change.at.index);
     }
     return change.at;
 }
@@ -38,7 +38,7 @@ bool audit_changes(struct audit_run *run, struct bytes key, struct bytes value, 
     struct ledger_position last = add_changes(run, value);
     if (!ledger_key_read_changes(key, &at.index, &at.sub) || at.index != last.index ||
         at.sub != last.sub) {
-        audit_violation(run, "the changes up to index %" PRIu64 " have another one's key",
+        audit_violation(run, "the changes up to index %" PRIu64 " are stored under the wrong key",
                         last.index);
     }
     return true;
@@ -105,7 +105,7 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
     struct stock_record *stock = &total.stock;
     run->audit->stocks++;
     if (!ledger_key_read_stock(key, &sku, &warehouse)) {
-        audit_violation(run, "a stock's key of %zu bytes names no SKU", key.len);
+        audit_violation(run, "invalid stock level key (%zu bytes)", key.len);
         return true;
     }
     if (!stock_record_decode(value, stock, &why)) {
@@ -123,12 +123,13 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
          stock->counted_version != 0 || stock->backorder_limit != 0 || stock->backordered != 0) &&
         run->has_clock && run->clock.ledger_version < 2) {
         audit_violation(run,
-                        "stock %.*s@%" PRIu32 ": one of version 1 has what ledger version 2 keeps",
+                        "stock %.*s@%" PRIu32 ": a version 1 record has fields of ledger version 2",
                         (int)sku.len, (const char *)sku.data, warehouse);
     }
     if (run->has_clock && stock->last_index > run->clock.last_index) {
         audit_violation(run,
-                        "stock %.*s@%" PRIu32 ": changed at index %" PRIu64 ", beyond the clock's",
+                        "stock %.*s@%" PRIu32 ": changed at index %" PRIu64
+                        ", after the last applied index",
                         (int)sku.len, (const char *)sku.data, warehouse, stock->last_index);
     }
     total.is_cut = stock->created_ms <= run->cut_ms;
@@ -144,7 +145,7 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
     struct ledger_key row;
     ledger_key_to_cover(&row, sku, warehouse);
     run->waiting_lines++;
-    return audit_row(run, &row, "the row of units for those who wait", sku, error);
+    return audit_row(run, &row, "the backorder allocation marker", sku, error);
 }
 
 static struct bytes total_key(const struct audit_run *run, const struct stock_total *total)
@@ -208,8 +209,8 @@ static void check_told(struct audit_run *run, struct stock_total *total, struct 
     bool is_alarm = history_op_is_alarm(row->op);
     if (has_moved || (is_alarm && alarm->is_known && alarm->is_on == is_on)) {
         audit_violation(run,
-                        "history of %.*s@%" PRIu32 ": the alarm at index %" PRIu64
-                        " moves units, or says what the last one said",
+                        "history of %.*s@%" PRIu32 ": the alert at index %" PRIu64
+                        " changes quantities or repeats the previous alert",
                         (int)sku.len, (const char *)sku.data, warehouse, index);
     }
     if (is_alarm) {
@@ -229,15 +230,16 @@ static void check_history_row(struct audit_run *run, struct stock_total *total, 
     if (row->on_hand_before != total->on_hand || row->reserved_before != total->reserved) {
         audit_violation(run,
                         "history of %.*s@%" PRIu32 ": the row at index %" PRIu64
-                        " begins at %" PRId64 ", %" PRId64 ", the one before ended at %" PRId64
-                        ", %" PRId64,
+                        " begins at %" PRId64 ", %" PRId64
+                        ", but the previous row ended at %" PRId64 ", %" PRId64,
                         (int)sku.len, (const char *)sku.data, warehouse, index, row->on_hand_before,
                         row->reserved_before, total->on_hand, total->reserved);
     }
     if (row->backordered_before != total->backordered) {
         audit_violation(run,
                         "history of %.*s@%" PRIu32 ": the row at index %" PRIu64
-                        " begins with %" PRId64 " backordered, the one before ended with %" PRId64,
+                        " begins with %" PRId64
+                        " backordered, but the previous row ended with %" PRId64,
                         (int)sku.len, (const char *)sku.data, warehouse, index,
                         row->backordered_before, total->backordered);
     }
@@ -272,7 +274,7 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
     struct history_record row;
     run->audit->history_rows++;
     if (!ledger_key_read_history(key, &sku, &warehouse, &index, &sub)) {
-        audit_violation(run, "a history row's key of %zu bytes names no SKU", key.len);
+        audit_violation(run, "invalid history key (%zu bytes)", key.len);
         return true;
     }
     struct ledger_position at = {index, sub};
@@ -284,7 +286,7 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
     } else if (has_place) {
         audit_violation(run,
                         "history of %.*s@%" PRIu32 ": the row at index %" PRIu64
-                        " is older than all that the order of changes names",
+                        " is older than the start of the change feed",
                         (int)sku.len, (const char *)sku.data, warehouse, index);
     }
     if (!history_record_decode(value, &row, &why)) {
@@ -300,8 +302,8 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
     }
     if (run->history_at == run->total_count ||
         !bytes_equal(total_key(run, &run->totals[run->history_at]), stock_key)) {
-        audit_violation(run, "history of %.*s@%" PRIu32 ": the stock is not there", (int)sku.len,
-                        (const char *)sku.data, warehouse);
+        audit_violation(run, "history of %.*s@%" PRIu32 ": the stock level is missing",
+                        (int)sku.len, (const char *)sku.data, warehouse);
         return true;
     }
     check_history_row(run, &run->totals[run->history_at], sku, warehouse, index, &row);
@@ -326,13 +328,13 @@ void audit_totals(struct audit_run *run)
         }
         if ((uint64_t)stock->backordered != total->waiting) {
             audit_violation(
-                run, "stock %.*s@%" PRIu32 ": backordered %" PRId64 ", orders wait for %" PRIu64,
+                run, "stock %.*s@%" PRIu32 ": backordered %" PRId64 ", backorders total %" PRIu64,
                 (int)sku.len, (const char *)sku.data, warehouse, stock->backordered,
                 total->waiting);
         }
         if ((uint64_t)stock->incoming != total->incoming) {
             audit_violation(
-                run, "stock %.*s@%" PRIu32 ": incoming %" PRId64 ", transfers bring %" PRIu64,
+                run, "stock %.*s@%" PRIu32 ": incoming %" PRId64 ", transfers total %" PRIu64,
                 (int)sku.len, (const char *)sku.data, warehouse, stock->incoming, total->incoming);
         }
         if (total->is_cut && !total->begun) {
@@ -353,20 +355,21 @@ void audit_totals(struct audit_run *run)
                             total->backordered);
         }
         if (total->low.is_known && stock_is_low(stock) != total->low.is_on) {
-            audit_violation(run, "stock %.*s@%" PRIu32 ": it is%s low, its last alarm says else",
-                            (int)sku.len, (const char *)sku.data, warehouse,
-                            total->low.is_on ? " not" : "");
+            audit_violation(
+                run, "stock %.*s@%" PRIu32 ": it is%s low, which contradicts its last alert",
+                (int)sku.len, (const char *)sku.data, warehouse, total->low.is_on ? " not" : "");
         }
         if (total->short_of_units.is_known &&
             (stock_overcommitted(stock) > 0) != total->short_of_units.is_on) {
-            audit_violation(
-                run, "stock %.*s@%" PRIu32 ": it is%s overcommitted, its last alarm says else",
-                (int)sku.len, (const char *)sku.data, warehouse,
-                total->short_of_units.is_on ? " not" : "");
+            audit_violation(run,
+                            "stock %.*s@%" PRIu32
+                            ": it is%s overcommitted, which contradicts its last alert",
+                            (int)sku.len, (const char *)sku.data, warehouse,
+                            total->short_of_units.is_on ? " not" : "");
         }
         if (total->is_cut ? stock->version < total->version : stock->version != total->version) {
             audit_violation(
-                run, "stock %.*s@%" PRIu32 ": version %" PRIu64 ", its history says %" PRIu64,
+                run, "stock %.*s@%" PRIu32 ": version %" PRIu64 ", its history implies %" PRIu64,
                 (int)sku.len, (const char *)sku.data, warehouse, stock->version, total->version);
         }
     }

@@ -19,10 +19,10 @@ static bool check_token(struct audit_run *run, struct bytes name, const struct u
     run->user_tokens++;
     if (result == STORE_FOUND &&
         (!token_record_decode(value, &named, &why) || !bytes_equal(named, name))) {
-        audit_violation(run, "user %.*s: a token's row names somebody else", (int)name.len,
+        audit_violation(run, "user %.*s: a token record refers to another user", (int)name.len,
                         (const char *)name.data);
     } else if (result == STORE_ABSENT) {
-        audit_violation(run, "user %.*s: a token's row is missing", (int)name.len,
+        audit_violation(run, "user %.*s: a token record is missing", (int)name.len,
                         (const char *)name.data);
     }
     return result != STORE_ERROR;
@@ -34,7 +34,7 @@ bool audit_user(struct audit_run *run, struct bytes key, struct bytes value, str
     struct error why;
     run->users_found++;
     if (!audit_is_id(key)) {
-        audit_violation(run, "a user's key of %zu bytes is no name", key.len);
+        audit_violation(run, "invalid user key (%zu bytes)", key.len);
         return true;
     }
     if (!user_record_decode(value, &user, &why)) {
@@ -61,11 +61,11 @@ bool audit_token(struct audit_run *run, struct bytes key, struct bytes value, st
 void audit_user_sums(struct audit_run *run)
 {
     if (run->users_found != run->users.count) {
-        audit_violation(run, "%" PRIu64 " users, and there should be %" PRIu32, run->users_found,
+        audit_violation(run, "found %" PRIu64 " users, expected %" PRIu32, run->users_found,
                         run->users.count);
     }
     if (run->token_rows != run->user_tokens) {
-        audit_violation(run, "%" PRIu64 " rows for %" PRIu64 " tokens of users", run->token_rows,
-                        run->user_tokens);
+        audit_violation(run, "%" PRIu64 " token records for %" PRIu64 " user tokens",
+                        run->token_rows, run->user_tokens);
     }
 }

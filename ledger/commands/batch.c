@@ -49,8 +49,8 @@ static bool is_exhausted(const struct ledger *ledger, uint32_t touched_before,
         return false;
     }
     result->verdict = LEDGER_LIMIT_EXCEEDED;
-    result->words = "the commands before it touch too many lines of orders to be done in one step: "
-                    "send them in parts";
+    result->words =
+        "the preceding commands affect too many order lines for one batch; split the batch";
     return true;
 }
 

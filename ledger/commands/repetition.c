@@ -75,12 +75,12 @@ void ledger_explain_untimely(struct ledger *ledger, const struct ledger_command 
     char most[40];
     if (age_ms > oldest_ms) {
         snprintf(ledger->words, sizeof ledger->words,
-                 "the request was made %s ago: after %s it can't be told from a repetition",
+                 "the request is %s old; duplicates can be detected for only %s",
                  in_words(by, sizeof by, age_ms), in_words(most, sizeof most, oldest_ms));
         result->words = ledger->words;
     } else if (-age_ms > LEDGER_REQUEST_MARGIN_MS) {
         snprintf(ledger->words, sizeof ledger->words,
-                 "requested_at lies %s ahead of the ledger's time, and %s is the most: is it UTC?",
+                 "requested_at is %s ahead of ledger time (maximum: %s); check that it is in UTC",
                  in_words(by, sizeof by, -age_ms),
                  in_words(most, sizeof most, LEDGER_REQUEST_MARGIN_MS));
         result->words = ledger->words;
@@ -222,8 +222,8 @@ static void repeat_result(struct ledger *ledger, const struct request_record *re
     }
     if (record->verdict == LEDGER_REQUEST_EXPIRED) {
         if (ledger->request_floor.before_ms != 0) { /* when was it judged? by which retention? */
-            result->words = "the request was too old to be told from a repetition, or ahead of the "
-                            "ledger's time: is requested_at UTC?";
+            result->words = "the request was too old for duplicate detection, or ahead of ledger "
+                            "time; check that requested_at is in UTC";
             return;
         }
         int64_t judged_ms = record->purge_ms - ledger->settings.request_retention;

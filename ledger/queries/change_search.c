@@ -195,8 +195,9 @@ bool ledger_search_changes(struct history_search *search, struct bytes cursor)
     struct change_cursor at = {.time_ms = back ? INT64_MAX : -1}; /* all is still to be shown */
     struct spans spans;
     if (cursor.len != 0 && !read_cursor(cursor, &at)) {
-        return error_refuse(search->error, ERROR_ARGUMENT,
-                            "page token is not one of this list: begin without one");
+        return error_refuse(
+            search->error, ERROR_ARGUMENT,
+            "invalid page token for this list; omit it to start from the first page");
     }
     if (!take_spans(search, &spans)) {
         return false;

@@ -189,7 +189,7 @@ bool ledger_load_change(struct ledger *ledger, const struct change *change,
     return ledger_get_change(ledger, change->at, change->sku, change->warehouse, row, &found,
                              error) &&
            (found || ledger_contradiction(
-                         error, "change %" PRIu32 " of index %" PRIu64 " has no history row",
+                         error, "change %" PRIu32 " at index %" PRIu64 " has no history row",
                          change->at.sub, change->at.index));
 }
 
@@ -208,7 +208,7 @@ static bool visit_record(struct bytes record, struct ledger_position *at, ledger
         }
     }
     return reader_finished(&reader.in) ||
-           ledger_contradiction(error, "the changes behind index %" PRIu64 " are damaged",
+           ledger_contradiction(error, "the changes after index %" PRIu64 " are damaged",
                                 at->index);
 }
 

@@ -37,8 +37,9 @@ static bool read_cursor(struct bytes cursor, uint8_t letter, struct buffer *id, 
     struct error why;
     struct bytes named = cursor.len != 0 ? bytes_of(cursor.data + 1, cursor.len - 1) : cursor;
     if (cursor.len != 0 && (cursor.data[0] != letter || !ledger_id_check("id", named, &why))) {
-        return error_refuse(error, ERROR_ARGUMENT,
-                            "page token is not one of this list: begin without one");
+        return error_refuse(
+            error, ERROR_ARGUMENT,
+            "invalid page token for this list; omit it to start from the first page");
     }
     buffer_append_bytes(id, named);
     return true;
@@ -119,7 +120,7 @@ static bool note_sku(void *context, struct bytes key, struct bytes value)
     if (!(list->of_stocks ? ledger_key_read_stock(key, &sku, &warehouse)
                           : ledger_key_read_count_line(key, &sku))) {
         list->failed = true;
-        return ledger_contradiction(list->error, "a key that names no SKU");
+        return ledger_contradiction(list->error, "invalid SKU in a key");
     }
     list->looked++;
     if (warehouse == list->count.warehouse) {

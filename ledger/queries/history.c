@@ -51,7 +51,7 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
     uint32_t sub;
     if (!ledger_key_read_history(key, &sku, &warehouse, &index, &sub)) {
         search->failed = true;
-        return ledger_contradiction(search->error, "a history row's key names no SKU");
+        return ledger_contradiction(search->error, "invalid history key");
     }
     if (!history_record_decode(value, &row, search->error)) {
         search->failed = true;
@@ -101,8 +101,9 @@ bool ledger_search_stock(struct history_search *search, struct bytes cursor)
     if (cursor.len != 0) {
         struct ledger_position at;
         if (!read_cursor(filter, cursor, &at)) {
-            return error_refuse(search->error, ERROR_ARGUMENT,
-                                "page token is not one of this list: begin without one");
+            return error_refuse(
+                search->error, ERROR_ARGUMENT,
+                "invalid page token for this list; omit it to start from the first page");
         }
         if (filter->newest_first) {
             to = at;

@@ -53,7 +53,7 @@ static bool count_row(struct summing *sums)
         return true;
     }
     sums->failed = true;
-    return error_set(sums->walk.error, "the sums were told to end");
+    return error_set(sums->walk.error, "the history summary was cancelled");
 }
 
 static bool sum_row(void *context, struct bytes key, struct bytes value)

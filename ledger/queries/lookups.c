@@ -183,7 +183,7 @@ static struct bytes key_behind(struct cursor *from, struct bytes cursor)
 static bool refuse_cursor(struct error *error)
 {
     return error_refuse(error, ERROR_ARGUMENT,
-                        "page token is not one of this list: begin without one");
+                        "invalid page token for this list; omit it to start from the first page");
 }
 
 struct stock_list {
@@ -203,7 +203,7 @@ static bool list_stock_visit(void *context, struct bytes key, struct bytes value
     struct stock_record stock;
     if (!ledger_key_read_stock(key, &sku, &warehouse)) {
         list->failed = true;
-        return ledger_contradiction(list->error, "a stock's key names no SKU");
+        return ledger_contradiction(list->error, "invalid stock level key");
     }
     if (!bytes_begin_with(sku, list->prefix)) {
         return false; /* those that do stand together */
@@ -252,7 +252,7 @@ static bool list_warehouse_visit(void *context, struct bytes key, struct bytes v
     struct warehouse_record warehouse;
     if (!ledger_key_read_warehouse(key, &number)) {
         list->failed = true;
-        return ledger_contradiction(list->error, "a warehouse's key has no number");
+        return ledger_contradiction(list->error, "invalid warehouse key");
     }
     if (!warehouse_record_decode(value, &warehouse, list->error)) {
         list->failed = true;
@@ -337,7 +337,7 @@ static bool list_adjustment_visit(void *context, struct bytes key, struct bytes 
     struct adjustment_record adjustment;
     if (!ledger_key_read_adjustment(key, &number)) {
         list->failed = true;
-        return ledger_contradiction(list->error, "an adjustment's key has no number");
+        return ledger_contradiction(list->error, "invalid adjustment key");
     }
     if (!adjustment_record_decode(value, &adjustment, list->error)) {
         list->failed = true;
@@ -384,7 +384,7 @@ static bool list_history_visit(void *context, struct bytes key, struct bytes val
     struct history_record row;
     if (!ledger_key_read_history(key, &sku, &warehouse, &index, &sub)) {
         list->failed = true;
-        return ledger_contradiction(list->error, "a history row's key names no SKU");
+        return ledger_contradiction(list->error, "invalid history key");
     }
     if (!history_record_decode(value, &row, list->error)) {
         list->failed = true;

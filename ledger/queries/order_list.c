@@ -119,7 +119,7 @@ static bool look_at_rows(struct order_list *list, struct bytes rows)
         bool found = false;
         if (!ledger_key_read_expiry(row, &expires_hold_ms, &order_id)) {
             list->failed = true;
-            return ledger_contradiction(list->error, "an expiry row's key holds no order id");
+            return ledger_contradiction(list->error, "invalid expiry key");
         }
         struct ledger_key key;
         ledger_key_order(&key, order_id);
@@ -129,8 +129,7 @@ static bool look_at_rows(struct order_list *list, struct bytes rows)
         }
         if (!found) {
             list->failed = true;
-            return ledger_contradiction(list->error,
-                                        "an expiry row names an order that is not there");
+            return ledger_contradiction(list->error, "an expiry row refers to a missing order");
         }
         if (!look_at(list, EXPIRY_CURSOR, row, order_id, value)) {
             return false;
@@ -203,8 +202,9 @@ bool ledger_list_orders(struct ledger *ledger, const struct ledger_order_filter 
     buffer_clear(stopped);
     bool done = read_cursor(is_open ? EXPIRY_CURSOR : ORDER_CURSOR, cursor, &from)
                     ? (is_open ? list_open : list_all)(&list, buffer_bytes(&from))
-                    : error_refuse(error, ERROR_ARGUMENT,
-                                   "page token is not one of this list: begin without one");
+                    : error_refuse(
+                          error, ERROR_ARGUMENT,
+                          "invalid page token for this list; omit it to start from the first page");
     buffer_free(&from);
     if (list.ended || list.lines < LIMIT_LISTED_LINES) {
         buffer_clear(stopped); /* by the visitor, who knows; or at the end */

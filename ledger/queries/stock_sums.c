@@ -38,9 +38,9 @@ static bool fail(struct gathering *gathering)
 static bool take_record(struct gathering *gathering)
 {
     if (*gathering->most_records == 0) {
-        error_refuse(gathering->error, ERROR_ARGUMENT,
-                     "these SKUs are in too many warehouses, or have too many arrivals, for one "
-                     "answer: ask for fewer at once");
+        error_refuse(
+            gathering->error, ERROR_ARGUMENT,
+            "these SKUs have too many warehouses or arrivals for one response; request fewer SKUs");
         return fail(gathering);
     }
     --*gathering->most_records;
@@ -57,7 +57,7 @@ static bool gather_stock(void *context, struct bytes key, struct bytes value)
         return false;
     }
     if (!ledger_key_read_stock(key, &sku, &place.warehouse)) {
-        ledger_contradiction(gathering->error, "a stock's key names no SKU");
+        ledger_contradiction(gathering->error, "invalid stock level key");
         return fail(gathering);
     }
     if (!stock_record_decode(value, &place.stock, gathering->error)) {
@@ -110,7 +110,8 @@ static bool gather_arrivals(void *context, struct bytes key, struct bytes value)
     }
     if (!is_key || gathering->at == gathering->count ||
         places[gathering->at].warehouse != warehouse) {
-        ledger_contradiction(gathering->error, "units are expected in a stock that is not there");
+        ledger_contradiction(gathering->error,
+                             "an expected arrival refers to a missing stock level");
         return fail(gathering);
     }
     add_arrival(gathering, &places[gathering->at], arrival);

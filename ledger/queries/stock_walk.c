@@ -49,7 +49,7 @@ static bool visit_copied(struct stock_walk *walk, uint8_t letter, const struct c
         write_u8(next, 0);
         read = ledger_key_read_stock(key, &sku, &warehouse)
                    ? stock_record_decode(value, &stock, walk->error)
-                   : ledger_contradiction(walk->error, "a stock's key names no SKU");
+                   : ledger_contradiction(walk->error, "invalid stock level key");
         walk->ended =
             read && !walk->visit(walk->context, sku, warehouse, &stock, buffer_bytes(&cursor));
     }
@@ -75,9 +75,10 @@ bool ledger_walk_stocks(struct stock_walk *walk, uint8_t letter, struct bytes cu
     const struct ledger_store *store = &walk->ledger->store;
     struct copied copied = {.more = true};
     struct buffer next = {0};
-    bool read = read_cursor(letter, cursor, &next) ||
-                error_refuse(walk->error, ERROR_ARGUMENT,
-                             "page token is not one of this list: begin without one");
+    bool read =
+        read_cursor(letter, cursor, &next) ||
+        error_refuse(walk->error, ERROR_ARGUMENT,
+                     "invalid page token for this list; omit it to start from the first page");
     while (read && copied.more && !walk->ended) {
         buffer_clear(&copied.records);
         copied.count = 0;

@@ -81,8 +81,9 @@ bool ledger_list_users(struct ledger *ledger, struct bytes cursor, ledger_user_v
     if (cursor.len != 0) {
         struct bytes name = bytes_of(cursor.data + 1, cursor.len - 1);
         if (cursor.data[0] != USER_CURSOR || !ledger_id_check("user", name, &why)) {
-            return error_refuse(error, ERROR_ARGUMENT,
-                                "page token is not one of this list: begin without one");
+            return error_refuse(
+                error, ERROR_ARGUMENT,
+                "invalid page token for this list; omit it to start from the first page");
         }
         buffer_append_bytes(&from, name);
         write_u8(&from, 0); /* the least key after it */

@@ -82,7 +82,7 @@ bool count_line_decode(struct bytes value, struct count_line *line, struct error
 {
     struct reader in = reader_of(value);
     *line = (struct count_line){0};
-    if (!read_format(&in, "a count's line", error)) {
+    if (!read_format(&in, "count line", error)) {
         return false;
     }
     uint8_t state = read_enum(&in, LINE_TO_COUNT, LINE_POSTED);
@@ -95,5 +95,5 @@ bool count_line_decode(struct bytes value, struct count_line *line, struct error
         line->counted_ms = read_time(&in);
         line->actor = read_bytes16(&in);
     }
-    return read_end(&in, "a count's line", error);
+    return read_end(&in, "count line", error);
 }

@@ -17,18 +17,18 @@ static inline uint8_t read_format_to(struct reader *in, const char *what, uint8_
 {
     uint8_t format = read_u8(in);
     if (in->failed) {
-        error_set(error, "a record is damaged: %s without a byte", what);
+        error_set(error, "damaged %s record: it is empty", what);
         return 0;
     }
     if (format > newest) {
         error_set(error,
-                  "%s record was written by a newer version (format %u, known here: %d): "
-                  "upgrade this node",
+                  "%s record was written by a newer release (format %u, supported: %d): upgrade "
+                  "this node",
                   what, format, newest);
         return 0;
     }
     if (format == 0) {
-        error_set(error, "a record is damaged: %s of format 0", what);
+        error_set(error, "damaged %s record: invalid format 0", what);
     }
     return format;
 }
@@ -41,7 +41,7 @@ static inline bool read_format(struct reader *in, const char *what, struct error
 static inline bool read_end(const struct reader *in, const char *what, struct error *error)
 {
     return reader_finished(in) ||
-           error_set(error, "a record is damaged: %s is cut, too long or impossible", what);
+           error_set(error, "damaged %s record: it is truncated, too long or invalid", what);
 }
 
 static inline bool read_flag(struct reader *in)

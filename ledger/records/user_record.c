@@ -26,7 +26,8 @@ bool ledger_grant_check(const struct ledger_grant *grant, struct error *error)
                          (int)grant->role);
     }
     if (grant->role == LEDGER_ROLE_ADMIN && (grant->warehouse != 0 || grant->sku_prefix.len != 0)) {
-        return error_set(error, "an ADMIN may do everything: leave out sku_prefix and warehouse");
+        return error_set(error,
+                         "the ADMIN role cannot be restricted; omit sku_prefix and warehouse");
     }
     return ledger_text_check("sku_prefix", grant->sku_prefix, error);
 }
@@ -59,8 +60,8 @@ bool ledger_grants_check(const struct ledger_grants *grants, struct error *error
 {
     struct ledger_grant each[LIMIT_GRANTS];
     if (grants->count > LIMIT_GRANTS) {
-        return error_set(error, "there are %" PRIu32 " grants: a user can have %d", grants->count,
-                         LIMIT_GRANTS);
+        return error_set(error, "too many grants: %" PRIu32 " (maximum per user: %d)",
+                         grants->count, LIMIT_GRANTS);
     }
     if (!ledger_grants_read(grants, each)) {
         return error_set(error, "the grants are damaged");
@@ -88,17 +89,17 @@ static bool is_method(struct bytes name)
 bool ledger_limit_check(const struct ledger_limit *limit, struct error *error)
 {
     if (!is_method(limit->method)) {
-        return error_set(error, "method is no method's name, as Reserve");
+        return error_set(error, "method must be a method name, such as Reserve");
     }
     if (limit->per_second == 0 && limit->at_once == 0) {
-        return error_set(error, "per_second and at_once are both 0: that is no limit");
+        return error_set(error, "per_second and at_once are both 0; set at least one");
     }
     if (limit->burst != 0 && limit->per_second == 0) {
-        return error_set(error, "burst goes with per_second, which is 0");
+        return error_set(error, "burst requires per_second");
     }
     return (limit->per_second <= LIMIT_CALL_RATE && limit->burst <= LIMIT_CALL_RATE &&
             limit->at_once <= LIMIT_CALL_RATE) ||
-           error_set(error, "per_second, burst and at_once are %d at most", LIMIT_CALL_RATE);
+           error_set(error, "per_second, burst and at_once must not exceed %d", LIMIT_CALL_RATE);
 }
 
 void ledger_limit_write(struct buffer *out, const struct ledger_limit *limit)
@@ -126,8 +127,8 @@ bool ledger_limits_check(const struct ledger_limits *limits, struct error *error
 {
     struct ledger_limit each[LIMIT_CALL_LIMITS];
     if (limits->count > LIMIT_CALL_LIMITS) {
-        return error_set(error, "there are %" PRIu32 " limits: a user can have %d", limits->count,
-                         LIMIT_CALL_LIMITS);
+        return error_set(error, "too many limits: %" PRIu32 " (maximum per user: %d)",
+                         limits->count, LIMIT_CALL_LIMITS);
     }
     if (!ledger_limits_read(limits, each)) {
         return error_set(error, "the limits are damaged");
@@ -139,7 +140,7 @@ bool ledger_limits_check(const struct ledger_limits *limits, struct error *error
         for (uint32_t j = 0; j < i; j++) {
             if (bytes_equal(each[i].method, each[j].method)) {
                 return error_set(
-                    error, "limits[%" PRIu32 "] is for what limits[%" PRIu32 "] is for", i, j);
+                    error, "limits[%" PRIu32 "] has the same scope as limits[%" PRIu32 "]", i, j);
             }
         }
     }

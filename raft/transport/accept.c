@@ -74,16 +74,16 @@ static bool member_on_frame(struct connection *connection, struct frame_content 
         return true;
     }
     if (content->kind != FRAME_MESSAGE) {
-        return error_set(error, "node %" PRIu64 " said hello twice", peer->id);
+        return error_set(error, "node %" PRIu64 " sent a second handshake", peer->id);
     }
     struct peer_message *message = &content->message;
     if (message->type == PEER_REQUEST_VOTE && message->request_vote.candidate_id != peer->id) {
-        return error_set(error, "node %" PRIu64 " asks for votes in the name of node %" PRIu64,
+        return error_set(error, "node %" PRIu64 " requested votes on behalf of node %" PRIu64,
                          peer->id, message->request_vote.candidate_id);
     }
     if (message->type == PEER_CHECKPOINT_ASK || message->type == PEER_CHECKPOINT_PART) {
         peer_message_free(message);
-        return error_set(error, "node %" PRIu64 " sent what belongs to its other connection",
+        return error_set(error, "node %" PRIu64 " sent a message on the wrong connection",
                          peer->id);
     }
     struct transport *transport = peer->transport;
@@ -160,7 +160,8 @@ static void refuse_certificate(struct connection *connection, const struct hello
     static const struct hello nobody = {.protocol_version = PEER_PROTOCOL_VERSION};
     struct transport *transport = connection->transport;
     char who[128];
-    snprintf(who, sizeof who, "a stranger from %s", address_plain(connection->remote_host));
+    snprintf(who, sizeof who, "an unidentified peer from %s",
+             address_plain(connection->remote_host));
     if (theirs->checks_hosts) {
         bool queued = connection_send(connection, frame_of_temporary_refusal(&nobody, reason));
         assert(queued); /* the first frame of its connection */
@@ -220,8 +221,8 @@ static bool is_welcome(const struct connection *connection, const struct hello *
     *removed_index = 0;
     if (lacks_tls(connection)) {
         error_set(why,
-                  "nodes reach this one in TLS alone (--tls require): start node %" PRIu64
-                  " with --tls dial or require, too",
+                  "this node requires TLS from its peers (--tls require); start node %" PRIu64
+                  " with --tls dial or --tls require",
                   theirs->node_id);
         return false;
     }
@@ -248,10 +249,10 @@ static bool stranger_on_frame(struct connection *connection, struct frame_conten
         if (content->kind == FRAME_MESSAGE) {
             peer_message_free(&content->message);
         }
-        return error_set(error, "it sent something else before a hello");
+        return error_set(error, "the peer sent data before its handshake");
     }
     if (connection->refused) {
-        return error_set(error, "it goes on after it was refused");
+        return error_set(error, "the peer kept sending after it was refused");
     }
     struct peer *peer = NULL;
     struct error why;
@@ -287,7 +288,8 @@ static void stranger_on_end(struct connection *connection, enum connection_end h
     /* One that hangs up is no news: port scanners and health checks do. */
     if (how == CONNECTION_RUBBISH && !connection->refused) {
         char who[128];
-        snprintf(who, sizeof who, "a stranger from %s", address_plain(connection->remote_host));
+        snprintf(who, sizeof who, "an unidentified peer from %s",
+                 address_plain(connection->remote_host));
         transport_report(connection->transport, who, reason);
     }
 }
@@ -297,9 +299,9 @@ static void stranger_on_end(struct connection *connection, enum connection_end h
 static bool stranger_on_foreign(struct connection *connection, struct bytes input)
 {
     static const char *const spoken[] = {
-        [FIRST_BYTES_HTTP2] = "HTTP/2, as gRPC clients do",
+        [FIRST_BYTES_HTTP2] = "HTTP/2 (probably a gRPC client)",
         [FIRST_BYTES_HTTP1] = "HTTP/1.1",
-        [FIRST_BYTES_TLS] = "TLS, which needs --tls accept here",
+        [FIRST_BYTES_TLS] = "TLS (which requires --tls accept on this node)",
     };
     enum first_bytes first = first_bytes_judge(input);
     if (first == FIRST_BYTES_OTHER || first == FIRST_BYTES_TOO_FEW) {
@@ -307,7 +309,7 @@ static bool stranger_on_foreign(struct connection *connection, struct bytes inpu
     }
     const char *clients = connection->transport->self.client_address;
     struct error words;
-    error_set(&words, "this port is for the nodes of a Holdfast cluster among themselves%s%s",
+    error_set(&words, "this is the peer port of a Holdfast node%s%s",
               clients[0] != '\0' ? "; clients connect to " : "", clients);
     struct buffer answer = {0};
     first_bytes_refuse(&answer, input, words.text);
@@ -316,8 +318,9 @@ static bool stranger_on_foreign(struct connection *connection, struct bytes inpu
     connection->refused = true;
     char who[128];
     struct error reason;
-    snprintf(who, sizeof who, "a stranger from %s", address_plain(connection->remote_host));
-    error_set(&reason, "it speaks %s: %s", spoken[first], words.text);
+    snprintf(who, sizeof who, "an unidentified peer from %s",
+             address_plain(connection->remote_host));
+    error_set(&reason, "the peer uses %s: %s", spoken[first], words.text);
     transport_report(connection->transport, who, reason.text);
     return true;
 }
@@ -331,8 +334,9 @@ static bool stranger_on_tls_failure(struct connection *connection, const char *r
         return false;
     }
     connection->refused = true;
-    snprintf(who, sizeof who, "a stranger from %s", address_plain(connection->remote_host));
-    error_set(&words, "no connection in TLS: %s", reason);
+    snprintf(who, sizeof who, "an unidentified peer from %s",
+             address_plain(connection->remote_host));
+    error_set(&words, "TLS connection failed: %s", reason);
     transport_report(connection->transport, who, words.text);
     return true;
 }
@@ -351,7 +355,7 @@ static void on_connection(uv_stream_t *listener, int status)
         return;
     }
     if (status < 0) {
-        transport_report(transport, "somebody who wants to connect", uv_strerror(status));
+        transport_report(transport, "an incoming connection", uv_strerror(status));
         return;
     }
     struct connection *connection = connection_new(transport, &stranger_handler, NULL);
@@ -359,15 +363,16 @@ static void on_connection(uv_stream_t *listener, int status)
     status = connection_accept(connection, listener);
     if (status < 0 || !connection_start(connection, &error)) {
         if (status < 0) {
-            error_set(&error, "accepting failed: %s", uv_strerror(status));
+            error_set(&error, "cannot accept the connection: %s", uv_strerror(status));
         }
         connection_close(connection);
-        transport_report(transport, "somebody who wants to connect", error.text);
+        transport_report(transport, "an incoming connection", error.text);
         return;
     }
     if (transport->stranger_count == LIMIT_PEER_STRANGERS) {
         struct connection *oldest = TAILQ_FIRST(&transport->strangers);
-        connection_fail(oldest, CONNECTION_RUBBISH, "too many others said no hello either");
+        connection_fail(oldest, CONNECTION_RUBBISH,
+                        "too many connections are waiting for a handshake");
         if (transport->closing) {
             connection_close(connection);
             return;
@@ -392,7 +397,7 @@ void accept_expire(struct transport *transport, uint64_t now_ms)
 {
     while (accept_deadline(transport) <= now_ms) {
         connection_fail(TAILQ_FIRST(&transport->strangers), CONNECTION_RUBBISH,
-                        "it said no hello in time");
+                        "timed out waiting for the peer's handshake");
     }
 }
 
@@ -400,7 +405,7 @@ bool accept_begin(struct transport *transport, const char *text, struct error *e
 {
     struct listening listening;
     if (!listening_open(&listening, text, error)) {
-        return error_wrap(error, "for other nodes");
+        return error_wrap(error, "peer address");
     }
     for (size_t i = 0; i < listening.count; i++) {
         uv_tcp_t *listener = &transport->listeners[i];

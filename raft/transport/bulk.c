@@ -39,7 +39,7 @@ static void enter(struct bulk *bulk, struct peer *peer, enum bulk_state state, u
 static void report(struct peer *peer, const char *reason)
 {
     char who[64];
-    snprintf(who, sizeof who, "node %" PRIu64 ", for a checkpoint", peer->id);
+    snprintf(who, sizeof who, "node %" PRIu64 " (snapshot transfer)", peer->id);
     transport_report(peer->transport, who, reason);
 }
 
@@ -104,7 +104,7 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
     if (is_message) {
         peer_message_free(&content->message);
     }
-    return error_set(error, "it sent something else than what it was asked for");
+    return error_set(error, "the peer sent data that was not requested");
 }
 
 static void dialled_on_end(struct connection *connection, enum connection_end how,
@@ -160,7 +160,8 @@ void bulk_expire(struct peer *peer, uint64_t now)
 {
     struct bulk *bulk = &peer->bulk;
     if (bulk->deadline_ms <= now) {
-        connection_fail(bulk->outgoing, CONNECTION_LOST, "nothing more to fetch, or no answer");
+        connection_fail(bulk->outgoing, CONNECTION_LOST,
+                        "the snapshot connection was idle or timed out");
     }
 }
 
@@ -179,7 +180,7 @@ static bool taken_on_frame(struct connection *connection, struct frame_content *
     if (is_message) {
         peer_message_free(&content->message);
     }
-    return error_set(error, "it sent something else than questions for parts");
+    return error_set(error, "the peer sent something other than a snapshot request");
 }
 
 static void taken_on_end(struct connection *connection, enum connection_end how, const char *reason)

@@ -200,9 +200,8 @@ static void on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer)
     }
     if (count == UV_EOF) {
         connection_fail(connection, CONNECTION_LOST,
-                        connection_tls_is_ignored(connection)
-                            ? NO_ANSWER_IN_TLS
-                            : "the other side closed the connection");
+                        connection_tls_is_ignored(connection) ? NO_ANSWER_IN_TLS
+                                                              : "the peer closed the connection");
         return;
     }
     if (count < 0) {
@@ -440,7 +439,7 @@ static bool tune(struct connection *connection, struct error *error)
     uv_os_fd_t fd;
     int status = uv_fileno((uv_handle_t *)&connection->tcp, &fd);
     if (status < 0) {
-        return error_set(error, "the socket is gone: %s", uv_strerror(status));
+        return error_set(error, "the socket is closed: %s", uv_strerror(status));
     }
     return set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1, "TCP_NODELAY", error) &&
            set_option(fd, SOL_SOCKET, SO_KEEPALIVE, 1, "SO_KEEPALIVE", error) &&
@@ -462,7 +461,7 @@ bool connection_start(struct connection *connection, struct error *error)
         return false;
     }
     int status = connection_read(connection);
-    return status == 0 || error_set(error, "reading can't begin: %s", uv_strerror(status));
+    return status == 0 || error_set(error, "cannot start reading: %s", uv_strerror(status));
 }
 
 void connection_welcome(struct connection *connection)

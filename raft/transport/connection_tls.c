@@ -98,7 +98,7 @@ static void unseal(struct connection *connection, struct bytes input)
     }
     tls->handshake_bytes += tls_session_is_open(tls->session) ? 0 : input.len;
     if (tls->handshake_bytes > LIMIT_PEER_HANDSHAKE_BYTES) {
-        fail(connection, "its handshake has no end");
+        fail(connection, "the TLS handshake is too large");
         return;
     }
     if (connection_tls_has_to_write(connection)) {

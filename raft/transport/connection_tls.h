@@ -13,7 +13,8 @@
 
 /* Why a node that was dialled is not there for us. */
 #define NO_ANSWER_IN_TLS                                                                           \
-    "it does not answer in TLS: if it has no --tls accept yet, that comes before --tls dial here"
+    "the peer does not respond to TLS; set --tls accept on it before setting --tls dial on this "  \
+    "node"
 
 /* The first bytes have been received. False: they are not TLS, or it is not spoken here. */
 bool connection_tls_accept(struct connection *connection);

@@ -199,7 +199,7 @@ bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *w
         return false;
     }
     if (theirs->node_id != peer->id) {
-        return error_set(why, "the address leads to node %" PRIu64 ": check the peer addresses",
+        return error_set(why, "the address belongs to node %" PRIu64 "; check the peer addresses",
                          theirs->node_id);
     }
     uint64_t removed_index;
@@ -226,7 +226,7 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
         peer_message_free(&content->message);
     }
     if (content->kind != FRAME_ANSWER || peer->state != DIAL_GREETING) {
-        return error_set(error, "it sent something else than the answer to our hello");
+        return error_set(error, "the peer sent something other than a handshake response");
     }
     if (content->is_temporary) {
         return error_set(error, "%s", content->refusal);
@@ -307,8 +307,8 @@ static void on_resolved(uv_getaddrinfo_t *request, int status, struct addrinfo *
     uv_freeaddrinfo(found);
     if (is_wanted) {
         char text[LIMIT_PEER_REASON_BYTES + 1];
-        snprintf(text, sizeof text, "%s: looking the name up: %s", peer->dialled_text,
-                 status < 0 ? uv_strerror(status) : "it has no address");
+        snprintf(text, sizeof text, "cannot resolve %s: %s", peer->dialled_text,
+                 status < 0 ? uv_strerror(status) : "no address found");
         if (status < 0) {
             give_up(peer, text);
         } else {
@@ -332,7 +332,7 @@ static void resolve(struct peer *peer)
     if (status < 0) {
         free(lookup);
         char text[LIMIT_PEER_REASON_BYTES + 1];
-        snprintf(text, sizeof text, "%s: looking the name up: %s", peer->dialled_text,
+        snprintf(text, sizeof text, "cannot resolve %s: %s", peer->dialled_text,
                  uv_strerror(status));
         give_up(peer, text);
         return;
@@ -399,13 +399,13 @@ void dial_expire(struct peer *peer, uint64_t now)
         dial(peer);
         break;
     case DIAL_CONNECTING:
-        connection_fail(peer->outgoing, CONNECTION_LOST, "no connection in time");
+        connection_fail(peer->outgoing, CONNECTION_LOST, "connection timed out");
         break;
     case DIAL_GREETING:
         connection_fail(peer->outgoing, CONNECTION_LOST,
                         connection_tls_is_ignored(peer->outgoing)
                             ? NO_ANSWER_IN_TLS
-                            : "no answer to our hello in time");
+                            : "timed out waiting for the handshake response");
         break;
     case DIAL_RESOLVING:
     case DIAL_CONNECTED:

@@ -31,19 +31,19 @@ bool frame_measure(struct bytes input, size_t limit_bytes, size_t *total_bytes, 
     }
     struct reader in = reader_of(input);
     if (read_u32(&in) != FRAME_MAGIC) {
-        return error_set(error, "these bytes are not Holdfast's peer protocol");
+        return error_set(error, "the data is not in Holdfast's peer protocol");
     }
     size_t header_bytes = read_u32(&in);
     size_t body_bytes = read_u32(&in);
     if (header_bytes > LIMIT_PEER_HEADER_BYTES) {
-        return error_set(error, "a frame claims a header of %zu bytes, %u are allowed",
-                         header_bytes, LIMIT_PEER_HEADER_BYTES);
+        return error_set(error, "frame header too large: %zu bytes (maximum: %u)", header_bytes,
+                         LIMIT_PEER_HEADER_BYTES);
     }
     /* Two 32-bit numbers and a few: no overflow in a 64-bit size. */
     _Static_assert(sizeof(size_t) >= 8, "sizes have 64 bits");
     size_t total = FRAME_PREFIX_BYTES + header_bytes + body_bytes;
     if (total > limit_bytes) {
-        return error_set(error, "a frame claims %zu bytes, %zu are allowed", total, limit_bytes);
+        return error_set(error, "frame too large: %zu bytes (maximum: %zu)", total, limit_bytes);
     }
     *total_bytes = total;
     return true;
@@ -65,11 +65,11 @@ static void copy_text(char *out, size_t size, const char *text)
 static bool decode_hello(const Hello *proto, struct hello *hello, struct error *error)
 {
     if (strlen(proto->client_address) > LIMIT_ADDRESS_BYTES) {
-        return error_set(error, "a hello has a client address of %zu bytes, %d are allowed",
+        return error_set(error, "client address in the handshake too long: %zu bytes (maximum: %d)",
                          strlen(proto->client_address), LIMIT_ADDRESS_BYTES);
     }
     if (strlen(proto->peer_address) > LIMIT_ADDRESS_BYTES) {
-        return error_set(error, "a hello has a peer address of %zu bytes, %d are allowed",
+        return error_set(error, "peer address in the handshake too long: %zu bytes (maximum: %d)",
                          strlen(proto->peer_address), LIMIT_ADDRESS_BYTES);
     }
     *hello = (struct hello){
@@ -92,7 +92,7 @@ static bool decode_hello(const Hello *proto, struct hello *hello, struct error *
 static bool decode_answer(const Answer *proto, struct frame_content *content, struct error *error)
 {
     if (proto->hello == NULL) {
-        return error_set(error, "an answer does not say from whom it is");
+        return error_set(error, "the handshake response does not identify its sender");
     }
     copy_text(content->refusal, sizeof content->refusal, proto->refusal);
     content->removed_index = proto->removed_index;
@@ -110,7 +110,7 @@ static bool knows_all(const ProtobufCMessage *message)
 static bool decode_clock(const Clock *proto, struct peer_clock *clock, struct error *error)
 {
     if (proto == NULL || !knows_all(&proto->base)) {
-        return error_set(error, "a message has no clock, or one this release does not know");
+        return error_set(error, "a message has a missing or unknown clock");
     }
     *clock = (struct peer_clock){
         .now_ms = proto->now_ms,
@@ -129,11 +129,11 @@ static bool is_time(int64_t time_ms)
 static bool check_entries(const AppendEntries *append, struct bytes body, struct error *error)
 {
     if (append->n_entries > LIMIT_APPEND_ENTRIES) {
-        return error_set(error, "an AppendEntries has %zu entries, %d are allowed",
-                         append->n_entries, LIMIT_APPEND_ENTRIES);
+        return error_set(error, "an AppendEntries has %zu entries (maximum: %d)", append->n_entries,
+                         LIMIT_APPEND_ENTRIES);
     }
     if (append->prev_log_index > UINT64_MAX - append->n_entries) {
-        return error_set(error, "an AppendEntries follows index %" PRIu64 ", the end of all logs",
+        return error_set(error, "an AppendEntries follows index %" PRIu64 ", which is out of range",
                          append->prev_log_index);
     }
     uint64_t term = append->prev_log_term;
@@ -147,14 +147,14 @@ static bool check_entries(const AppendEntries *append, struct bytes body, struct
         if (entry->term == 0 || entry->term < term || entry->term > append->term) {
             return error_set(error,
                              "entry %zu of an AppendEntries has term %" PRIu64
-                             ", which does not lie between %" PRIu64 " before it and the leader's "
-                             "%" PRIu64,
+                             ", which is not between the previous term %" PRIu64
+                             " and the leader's term %" PRIu64,
                              i + 1, entry->term, term, append->term);
         }
         if (entry->length > LIMIT_ENTRY_BYTES || entry->length > left) {
             return error_set(error,
-                             "entry %zu of an AppendEntries claims %" PRIu32
-                             " bytes, the frame has %zu left",
+                             "entry %zu of an AppendEntries declares %" PRIu32
+                             " bytes, but the frame has %zu left",
                              i + 1, entry->length, left);
         }
         term = entry->term;
@@ -174,7 +174,7 @@ static bool decode_append_entries(const AppendEntries *proto, struct bytes body,
         return false;
     }
     if (!is_time(proto->ledger_time_ms)) {
-        return error_set(error, "an AppendEntries tells the ledger time %" PRId64 " ms",
+        return error_set(error, "an AppendEntries has the invalid ledger time %" PRId64 " ms",
                          proto->ledger_time_ms);
     }
     message->type = PEER_APPEND_ENTRIES;
@@ -205,7 +205,7 @@ static bool decode_install_snapshot(const InstallSnapshot *proto, struct peer_me
                                     struct error *error)
 {
     if (proto->configuration.len > LIMIT_CONFIGURATION_BYTES) {
-        return error_set(error, "a snapshot has members of %zu bytes, %u are allowed",
+        return error_set(error, "snapshot configuration too large: %zu bytes (maximum: %u)",
                          proto->configuration.len, LIMIT_CONFIGURATION_BYTES);
     }
     message->type = PEER_INSTALL_SNAPSHOT;
@@ -234,7 +234,7 @@ static bool decode_checkpoint_part(const CheckpointPart *proto, struct bytes bod
                                    struct peer_message *message, struct error *error)
 {
     if (body.len > LIMIT_CHECKPOINT_PART_BYTES || (body.len == 0) != proto->gone) {
-        return error_set(error, "a part of a checkpoint has %zu bytes, not 1 to %u", body.len,
+        return error_set(error, "a snapshot chunk has %zu bytes; it must have 1 to %u", body.len,
                          LIMIT_CHECKPOINT_PART_BYTES);
     }
     message->type = PEER_CHECKPOINT_PART;
@@ -256,15 +256,14 @@ static bool decode_digest_report(const DigestReport *proto, struct peer_message 
     message->digest_report.digest = (struct hash128){proto->digest_low, proto->digest_high};
     message->digest_report.lineage = (struct lineage){0};
     if (proto->n_lineage > LIMIT_LINEAGE) {
-        return error_set(error, "a state stems from %zu others, not from %d at most",
-                         proto->n_lineage, LIMIT_LINEAGE);
+        return error_set(error, "a state's lineage has %zu nodes (maximum: %d)", proto->n_lineage,
+                         LIMIT_LINEAGE);
     }
     for (size_t i = 0; i < proto->n_lineage; i++) {
         lineage_add(&message->digest_report.lineage, proto->lineage[i]);
     }
     return (proto->index > 0 && proto->index < LIMIT_RAFT_NUMBER) ||
-           error_set(error, "a digest is reported at index %" PRIu64 ", which no entry has",
-                     proto->index);
+           error_set(error, "a digest report has the invalid index %" PRIu64, proto->index);
 }
 
 static bool decode_digest_differs(const DigestDiffers *proto, struct peer_message *message,
@@ -275,8 +274,7 @@ static bool decode_digest_differs(const DigestDiffers *proto, struct peer_messag
     message->digest_differs.digest = (struct hash128){proto->digest_low, proto->digest_high};
     message->digest_differs.majority = (struct hash128){proto->majority_low, proto->majority_high};
     return (proto->index > 0 && proto->index < LIMIT_RAFT_NUMBER) ||
-           error_set(error, "digests differ at index %" PRIu64 ", which no entry has",
-                     proto->index);
+           error_set(error, "a digest mismatch has the invalid index %" PRIu64, proto->index);
 }
 
 static bool decode_digest_borne_out(const DigestBorneOut *proto, struct peer_message *message,
@@ -286,8 +284,7 @@ static bool decode_digest_borne_out(const DigestBorneOut *proto, struct peer_mes
     message->digest_borne_out.index = proto->index;
     message->digest_borne_out.digest = (struct hash128){proto->digest_low, proto->digest_high};
     return (proto->index > 0 && proto->index < LIMIT_RAFT_NUMBER) ||
-           error_set(error, "a digest is borne out at index %" PRIu64 ", which no entry has",
-                     proto->index);
+           error_set(error, "a digest confirmation has the invalid index %" PRIu64, proto->index);
 }
 
 /* A wall clock may show anything, and one that shows what nobody can count with must not cost the
@@ -394,10 +391,10 @@ static bool decode_message(const Header *header, struct bytes body, struct peer_
         decode_pong(header->pong, message);
         break;
     default:
-        return error_set(error, "a frame is of a kind this release does not know");
+        return error_set(error, "unknown frame type");
     }
     if (!knows_all(inner) || !knows_all(&header->base)) {
-        return error_set(error, "a message has fields this release does not know");
+        return error_set(error, "a message has unknown fields");
     }
     if (header->body_case == HOLDFAST__PEER__V1__HEADER__BODY_APPEND_ENTRIES) {
         return decode_append_entries(header->append_entries, body, message, error);
@@ -474,13 +471,13 @@ bool frame_decode(struct bytes frame, struct frame_content *content, struct erro
     crc = crc32c(crc, frame.data + FRAME_PREFIX_BYTES, frame.len - FRAME_PREFIX_BYTES);
     if (crc != expected) {
         return error_set(error,
-                         "a frame of %zu bytes was damaged on the way (CRC-32C %08" PRIx32
-                         ", it says %08" PRIx32 ")",
+                         "a frame of %zu bytes was damaged in transit (CRC-32C %08" PRIx32
+                         ", expected %08" PRIx32 ")",
                          frame.len, crc, expected);
     }
     Header *header = holdfast__peer__v1__header__unpack(NULL, packed.len, packed.data);
     if (header == NULL) {
-        return error_set(error, "a frame's header of %zu bytes can't be decoded", packed.len);
+        return error_set(error, "cannot decode a frame header of %zu bytes", packed.len);
     }
     bool ok = decode_header(header, body, content, error);
     holdfast__peer__v1__header__free_unpacked(header, NULL);

@@ -13,51 +13,51 @@ bool hello_check(const struct hello *ours, const struct hello *theirs, struct er
 {
     if (theirs->protocol_version != ours->protocol_version) {
         return error_set(why,
-                         "node %" PRIu64 " speaks peer protocol %" PRIu32 ", node %" PRIu64
-                         " speaks %" PRIu32 ": run releases that share a protocol",
+                         "node %" PRIu64 " uses peer protocol %" PRIu32 ", but node %" PRIu64
+                         " uses %" PRIu32 "; run releases with a common protocol version",
                          theirs->node_id, theirs->protocol_version, ours->node_id,
                          ours->protocol_version);
     }
     if (theirs->cluster_id != ours->cluster_id) {
-        return error_set(
-            why,
-            "node %" PRIu64 " belongs to cluster %016" PRIx64 ", node %" PRIu64
-            " to cluster %016" PRIx64
-            ": check --initial-cluster or --cluster-id of the one that is wrong; it begins "
-            "again with an empty directory, if it was never a member here",
-            theirs->node_id, theirs->cluster_id, ours->node_id, ours->cluster_id);
+        return error_set(why,
+                         "node %" PRIu64 " belongs to cluster %016" PRIx64 ", node %" PRIu64
+                         " to cluster %016" PRIx64
+                         ": check --initial-cluster or --cluster-id on the misconfigured node; if "
+                         "it was never a member, restart it with an empty directory",
+                         theirs->node_id, theirs->cluster_id, ours->node_id, ours->cluster_id);
     }
     if (theirs->node_id == 0) {
-        return error_set(why, "a node without an id reached node %" PRIu64, ours->node_id);
+        return error_set(why, "a node without an id connected to node %" PRIu64, ours->node_id);
     }
     if (theirs->node_id == ours->node_id) {
         return error_set(why,
-                         "node %" PRIu64 " was reached by a node of the same id: give each node "
-                         "its own id, and check that no peer address leads back to it",
+                         "node %" PRIu64
+                         " received a connection from a node with the same id; give each node its "
+                         "own id, and check that no peer address points back to it",
                          ours->node_id);
     }
     if (theirs->to_node_id != ours->node_id) {
         return error_set(why,
-                         "node %" PRIu64 " means node %" PRIu64 ", but its address leads to node "
-                         "%" PRIu64 ": check the peer addresses",
+                         "node %" PRIu64 " dialed node %" PRIu64 " but reached node %" PRIu64
+                         "; check the peer addresses",
                          theirs->node_id, theirs->to_node_id, ours->node_id);
     }
     if (theirs->purpose != HELLO_MESSAGES && theirs->purpose != HELLO_BULK) {
         return error_set(why,
-                         "node %" PRIu64 " wants a connection for purpose %" PRIu32
-                         ", which node %" PRIu64 " does not know: run releases that share one",
+                         "node %" PRIu64 " requested connection type %" PRIu32
+                         ", which node %" PRIu64 " does not support; run compatible releases",
                          theirs->node_id, theirs->purpose, ours->node_id);
     }
     struct address address;
     struct error bad;
     if (theirs->client_address[0] != '\0' &&
         !address_parse(theirs->client_address, ADDRESS_TO_CONNECT, &address, &bad)) {
-        return error_set(why, "node %" PRIu64 " gives a client address nobody can use: %s",
+        return error_set(why, "node %" PRIu64 " advertises an invalid client address: %s",
                          theirs->node_id, bad.text);
     }
     if (theirs->peer_address[0] != '\0' &&
         !address_parse(theirs->peer_address, ADDRESS_TO_CONNECT, &address, &bad)) {
-        return error_set(why, "node %" PRIu64 " gives a peer address nobody can use: %s",
+        return error_set(why, "node %" PRIu64 " advertises an invalid peer address: %s",
                          theirs->node_id, bad.text);
     }
     return true;

@@ -178,7 +178,7 @@ struct peer *peers_host(struct transport *transport, const struct hello *theirs,
     struct peer *peer = transport_find_peer(transport, theirs->node_id);
     struct error ignored; /* hello_check has tried the address */
     if (peer == NULL && find_place(transport) == NULL) {
-        error_set(why, "node %" PRIu64 " has %zu peers, and that is the limit",
+        error_set(why, "node %" PRIu64 " already has the maximum of %zu peers",
                   transport->self.node_id, transport->peer_count);
         return NULL;
     }

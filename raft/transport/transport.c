@@ -30,7 +30,7 @@ bool transport_admits(struct transport *transport, const struct hello *theirs,
     if (*removed_index != 0) {
         return error_set(why,
                          "node %" PRIu64 " was removed at log index %" PRIu64
-                         " of cluster %016" PRIx64 ": stop it, its id is not used again",
+                         " of cluster %016" PRIx64 "; stop it, because its id cannot be reused",
                          theirs->node_id, *removed_index, transport->self.cluster_id);
     }
     /* An empty reason would be read as a welcome: there is one whatever the owner says. */
@@ -126,7 +126,8 @@ static bool check_members(const struct transport_config *config, struct error *e
         }
         for (size_t k = 0; k < i; k++) {
             if (config->members[k].id == member->id) {
-                return error_set(error, "node %" PRIu64 " is twice among the members", member->id);
+                return error_set(error, "node %" PRIu64 " is listed twice among the members",
+                                 member->id);
             }
         }
         if (!address_parse(member->address, ADDRESS_TO_CONNECT, &address, error)) {
@@ -150,13 +151,13 @@ static bool copy_identity(struct transport *transport, const struct transport_co
     struct address address;
     if (config->client_address[0] != '\0' &&
         !address_parse(config->client_address, ADDRESS_TO_CONNECT, &address, error)) {
-        return error_wrap(error, "the client address to be told to others");
+        return error_wrap(error, "advertised client address");
     }
     snprintf(transport->self.client_address, sizeof transport->self.client_address, "%s",
              config->client_address);
     if (config->peer_address != NULL) {
         if (!address_parse(config->peer_address, ADDRESS_TO_CONNECT, &address, error)) {
-            return error_wrap(error, "the peer address to be told to others");
+            return error_wrap(error, "advertised peer address");
         }
         snprintf(transport->self.peer_address, sizeof transport->self.peer_address, "%s",
                  config->peer_address);
@@ -164,7 +165,8 @@ static bool copy_identity(struct transport *transport, const struct transport_co
     uint64_t seeds[2];
     int status = uv_random(NULL, NULL, seeds, sizeof seeds, 0, NULL);
     if (status < 0) {
-        return error_set(error, "the system gives no random numbers: %s", uv_strerror(status));
+        return error_set(error, "cannot get random numbers from the system: %s",
+                         uv_strerror(status));
     }
     transport->self.session = seeds[0];
     transport->random.state = seeds[1];

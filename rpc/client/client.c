@@ -276,9 +276,10 @@ static void on_timer(uv_timer_t *timer)
         struct rpc_request *request = request_of_deadline(entry);
         end_here(request, RPC_DEADLINE_EXCEEDED,
                  request->state == REQUEST_WAITING
-                     ? "the deadline passed before there was a connection"
-                 : request->stream != NULL ? "the deadline passed before the last message was taken"
-                                           : "the deadline passed before the server answered");
+                     ? "the deadline passed before a connection was established"
+                 : request->stream != NULL
+                     ? "the deadline passed before the last message was received"
+                     : "the deadline passed before the server answered");
     }
     struct client_connection *at = client->host.connections;
     while (at != NULL) {
@@ -401,7 +402,7 @@ static void end_refused(struct turn_item *item)
     for (size_t left = client->refused.count; left > 0 && client->refused.first != NULL; left--) {
         struct rpc_request *request = request_list_take(&client->refused);
         request_end(request, RPC_RESOURCE_EXHAUSTED, REQUEST_NEVER_SENT,
-                    "the client holds as many calls or bytes as it may");
+                    "the client's limit on pending calls or bytes is reached");
     }
     if (client->refused.first != NULL) {
         loop_turn_add(&client->host.turn, &client->refuse_item);

@@ -172,7 +172,7 @@ static void flush(struct client_connection *connection)
         bool more = connection->wire.gathered.len >= LIMIT_WRITE_BYTES;
         int result = wire_write(&connection->wire);
         if (result != 0) {
-            lose(connection, "the connection is lost", uv_strerror(result));
+            lose(connection, "the connection was lost", uv_strerror(result));
             return;
         }
         if (!more) {
@@ -194,8 +194,8 @@ static void close_if_over(struct client_connection *connection)
         lose(connection, "the server went away", NULL);
     } else if (http2_client_session_is_finished(connection->session)) {
         lose(connection,
-             connection->state == CONNECTION_GREETING ? "what answers there is no gRPC server"
-                                                      : "the server broke the protocol",
+             connection->state == CONNECTION_GREETING ? "the endpoint is not a gRPC server"
+                                                      : "the server violated the protocol",
              NULL);
     }
 }
@@ -235,7 +235,7 @@ static void on_wire_done(struct wire *wire, int status)
         (struct client_connection *)(void *)((char *)wire -
                                              offsetof(struct client_connection, wire));
     if (status != 0) {
-        lose(connection, "the connection is lost", uv_strerror(status));
+        lose(connection, "the connection was lost", uv_strerror(status));
         return;
     }
     wake(connection);
@@ -257,10 +257,10 @@ static const char *describe_stranger(struct bytes input)
 {
     static const char http1[] = "HTTP/1.";
     if (input.len >= sizeof http1 - 1 && memcmp(input.data, http1, sizeof http1 - 1) == 0) {
-        return "an HTTP/1.1 server answers there, and no gRPC";
+        return "the endpoint is an HTTP/1.1 server, not a gRPC server";
     }
     if (input.len > 0 && (input.data[0] == TLS_ALERT || input.data[0] == TLS_HANDSHAKE)) {
-        return "a TLS server answers there, and this client was not told to use TLS";
+        return "the server uses TLS, but this client is not configured for TLS";
     }
     return NULL;
 }
@@ -278,7 +278,7 @@ static bool read_tls(struct client_connection *connection, struct bytes *input)
     if (!connection->wire.busy) {
         (void)wire_write(&connection->wire); /* tells the server why, if it is still there */
     }
-    lose(connection, "no connection by TLS", error.text);
+    lose(connection, "TLS connection failed", error.text);
     return false;
 }
 
@@ -286,8 +286,9 @@ static void take_end(struct client_connection *connection)
 {
     bool began_tls = connection->tls != NULL && !tls_session_is_open(connection->tls);
     lose(connection,
-         began_tls ? "the server closed the connection when TLS began, so it may not speak TLS"
-                   : "the server closed the connection",
+         began_tls
+             ? "the server closed the connection during the TLS handshake and may not support TLS"
+             : "the server closed the connection",
          NULL);
 }
 
@@ -299,7 +300,7 @@ static void on_read(uv_stream_t *stream, ssize_t len, const uv_buf_t *buffer)
         return;
     }
     if (len < 0) {
-        lose(connection, "the connection is lost", uv_strerror((int)len));
+        lose(connection, "the connection was lost", uv_strerror((int)len));
         return;
     }
     if (len == 0 || connection->state == CONNECTION_CLOSING) {
@@ -319,7 +320,7 @@ static void on_read(uv_stream_t *stream, ssize_t len, const uv_buf_t *buffer)
         return;
     }
     if (!http2_client_session_receive(connection->session, input, &error)) {
-        lose(connection, "the server broke the protocol", error.text);
+        lose(connection, "the server violated the protocol", error.text);
         return;
     }
     wake(connection);
@@ -339,7 +340,7 @@ static void on_goodbye(void *owner)
     if (connection->state == CONNECTION_READY) {
         connection->host->on_goodbye(connection->host, connection);
     } else if (connection->state == CONNECTION_GREETING) {
-        lose(connection, "the server takes no calls", NULL);
+        lose(connection, "the server is not accepting calls", NULL);
     }
 }
 
@@ -358,7 +359,7 @@ static void on_attempt_closed(uv_handle_t *handle)
             start_attempt(connection);
             return;
         }
-        lose(connection, "can't connect", uv_strerror(connection->connect_error));
+        lose(connection, "cannot connect", uv_strerror(connection->connect_error));
     }
     free_if_over(connection);
 }
@@ -517,10 +518,10 @@ void client_connection_sweep(struct client_connection *connection)
     }
     switch (connection->state) {
     case CONNECTION_LOOKING_UP:
-        lose(connection, "the name could not be looked up in time", NULL);
+        lose(connection, "name resolution timed out", NULL);
         return;
     case CONNECTION_CONNECTING:
-        lose(connection, "can't connect: timed out", NULL);
+        lose(connection, "cannot connect: timed out", NULL);
         return;
     case CONNECTION_GREETING:
         lose(connection, "connected, but no HTTP/2 server answered in time", NULL);
@@ -528,7 +529,7 @@ void client_connection_sweep(struct client_connection *connection)
     case CONNECTION_READY:
     case CONNECTION_RETIRED:
         if (connection->asked_ms != 0) {
-            lose(connection, "the server gives no sign of life", NULL);
+            lose(connection, "the server stopped responding", NULL);
             return;
         }
         connection->asked_ms = now_ms(connection);

@@ -62,7 +62,7 @@ void request_conclude(struct rpc_request *request)
     enum rpc_status status = rpc_status_of_number(request->grpc_status);
     if (status == RPC_OK && !is_whole(request)) {
         request_end(request, RPC_INTERNAL, REQUEST_LOST,
-                    "the server said OK without a whole reply");
+                    "the server returned OK without a complete reply");
         return;
     }
     const char *encoded = header_list_find(&request->reply_headers, "grpc-message");

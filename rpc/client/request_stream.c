@@ -70,14 +70,15 @@ static bool give(struct rpc_request *request, struct bytes data, size_t *used)
             }
             break;
         case GRPC_MESSAGE_TOO_LARGE:
-            end_broken(request, RPC_INTERNAL, "a message is larger than the client takes");
+            end_broken(request, RPC_INTERNAL, "a message exceeds the client's size limit");
             return false;
         case GRPC_MESSAGE_COMPRESSED:
-            end_broken(request, RPC_INTERNAL, "a message is compressed, which was not asked for");
+            end_broken(request, RPC_INTERNAL,
+                       "received a compressed message, but compression was not requested");
             return false;
         case GRPC_MESSAGE_BAD_FLAG:
         case GRPC_MESSAGE_SECOND: /* never fed beyond one */
-            end_broken(request, RPC_INTERNAL, "a message's first byte is neither 0 nor 1");
+            end_broken(request, RPC_INTERNAL, "a message has an invalid compression flag");
             return false;
         }
         *used += part;
@@ -133,7 +134,7 @@ void request_stream_take(struct rpc_request *request, struct bytes data)
     size_t used = 0;
     if (!request_hold(request, data.len)) {
         end_broken(request, RPC_RESOURCE_EXHAUSTED,
-                   "the client holds as many bytes as it may: messages must be taken sooner");
+                   "the client's buffer is full; read messages faster");
         return;
     }
     if (stream->waiting.len == 0 && !give(request, data, &used)) {

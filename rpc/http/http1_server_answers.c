@@ -157,7 +157,7 @@ void http1_server_resume(struct server_session *session, struct rpc_call *call)
 void http1_server_break_off(struct server_session *session, int32_t stream_id)
 {
     (void)stream_id;
-    server_session_fault(session, "takes nothing of the stream that it has asked for");
+    server_session_fault(session, "is not reading the stream that it requested");
 }
 
 /* ---- bodies ---- */

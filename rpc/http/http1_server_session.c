@@ -81,7 +81,8 @@ static int on_head_bytes(llhttp_t *parser, const char *at, size_t len)
     session->head_bytes += len;
     return session->head_bytes <= session->base.registry->limits.header_bytes
                ? 0
-               : refuse(session, RPC_RESOURCE_EXHAUSTED, 431, "the request's head is too long", "");
+               : refuse(session, RPC_RESOURCE_EXHAUSTED, 431, "the request headers are too large",
+                        "");
 }
 
 static int on_text(llhttp_t *parser, const char *at, size_t len)
@@ -195,14 +196,18 @@ static int on_headers_complete(llhttp_t *parser)
     session->keeps_alive = llhttp_should_keep_alive(parser) != 0;
     session->is_whole = (parser->flags & F_CHUNKED) == 0 && parser->content_length == 0;
     if (parser->http_major != 1) {
-        return refuse(session, RPC_UNIMPLEMENTED, 505, "this port speaks HTTP/1.1 and HTTP/2", "");
+        return refuse(session, RPC_UNIMPLEMENTED, 505,
+                      "this port supports only HTTP/1.1 and HTTP/2", "");
     }
     if (session->hosts != 1 && !(session->is_old && session->hosts == 0)) {
-        return refuse(session, RPC_INVALID_ARGUMENT, 400, "the request needs one Host field", "");
+        return refuse(session, RPC_INVALID_ARGUMENT, 400,
+                      "the request must have exactly one Host header", "");
     }
     if (session->codings > (session->is_old ? 0u : 1u)) {
-        return refuse(session, RPC_INVALID_ARGUMENT, 400,
-                      "the only Transfer-Encoding is chunked, once, and in HTTP/1.1", "");
+        return refuse(
+            session, RPC_INVALID_ARGUMENT, 400,
+            "unsupported Transfer-Encoding: only a single chunked encoding in HTTP/1.1 is allowed",
+            "");
     }
     if (session->call == NULL) {
         return refuse(session, RPC_RESOURCE_EXHAUSTED, 0, CALLS_EXHAUSTED, "");
@@ -219,10 +224,10 @@ static int on_headers_complete(llhttp_t *parser)
     size_t limit = session->base.registry->limits.message_bytes;
     if (!has_many && session->call != NULL && parser->content_length > limit + GRPC_PREFIX_BYTES) {
         char sizes[80];
-        snprintf(sizes, sizeof sizes, "%" PRIu64 " bytes, and %zu are the limit",
-                 parser->content_length, limit);
+        snprintf(sizes, sizeof sizes, "%" PRIu64 " bytes (maximum: %zu)", parser->content_length,
+                 limit);
         return refuse(session, RPC_RESOURCE_EXHAUSTED, web_status_of_large(session->call),
-                      "the request has ", sizes);
+                      "the request is too large: ", sizes);
     }
     if (is_awaited && !has_many) {
         http1_server_say_continue(session);
@@ -283,7 +288,7 @@ static size_t parse(struct http1_server_session *session, struct bytes data)
     }
     if (result != HPE_OK && !session->is_deaf && !session->base.disconnected) {
         (void)refuse(session, RPC_INVALID_ARGUMENT, 400,
-                     "this is not HTTP/1.1 as it is written: ", llhttp_get_error_reason(parser));
+                     "malformed HTTP/1.1 request: ", llhttp_get_error_reason(parser));
     }
     return data.len;
 }
@@ -316,7 +321,7 @@ static bool receive(struct server_session *base, struct bytes data, struct error
     base->is_full = session->pending.len >= LIMIT_PIPELINED_BYTES ||
                     (session->call != NULL && call_intake_is_full(session->call));
     if (base->disconnected) {
-        return error_set(error, "is gone"); /* a handler has closed the server */
+        return error_set(error, "disconnected"); /* a handler has closed the server */
     }
     return base->failed ? error_set(error, "%s", base->fault) : true;
 }

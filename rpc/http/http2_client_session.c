@@ -232,7 +232,7 @@ static void take_reply_bytes(struct rpc_request *request, struct bytes data)
         return; /* a page of words from something that is no gRPC server */
     }
     if (!request_hold(request, data.len)) {
-        end_broken(request, RPC_UNKNOWN, "the reply does not fit beside what the client holds");
+        end_broken(request, RPC_UNKNOWN, "the reply does not fit in the client's buffer");
         return;
     }
     switch (grpc_message_reader_feed(&request->reply, data, LIMIT_REPLY_BYTES)) {
@@ -242,13 +242,14 @@ static void take_reply_bytes(struct rpc_request *request, struct bytes data)
         request->reply_complete = true;
         return;
     case GRPC_MESSAGE_COMPRESSED:
-        end_broken(request, RPC_INTERNAL, "the reply is compressed, which was not asked for");
+        end_broken(request, RPC_INTERNAL,
+                   "the reply is compressed, but compression was not requested");
         return;
     case GRPC_MESSAGE_BAD_FLAG:
-        end_broken(request, RPC_INTERNAL, "the reply's first byte is neither 0 nor 1");
+        end_broken(request, RPC_INTERNAL, "the reply has an invalid compression flag");
         return;
     case GRPC_MESSAGE_TOO_LARGE:
-        end_broken(request, RPC_INTERNAL, "the reply is larger than the client takes");
+        end_broken(request, RPC_INTERNAL, "the reply exceeds the client's size limit");
         return;
     case GRPC_MESSAGE_SECOND:
         end_broken(request, RPC_INTERNAL, "the server sent a second reply to a unary call");
@@ -374,7 +375,7 @@ static int on_stream_close(nghttp2_session *h2, int32_t stream_id, uint32_t erro
     char text[sizeof session->farewell + 40];
     bool refused = error_code == NGHTTP2_REFUSED_STREAM;
     if (refused) {
-        snprintf(text, sizeof text, "the server did not take the call%s", session->farewell);
+        snprintf(text, sizeof text, "the server refused the call%s", session->farewell);
     } else {
         snprintf(text, sizeof text, "the server reset the call: %s",
                  nghttp2_http2_strerror(error_code));
@@ -398,7 +399,8 @@ static int on_frame_not_send(nghttp2_session *h2, const nghttp2_frame *frame, in
     for (struct rpc_request *at = session->requests.first; at != NULL; at = at->next) {
         if (at->stream_id == frame->hd.stream_id) {
             char text[sizeof session->farewell + 40];
-            snprintf(text, sizeof text, "the server takes no more calls%s", session->farewell);
+            snprintf(text, sizeof text, "the server is no longer accepting calls%s",
+                     session->farewell);
             take_out(at);
             request_end(at, RPC_UNAVAILABLE, REQUEST_NEVER_SENT, text);
             break;

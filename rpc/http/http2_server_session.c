@@ -235,8 +235,7 @@ static bool receive(struct server_session *base, struct bytes data, struct error
         return error_set(error, "%s", base->fault);
     }
     if (used < 0) {
-        return error_set(error, "does not speak HTTP/2 as gRPC needs it: %s",
-                         nghttp2_strerror((int)used));
+        return error_set(error, "sent invalid HTTP/2: %s", nghttp2_strerror((int)used));
     }
     assert((size_t)used == data.len);
     return true;

@@ -116,7 +116,7 @@ static bool take_escape(struct json_input *input)
     int32_t second = is_pair ? take_unit(input) : 0xdc00;
     if (unit < 0 || (unit >= 0xdc00 && unit < 0xe000) || second < 0xdc00 || second >= 0xe000) {
         input->left = left;
-        return want(input, "an escape that stands for a character");
+        return want(input, "a valid escape sequence");
     }
     uint32_t code = (uint32_t)unit;
     if (is_pair) {
@@ -172,7 +172,7 @@ static bool take_text(struct json_input *input, struct bytes *text)
         return false;
     }
     if (input->left.len == 0 || input->left.data[0] != '"') {
-        return want(input, "a quote at the end of the text");
+        return want(input, "a closing quote");
     }
     if (bits >= 0x80 && !bytes_is_utf8(*text)) {
         input->left = begin;
@@ -275,7 +275,7 @@ bool json_take_key(struct json_input *input, size_t count, struct bytes *key)
         return want(input, "a comma or }");
     }
     if (!take(input, '"')) {
-        return want(input, count > 0 ? "a key in quotes" : "a key in quotes or }");
+        return want(input, count > 0 ? "a quoted key" : "a quoted key or }");
     }
     return take_text(input, key) && (take(input, ':') || want(input, "a colon"));
 }
@@ -301,7 +301,7 @@ bool json_pass_over(struct json_input *input, const struct json_value *value)
         size_t count = 1; /* in the innermost that is open */
         if (inner.kind == VALUE_OBJECT || inner.kind == VALUE_LIST) {
             if (depth == LIMIT_JSON_DEPTH) {
-                return want(input, "less in each other");
+                return want(input, "fewer levels of nesting");
             }
             open[depth++] = inner.kind;
             count = 0;
@@ -331,5 +331,5 @@ bool json_is_at_end(struct json_input *input)
 
 bool json_take_end(struct json_input *input)
 {
-    return json_is_at_end(input) || want(input, "the end");
+    return json_is_at_end(input) || want(input, "the end of the input");
 }

@@ -66,23 +66,23 @@ static const char *check_range(ProtobufCType type, struct whole whole)
 {
     bool is_negative = whole.is_negative && whole.magnitude > 0;
     uint64_t most = (uint64_t)INT32_MAX + is_negative;
-    const char *range = "a whole number from -2147483648 to 2147483647";
+    const char *range = "an integer from -2147483648 to 2147483647";
     switch (type) {
     case PROTOBUF_C_TYPE_UINT32:
     case PROTOBUF_C_TYPE_FIXED32:
         most = is_negative ? 0 : UINT32_MAX;
-        range = "a whole number from 0 to 4294967295";
+        range = "an integer from 0 to 4294967295";
         break;
     case PROTOBUF_C_TYPE_UINT64:
     case PROTOBUF_C_TYPE_FIXED64:
         most = is_negative ? 0 : UINT64_MAX;
-        range = "a whole number from 0 to 2^64-1";
+        range = "an integer from 0 to 2^64-1";
         break;
     case PROTOBUF_C_TYPE_INT64:
     case PROTOBUF_C_TYPE_SINT64:
     case PROTOBUF_C_TYPE_SFIXED64:
         most = (uint64_t)INT64_MAX + is_negative;
-        range = "a whole number from -2^63 to 2^63-1";
+        range = "an integer from -2^63 to 2^63-1";
         break;
     default:
         break;
@@ -96,7 +96,7 @@ const char *json_whole_number(const struct json_value *value, ProtobufCType type
     bool is_number = value->kind == VALUE_NUMBER ||
                      (value->kind == VALUE_TEXT && json_text_is_number(value->text));
     if (!is_number || !parse_whole(value->text, &whole)) {
-        return "a whole number";
+        return "an integer";
     }
     *bits = whole.is_negative ? 0 - whole.magnitude : whole.magnitude;
     if (type == PROTOBUF_C_TYPE_SINT32 || type == PROTOBUF_C_TYPE_SINT64) {

@@ -8,7 +8,8 @@ static bool read_whole(const struct reading *reading, const ProtobufCMessageDesc
     const struct json_place whole = {.up = NULL};
     struct json_value value;
     if (json_is_at_end(reading->input)) {
-        return json_place_refuse(&whole, reading->error, "empty; {} is an object without keys");
+        return json_place_refuse(&whole, reading->error,
+                                 "empty; send {} for an object without fields");
     }
     if (!json_take_value(reading->input, &value)) {
         return read_refuse_input(reading, &whole);

@@ -136,8 +136,7 @@ static bool read_query(const struct reading *reading, const ProtobufCMessageDesc
             continue;
         }
         good = (decode(key, ' ', &decoded, &key) && decode(text, ' ', &decoded, &text)) ||
-               json_place_refuse(&whole, reading->error,
-                                 "a %% in the query without two hexadecimal digits");
+               json_place_refuse(&whole, reading->error, "invalid percent-encoding in the query");
         good = good && read_pair(reading, type, given, key, text);
     }
     buffer_free(&decoded);
@@ -184,7 +183,7 @@ bool message_add_path_part(const ProtobufCFieldDescriptor *field, struct bytes p
     assert(field->label != PROTOBUF_C_LABEL_REPEATED && field->type != PROTOBUF_C_TYPE_MESSAGE);
     bool good = decode(part, '+', &decoded, &part)
                     ? add_text(&reading, field, &place, part)
-                    : json_place_refuse(&place, error, "a %% without two hexadecimal digits");
+                    : json_place_refuse(&place, error, "invalid percent-encoding");
     buffer_free(&decoded);
     out->len = good ? out->len : before;
     return good;

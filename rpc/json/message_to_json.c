@@ -68,7 +68,7 @@ static bool write_message(struct writing *writing, const ProtobufCMessageDescrip
 
 static bool refuse(const struct writing *writing, const ProtobufCMessageDescriptor *type)
 {
-    return error_set(writing->error, "these bytes are no %s", type->name);
+    return error_set(writing->error, "the data is not a valid %s", type->name);
 }
 
 /* The first of a field's records; without any, what its absence stands for. */
@@ -128,7 +128,7 @@ static bool write_packed(struct writing *writing, const ProtobufCFieldDescriptor
     struct wire_record record;
     while (part.len > 0) {
         if (!wire_take_value(&part, wire_type_of(field->type), &record)) {
-            return error_set(writing->error, "%s is cut off", field->name);
+            return error_set(writing->error, "%s is truncated", field->name);
         }
         put_comma(writing->out);
         write_number(writing->out, field, record.value, writing->is_common);
@@ -227,7 +227,8 @@ static bool write_message(struct writing *writing, const ProtobufCMessageDescrip
     struct buffer *out = writing->out;
     assert(type->n_fields <= LIMIT_MESSAGE_FIELDS);
     if (writing->depth == LIMIT_JSON_DEPTH) {
-        return error_set(writing->error, "more than %d messages in each other", LIMIT_JSON_DEPTH);
+        return error_set(writing->error, "messages are nested more than %d levels deep",
+                         LIMIT_JSON_DEPTH);
     }
     if (!wire_find_fields(type, message, found)) {
         return refuse(writing, type);
@@ -250,7 +251,7 @@ static bool write_message(struct writing *writing, const ProtobufCMessageDescrip
     put(out, '}');
     writing->depth--;
     return out->len <= writing->most ||
-           error_set(writing->error, "more than %u MiB as JSON: ask for less at once",
+           error_set(writing->error, "the response exceeds %u MiB as JSON; request less data",
                      LIMIT_JSON_BYTES >> 20);
 }
 

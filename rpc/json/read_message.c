@@ -105,7 +105,7 @@ bool read_field(const struct reading *reading, const ProtobufCFieldDescriptor *f
                                            : read_refuse(reading, place, "an object", value);
     }
     return value->kind == VALUE_LIST ? read_list(reading, field, place)
-                                     : read_refuse(reading, place, "a list", value);
+                                     : read_refuse(reading, place, "an array", value);
 }
 
 /* ---- keys ---- */
@@ -118,9 +118,9 @@ static bool refuse_key(const struct reading *reading, const ProtobufCMessageDesc
          i < type->n_fields && json_place_list(&names, strlen(type->fields[i].name)); i++) {
         field_name_append(&names, type->fields[i].name);
     }
-    json_place_refuse(place, reading->error, "no such key; %s%.*s",
-                      names.len > 0 ? "there are " : "the message has none", (int)names.len,
-                      (const char *)names.data);
+    json_place_refuse(place, reading->error, "unknown field; %s%.*s",
+                      names.len > 0 ? "valid fields: " : "the message has no fields",
+                      (int)names.len, (const char *)names.data);
     buffer_free(&names);
     return false;
 }
@@ -138,8 +138,8 @@ const ProtobufCFieldDescriptor *read_key(const struct reading *reading,
     }
     struct given *mine = &given[field - type->fields];
     if (mine->key.data != NULL) {
-        json_place_refuse(&member, reading->error, "comes twice%s%.*s",
-                          bytes_equal(key, mine->key) ? "" : ", for it is the same as ",
+        json_place_refuse(&member, reading->error, "duplicate field%s%.*s",
+                          bytes_equal(key, mine->key) ? "" : ", already given as ",
                           bytes_equal(key, mine->key) ? 0 : (int)mine->key.len,
                           (const char *)mine->key.data);
         return NULL;
@@ -189,11 +189,11 @@ static bool refuse_lack(const struct reading *reading, const struct json_place *
         field_name_append(&name, field->name);
     }
     const struct json_place member = {.up = place, .key = buffer_bytes(&name)};
-    json_place_refuse(&member, reading->error,
-                      field->label == PROTOBUF_C_LABEL_REPEATED
-                          ? "empty, which says neither all nor none: leave it out if you mean all, "
-                            "and send nothing if you mean none"
-                          : "needed, also where it is 0");
+    json_place_refuse(
+        &member, reading->error,
+        field->label == PROTOBUF_C_LABEL_REPEATED
+            ? "must not be empty; omit it to select all, or skip the request to select none"
+            : "required, even if it is 0");
     buffer_free(&name);
     return false;
 }
@@ -247,7 +247,7 @@ static bool read_member(const struct reading *reading, const ProtobufCMessageDes
     }
     const struct given *rival = rival_of(type, given, field);
     if (rival != NULL) {
-        return json_place_refuse(member, reading->error, "can't stand beside %.*s",
+        return json_place_refuse(member, reading->error, "cannot be combined with %.*s",
                                  (int)rival->key.len, (const char *)rival->key.data);
     }
     struct given *mine = &given[field - type->fields];
@@ -308,8 +308,8 @@ bool read_message(const struct reading *reading, const ProtobufCMessageDescripto
         return read_refuse(reading, place, "an object", value);
     }
     if (reading->depth == LIMIT_JSON_DEPTH) {
-        return json_place_refuse(place, reading->error, "more than %d messages in each other",
-                                 LIMIT_JSON_DEPTH);
+        return json_place_refuse(place, reading->error,
+                                 "messages are nested more than %d levels deep", LIMIT_JSON_DEPTH);
     }
     memset(given, 0, type->n_fields * sizeof *given);
     return read_members(reading, type, place, given) && check_needs(reading, type, place, given);

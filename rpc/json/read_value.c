@@ -28,7 +28,7 @@ static void describe(const struct json_value *value, char out[SHOWN_BYTES])
     static const char *const words[] = {[VALUE_NULL] = "null",
                                         [VALUE_FALSE] = "false",
                                         [VALUE_TRUE] = "true",
-                                        [VALUE_LIST] = "a list",
+                                        [VALUE_LIST] = "an array",
                                         [VALUE_OBJECT] = "an object"};
     if (value->kind == VALUE_TEXT) {
         show(value->text, out);
@@ -46,7 +46,7 @@ bool read_refuse(const struct reading *reading, const struct json_place *place, 
 {
     char shown[SHOWN_BYTES];
     describe(value, shown);
-    return json_place_refuse(place, reading->error, "%s, not %s", wanted, shown);
+    return json_place_refuse(place, reading->error, "expected %s, got %s", wanted, shown);
 }
 
 bool read_refuse_input(const struct reading *reading, const struct json_place *place)
@@ -63,9 +63,9 @@ bool read_refuse_input(const struct reading *reading, const struct json_place *p
     }
     show(input->left, shown);
     return json_place_refuse(place, reading->error,
-                             "no valid JSON in line %u, byte %zu: %s is wanted, not %s", line,
+                             "invalid JSON at line %u, byte %zu: expected %s, got %s", line,
                              (size_t)(input->left.data - begin) + 1, input->wanted,
-                             input->left.len > 0 ? shown : "its end");
+                             input->left.len > 0 ? shown : "the end of the input");
 }
 
 static bool refuse_enum(const struct reading *reading, const ProtobufCEnumDescriptor *type,
@@ -78,7 +78,7 @@ static bool refuse_enum(const struct reading *reading, const ProtobufCEnumDescri
     }
     char shown[SHOWN_BYTES];
     describe(value, shown);
-    json_place_refuse(place, reading->error, "one of %.*s, not %s", (int)wanted.len,
+    json_place_refuse(place, reading->error, "expected one of %.*s, got %s", (int)wanted.len,
                       (const char *)wanted.data, shown);
     buffer_free(&wanted);
     return false;
@@ -137,7 +137,7 @@ static bool read_text(const struct reading *reading, const struct json_place *pl
 {
     char digits[WHOLE_BYTES];
     if (value->kind != VALUE_TEXT && !(value->kind == VALUE_NUMBER && reading->is_common)) {
-        return read_refuse(reading, place, "a text", value);
+        return read_refuse(reading, place, "a string", value);
     }
     struct bytes text = text_of(value, digits);
     wire_put_varint(reading->out, text.len);
@@ -150,7 +150,7 @@ static bool read_bytes(const struct reading *reading, const struct json_place *p
 {
     size_t began = wire_begin_part(reading->out);
     if (value->kind != VALUE_TEXT || !base64_decode(reading->out, value->text)) {
-        return read_refuse(reading, place, "bytes in base64", value);
+        return read_refuse(reading, place, "a base64 string", value);
     }
     wire_end_part(reading->out, began);
     return true;

@@ -22,8 +22,8 @@ enum well_known well_known_of(const ProtobufCMessageDescriptor *type)
 
 const char *well_known_wanted(enum well_known type)
 {
-    return type == WELL_KNOWN_TIMESTAMP ? "a time like \"2026-12-23T10:00:00Z\""
-                                        : "a duration like \"1800s\"";
+    return type == WELL_KNOWN_TIMESTAMP ? "a timestamp such as \"2026-12-23T10:00:00Z\""
+                                        : "a duration such as \"1800s\"";
 }
 
 /* ---- the calendar ---- */

@@ -10,8 +10,8 @@
 #include "rpc/status.h"
 #include "server/server_session.h"
 
-#define CALLS_EXHAUSTED      "the server has as many calls as it may: try again later"
-#define CALL_BYTES_EXHAUSTED "the server holds as many bytes of calls as it may: try again later"
+#define CALLS_EXHAUSTED      "the server has too many concurrent calls; try again later"
+#define CALL_BYTES_EXHAUSTED "the server's memory limit for calls is reached; try again later"
 
 /* What is answered to a request that never reaches its handler. */
 struct call_refusal {

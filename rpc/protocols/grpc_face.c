@@ -28,30 +28,32 @@ bool grpc_take_message(struct rpc_call *call, struct bytes data, struct call_ref
         return true;
     case GRPC_MESSAGE_COMPRESSED:
         call_refuse(why, RPC_INTERNAL,
-                    "the message is marked compressed, but no encoding is named");
+                    "the message is marked as compressed, but grpc-encoding is not set");
         grpc_tell_encodings(why);
         return false;
     case GRPC_MESSAGE_BAD_FLAG:
-        return call_refuse(why, RPC_INTERNAL, "the message's first byte is neither 0 nor 1");
+        return call_refuse(why, RPC_INTERNAL, "the message has an invalid compression flag");
     case GRPC_MESSAGE_TOO_LARGE:
         rpc_call_set_not_overload(call);
         return call_refuse(why, RPC_RESOURCE_EXHAUSTED,
-                           "the message has %u bytes, the limit is %zu",
+                           "the message is too large: %u bytes (maximum: %zu)",
                            call->message.announced_bytes, limit);
     case GRPC_MESSAGE_SECOND:
         break;
     }
-    return call_refuse(why, RPC_UNIMPLEMENTED, "a unary method takes one message: more came");
+    return call_refuse(why, RPC_UNIMPLEMENTED,
+                       "a unary method requires exactly one message, but several were sent");
 }
 
 bool grpc_check_message(struct rpc_call *call, struct call_refusal *why)
 {
     if (!grpc_message_reader_begun(&call->message)) {
-        return call_refuse(why, RPC_UNIMPLEMENTED, "a unary method takes one message: none came");
+        return call_refuse(why, RPC_UNIMPLEMENTED,
+                           "a unary method requires exactly one message, but none was sent");
     }
     if (grpc_message_reader_feed(&call->message, (struct bytes){NULL, 0}, SIZE_MAX) !=
         GRPC_MESSAGE_COMPLETE) {
-        return call_refuse(why, RPC_INTERNAL, "the message is cut short");
+        return call_refuse(why, RPC_INTERNAL, "the message is truncated");
     }
     return true;
 }

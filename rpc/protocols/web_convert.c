@@ -76,8 +76,8 @@ static bool take_message(struct rpc_call *call, struct buffer *message, struct c
     *message = old;
     call_unhold(call, old.len);
     if (body->len > limit) {
-        call_refuse(why, RPC_RESOURCE_EXHAUSTED, "the message has %zu bytes, the limit is %zu",
-                    body->len, limit);
+        call_refuse(why, RPC_RESOURCE_EXHAUSTED,
+                    "the message is too large: %zu bytes (maximum: %zu)", body->len, limit);
         why->http_status = web_status_of_large(call);
         rpc_call_set_not_overload(call);
         return false;
@@ -243,7 +243,7 @@ static enum call_step read_query(struct rpc_call *call, struct call_refusal *why
     } else {
         connect_query_read(web_query_of(call), &query);
         it.good = connect_query_message(&query, call->form->is_json ? &text : &it.to) ||
-                  error_set(&it.error, "message: no base64, as base64=1 says");
+                  error_set(&it.error, "message: invalid base64, although base64=1 is set");
         if (it.good && call->form->is_json) {
             it.from = buffer_bytes(&text);
             convert(&it);

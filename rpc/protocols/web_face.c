@@ -43,8 +43,8 @@ static bool take(struct rpc_call *call, struct bytes data, struct call_refusal *
         return taken;
     }
     if (data.len > limit || call->message.body.len > limit - data.len) {
-        call_refuse(why, RPC_RESOURCE_EXHAUSTED,
-                    "the request has more than %zu bytes, which is the limit", limit);
+        call_refuse(why, RPC_RESOURCE_EXHAUSTED, "the request exceeds the limit of %zu bytes",
+                    limit);
         why->http_status = web_status_of_large(call);
         rpc_call_set_not_overload(call);
         return false;

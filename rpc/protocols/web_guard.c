@@ -131,12 +131,11 @@ static bool check_host(const struct rpc_call *call, struct call_refusal *why)
         return true;
     }
     const char *option = registry->host_names_option;
-    return call_refuse(
-        why, RPC_PERMISSION_DENIED,
-        "this server is not known as '%.*s', and a page elsewhere could use that name "
-        "to reach it: call it by its address%s%s",
-        bytes_shown_len(host, 100), (const char *)host.data,
-        option != NULL ? ", or add the name to " : "", option != NULL ? option : "");
+    return call_refuse(why, RPC_PERMISSION_DENIED,
+                       "the host name '%.*s' is not allowed (DNS rebinding protection); use the "
+                       "server's IP address%s%s",
+                       bytes_shown_len(host, 100), (const char *)host.data,
+                       option != NULL ? ", or add the name to " : "", option != NULL ? option : "");
 }
 
 /* ---- pages ---- */
@@ -169,8 +168,8 @@ static bool check_origin(const struct rpc_call *call, struct call_refusal *why)
     if ((origin != NULL && !is_own_origin(call, origin)) ||
         (site != NULL && is_foreign_fetch(call, site))) {
         return call_refuse(why, RPC_PERMISSION_DENIED,
-                           "a page of another origin (%.100s) may not call this server: let the "
-                           "server of that page do it",
+                           "cross-origin requests are not allowed (origin: %.100s); call this "
+                           "server from your backend",
                            origin != NULL ? origin : site);
     }
     return true;
@@ -194,9 +193,8 @@ static bool check_change(const struct rpc_call *call, struct call_refusal *why)
     }
     return call_refuse(
         why, RPC_PERMISSION_DENIED,
-        "a browser may change something only on the server's own machine, for nobody "
-        "asks here who uses it: open the page there (ssh -L brings it to yours), or "
-        "use a program");
+        "without authentication, a browser can make changes only from the server's own machine; "
+        "open the page there (for example through ssh -L), or use a client program");
 }
 
 bool web_guard(const struct rpc_call *call, struct call_refusal *why)

@@ -63,7 +63,7 @@ static bool refuse_path(const struct rpc_call *call, struct call_refusal *why)
     if (allowed == NULL) {
         return in_http(why, 404, NULL, NULL);
     }
-    call_refuse(why, RPC_UNIMPLEMENTED, "this path takes %s", allowed);
+    call_refuse(why, RPC_UNIMPLEMENTED, "method not allowed; this path supports %s", allowed);
     return in_http(why, 405, "allow", allowed);
 }
 
@@ -83,7 +83,8 @@ static bool check_target(const struct rpc_call *call, struct call_refusal *why)
         return true;
     }
     const char *allowed = is_page ? "GET, HEAD" : may_get ? "GET, HEAD, POST" : "POST";
-    call_refuse(why, RPC_UNIMPLEMENTED, "%s takes %s", target->path, allowed);
+    call_refuse(why, RPC_UNIMPLEMENTED, "method not allowed; %s supports %s", target->path,
+                allowed);
     return in_http(why, 405, "allow", allowed);
 }
 
@@ -117,19 +118,19 @@ static bool refuse_type(const struct rpc_call *call, const char *type, struct ca
 {
     const char *path = call->route != NULL ? call->route->path : call->target->path;
     if (call->headers.is_grpc) {
-        call_refuse(why, RPC_UNIMPLEMENTED, "gRPC needs HTTP/2: this is HTTP/1.1");
+        call_refuse(why, RPC_UNIMPLEMENTED, "gRPC requires HTTP/2, but the request uses HTTP/1.1");
         return in_http(why, 505, NULL, NULL);
     }
     if (call->target->method.takes_many) {
         call_refuse(why, RPC_INVALID_ARGUMENT,
-                    "%s takes a stream of messages, and not the content type '%.100s': call it by "
-                    "gRPC, or by Connect",
+                    "%s is a client-streaming method and does not support the content type "
+                    "'%.100s'; use gRPC or Connect",
                     path, type);
         return in_http(why, 415, "accept-post", "application/connect+proto");
     }
     call_refuse(why, RPC_INVALID_ARGUMENT,
-                "%s does not take the content type '%.100s': send JSON, and say so (curl -H "
-                "'Content-Type: application/json')",
+                "%s does not support the content type '%.100s'; send JSON (curl -H 'Content-Type: "
+                "application/json')",
                 path, type);
     return in_http(why, 415, "accept-post",
                    call->route != NULL ? "application/json"
@@ -154,7 +155,7 @@ static bool choose_posted(struct rpc_call *call, struct call_refusal *why)
     const char *version = header_of(call, "connect-protocol-version");
     if (version != NULL && strcmp(version, "1") != 0) {
         return call_refuse(why, RPC_INVALID_ARGUMENT,
-                           "connect-protocol-version is '%.20s': only 1 is known here", version);
+                           "unsupported connect-protocol-version '%.20s'; use 1", version);
     }
     type = type != NULL ? type : "";
     const struct web_form *form =
@@ -173,7 +174,7 @@ static bool choose_queried(struct rpc_call *call, struct call_refusal *why)
     connect_query_read(web_query_of(call), &query);
     bool streams = call->target->method.streams;
     if (streams && (query.is_connect || call->headers.is_head)) {
-        call_refuse(why, RPC_UNIMPLEMENTED, "%s is a stream: Connect begins it by POST",
+        call_refuse(why, RPC_UNIMPLEMENTED, "%s is a streaming method; Connect requires POST",
                     call->target->path);
         return in_http(why, 405, "allow", "GET, POST");
     }
@@ -182,12 +183,11 @@ static bool choose_queried(struct rpc_call *call, struct call_refusal *why)
         return true;
     }
     if (query.compression.len != 0 && !bytes_equal(query.compression, BYTES_LITERAL("identity"))) {
-        return call_refuse(why, RPC_UNIMPLEMENTED,
-                           "this compression is not supported: only identity is");
+        return call_refuse(why, RPC_UNIMPLEMENTED, "unsupported compression; use identity");
     }
     bool is_json = bytes_equal(query.encoding, BYTES_LITERAL("json"));
     if (!is_json && !bytes_equal(query.encoding, BYTES_LITERAL("proto"))) {
-        call_refuse(why, RPC_INVALID_ARGUMENT, "with connect=v1, encoding is json or proto");
+        call_refuse(why, RPC_INVALID_ARGUMENT, "with connect=v1, encoding must be json or proto");
         return in_http(why, 415, NULL, NULL);
     }
     call->form = is_json ? &web_connect_json : &web_connect_proto;
@@ -204,8 +204,7 @@ static bool check_encoding(const struct rpc_call *call, struct call_refusal *why
     if (encoding == NULL || strcasecmp(encoding, "identity") == 0) {
         return true;
     }
-    call_refuse(why, RPC_UNIMPLEMENTED, "%s '%.20s' is not supported: only identity is", name,
-                encoding);
+    call_refuse(why, RPC_UNIMPLEMENTED, "unsupported %s '%.20s'; use identity", name, encoding);
     why->field = is_enveloped ? "connect-accept-encoding" : "accept-encoding";
     why->value = "identity";
     return false;
@@ -221,7 +220,7 @@ static bool take_timeout(struct rpc_call *call, struct call_refusal *why)
     size_t digits = strspn(timeout, "0123456789");
     if (digits == 0 || digits > LARGEST_TIMEOUT_DIGITS || timeout[digits] != '\0') {
         return call_refuse(why, RPC_INVALID_ARGUMENT,
-                           "connect-timeout-ms is not a number of at most %d digits",
+                           "connect-timeout-ms must be a number of at most %d digits",
                            LARGEST_TIMEOUT_DIGITS);
     }
     call->headers.timeout_ms = strtoull(timeout, NULL, 10);

@@ -331,7 +331,7 @@ bool call_become_stream(struct rpc_call *call, struct call_refusal *why)
     }
     if (registry->stats.streams >= registry->limits.streams) {
         return call_refuse(why, RPC_RESOURCE_EXHAUSTED,
-                           "the server has %zu streams, as many as it may: try another node",
+                           "the server has reached its limit of %zu streams; try another node",
                            registry->limits.streams);
     }
     registry->stats.streams++;
@@ -437,7 +437,7 @@ void call_registry_expire(struct call_registry *registry)
             continue;
         } else if (patience_end_ms(call) <= registry->now_ms) {
             call_answer_failure(call, RPC_UNAVAILABLE, 0,
-                                "the request stopped half-way: nothing was executed", NULL);
+                                "timed out receiving the request: nothing was executed", NULL);
         } else {
             deadline_queue_remove(&registry->deadlines, entry);
             deadline_queue_add(&registry->deadlines, entry, patience_end_ms(call));

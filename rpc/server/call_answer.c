@@ -69,8 +69,8 @@ static bool hold_reply(struct rpc_call *call)
     }
     if (session->behind) {
         call_end(call);
-        server_session_fault(session, "leaves its replies lying while the server holds more than "
-                                      "its limit of bytes");
+        server_session_fault(
+            session, "is not reading its replies while the server is over its memory limit");
         return false;
     }
     call->held_bytes += call->reply.len;
@@ -288,7 +288,7 @@ static void reply(struct rpc_call *call)
     }
     if (call->reply.len > LIMIT_REPLY_BYTES) {
         size_t len = call->reply.len;
-        rpc_call_fail(call, RPC_INTERNAL, "the reply has %zu bytes, the limit is %u", len,
+        rpc_call_fail(call, RPC_INTERNAL, "the reply is too large: %zu bytes (maximum: %u)", len,
                       LIMIT_REPLY_BYTES);
         return;
     }

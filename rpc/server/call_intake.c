@@ -86,7 +86,7 @@ static void tell_end(struct rpc_call *call)
     void *context = intake->context;
     if (grpc_message_reader_begun(&call->message)) {
         struct call_refusal why;
-        call_refuse(&why, RPC_INTERNAL, "the last message is cut short");
+        call_refuse(&why, RPC_INTERNAL, "the last message is truncated");
         call_refuse_request(call, &why);
         return;
     }
@@ -238,7 +238,7 @@ uint64_t call_intake_patience_end_ms(const struct rpc_call *call)
 void call_intake_give_up(struct rpc_call *call)
 {
     struct call_refusal why;
-    call_refuse(&why, RPC_ABORTED, "a message stopped half-way: nothing more of it came for %.1f s",
+    call_refuse(&why, RPC_ABORTED, "timed out after %.1f s waiting for the rest of a message",
                 (double)call->registry->limits.stall_timeout_ms / 1000);
     call_refuse_request(call, &why);
 }

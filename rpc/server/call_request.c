@@ -159,17 +159,17 @@ static bool check_grpc(struct rpc_call *call, struct call_refusal *why)
     }
     if (call->headers.format_unknown) {
         return call_refuse(why, RPC_UNIMPLEMENTED,
-                           "gRPC's messages are protobuf here: application/grpc+proto");
+                           "unsupported content type; use application/grpc+proto");
     }
     if (call->headers.encoding_unknown) {
         call_refuse(why, RPC_UNIMPLEMENTED,
-                    "this grpc-encoding is not supported: send messages uncompressed");
+                    "unsupported grpc-encoding; send messages uncompressed");
         grpc_tell_encodings(why);
         return false;
     }
     if (call->headers.timeout_malformed) {
         return call_refuse(why, RPC_INVALID_ARGUMENT,
-                           "grpc-timeout is not at most 8 digits and one of H, M, S, m, u, n");
+                           "grpc-timeout must be at most 8 digits followed by H, M, S, m, u or n");
     }
     return true;
 }
@@ -185,7 +185,7 @@ static bool check_headers(struct rpc_call *call, struct call_refusal *why)
     if (call->session->reply_bytes > call->registry->limits.send_bytes_per_connection) {
         rpc_call_set_not_overload(call);
         return call_refuse(why, RPC_RESOURCE_EXHAUSTED,
-                           "too many bytes of earlier replies wait to be taken on this connection");
+                           "too many bytes of earlier replies are unread on this connection");
     }
     return true;
 }

@@ -56,7 +56,7 @@ void call_times_tell(const struct call_times *times, const char *(*verdict_name)
                      struct metrics_text *text)
 {
     metric_begin(text, METRIC_HISTOGRAM, "holdfast_call_duration_seconds",
-                 "Calls that were answered, from the whole request to the answer.");
+                 "Call latency, from receipt of the complete request to the reply.");
     for (size_t i = 0; i < times->method_count * times->endings; i++) {
         size_t ending = i % times->endings;
         bool has_verdict = ending >= STATUSES;

@@ -176,7 +176,7 @@ static Grpc__Health__V1__HealthCheckRequest *unpack(struct rpc_call *call, struc
     Grpc__Health__V1__HealthCheckRequest *request =
         grpc__health__v1__health_check_request__unpack(NULL, message.len, message.data);
     if (request == NULL) {
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "the message is no HealthCheckRequest");
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "the message is not a valid HealthCheckRequest");
     }
     return request;
 }

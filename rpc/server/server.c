@@ -204,7 +204,7 @@ static void on_connection(uv_stream_t *listener, int status)
 {
     struct rpc_server *server = listener->data;
     if (status != 0) {
-        call_registry_notice(server->host.registry, "a connection could not be accepted: %s",
+        call_registry_notice(server->host.registry, "cannot accept a connection: %s",
                              uv_strerror(status));
         return;
     }

@@ -90,7 +90,7 @@ static void format_client(const struct server_connection *connection, char *text
     char host[INET6_ADDRSTRLEN];
     bool known = uv_tcp_getpeername(&connection->tcp, (struct sockaddr *)&address, &len) == 0 &&
                  uv_ip_name((struct sockaddr *)&address, host, sizeof host) == 0;
-    snprintf(text, size, "%s", known ? address_plain(host) : "an address that is gone");
+    snprintf(text, size, "%s", known ? address_plain(host) : "an unknown address");
 }
 
 void server_connection_cut(struct server_connection *connection, const char *reason)
@@ -104,7 +104,8 @@ void server_connection_cut(struct server_connection *connection, const char *rea
         host->registry->stats.connections_dropped++;
         char client[64];
         format_client(connection, client, sizeof client);
-        call_registry_notice(host->registry, "connection cut: the client at %s %s", client, reason);
+        call_registry_notice(host->registry, "connection dropped: the client at %s %s", client,
+                             reason);
     }
     loop_turn_remove(&host->turn, &connection->item);
     if (connection->session != NULL) {
@@ -147,7 +148,7 @@ void server_connection_linger(struct server_connection *connection)
 {
     struct server_session *session = connection->session;
     if (session != NULL && session->complained) {
-        server_connection_complain(connection, "broke the protocol: ", session->complaint);
+        server_connection_complain(connection, "violated the protocol: ", session->complaint);
     }
     connection->state = CONNECTION_LINGERING;
     connection->linger_ms = server_connection_now_ms(connection);
@@ -437,14 +438,14 @@ void server_connection_accept(struct server_connection_host *host, uv_stream_t *
     registry->stats.connections_total++;
     result = uv_accept(listener, (uv_stream_t *)&connection->tcp);
     if (result != 0) {
-        call_registry_notice(registry, "a connection could not be accepted: %s",
-                             uv_strerror(result));
+        call_registry_notice(registry, "cannot accept a connection: %s", uv_strerror(result));
         server_connection_cut(connection, NULL);
         return;
     }
     if (registry->stats.connections > registry->limits.connections) {
         registry->stats.connections_refused++;
-        call_registry_notice(registry, "connection refused: there are %zu, as many as there may be",
+        call_registry_notice(registry,
+                             "connection refused: the limit of %zu connections is reached",
                              registry->limits.connections);
         server_connection_cut(connection, NULL);
         return;

@@ -22,8 +22,8 @@
 #define TCP_QUESTIONS 4
 
 /* For those who speak something else. */
-#define SPOKEN_HERE "this port speaks gRPC and HTTP"
-#define ONLY_TLS    "this port speaks TLS alone, so call it by https, or have your client use TLS"
+#define SPOKEN_HERE "this port serves gRPC and HTTP"
+#define ONLY_TLS    "this port requires TLS; use https or enable TLS in your client"
 
 static bool is_loopback(const struct sockaddr_storage *address)
 {
@@ -87,14 +87,15 @@ static void open_session(struct server_connection *connection, bool is_http2)
 static void refuse_plain(struct server_connection *connection, struct bytes input)
 {
     first_bytes_refuse(&connection->wire.gathered, input, ONLY_TLS);
-    server_connection_complain(connection, "speaks without TLS, and must not", "");
+    server_connection_complain(connection, "connected without TLS, which is required", "");
     server_connection_linger(connection);
 }
 
 static void begin_tls(struct server_connection *connection, struct bytes input)
 {
     if (connection->host->tls == NULL) {
-        server_connection_complain(connection, "begins TLS: ", SPOKEN_HERE ", without TLS");
+        server_connection_complain(connection,
+                                   "started a TLS handshake: ", SPOKEN_HERE ", without TLS");
         server_connection_linger(connection); /* it has no words for it that we could say */
         return;
     }
@@ -127,7 +128,7 @@ static bool opens(struct server_connection *connection, struct bytes input)
     case FIRST_BYTES_OTHER:
         break;
     }
-    server_connection_cut(connection, "does not speak HTTP: " SPOKEN_HERE);
+    server_connection_cut(connection, "is not using HTTP: " SPOKEN_HERE);
     return false;
 }
 

@@ -21,7 +21,7 @@ static void look_for_life(struct server_connection *connection, uint64_t now)
         connection->heard_ms = now;
         connection->asked_ms = 0;
     } else if (connection->asked_ms != 0 && now - connection->asked_ms >= silence_ms) {
-        server_connection_cut(connection, "waits for answers and gives no sign of life");
+        server_connection_cut(connection, "stopped responding with calls in flight");
     } else if (connection->asked_ms == 0 && now - connection->heard_ms >= silence_ms) {
         connection->asked_ms = now;
         server_session_ask(connection->session);
@@ -52,7 +52,7 @@ static void sweep_open(struct server_connection *connection, uint64_t now)
         connection->progress_ms = now;
     } else if (now - connection->progress_ms >=
                connection->host->registry->limits.stall_timeout_ms) {
-        server_connection_cut(connection, "takes nothing of what waits for it");
+        server_connection_cut(connection, "is not reading its replies");
         return;
     }
     if (connection->saying_goodbye && now - connection->goodbye_ms >= GOODBYE_MS) {
@@ -70,7 +70,7 @@ static bool is_late(const struct server_connection *connection, uint64_t now)
     return now - connection->opened_ms >= connection->host->registry->limits.preface_timeout_ms;
 }
 
-#define BEGAN_LATE "did not begin to speak in time"
+#define BEGAN_LATE "did not send a request in time"
 
 void server_connection_sweep(struct server_connection *connection)
 {

@@ -146,7 +146,7 @@ void server_stream_expire(struct rpc_call *call)
     } else if (server_stream_patience_end_ms(call) <= registry->now_ms) {
         char words[128];
         snprintf(words, sizeof words,
-                 "nothing of the stream was taken for %.1f s: call again, and read faster",
+                 "the client did not read from the stream for %.1f s; call again and read faster",
                  (double)registry->limits.stall_timeout_ms / 1000);
         cut(call, RPC_RESOURCE_EXHAUSTED, registry->stopping ? STREAM_STOPPING : words);
     } else {

@@ -18,7 +18,7 @@
 #include "call.h"
 #include "stream_turn.h"
 
-#define STREAM_STOPPING "the server is stopping: go on at another node"
+#define STREAM_STOPPING "the server is shutting down; continue on another node"
 
 struct server_stream {
     struct rpc_call *call;

@@ -44,7 +44,7 @@ static bool receive(struct server_connection *connection, struct bytes input, st
     buffer_clear(heard);
     if (!tls_session_receive(connection->tls->session, input, heard, &connection->wire.gathered,
                              &error)) {
-        server_connection_complain(connection, "fails in TLS: ", error.text);
+        server_connection_complain(connection, "had a TLS error: ", error.text);
         server_connection_linger(connection);
         return false;
     }

@@ -91,7 +91,7 @@ static bool read_footer(struct table *table)
         return direct_file_damaged(file, "bad table magic number");
     }
     if (version != FORMAT_VERSION) {
-        return direct_file_damaged(file, "the footer names table format %" PRIu32 " instead of %u",
+        return direct_file_damaged(file, "the footer has table format %" PRIu32 " instead of %u",
                                    version, FORMAT_VERSION);
     }
     table->metaindex = read_handle(&handles);

@@ -63,8 +63,8 @@ static bool refuse_foreign(const struct data_directory *directory, struct error 
     if (listed && contents.foreign != NULL && !contents.manifest && !contents.log &&
         contents.generation_count == 0) {
         listed = error_set(error,
-                           "%s is no node's data directory: it holds %s, and no manifest; give an "
-                           "empty directory, or one that a node has made",
+                           "%s is not a data directory: it contains %s and no manifest; use an "
+                           "empty directory or an existing data directory",
                            directory->path, contents.foreign);
     }
     directory_contents_free(&contents);
@@ -82,11 +82,11 @@ static bool take_lock(struct data_directory *directory, struct error *error)
     directory->lock = files->open(files->context, path, true, error);
     free(path);
     if (directory->lock == NULL) {
-        return error_wrap(error, "the data directory must be writable for the user that runs the "
-                                 "node");
+        return error_wrap(error,
+                          "the data directory must be writable by the user that runs the node");
     }
     return files->lock(directory->lock, error) ||
-           error_wrap(error, "the data directory %s can't be locked", directory->path);
+           error_wrap(error, "cannot lock the data directory %s", directory->path);
 }
 
 /* Slot 0, sync, slot 1, sync: in this order, or one broken slot would not be harmless. */
@@ -150,16 +150,15 @@ static bool check_owner(const struct data_directory *directory,
     if (options->cluster_id != 0 && manifest->cluster_id != options->cluster_id) {
         return error_set(error,
                          "the data directory %s belongs to cluster %016" PRIx64
-                         ", and this node was told cluster %016" PRIx64
-                         " (by its id, or by the initial members that make it): check the "
-                         "directory, or leave both out, for a node that has its directory needs "
-                         "neither",
+                         ", but this node is configured for cluster %016" PRIx64
+                         "; check the directory, or omit --cluster-id and --initial-cluster, which "
+                         "an initialized node does not need",
                          directory->path, manifest->cluster_id, options->cluster_id);
     }
     if (manifest->node_id != options->node_id) {
         return error_set(error,
                          "the data directory %s belongs to node %" PRIu64
-                         ", and this is node %" PRIu64 ": check the directory and the node's id",
+                         ", but this is node %" PRIu64 "; check the directory and the node id",
                          directory->path, manifest->node_id, options->node_id);
     }
     return true;
@@ -208,13 +207,13 @@ static bool load_manifest(struct data_directory *directory,
     bool loaded;
     if (!contents->manifest && (contents->log || contents->generation_count > 0)) {
         loaded = error_set(error,
-                           "%s is missing, though the directory holds a node's data: put back the "
-                           "one that this node wrote last, or " ADVICE_NODE_LOST,
+                           "%s is missing, but the directory contains a node's data: restore this "
+                           "node's latest manifest, or " ADVICE_NODE_LOST,
                            path);
     } else if (!contents->manifest && options->cluster_id == 0) {
         loaded = error_set(error,
-                           "the data directory %s is new, and this node was told neither the "
-                           "members it founds a cluster with nor the cluster that it joins",
+                           "the data directory %s is new; specify --initial-cluster to bootstrap a "
+                           "cluster or --cluster-id to join one",
                            directory->path);
     } else {
         loaded = contents->manifest || create_manifest(directory, options, path, error);
@@ -470,8 +469,9 @@ static bool store_record(struct data_directory *directory, const struct manifest
 {
     bool stored;
     if (directory->failed) {
-        stored = error_set(error, "%s: the manifest failed before and takes no more: stop the node",
-                           directory->path);
+        stored = error_set(
+            error, "%s: the manifest is not writable after an earlier failure; stop the node",
+            directory->path);
     } else {
         stored = write_slots(directory, directory->manifest_file, next, error);
         directory->failed = !stored;
@@ -551,7 +551,7 @@ bool data_directory_repair_manifest(struct data_directory *directory, uint64_t d
     pthread_mutex_lock(directory->mutex);
     bool repaired =
         !directory->failed ||
-        error_set(error, "%s: the manifest failed before and takes no more: stop the node",
+        error_set(error, "%s: the manifest is not writable after an earlier failure; stop the node",
                   directory->path);
     manifest_encode(&directory->manifest, &directory->slot);
     for (uint64_t i = 0; repaired && i < 2; i++) {
@@ -583,7 +583,7 @@ static bool settle_staging(const struct data_directory *directory, struct error 
         return false;
     }
     return count > 0 ? files->sync_directory(files->context, directory->path, error)
-                     : error_set(error, "%s holds no state to install", path);
+                     : error_set(error, "%s contains no state to install", path);
 }
 
 /* Stores `next`, from next_record, with the staged state as its generation. */

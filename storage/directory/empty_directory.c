@@ -25,14 +25,14 @@ bool empty_directory_check(const char *path, struct error *error)
                     files->list(files->context, path, directory_contents_note, &contents, error);
     if (is_empty && (contents.log || contents.generation_count > 0)) {
         is_empty = error_set(error,
-                             "%s/manifest is missing, though the directory holds a node's data: "
-                             "put back the one that this node wrote last, or " ADVICE_NODE_LOST,
+                             "%s/manifest is missing, but the directory contains a node's data: "
+                             "restore this node's latest manifest, or " ADVICE_NODE_LOST,
                              path);
     } else if (is_empty && contents.foreign != NULL) {
         is_empty = error_set(
             error,
-            "%s is not a data directory: it holds %s and no manifest; use an empty directory", path,
-            contents.foreign);
+            "%s is not a data directory: it contains %s and no manifest; use an empty directory",
+            path, contents.foreign);
     }
     directory_contents_free(&contents);
     return is_empty;

@@ -160,17 +160,16 @@ bool manifest_choose(struct bytes content, const char *path, struct manifest *ma
         findings[i] =
             decode_slot(bytes_of(left > 0 ? content.data + offset : NULL, len), &slots[i], &format);
         if (findings[i] == SLOT_OTHER_FORMAT) {
-            return error_set(
-                error,
-                "%s has format %u, this program reads formats up to %u: use the version "
-                "that wrote it, or a later one",
-                path, format, MANIFEST_FORMAT);
+            return error_set(error,
+                             "%s has format %u, but this program supports formats up to %u; use "
+                             "the release that wrote it or a later one",
+                             path, format, MANIFEST_FORMAT);
         }
     }
     if (findings[0] == SLOT_BROKEN && findings[1] == SLOT_BROKEN) {
         return error_set(error,
-                         "%s is damaged: neither of its two records can be read, and with them the "
-                         "node's vote is lost; " ADVICE_NODE_LOST,
+                         "%s is damaged: both of its records are unreadable, so the node's vote is "
+                         "lost; " ADVICE_NODE_LOST,
                          path);
     }
     if (findings[0] == SLOT_VALID && findings[1] == SLOT_VALID) {

@@ -52,7 +52,7 @@
 #include "base/planted.h"
 #include "log_batch.h"
 
-#define WAY_BACK "remove nothing by hand; " ADVICE_NODE_LOST
+#define WAY_BACK "do not delete any files; " ADVICE_NODE_LOST
 /* Zeros that are written, or passed over, at once. */
 #define ZERO_BYTES (1u << 16)
 static const uint8_t zeros[ZERO_BYTES];
@@ -81,8 +81,8 @@ static bool check_numbers(const struct log_store_options *options,
     for (size_t i = 0; i < segments->count; i++, expected++) {
         if (segments->numbers[i] != expected) {
             char *path = log_segment_path(options->directory, expected);
-            error_refuse(error, ERROR_DAMAGED,
-                         "%s is missing, though the log has later segments: %s", path, WAY_BACK);
+            error_refuse(error, ERROR_DAMAGED, "%s is missing, but the log has later segments: %s",
+                         path, WAY_BACK);
             free(path);
             return false;
         }
@@ -103,7 +103,7 @@ static bool read_segment(const struct log_store_options *options, const char *pa
     size_t got = 0;
     bool read = files->size(file, &size, error);
     if (read && size > LIMIT_LOG_SEGMENT_BYTES) {
-        read = error_set(error, "%s is larger than any log segment (%" PRIu64 " bytes): %s", path,
+        read = error_set(error, "%s is too large for a log segment (%" PRIu64 " bytes): %s", path,
                          size, WAY_BACK);
     }
     if (read) {
@@ -128,8 +128,7 @@ static bool refuse_followed(const struct recovery *recovery, const char *path, u
     char *end_path = log_segment_path(recovery->options->directory, recovery->end.segment);
     error_refuse(error, ERROR_DAMAGED,
                  "%s is damaged at offset %" PRIu64
-                 ": no valid batch stands there, yet the log goes on in %s at offset %" PRIu64
-                 "; %s",
+                 ": the batch is invalid, but the log continues in %s at offset %" PRIu64 "; %s",
                  end_path, recovery->end.offset, path, offset, WAY_BACK);
     free(end_path);
     return false;
@@ -161,7 +160,7 @@ static bool accept_batch(struct recovery *recovery, const char *path, uint64_t s
                          path, header->cluster_id, recovery->options->cluster_id);
     }
     if (header->segment != segment) {
-        return refuse(error, path, offset, "the batch there was written to another segment");
+        return refuse(error, path, offset, "the batch belongs to another segment");
     }
     if (tail->segment == 0) {
         begin_chain(recovery, header);
@@ -170,10 +169,10 @@ static bool accept_batch(struct recovery *recovery, const char *path, uint64_t s
         return refuse_followed(recovery, path, offset, error); /* lost at the last one's end */
     }
     if (header->number != tail->next_number || header->previous_crc != tail->crc) {
-        return refuse(error, path, offset, "the batch there does not follow the one before it");
+        return refuse(error, path, offset, "the batch does not follow the previous one");
     }
     if (header->first_index > log_index_last(&recovery->out->index) + 1) {
-        return refuse(error, path, offset, "the batch there leaves out entries");
+        return refuse(error, path, offset, "the batch skips entries");
     }
     const struct log_place place = {
         .first_index = header->first_index,
@@ -204,7 +203,7 @@ static bool show_batch(const struct recovery *recovery, const char *path, uint64
         }
     }
     return !entries.failed ||
-           refuse(error, path, offset, "the batch there holds fewer entries than its header says");
+           refuse(error, path, offset, "the batch has fewer entries than its header declares");
 }
 
 /* In the segment where the chain ended, no header of a later batch may stand after the end. It is
@@ -281,13 +280,12 @@ static bool follow_chain(struct recovery *recovery, uint64_t segment, const char
             torn = true;
             break;
         case LOG_BATCH_DAMAGED:
-            return refuse(error, path, offset,
-                          "a batch was written there wholly, and its checksum is wrong");
+            return refuse(error, path, offset, "checksum mismatch in a completely written batch");
         case LOG_BATCH_OTHER_FORMAT:
             return error_set(error,
                              "%s has a batch of format %u at offset %" PRIu64
-                             ", this program reads format %d: use the version that wrote it, or a "
-                             "later one",
+                             ", but this program supports format %d; use the release that wrote it "
+                             "or a later one",
                              path, header.format, offset, LOG_BATCH_FORMAT);
         }
     }
@@ -350,7 +348,7 @@ static bool read_place(const struct recovery *recovery, struct file *file,
     }
     return (log_batch_read(bytes_of(*batch, got), place->offset, header) == LOG_BATCH_VALID &&
             header->crc == place->crc) ||
-           error_set(error, "segment %u reads differently the second time: check the disk",
+           error_set(error, "segment %u returned different data when read again; check the disk",
                      place->segment);
 }
 
@@ -379,7 +377,7 @@ static bool read_term(const struct recovery *recovery, uint64_t index, uint64_t 
         *term = record.term;
         found = record.index == index || error_set(error,
                                                    "segment %u: the batch with entry %" PRIu64
-                                                   " holds fewer entries than its header says",
+                                                   " has fewer entries than its header declares",
                                                    place->segment, index);
     }
     free(batch);
@@ -391,11 +389,11 @@ static bool refuse_empty(const struct log_store_options *options,
                          const struct log_segments *segments, struct error *error)
 {
     if (segments->count == 0) {
-        return error_set(error, "%s holds no segment, though the log has held entries: %s",
+        return error_set(error, "%s contains no segments, but the log previously had entries: %s",
                          options->directory, WAY_BACK);
     }
     char *path = log_segment_path(options->directory, segments->numbers[0]);
-    refuse(error, path, 0, "the log has held entries, and it begins with none");
+    refuse(error, path, 0, "the log is empty but previously had entries");
     free(path);
     return false;
 }
@@ -416,9 +414,9 @@ static bool hold_against_snapshot(const struct recovery *recovery,
     if (first > options->snapshot_index + 1) {
         char *path = log_segment_path(options->directory, segments->numbers[0]);
         error_set(error,
-                  "%s, where the log begins, begins with entry %" PRIu64
-                  ", and the snapshot ends with entry %" PRIu64
-                  ": the segments between are missing; %s",
+                  "the first log segment %s begins at entry %" PRIu64
+                  ", but the snapshot ends at entry %" PRIu64
+                  ": the segments in between are missing; %s",
                   path, first, options->snapshot_index, WAY_BACK);
         free(path);
         return false;
@@ -437,9 +435,9 @@ static bool hold_against_snapshot(const struct recovery *recovery,
     *replaced = true;
     return !options->begun ||
            error_set(error,
-                     "%s holds entries %" PRIu64 " to %" PRIu64
-                     ", and not the one that the snapshot ends with, entry %" PRIu64
-                     " of term %" PRIu64 ": parts of the log are missing, or another node's; %s",
+                     "%s contains entries %" PRIu64 " to %" PRIu64
+                     ", but not the snapshot's last entry (%" PRIu64 ", term %" PRIu64
+                     "): the log is incomplete or belongs to another node; %s",
                      options->directory, first, last, options->snapshot_index,
                      options->snapshot_term, WAY_BACK);
 }
@@ -534,7 +532,7 @@ static void tell_torn(const struct recovery *recovery, struct error *dropped)
     char *path = log_segment_path(recovery->options->directory, recovery->end.segment);
     error_set(dropped,
               "%s: dropped a torn batch at offset %" PRIu64 ", after entry %" PRIu64
-              ", which was being written when the node stopped; nobody had been told of it",
+              ", which was being written when the node stopped; it had not been acknowledged",
               path, recovery->end.offset, log_index_last(&recovery->out->index));
     free(path);
 }
@@ -542,9 +540,9 @@ static void tell_torn(const struct recovery *recovery, struct error *dropped)
 static void tell_replaced(const struct recovery *recovery, struct error *dropped)
 {
     error_set(dropped,
-              "%s: dropped a log that ended with entry %" PRIu64
-              ": the snapshot that replaces it, which ends with entry %" PRIu64
-              ", was being installed when the node stopped",
+              "%s: dropped a log ending at entry %" PRIu64
+              ", because the node stopped while installing a snapshot at entry %" PRIu64
+              " that replaces it",
               recovery->options->directory, log_index_last(&recovery->out->index),
               recovery->options->snapshot_index);
 }

@@ -74,7 +74,7 @@ static bool fail(struct log_store *store)
 static bool refuse_failed(struct log_store *store, struct error *error)
 {
     return error_refuse(error, ERROR_BROKEN,
-                        "%s: the log failed before and takes no more: stop the node",
+                        "%s: the log is not writable after an earlier failure; stop the node",
                         store->directory);
 }
 
@@ -341,7 +341,7 @@ static bool read_batch(struct reading *reading, const struct log_place *place, u
             pthread_mutex_unlock(&reading->store->lock);
             read = error_refuse(error, ERROR_DAMAGED,
                                 "%s is damaged at offset %u: the batch with entry %" PRIu64
-                                " does not read as it was written; " ADVICE_NODE_LOST,
+                                " differs from what was written; " ADVICE_NODE_LOST,
                                 path, place->offset, place->first_index);
         }
     }
@@ -385,8 +385,8 @@ static bool read_places(struct reading *reading, const struct log_place *places,
         }
         if (entries.failed) {
             return error_set(error,
-                             "%s: the batch with entry %" PRIu64 " holds fewer entries than "
-                             "its header says",
+                             "%s: the batch with entry %" PRIu64
+                             " has fewer entries than its header declares",
                              reading->store->directory, places[i].first_index);
         }
         memory += places[i].length;

@@ -45,12 +45,13 @@ bool backup_description_decode(struct bytes encoded, struct backup_description *
     uint32_t magic = read_u32(&in);
     uint32_t format = read_u32(&in);
     if (in.failed || magic != MAGIC) {
-        return error_set(error, "it does not begin as the description of a backup does");
+        return error_set(error, "the file is not a backup description");
     }
     if (format > FORMAT) {
         return error_set(error,
-                         "it has format %" PRIu32 ", this program reads formats up to %u: use the "
-                         "release that made it, or a later one",
+                         "the backup has format %" PRIu32
+                         ", but this program supports formats up to %u; use the release that "
+                         "created it or a later one",
                          format, FORMAT);
     }
     description->cluster_id = read_u64(&in);
@@ -60,7 +61,7 @@ bool backup_description_decode(struct bytes encoded, struct backup_description *
     struct bytes list = read_bytes32(&in);
     read_u32(&in);
     if (!reader_finished(&in) || !has_own_sum(encoded) || description->index == 0) {
-        return error_set(error, "it is cut short, or has changed since it was written");
+        return error_set(error, "the file is truncated or was modified");
     }
     return checkpoint_list_decode(list, &description->list, error);
 }

@@ -46,7 +46,7 @@ bool checkpoint_sum(const struct file_system *files, struct file *file, const ch
         size_t got = 0;
         summed = files->read(file, at, part, wanted, &got, error);
         if (summed && got < wanted) {
-            summed = error_set(error, "%s became shorter while it was read", path);
+            summed = error_set(error, "%s was truncated while it was being read", path);
         }
         *crc = crc32c(*crc, part, got);
         at += got;
@@ -109,8 +109,7 @@ static bool add_name(void *context, const char *name)
     struct listing *listing = context;
     struct checkpoint_list *list = listing->list;
     if (!is_plain_name(bytes_of_string(name))) {
-        error_set(listing->error, "%s/%s has a name that no file of a state has",
-                  listing->directory, name);
+        error_set(listing->error, "%s/%s is not a valid state file name", listing->directory, name);
         listing->failed = true;
     } else if (list->count == LIMIT_CHECKPOINT_FILES) {
         error_set(listing->error, "%s has more than %d files", listing->directory,
@@ -157,7 +156,7 @@ static bool make_list(const struct file_system *files, const char *directory, bo
         return false;
     }
     if (list->count == 0) {
-        return error_set(error, "%s holds no files", directory);
+        return error_set(error, "%s contains no files", directory);
     }
     qsort(list->files, list->count, sizeof *list->files, compare_files);
     for (size_t i = 0; i < list->count; i++) {
@@ -211,15 +210,15 @@ static bool read_entry(struct reader *in, struct checkpoint_list *list, struct e
     file->size = read_u64(in);
     file->crc = read_u32(in);
     if (in->failed || !is_plain_name(name)) {
-        return error_set(error, "file %zu of the state's list has no name that a file may have",
+        return error_set(error, "file %zu in the snapshot's file list has an invalid name",
                          list->count + 1);
     }
     set_name(file, name);
     if (list->count > 0 && strcmp(list->files[list->count - 1].name, file->name) >= 0) {
-        return error_set(error, "the state's list is not sorted: %s", file->name);
+        return error_set(error, "the snapshot's file list is not sorted: %s", file->name);
     }
     if (file->size > LIMIT_CHECKPOINT_BYTES - list->bytes || (file->size == 0 && file->crc != 0)) {
-        return error_set(error, "the state's list gives %s an impossible size", file->name);
+        return error_set(error, "the snapshot's file list has an invalid size for %s", file->name);
     }
     list->bytes += file->size;
     list->count++;
@@ -230,37 +229,38 @@ static bool read_lineage(struct reader *in, struct lineage *lineage, struct erro
 {
     uint32_t count = read_u32(in);
     if (count > LIMIT_LINEAGE) {
-        return error_set(error, "the state's list says that it stems from %" PRIu32 " nodes",
-                         count);
+        return error_set(
+            error, "the snapshot's file list has an invalid lineage of %" PRIu32 " nodes", count);
     }
     for (uint32_t i = 0; i < count; i++) {
         lineage_add(lineage, read_u64(in));
     }
-    return !in->failed || error_set(error, "the state's list is cut short");
+    return !in->failed || error_set(error, "the snapshot's file list is truncated");
 }
 
 bool checkpoint_list_decode(struct bytes encoded, struct checkpoint_list *list, struct error *error)
 {
     *list = (struct checkpoint_list){0};
     if (encoded.len < 3 * sizeof(uint32_t)) {
-        return error_set(error, "the state's list is cut short");
+        return error_set(error, "the snapshot's file list is truncated");
     }
     size_t summed = encoded.len - sizeof(uint32_t);
     struct reader sum = reader_of(bytes_of(encoded.data + summed, sizeof(uint32_t)));
     if (read_u32(&sum) != crc32c(0, encoded.data, summed)) {
-        return error_set(error, "the state's list does not have its own checksum");
+        return error_set(error, "checksum mismatch in the snapshot's file list");
     }
     struct reader in = reader_of(bytes_of(encoded.data, summed));
     uint32_t format = read_u32(&in);
     uint32_t count = read_u32(&in);
     if (format != LIST_FORMAT) {
         return error_set(error,
-                         "the state's list has format %" PRIu32 ", this program reads format %u",
+                         "the snapshot's file list has format %" PRIu32
+                         ", but this program supports format %u",
                          format, LIST_FORMAT);
     }
     if (count == 0 || count > LIMIT_CHECKPOINT_FILES) {
-        return error_set(error, "a state has 1 to %d files, not %" PRIu32, LIMIT_CHECKPOINT_FILES,
-                         count);
+        return error_set(error, "a snapshot must have 1 to %d files, not %" PRIu32,
+                         LIMIT_CHECKPOINT_FILES, count);
     }
     list->files = memory_zalloc(count * sizeof *list->files);
     while (list->count < count) {
@@ -269,7 +269,7 @@ bool checkpoint_list_decode(struct bytes encoded, struct checkpoint_list *list, 
         }
     }
     return read_lineage(&in, &list->lineage, error) &&
-           (reader_finished(&in) || error_set(error, "the state's list goes on after its end"));
+           (reader_finished(&in) || error_set(error, "the snapshot's file list has trailing data"));
 }
 
 /* ---- reading ---- */
@@ -312,7 +312,8 @@ bool checkpoint_reader_read(struct checkpoint_reader *reader, size_t file, uint6
                             size_t max_bytes, struct buffer *out, struct error *error)
 {
     if (file >= reader->list->count || offset >= reader->list->files[file].size) {
-        return error_set(error, "file %zu of the state has no byte %" PRIu64, file, offset);
+        return error_set(error, "file %zu of the snapshot has no data at offset %" PRIu64, file,
+                         offset);
     }
     const struct file_system *files = reader->files;
     const struct checkpoint_file *entry = &reader->list->files[file];
@@ -328,8 +329,8 @@ bool checkpoint_reader_read(struct checkpoint_reader *reader, size_t file, uint6
     bool read = reader->file != NULL &&
                 files->read(reader->file, offset, buffer_reserve(out, wanted), wanted, &got, error);
     if (read && got < wanted) {
-        read =
-            error_set(error, "%s is shorter than the %" PRIu64 " bytes it had", path, entry->size);
+        read = error_set(error, "%s is shorter than the expected %" PRIu64 " bytes", path,
+                         entry->size);
     }
     if (!read && reader->file != NULL) {
         error->kind = ERROR_DAMAGED; /* an unreadable sector, or a truncated file */

@@ -225,7 +225,7 @@ static enum checkpoint_taken refuse_file(struct checkpoint_receiver *receiver, s
     rewind_file(receiver);
     bool removed = files->remove(files->context, path, error);
     if (removed) {
-        error_set(error, "%s came without the checksum that was announced", path);
+        error_set(error, "checksum mismatch in the received file %s", path);
     }
     receiver->failed = !removed;
     free(path);
@@ -252,11 +252,13 @@ enum checkpoint_taken checkpoint_receiver_take(struct checkpoint_receiver *recei
 {
     struct checkpoint_range range;
     if (receiver->failed) {
-        error_set(error, "%s: receiving failed before: stop the node", receiver->directory);
+        error_set(error, "%s: cannot receive a snapshot after an earlier failure; stop the node",
+                  receiver->directory);
         return CHECKPOINT_FAILED;
     }
     if (!checkpoint_receiver_wants(receiver, &range) || data.len == 0 || data.len > range.left) {
-        error_set(error, "%s: %zu bytes came that nobody asked for", receiver->directory, data.len);
+        error_set(error, "%s: received %zu bytes that were not requested", receiver->directory,
+                  data.len);
         return CHECKPOINT_WRONG;
     }
     const struct checkpoint_file *entry = &receiver->list.files[receiver->current];

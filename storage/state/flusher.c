@@ -63,7 +63,7 @@ static bool remove_last_file(const struct flusher *flusher, struct error *error)
 {
     const char *path = file_path(flusher);
     return unlink(path) == 0 || errno == ENOENT ||
-           error_set(error, "%s can't be removed: %s%s", path, strerror(errno),
+           error_set(error, "cannot remove %s: %s%s", path, strerror(errno),
                      error_disk_advice(errno));
 }
 
@@ -77,8 +77,8 @@ static bool begin_file(struct sorted_file *file)
         return file_failed(file, words);
     }
     file->fd = open(path, O_WRONLY | O_CLOEXEC);
-    return file->fd >= 0 || error_set(file->error, "%s can't be opened: %s%s", path,
-                                      strerror(errno), error_disk_advice(errno));
+    return file->fd >= 0 || error_set(file->error, "cannot open %s: %s%s", path, strerror(errno),
+                                      error_disk_advice(errno));
 }
 
 static bool sync_piece(struct sorted_file *file)
@@ -90,8 +90,8 @@ static bool sync_piece(struct sorted_file *file)
     }
     file->synced = size;
     return fdatasync(file->fd) == 0 ||
-           error_set(file->error, "%s can't be synced: %s%s", file_path(file->flusher),
-                     strerror(errno), error_disk_advice(errno));
+           error_set(file->error, "cannot sync %s: %s%s", file_path(file->flusher), strerror(errno),
+                     error_disk_advice(errno));
 }
 
 static bool add_record(struct sorted_file *file, const struct overlay_record *record)
@@ -305,7 +305,7 @@ struct flusher *flusher_start(rocksdb_t *db, const rocksdb_options_t *options, c
     }
     int code = pthread_create(&flusher->thread, NULL, thread_main, flusher);
     if (code != 0) {
-        error_set(error, "the state database %s can't be opened: no thread: %s", path,
+        error_set(error, "the state database %s cannot be opened: cannot create a thread: %s", path,
                   strerror(code));
         free_flusher(flusher);
         return NULL;

@@ -90,11 +90,10 @@ static bool read_applied_index(struct state_reader *reader, uint64_t *applied_in
         if (!is_empty(reader, &empty, error)) {
             return false;
         }
-        return empty ||
-               error_refuse(error, ERROR_DAMAGED,
-                            "the state database %s holds records but no applied index: it is "
-                            "damaged, or not a node's; " ADVICE_STATE_LOST,
-                            reader->path);
+        return empty || error_refuse(error, ERROR_DAMAGED,
+                                     "the state database %s has records but no applied index: it "
+                                     "is damaged or is not a node's database; " ADVICE_STATE_LOST,
+                                     reader->path);
     case STORE_FOUND:
         break;
     }
@@ -102,18 +101,18 @@ static bool read_applied_index(struct state_reader *reader, uint64_t *applied_in
     uint32_t format = read_u32(&in);
     *is_foreign = !in.failed && format > STATE_FORMAT;
     if (*is_foreign) {
-        return error_set(error,
-                         "the state database %s has format %" PRIu32
-                         ", this program reads format %u: use the version that wrote it, or a "
-                         "later one",
-                         reader->path, format, STATE_FORMAT);
+        return error_set(
+            error,
+            "the state database %s has format %" PRIu32
+            ", but this program supports format %u; use the release that wrote it or a later one",
+            reader->path, format, STATE_FORMAT);
     }
     *applied_index = read_u64(&in);
     if (!reader_finished(&in) || format == 0 || *applied_index == 0) {
-        return error_refuse(error, ERROR_DAMAGED,
-                            "the state database %s has an applied index that can't be "
-                            "read; " ADVICE_STATE_LOST,
-                            reader->path);
+        return error_refuse(
+            error, ERROR_DAMAGED,
+            "the state database %s has an unreadable applied index; " ADVICE_STATE_LOST,
+            reader->path);
     }
     return true;
 }
@@ -171,13 +170,13 @@ static bool check_space(const char *path, size_t write_buffer_bytes, struct erro
     int code = errno;
     buffer_free(&parent);
     if (result != 0) {
-        return error_set(error, "the state database %s can't be opened: %s", path, strerror(code));
+        return error_set(error, "the state database %s cannot be opened: %s", path, strerror(code));
     }
     uint64_t available = (uint64_t)status.f_bavail * status.f_frsize;
     return available >= write_buffer_bytes ||
            error_set(error,
-                     "the state database %s can't be opened: its disk has %" PRIu64
-                     " bytes left, and %zu are needed: make room",
+                     "the state database %s cannot be opened: its disk has %" PRIu64
+                     " bytes free, but %zu are needed; free some disk space",
                      path, available, write_buffer_bytes);
 }
 
@@ -186,7 +185,7 @@ static void tell_unopened(const struct state_db_options *options, bool is_foreig
                           struct error *error)
 {
     if (is_foreign && options->is_foreign != NULL) {
-        error_set(error, "the state database %s can't be opened: %s", options->path, words);
+        error_set(error, "the state database %s cannot be opened: %s", options->path, words);
         rocksdb_free(words);
     } else {
         state_fail(error, options->path, "opened", words);
@@ -284,7 +283,8 @@ bool state_db_close(struct state_db *db, struct error *error)
     /* What has failed is not tried again: the log has it all. */
     bool flushed = !db->failed && (db->is_read_only || recent_flush(db->recent, error));
     if (db->failed) {
-        error_set(error, "the state database %s failed before and was not flushed", db->path);
+        error_set(error, "the state database %s was not flushed because of an earlier failure",
+                  db->path);
     }
     free_db(db);
     return flushed;
@@ -330,8 +330,9 @@ uint64_t state_db_slowed_us(const struct state_db *db)
 
 static bool refuse_failed(const struct state_db *db, struct error *error)
 {
-    return error_set(error, "the state database %s failed before and takes no more: stop the node",
-                     db->path);
+    return error_set(
+        error, "the state database %s is not writable after an earlier failure; stop the node",
+        db->path);
 }
 
 static enum store_result db_get(void *store, enum ledger_kind kind, struct bytes key,
@@ -452,7 +453,7 @@ bool state_db_check(struct state_db *db, struct error *error)
         return false;
     }
     if (rocksdb_property_int(db->db, "rocksdb.background-errors", &failures) != 0) {
-        return error_set(error, "the state database %s can't be asked how it is", db->path);
+        return error_set(error, "cannot get the status of the state database %s", db->path);
     }
     if (failures == 0) {
         return true;
@@ -462,9 +463,9 @@ bool state_db_check(struct state_db *db, struct error *error)
     return words != NULL
                ? state_fail(error, db->path, "flushed or compacted", words)
                : error_set(error,
-                           "the state database %s has failed to flush or compact its "
-                           "files, and no longer says why; if the disk was full, " ADVICE_DISK_FULL
-                           "; else " ADVICE_DISK_FAILED,
+                           "the state database %s failed to flush or compact its files for an "
+                           "unknown reason; if the disk was full, " ADVICE_DISK_FULL
+                           "; otherwise " ADVICE_DISK_FAILED,
                            db->path);
 }
 
@@ -580,7 +581,7 @@ static bool make_checkpoint(struct state_db *db, const char *path, struct error 
     /* 0: whatever the log's size - there is none. */
     rocksdb_checkpoint_create(checkpoint, path, 0, &words);
     rocksdb_checkpoint_object_destroy(checkpoint);
-    return words == NULL || state_fail(error, path, "made", words);
+    return words == NULL || state_fail(error, path, "created", words);
 }
 
 /* What the checkpoint holds is told by itself: commits went on while it was made. */

@@ -35,7 +35,8 @@ bool state_fail(struct error *error, const char *path, const char *what, char *w
 {
     enum error_kind kind;
     const char *advice = advice_of(words, &kind);
-    error_refuse(error, kind, "the state database %s can't be %s: %s%s", path, what, words, advice);
+    error_refuse(error, kind, "the state database %s cannot be %s: %s%s", path, what, words,
+                 advice);
     rocksdb_free(words);
     return false;
 }

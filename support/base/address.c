@@ -28,12 +28,13 @@ static bool parse_port(const char *text, const char *port, enum address_use use,
 {
     size_t len = strlen(port);
     if (len == 0) {
-        return error_set(error, "address \"%s\" ends without a port: write host:port", text);
+        return error_set(error, "address \"%s\" has an empty port; use host:port", text);
     }
     uint32_t number = 0;
     for (size_t i = 0; i < len; i++) {
         if (!is_digit(port[i]) || len > 5) {
-            return error_set(error, "address \"%s\": \"%s\" is no port (0 to 65535)", text, port);
+            return error_set(error, "address \"%s\": \"%s\" is not a valid port (0 to 65535)", text,
+                             port);
         }
         number = number * 10 + (uint32_t)(port[i] - '0');
     }
@@ -41,7 +42,7 @@ static bool parse_port(const char *text, const char *port, enum address_use use,
         return error_set(error, "address \"%s\": port %s is above 65535", text, port);
     }
     if (number == 0 && use != ADDRESS_TO_LISTEN) {
-        return error_set(error, "address \"%s\": nothing can be reached at port 0", text);
+        return error_set(error, "address \"%s\": cannot connect to port 0", text);
     }
     *value = (uint16_t)number;
     return true;
@@ -65,10 +66,10 @@ static bool check_name(const char *text, const char *host, struct error *error)
                                  host);
             }
             if (label_len > 63) {
-                return error_set(error,
-                                 "address \"%s\": host name \"%s\" has a label of %zu bytes, 63 "
-                                 "are allowed",
-                                 text, host, label_len);
+                return error_set(
+                    error,
+                    "address \"%s\": host name \"%s\" has a label of %zu bytes (maximum: 63)", text,
+                    host, label_len);
             }
             if (!root_dot && (at[-1] == '-' || *(at - label_len) == '-')) {
                 return error_set(error,
@@ -84,13 +85,13 @@ static bool check_name(const char *text, const char *host, struct error *error)
             label_len++;
         } else if (*at == ':') {
             return error_set(error,
-                             "address \"%s\": \"%s\" has colons: write an IPv6 address in "
-                             "brackets, as [::1]:7000",
+                             "address \"%s\": \"%s\" contains colons; put an IPv6 address in "
+                             "brackets, as in [::1]:7000",
                              text, host);
         } else {
             return error_set(error,
-                             "address \"%s\": host name \"%s\" has a character that is none of "
-                             "letters, digits, '-', '_' and '.'",
+                             "address \"%s\": host name \"%s\" may contain only letters, digits, "
+                             "'-', '_' and '.'",
                              text, host);
         }
     }
@@ -101,7 +102,9 @@ static bool check_place(const char *text, const uint8_t *binary, size_t len, enu
 {
     static const uint8_t any[16] = {0};
     return use != ADDRESS_TO_TELL || memcmp(binary, any, len) != 0 ||
-           error_set(error, "%s is nowhere that others can connect to: name the node's own address",
+           error_set(error,
+                     "%s is a wildcard address that others cannot connect to; specify the node's "
+                     "own address",
                      text);
 }
 
@@ -112,7 +115,7 @@ static bool check_host(const char *text, bool bracketed, enum address_use use,
     if (bracketed) {
         address->kind = ADDRESS_IPV6;
         if (inet_pton(AF_INET6, address->host, binary) != 1) {
-            return error_set(error, "address \"%s\": \"%s\" is no IPv6 address", text,
+            return error_set(error, "address \"%s\": \"%s\" is not a valid IPv6 address", text,
                              address->host);
         }
         return check_place(text, binary, 16, use, error);
@@ -120,7 +123,7 @@ static bool check_host(const char *text, bool bracketed, enum address_use use,
     if (last_label_is_number(address->host)) {
         address->kind = ADDRESS_IPV4;
         if (inet_pton(AF_INET, address->host, binary) != 1) {
-            return error_set(error, "address \"%s\": \"%s\" is no IPv4 address", text,
+            return error_set(error, "address \"%s\": \"%s\" is not a valid IPv4 address", text,
                              address->host);
         }
         return check_place(text, binary, 4, use, error);
@@ -134,10 +137,10 @@ bool address_parse(const char *text, enum address_use use, struct address *addre
 {
     size_t len = strlen(text);
     if (len == 0) {
-        return error_set(error, "the address is empty: write host:port");
+        return error_set(error, "the address is empty; use host:port");
     }
     if (len > LIMIT_ADDRESS_BYTES) {
-        return error_set(error, "the address \"%.40s...\" has %zu bytes, %d are allowed", text, len,
+        return error_set(error, "the address \"%.40s...\" has %zu bytes (maximum: %d)", text, len,
                          LIMIT_ADDRESS_BYTES);
     }
     bool bracketed = text[0] == '[';
@@ -156,16 +159,16 @@ bool address_parse(const char *text, enum address_use use, struct address *addre
     } else {
         host_end = strrchr(host, ':');
         if (host_end == NULL) {
-            return error_set(error, "address \"%s\" has no port: write host:port", text);
+            return error_set(error, "address \"%s\" has no port; use host:port", text);
         }
         port = host_end + 1;
     }
     size_t host_len = (size_t)(host_end - host);
     if (host_len == 0) {
-        return error_set(error, "address \"%s\" has no host: write host:port", text);
+        return error_set(error, "address \"%s\" has no host; use host:port", text);
     }
     if (host_len > LIMIT_HOST_BYTES) {
-        return error_set(error, "address \"%s\": the host has %zu bytes, %d are allowed", text,
+        return error_set(error, "address \"%s\": the host has %zu bytes (maximum: %d)", text,
                          host_len, LIMIT_HOST_BYTES);
     }
     memcpy(address->host, host, host_len);
@@ -178,10 +181,11 @@ void address_explain_unfound(const char *host, bool is_unknown, const char *why,
                              struct error *words)
 {
     if (is_unknown) {
-        error_set(words, "the host name %s is unknown; check its spelling, and this machine's DNS",
+        error_set(words,
+                  "the host name %s is unknown; check its spelling and this machine's DNS settings",
                   host);
     } else {
-        error_set(words, "looking up the host name %s ended with \"%s\"; check this machine's DNS",
+        error_set(words, "cannot resolve the host name %s (%s); check this machine's DNS settings",
                   host, why);
     }
 }

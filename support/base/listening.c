@@ -58,10 +58,10 @@ static bool tell(const char *text, const struct place *place, int reason, struct
         snprintf(which, sizeof which,
                  place->address.ss_family == AF_INET6 ? " ([%s]:%s)" : " (%s:%s)", host, port);
     }
-    return error_set(error, "can't listen on %s%s: %s%s", text, which, strerror(reason),
+    return error_set(error, "cannot listen on %s%s: %s%s", text, which, strerror(reason),
                      reason == EADDRINUSE
-                         ? "; is another server, or another node, running on this port?"
-                     : reason == EADDRNOTAVAIL ? "; this machine does not have the address"
+                         ? "; check whether another server or node is using this port"
+                     : reason == EADDRNOTAVAIL ? "; the address is not assigned to this machine"
                                                : "");
 }
 
@@ -143,7 +143,7 @@ static size_t look_up(const char *text, struct place *places, struct error *erro
     struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE | AI_NUMERICSERV};
     int rc = getaddrinfo(address.host, port, &hints, &found);
     if (rc != 0) {
-        error_set(error, "the address %s can't be looked up: %s", text, gai_strerror(rc));
+        error_set(error, "cannot resolve the address %s: %s", text, gai_strerror(rc));
         return 0;
     }
     for (const struct addrinfo *at = found; at != NULL; at = at->ai_next) {
@@ -153,7 +153,7 @@ static size_t look_up(const char *text, struct place *places, struct error *erro
             continue;
         }
         if (count == LIMIT_LISTEN_ADDRESSES) {
-            error_set(error, "%s names more than %d addresses: give one of them", text,
+            error_set(error, "%s resolves to more than %d addresses; specify one of them", text,
                       LIMIT_LISTEN_ADDRESSES);
             count = 0;
             break;

@@ -159,8 +159,8 @@ bool srv_read_answer(struct bytes answer, bool takes_addresses, struct srv_endpo
         }
     }
     if (walk.failed || nodes.count == 0) {
-        return error_set(error, walk.failed ? "the name server's answer can't be read"
-                                            : "the name server lists no node");
+        return error_set(error,
+                         walk.failed ? "invalid DNS response" : "the DNS response lists no nodes");
     }
     char *end = found->text;
     for (size_t i = 0; i < nodes.count; i++) {
@@ -213,7 +213,7 @@ static bool parse_question(const char *text, struct question *question, struct e
     *question = (struct question){.has_server = text[len] == '@'};
     if (!parse_address(text, len, false, &address) || address.kind != ADDRESS_NAME) {
         return error_refuse(error, ERROR_ARGUMENT,
-                            "write srv:NAME or srv:NAME@SERVER, with one name and no port");
+                            "expected srv:NAME or srv:NAME@SERVER, with one name and no port");
     }
     memcpy(question->name, address.host, sizeof question->name);
     if (!question->has_server) {
@@ -222,8 +222,9 @@ static bool parse_question(const char *text, struct question *question, struct e
     const char *server = text + len + 1;
     if (!parse_address(server, strlen(server), true, &address) ||
         inet_pton(AF_INET, address.host, &question->server.sin_addr) != 1) {
-        return error_refuse(error, ERROR_ARGUMENT,
-                            "the name server after @ is an IPv4 address, as 127.0.0.1:8600");
+        return error_refuse(
+            error, ERROR_ARGUMENT,
+            "the DNS server after @ must be an IPv4 address, such as 127.0.0.1:8600");
     }
     question->server.sin_family = AF_INET;
     question->server.sin_port = htons(address.port);
@@ -235,7 +236,7 @@ static size_t ask(const struct question *question, uint8_t *answer, struct error
 {
     struct __res_state resolver = {0};
     if (res_ninit(&resolver) != 0) {
-        error_set(error, "this machine's resolver can't be set up: see /etc/resolv.conf");
+        error_set(error, "cannot initialize the DNS resolver; check /etc/resolv.conf");
         return 0;
     }
     int own_servers = resolver.nscount;
@@ -253,9 +254,10 @@ static size_t ask(const struct question *question, uint8_t *answer, struct error
     resolver.nscount = own_servers; /* it frees as many */
     res_nclose(&resolver);
     if (len <= 0) {
-        error_set(error, is_unknown ? "the name server lists no node: is the name right, and does "
-                                      "a node serve?"
-                                    : "the name server does not answer, or refuses to");
+        error_set(error,
+                  is_unknown
+                      ? "the DNS response lists no nodes; check the name and that a node is running"
+                      : "the DNS server did not respond or refused the query");
         return 0;
     }
     return len < NS_MAXMSG ? (size_t)len : NS_MAXMSG;

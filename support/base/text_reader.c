@@ -53,7 +53,8 @@ static bool set_encoding(struct text_reader *reader, const char *encoding, struc
     reader->encoding = encoding;
     reader->converter = encoding != NULL ? iconv_open("UTF-8", encoding) : NO_ICONV;
     return encoding == NULL || reader->converter != NO_ICONV ||
-           error_set(error, "\"%.64s\" is no encoding that this system knows: iconv -l lists them",
+           error_set(error,
+                     "unknown encoding \"%.64s\"; run iconv -l to list the supported encodings",
                      encoding);
 }
 
@@ -139,8 +140,8 @@ static bool convert(struct text_reader *reader, struct error *error)
         }
         if (code == EILSEQ || (len == 0 && reader->raw_len > 0)) {
             return error_set(error,
-                             "no character of %s begins at byte %" PRIu64
-                             ": the file is cut short there, or in another encoding",
+                             "invalid %s at byte %" PRIu64
+                             ": the file is truncated or uses another encoding",
                              reader->encoding, reader->taken + reader->raw_at + 1);
         }
         if (len == 0) {

@@ -42,9 +42,10 @@ static void close_file(struct audit_log *log)
 static void give_up_file(struct audit_log *log, const char *why)
 {
     char words[600];
-    snprintf(words, sizeof words,
-             "%.400s can't be written (%.100s): until it can, its lines stand here", log->path,
-             why);
+    snprintf(
+        words, sizeof words,
+        "cannot write to %.400s (%.100s); audit records go to this log until it is writable again",
+        log->path, why);
     log_error("audit-log", LOG_TEXT("message", words));
     close_file(log);
 }
@@ -87,7 +88,7 @@ static bool write_file(struct audit_log *log, const char *name, const struct aud
     buffer_append(&line, "}\n", 2);
     ssize_t written = write(log->fd, line.data, line.len);
     if (written != (ssize_t)line.len) {
-        give_up_file(log, written < 0 ? strerror(errno) : "only a part of a line was taken");
+        give_up_file(log, written < 0 ? strerror(errno) : "partial write");
     }
     buffer_free(&line);
     return log->fd >= 0;

@@ -39,10 +39,10 @@ static bool read_all(struct buffer *text, FILE *stream, struct error *error)
         return false;
     }
     if (text->len > CONFIG_FILE_BYTES) {
-        return error_set(error, "it is larger than 64 KiB");
+        return error_set(error, "the file is larger than 64 KiB");
     }
     if (text->len > 0 && memchr(text->data, '\0', text->len) != NULL) {
-        return error_set(error, "it is no text, there is a NUL in it");
+        return error_set(error, "the file contains a NUL byte");
     }
     buffer_append(text, "", 1);
     return true;
@@ -60,7 +60,7 @@ bool config_file_open(struct config_file *file, const char *path, const char *pr
     }
     if (!done) {
         buffer_free(&file->text);
-        return error_wrap(error, "can't read the configuration file %s", path);
+        return error_wrap(error, "cannot read the configuration file %s", path);
     }
     file->rest = (char *)file->text.data;
     return true;
@@ -104,7 +104,7 @@ static bool split(struct config_file *file, char *line, const char **name, char 
     size_t len = strcspn(line, "=:");
     if (line[0] == '[') {
         return error_set(error,
-                         "%s:%u: '%s' begins a section, and there are none: a file is for one %s",
+                         "%s:%u: sections such as '%s' are not supported; use one file per %s",
                          file->path, file->line, line, file->program);
     }
     if (line[len] == '\0') {

@@ -36,7 +36,8 @@ static bool add_told(struct buffer *names, const char *name, struct error *error
     if (len < 0 || (size_t)len >= sizeof text ||
         !address_parse(text, ADDRESS_TO_LISTEN, &address, &ignored) ||
         address.kind != ADDRESS_NAME) {
-        return error_set(error, "'%.100s' is not the name of a host, without a port", name);
+        return error_set(error, "'%.100s' is not a valid host name; specify a name without a port",
+                         name);
     }
     add(names, address.host);
     return true;

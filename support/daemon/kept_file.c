@@ -40,7 +40,7 @@ bool kept_file_read(struct kept_file *file, size_t most, struct buffer *text, st
     if (!good) {
         return error_set(error, "%s: %s", file->path, strerror(code));
     }
-    return text->len <= most || error_set(error, "%s has more than %zu bytes", file->path, most);
+    return text->len <= most || error_set(error, "%s is larger than %zu bytes", file->path, most);
 }
 
 enum kept_news kept_file_look(struct kept_file *file, uint64_t now_ms, size_t most,

@@ -73,9 +73,10 @@ static uint64_t write_lines(int fd, struct bytes text, bool *is_torn)
 
 static void tell_lost(uint64_t lost)
 {
-    log_warning("log", LOG_NUMBER("lost", lost),
-                LOG_TEXT("message", "so many lines could not be written to --log-file: its disk "
-                                    "was full, or too slow"));
+    log_warning(
+        "log", LOG_NUMBER("lost", lost),
+        LOG_TEXT("message",
+                 "log lines were dropped because the disk of --log-file was full or too slow"));
 }
 
 /* The next lines, and where they go; with the mutex. The buffer that is given takes their place. */
@@ -140,7 +141,7 @@ static bool start_thread(struct error *error)
     int code = pthread_create(&thread, NULL, write_for_ever, NULL);
     pthread_sigmask(SIG_SETMASK, &before, NULL);
     if (code != 0) {
-        return error_set(error, "no thread for the log: %s", strerror(code));
+        return error_set(error, "cannot create the logging thread: %s", strerror(code));
     }
     pthread_detach(thread);
     return true;
@@ -150,7 +151,7 @@ static bool start_thread(struct error *error)
 
 static bool refuse(const char *path, int code, struct error *error)
 {
-    return error_set(error, "the log can't be written to %s: %s", path, strerror(code));
+    return error_set(error, "cannot write the log to %s: %s", path, strerror(code));
 }
 
 /* What waits for the present file still goes there; with the mutex. */

@@ -8,7 +8,7 @@ bool log_options_take(struct told *told, int level_option, int file_option, enum
 {
     told_set(told, level_option, "info", "default");
     if (!log_level_parse(told->value[level_option], level)) {
-        return error_set(error, "%s: '%s' is not debug, info, warning or error",
+        return error_set(error, "%s: invalid log level '%s'; use debug, info, warning or error",
                          told->where[level_option], told->value[level_option]);
     }
     *file = told_copy(told, file_option);

@@ -56,14 +56,15 @@ void told_print(const struct told *told)
         char number[NUMBER_BYTES];
         const char *value = shown(told, i, number);
         if (told->value[i] != NULL && (row->secret || i == told->list->config)) {
-            printf("# %s: %s", row->name, row->secret ? "set, and not shown" : value);
+            printf("# %s: %s", row->name, row->secret ? "set (hidden)" : value);
             print_place(told, i);
         } else if (told->value[i] != NULL || value[0] != '\0') {
             printf("%s = ", row->name);
             print_value(value);
             print_place(told, i);
         } else {
-            printf("# %s: not set%s%s\n", row->name, row->default_words != NULL ? ", so: " : "",
+            printf("# %s: not set%s%s\n", row->name,
+                   row->default_words != NULL ? ", default: " : "",
                    row->default_words != NULL ? row->default_words : "");
         }
     }

@@ -89,10 +89,10 @@ bool option_number(const struct option_row *row, const char *text, uint64_t *num
     }
     char range[96];
     print_range(row, range, sizeof range);
-    const char *what = row->kind == OPTION_BYTES ? "not a number, or a size such as 64MiB"
-                       : row->kind == OPTION_MS  ? "not a number, or a time such as 500ms"
+    const char *what = row->kind == OPTION_BYTES ? "not a number or a size such as 64MiB"
+                       : row->kind == OPTION_MS  ? "not a number or a duration such as 500ms"
                                                  : "not a number";
-    return error_set(why, "'%.100s' is %s: %s is allowed", text, is_number ? "out of range" : what,
+    return error_set(why, "'%.100s' is %s (allowed: %s)", text, is_number ? "out of range" : what,
                      range);
 }
 
@@ -125,11 +125,12 @@ void option_list_print(const struct option_list *list)
                *bounds != '\0' ? ")" : "");
     }
     printf("  %-36s %s\n  %-36s %s\n  %-36s %s\n\n", "--check-config",
-           "run nothing, check all of the above and show what would hold", "--help", "this",
-           "--version", "the version");
-    printf("Each option may also stand in the environment as %sNAME or in the file that --config "
-           "names;\na flag counts before the environment, that before the file.\n"
-           "SIGHUP reads them again. These change at once, and the others need a restart:\n",
+           "validate and print the configuration, then exit", "--help", "print this help",
+           "--version", "print the version");
+    printf("Each option can also be set in the environment as %sNAME or in the --config file.\n"
+           "Flags override the environment, which overrides the file.\n"
+           "SIGHUP reloads the configuration. These options apply immediately; the others need a "
+           "restart:\n",
            list->environment);
     const char *before = "   ";
     for (int i = 0; i < list->count; i++) {

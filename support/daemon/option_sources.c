@@ -75,7 +75,7 @@ static bool take_flag(struct told *told, int argc, char **argv, int *at, struct 
 {
     const char *flag = argv[*at];
     if (strncmp(flag, "--", 2) != 0) {
-        return error_set(error, "unexpected argument '%s': options begin with --, see --help",
+        return error_set(error, "unexpected argument '%s': options begin with --; see --help",
                          flag);
     }
     size_t len = strcspn(flag, "=");
@@ -85,7 +85,7 @@ static bool take_flag(struct told *told, int argc, char **argv, int *at, struct 
     }
     const char *name = told->list->rows[option].name;
     if (told->value[option] != NULL) {
-        return error_set(error, "--%s is given twice", name);
+        return error_set(error, "--%s is specified more than once", name);
     }
     const char *value = flag[len] == '=' ? flag + len + 1 : NULL;
     if (value == NULL) {
@@ -147,11 +147,11 @@ static bool take_line(struct told *told, struct option_doubts *doubts,
 {
     int option = option_find(told->list, name, strlen(name));
     if (option < 0 || option == told->list->config) {
-        return error_set(error, "%s:%u: unknown option '%.100s': %s --help lists them", file->path,
+        return error_set(error, "%s:%u: unknown option '%.100s'; see %s --help", file->path,
                          file->line, name, told->list->program);
     }
     if (told->line[option] > 0) {
-        option_doubts_add(doubts, "%s:%u: %s is given a second time, and not read: line %u counts",
+        option_doubts_add(doubts, "%s:%u: duplicate option %s is ignored; using line %u",
                           file->path, file->line, told->list->rows[option].name,
                           told->line[option]);
     }

@@ -54,14 +54,14 @@ char *option_value(const char *text, enum option_kind kind, bool in_file, struct
     }
     const uint8_t *end = memchr(value.data + 1, quote, value.len - 1);
     if (end == NULL) {
-        error_set(why, "a quote is opened in %.200s and not closed", text);
+        error_set(why, "unterminated quote in %.200s", text);
         return NULL;
     }
     struct bytes quoted = bytes_of(value.data + 1, (size_t)(end - value.data) - 1);
     struct bytes rest = bytes_trim(bytes_of(end + 1, value.len - quoted.len - 2));
     if (rest.len > 0 && !(in_file && rest.data[0] == '#')) {
-        error_set(why, "'%.*s' follows the closing quote", rest.len < 100 ? (int)rest.len : 100,
-                  (const char *)rest.data);
+        error_set(why, "unexpected '%.*s' after the closing quote",
+                  rest.len < 100 ? (int)rest.len : 100, (const char *)rest.data);
         return NULL;
     }
     return to_string(bytes_trim(quoted));

@@ -58,9 +58,9 @@ void process_allow_descriptors(uint64_t wanted)
     }
     limit.rlim_cur = limit.rlim_max < wanted ? limit.rlim_max : wanted;
     if (setrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur < wanted) {
-        log_warning(
-            "descriptors", LOG_NUMBER("allowed", limit.rlim_cur), LOG_NUMBER("wanted", wanted),
-            LOG_TEXT("message",
-                     "fewer clients than the limit can connect: raise the limit of open files"));
+        log_warning("descriptors", LOG_NUMBER("allowed", limit.rlim_cur),
+                    LOG_NUMBER("wanted", wanted),
+                    LOG_TEXT("message", "the open file limit is too low for the maximum number of "
+                                        "client connections; raise it (ulimit -n)"));
     }
 }

@@ -30,10 +30,10 @@ static uint64_t resident_bytes(void)
 
 void process_tell(struct metrics_text *text, int64_t started_ms)
 {
-    metric_gauge_ms(text, "process_start_time_seconds", "When it was started; Unix time.",
+    metric_gauge_ms(text, "process_start_time_seconds", "Start time of the process, in Unix time.",
                     started_ms);
     metric_begin(text, METRIC_COUNTER, "process_cpu_seconds_total",
-                 "Time that all threads have computed.");
+                 "Total CPU time of all threads.");
     metric_ms(text, cpu_ms());
-    metric_gauge(text, "process_resident_memory_bytes", "Memory in use.", resident_bytes());
+    metric_gauge(text, "process_resident_memory_bytes", "Resident memory size.", resident_bytes());
 }

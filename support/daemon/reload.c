@@ -12,7 +12,7 @@ void reload_refuse(const char *log_file, const struct error *why)
     struct error error = *why;
     struct error ignored; /* the old file goes on, and is where this is said */
     (void)log_file_open(log_file, &ignored);
-    error_wrap(&error, "the options are no good, and nothing has changed");
+    error_wrap(&error, "invalid configuration; keeping the previous one");
     log_error("reload", LOG_TEXT("message", error.text));
 }
 

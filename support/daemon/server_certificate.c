@@ -20,8 +20,8 @@ void certificate_doubt_key(const char *path)
     char words[600];
     if (stat(path, &status) == 0 && (status.st_mode & S_IROTH) != 0) {
         snprintf(words, sizeof words,
-                 "%.400s can be read by everybody on this machine, who can pass for this server "
-                 "then: chmod o-r",
+                 "%.400s is world-readable, so any local user can impersonate this server; run "
+                 "chmod o-r on it",
                  path);
         log_warning("certificate", LOG_TEXT("message", words));
     }
@@ -33,8 +33,8 @@ void certificate_doubt_host(const struct tls_context *context, const char *host,
     char words[LIMIT_HOST_BYTES + 200];
     if (!tls_context_is_for(context, host)) {
         snprintf(words, sizeof words,
-                 "this server's certificate is not for %s, where %s reach it (%s): they will "
-                 "refuse it",
+                 "this server's certificate is not valid for %s, which %s connect to (%s); they "
+                 "will reject it",
                  host, who, option);
         log_warning("certificate", LOG_TEXT("message", words));
     }
@@ -43,11 +43,12 @@ void certificate_doubt_host(const struct tls_context *context, const char *host,
 void certificate_doubt_node(const struct tls_context *context, const char *authorities)
 {
     if (authorities != NULL && tls_context_passes_for_node(context, authorities)) {
-        log_warning("certificate",
-                    LOG_TEXT("message",
-                             "this server shows a node's certificate: if it is valid for a node's "
-                             "host, anyone with its key can pass for a node and act as any user. "
-                             "Use one for serverAuth only, as `holdfast cert gateway HOST` makes"));
+        log_warning(
+            "certificate",
+            LOG_TEXT("message",
+                     "this server uses a node certificate: if it is valid for a node's host, "
+                     "anyone with its key can impersonate a node and act as any user. Use a "
+                     "serverAuth-only certificate from `holdfast cert gateway HOST`"));
     }
 }
 
@@ -65,10 +66,10 @@ static void look_at_end(const struct tls_context *context, int64_t *warned_day)
     }
     *warned_day = now_s / DAY_S;
     strftime(day, sizeof day, "%Y-%m-%d", gmtime_r(&(time_t){end_s}, &tm));
-    snprintf(words, sizeof words,
-             "this server's certificate %s on %s: put a new one in its place, which is taken "
-             "without a restart",
-             end_s > now_s ? "ends" : "ended", day);
+    snprintf(
+        words, sizeof words,
+        "this server's certificate %s on %s; replace the file, which is reloaded without a restart",
+        end_s > now_s ? "expires" : "expired", day);
     log_warning("certificate", LOG_TEXT("message", words));
 }
 
@@ -77,9 +78,9 @@ bool certificate_look(struct tls_context *context, uint64_t now_ms, int64_t *war
     struct error why;
     enum tls_news news = tls_context_look(context, now_ms, &why);
     if (news == TLS_RENEWED) {
-        log_info("certificate", LOG_TEXT("message", "new files are in use"));
+        log_info("certificate", LOG_TEXT("message", "reloaded the TLS files"));
     } else if (news == TLS_REFUSED) {
-        error_wrap(&why, "new files are no good, and the old ones stay in use");
+        error_wrap(&why, "invalid TLS files; keeping the previous ones");
         log_warning("certificate", LOG_TEXT("message", why.text));
     }
     look_at_end(context, warned_day);
@@ -101,10 +102,11 @@ static void tell_times(const struct certificate_file *files, size_t count, bool 
 
 void certificate_tell(const struct certificate_file *files, size_t count, struct metrics_text *text)
 {
-    metric_begin(text, METRIC_GAUGE, "holdfast_certificate_expiry_timestamp_seconds",
-                 "When the first certificate in use from this option's file expires; Unix time.");
+    metric_begin(
+        text, METRIC_GAUGE, "holdfast_certificate_expiry_timestamp_seconds",
+        "Earliest expiry time of the certificates loaded from this option's file, in Unix time.");
     tell_times(files, count, true, text);
     metric_begin(text, METRIC_GAUGE, "holdfast_certificate_start_timestamp_seconds",
-                 "When that certificate became valid; Unix time.");
+                 "Start of that certificate's validity period, in Unix time.");
     tell_times(files, count, false, text);
 }

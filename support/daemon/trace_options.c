@@ -38,8 +38,9 @@ bool trace_options_take(struct told *told, int to_option, int sample_option, cha
     const char *collector = told->value[to_option];
     told_set(told, sample_option, DEFAULT_TRACE_SAMPLE, "default");
     if (!parse_share(told->value[sample_option], sample)) {
-        return error_set(error, "%s: '%.100s' is no share of 0 to 1, as 0.01 for one call in 100",
-                         told->where[sample_option], told->value[sample_option]);
+        return error_set(
+            error, "%s: '%.100s' is not a fraction from 0 to 1, such as 0.01 for one call in 100",
+            told->where[sample_option], told->value[sample_option]);
     }
     if (collector == NULL || collector[0] == '\0') {
         return true;

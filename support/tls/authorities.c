@@ -37,8 +37,8 @@ STACK_OF(X509) *
     }
     if (!good) {
         const char *reason = ERR_reason_error_string(ERR_peek_error());
-        error_set(error, "%.200s: no CA's certificate in PEM%s%s", path, reason != NULL ? ": " : "",
-                  reason != NULL ? reason : "");
+        error_set(error, "%.200s: no CA certificate in PEM format%s%s", path,
+                  reason != NULL ? ": " : "", reason != NULL ? reason : "");
         ERR_clear_error();
         authorities_free(authorities);
         return NULL;

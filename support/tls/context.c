@@ -37,7 +37,7 @@ static bool file_look(const char *path, struct file_stamp *stamp, struct error *
         return error_set(error, "%s: %s", path, strerror(errno));
     }
     if (!S_ISREG(status.st_mode)) {
-        return error_set(error, "%s: it is not a file", path);
+        return error_set(error, "%s: not a regular file", path);
     }
     *stamp = (struct file_stamp){
         .device = status.st_dev,
@@ -105,16 +105,16 @@ static bool use_key(SSL_CTX *ssl, const char *path, struct error *error)
     if (is_locked) {
         ERR_clear_error();
         return error_set(error,
-                         "%s: the key has a passphrase, which nobody is there to type: take it out "
-                         "(openssl pkey), and let the file be read by this user alone",
+                         "%s: keys with a passphrase are not supported; remove it (openssl pkey) "
+                         "and make the file readable only by this user",
                          path);
     }
     if (ERR_GET_REASON(ERR_peek_last_error()) == X509_R_KEY_VALUES_MISMATCH) {
         ERR_clear_error();
-        return error_set(error, "%s: it is not the key of the certificate", path);
+        return error_set(error, "%s: the key does not match the certificate", path);
     }
     char words[300];
-    snprintf(words, sizeof words, "%.200s: no private key in PEM", path);
+    snprintf(words, sizeof words, "%.200s: no private key in PEM format", path);
     return fail(error, words);
 }
 
@@ -125,22 +125,22 @@ static bool use_own(SSL_CTX *ssl, const struct tls_context *context, struct erro
         return true;
     }
     if (SSL_CTX_use_certificate_chain_file(ssl, context->certificate) != 1) {
-        snprintf(words, sizeof words, "%.200s: no certificate in PEM", context->certificate);
+        snprintf(words, sizeof words, "%.200s: no certificate in PEM format", context->certificate);
         return fail(error, words);
     }
     if (!use_key(ssl, context->key, error)) {
         return false;
     }
     if (SSL_CTX_check_private_key(ssl) != 1) {
-        return fail(error, "the key is not that of the certificate");
+        return fail(error, "the key does not match the certificate");
     }
     return !context->is_between_nodes || certificate_is_of_node(SSL_CTX_get0_certificate(ssl)) ||
-           error_set(error,
-                     "%s: other nodes would refuse it, for it is not a node's certificate, which "
-                     "needs a host and the extended key usages serverAuth and clientAuth: "
-                     "`holdfast cert node HOST` makes one. A certificate for the client port "
-                     "alone belongs in --server-cert",
-                     context->certificate);
+           error_set(
+               error,
+               "%s: not a node certificate, so other nodes would reject it. It needs a host and "
+               "the extended key usages serverAuth and clientAuth; create one with `holdfast cert "
+               "node HOST`. Use --server-cert for a certificate that is only for the client port",
+               context->certificate);
 }
 
 static bool use_authorities(SSL_CTX *ssl, const struct tls_context *context, struct trust *trust,
@@ -148,7 +148,7 @@ static bool use_authorities(SSL_CTX *ssl, const struct tls_context *context, str
 {
     if (context->authorities == NULL) {
         return context->is_server || SSL_CTX_set_default_verify_paths(ssl) == 1 ||
-               fail(error, "the CAs that this system trusts can't be read");
+               fail(error, "cannot load the system's trusted CAs");
     }
     trust->authorities = authorities_load(ssl, context->is_server, context->authorities, error);
     if (trust->authorities == NULL || context->other_authorities == NULL) {
@@ -241,7 +241,7 @@ static SSL_CTX *make(struct tls_context *context, struct error *error)
     ERR_clear_error();
     SSL_CTX *ssl = SSL_CTX_new(context->is_server ? TLS_server_method() : TLS_client_method());
     if (ssl == NULL) {
-        fail(error, "OpenSSL does not start");
+        fail(error, "cannot initialize OpenSSL");
         return NULL;
     }
     SSL_CTX_set_min_proto_version(ssl, TLS1_2_VERSION);

@@ -50,7 +50,7 @@ bool tls_hosts_check(const char *list, struct error *error)
     while (next_host(&list, &host)) {
         if (!is_valid(host)) {
             return error_set(error,
-                             "'%.*s' is not a host: give names, IP addresses or *.DOMAIN, "
+                             "'%.*s' is not a valid host; specify names, IP addresses or *.DOMAIN, "
                              "separated by commas and without ports",
                              bytes_shown_len(host, 100), (const char *)host.data);
         }

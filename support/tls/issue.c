@@ -167,14 +167,14 @@ static bool read_authority(const struct tls_pair *authority, X509 **certificate,
     BIO_free(certificate_text);
     BIO_free(key_text);
     if (*certificate == NULL || *key == NULL) {
-        return fail(error, *certificate == NULL ? "the CA's certificate can't be read"
-                                                : "the CA's key can't be read");
+        return fail(error, *certificate == NULL ? "cannot read the CA certificate"
+                                                : "cannot read the CA key");
     }
     if (X509_check_ca(*certificate) == 0) {
-        return error_set(error, "the CA's certificate is not that of a CA");
+        return error_set(error, "the certificate is not a CA certificate");
     }
     return X509_check_private_key(*certificate, *key) == 1 ||
-           fail(error, "the CA's key is not that of its certificate");
+           fail(error, "the CA key does not match the CA certificate");
 }
 
 static void take_text(struct buffer *out, BIO *text)
@@ -211,7 +211,7 @@ bool tls_issue(const struct tls_wish *wish, const struct tls_pair *authority, st
         EVP_PKEY *key = EVP_EC_gen("P-256");
         X509 *certificate = key != NULL ? make(wish, key, issuer, issuer_key) : NULL;
         good = (certificate != NULL && write_pair(certificate, key, made)) ||
-               fail(error, "the certificate can't be made");
+               fail(error, "cannot create the certificate");
         X509_free(certificate);
         EVP_PKEY_free(key);
     }

@@ -73,7 +73,7 @@ static int bio_write(BIO *bio, const char *data, size_t len, size_t *written)
     struct tls_session *session = BIO_get_data(bio);
     BIO_clear_retry_flags(bio);
     if (session->is_reading && ++session->asides > LIMIT_ASIDES) {
-        error_set(&session->refusal, "it changes its keys again and again, and says nothing");
+        error_set(&session->refusal, "the peer sent too many TLS key updates without data");
         return 0;
     }
     buffer_append(session->out, data, len);
@@ -297,7 +297,7 @@ bool tls_session_receive(struct tls_session *session, struct bytes input, struct
     if (!session->has_heard && input.len > 0) {
         session->has_heard = true;
         if (input.data[0] != TLS_HANDSHAKE && input.data[0] != TLS_ALERT) {
-            return error_set(error, "it does not speak TLS");
+            return error_set(error, "the peer is not using TLS");
         }
     }
     session->input = input;
@@ -400,5 +400,5 @@ const char *session_other_authorities(const struct tls_session *session)
 const char *session_authorities(const struct tls_session *session)
 {
     const char *file = session->context->authorities;
-    return file != NULL ? file : "this system's store";
+    return file != NULL ? file : "the system trust store";
 }

@@ -49,7 +49,7 @@ static void format_day(const ASN1_TIME *time, char *text, size_t size)
 {
     struct tm day;
     if (ASN1_TIME_to_tm(time, &day) != 1 || strftime(text, size, "%Y-%m-%d", &day) == 0) {
-        snprintf(text, size, "a day that can't be read");
+        snprintf(text, size, "an invalid date");
     }
 }
 
@@ -61,9 +61,11 @@ static void describe_unknown_issuer(struct error *why, const X509 *certificate,
     if (X509_NAME_oneline(X509_get_issuer_name(certificate), issuer, sizeof issuer) == NULL) {
         snprintf(issuer, sizeof issuer, "unreadable");
     }
-    error_set(why, "its certificate is not of a CA in %s%s%s (its chain ends at the issuer %s)",
-              session_authorities(session), other != NULL ? " or " : "", other != NULL ? other : "",
-              issuer);
+    error_set(
+        why,
+        "the peer's certificate is not signed by a CA in %s%s%s (its chain ends at the issuer %s)",
+        session_authorities(session), other != NULL ? " or " : "", other != NULL ? other : "",
+        issuer);
 }
 
 static void describe_refusal(struct error *why, int verdict, const X509 *certificate,
@@ -74,11 +76,11 @@ static void describe_refusal(struct error *why, int verdict, const X509 *certifi
     switch (verdict) {
     case X509_V_ERR_CERT_HAS_EXPIRED:
         format_day(X509_get0_notAfter(certificate), day, sizeof day);
-        error_set(why, "its certificate expired on %s, and must be replaced", day);
+        error_set(why, "the peer's certificate expired on %s and must be replaced", day);
         return;
     case X509_V_ERR_CERT_NOT_YET_VALID:
         format_day(X509_get0_notBefore(certificate), day, sizeof day);
-        error_set(why, "its certificate is good from %s on, so a clock may be wrong", day);
+        error_set(why, "the peer's certificate is not valid before %s; check the clocks", day);
         return;
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
@@ -91,18 +93,17 @@ static void describe_refusal(struct error *why, int verdict, const X509 *certifi
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
         append_certificate_hosts(&names, certificate);
-        error_set(why, "its certificate is for %.*s, and not for %s",
+        error_set(why, "the peer's certificate is valid for %.*s, not for %s",
                   bytes_shown_len(buffer_bytes(&names), NAMES_SHOWN_BYTES), (char *)names.data,
                   session_host(session));
         buffer_free(&names);
         return;
     case X509_V_ERR_INVALID_PURPOSE:
-        error_set(why,
-                  "its certificate is not made for this end of a connection, for a node needs a "
-                  "node's, and a client a client's");
+        error_set(why, "the peer's certificate has the wrong key usage; nodes need a node "
+                       "certificate and clients a client certificate");
         return;
     default:
-        error_set(why, "its certificate is refused, for %s",
+        error_set(why, "the peer's certificate was rejected (%s)",
                   X509_verify_cert_error_string(verdict));
     }
 }
@@ -152,8 +153,8 @@ int verify_certificate(int is_good, X509_STORE_CTX *store)
     }
     bool is_own = X509_STORE_CTX_get_error_depth(store) == 0; /* and not that of a CA */
     if (is_own && session_needs_node(session) && !certificate_is_of_node(certificate)) {
-        error_set(session_refusal(session),
-                  "its certificate is not a node's: `holdfast cert node HOST` makes one");
+        error_set(session_refusal(session), "the peer's certificate is not a node certificate; "
+                                            "create one with `holdfast cert node HOST`");
         X509_STORE_CTX_set_error(store, X509_V_ERR_INVALID_PURPOSE);
         return 0;
     }
@@ -161,10 +162,10 @@ int verify_certificate(int is_good, X509_STORE_CTX *store)
     if (is_own &&
         !session_note_issuer(session, certificate, sk_X509_value(chain, sk_X509_num(chain) - 1))) {
         error_set(session_refusal(session),
-                  session_needs_node(session)
-                      ? "its certificate is issued by the clients' CA in %s; a node needs one from "
-                        "the nodes' CA"
-                      : "its certificate is of the nodes' CA; clients need one of a CA in %s",
+                  session_needs_node(session) ? "the peer's certificate is signed by the client CA "
+                                                "in %s; a node needs one signed by the node CA"
+                                              : "the peer's certificate is signed by the node CA; "
+                                                "clients need one signed by a CA in %s",
                   session_other_authorities(session));
         X509_STORE_CTX_set_error(store, X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY);
         return 0;
@@ -194,25 +195,25 @@ static const char *words_of(int reason)
 {
     switch (reason) {
     case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE:
-        return "it has no certificate, and one is required here";
+        return "the peer sent no certificate, but one is required";
     case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED:
     case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE: /* so says TLS 1.2 */
-        return "it requires a client's certificate that it can accept";
+        return "the peer requires a valid client certificate";
     case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
-        return "it does not know the CA that our certificate is of";
+        return "the peer does not trust the CA of our certificate";
     case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
-        return "it finds our certificate expired";
+        return "the peer reports that our certificate has expired";
     case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
     case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
     case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
-        return "it refuses our certificate";
+        return "the peer rejected our certificate";
     case SSL_R_TLSV1_ALERT_PROTOCOL_VERSION:
     case SSL_R_UNSUPPORTED_PROTOCOL:
     case SSL_R_UNKNOWN_PROTOCOL:
-        return "it speaks neither TLS 1.2 nor TLS 1.3";
+        return "the peer supports neither TLS 1.2 nor TLS 1.3";
     case SSL_R_NO_APPLICATION_PROTOCOL:
     case SSL_R_TLSV1_ALERT_NO_APPLICATION_PROTOCOL:
-        return "it has TLS, but speaks something else in it: another port may be meant";
+        return "the peer uses another application protocol over TLS; check the port";
     default:
         return NULL;
     }
@@ -226,7 +227,7 @@ void describe_failure(struct error *error)
     if (words != NULL) {
         error_set(error, "%s", words);
     } else {
-        error_set(error, "it broke TLS, by %s", reason != NULL ? reason : "no reason is known");
+        error_set(error, "TLS protocol error (%s)", reason != NULL ? reason : "unknown reason");
     }
     ERR_clear_error();
 }

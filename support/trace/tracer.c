@@ -176,13 +176,15 @@ static void tell_of_collector(struct tracer *tracer, const struct rpc_outcome *o
     }
     tracer->is_silent = is_silent;
     if (is_silent) {
-        log_warning("traces", LOG_TEXT("collector", tracer->collector),
-                    LOG_TEXT("message", "the collector of --trace-to takes no spans, and they are "
-                                        "dropped until it does"),
-                    LOG_TEXT("reason", outcome->message));
+        log_warning(
+            "traces", LOG_TEXT("collector", tracer->collector),
+            LOG_TEXT(
+                "message",
+                "cannot export spans to the --trace-to collector; dropping them until it recovers"),
+            LOG_TEXT("reason", outcome->message));
     } else {
         log_info("traces", LOG_TEXT("collector", tracer->collector),
-                 LOG_TEXT("message", "the collector answers"));
+                 LOG_TEXT("message", "the collector is accepting spans again"));
     }
 }
 
@@ -406,8 +408,8 @@ void tracer_free(struct tracer *tracer)
 
 void tracer_tell(const struct tracer *tracer, struct metrics_text *text)
 {
-    metric_counter(text, "holdfast_trace_spans_sent_total", "Spans that the collector has taken.",
+    metric_counter(text, "holdfast_trace_spans_sent_total", "Spans accepted by the collector.",
                    tracer->sent);
     metric_counter(text, "holdfast_trace_spans_dropped_total",
-                   "Spans that are lost: the collector was slow, or gone.", tracer->dropped);
+                   "Spans dropped because the collector was slow or unreachable.", tracer->dropped);
 }

@@ -68,7 +68,7 @@ static bool take_row(void *context, struct bytes key, struct bytes value)
     rows->left--;
     if (!ledger_key_read_history(key, &sku, &warehouse, &at.index, &at.sub)) {
         rows->failed = true;
-        return ledger_contradiction(rows->error, "a history row's key names no stock");
+        return ledger_contradiction(rows->error, "invalid history key");
     }
     if (!ledger_position_is_before(at, rows->end)) { /* the rest of this stock's are newer still */
         ledger_key_history_end(&rows->next, sku, warehouse);

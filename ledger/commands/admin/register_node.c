@@ -57,7 +57,7 @@ static bool visit_node(void *context, struct bytes key, struct bytes value)
     uint64_t node_id;
     scan->failed = !node_record_decode(value, &node, scan->error) ||
                    (!ledger_key_read_node(key, &node_id) &&
-                    !ledger_contradiction(scan->error, "a node's key holds no id"));
+                    !ledger_contradiction(scan->error, "invalid node key"));
     if (!scan->failed) {
         scan->visit(scan->context, node_id, node.incarnation);
     }

@@ -92,7 +92,7 @@ void ledger_refuse_by_setting(struct ledger *ledger, struct ledger_result *resul
 {
     const struct ledger_setting *setting = &ledger_setting_table[number];
     char value[VALUE_BYTES];
-    snprintf(ledger->words, sizeof ledger->words, "more than the setting %s allows: %s, %s",
+    snprintf(ledger->words, sizeof ledger->words, "the request exceeds the setting %s (%s, %s)",
              setting->name,
              in_words(setting, *ledger_setting_value(&ledger->settings, number), value),
              setting->about);
@@ -249,14 +249,13 @@ static bool take_named(const struct ledger_command *command, struct ledger_setti
  * an attempt at its Reserve can be taken as new. */
 static const char *contradiction(const struct ledger *ledger, const struct ledger_settings *wanted)
 {
-    return wanted->default_ttl > wanted->longest_ttl
-               ? "default_ttl would be longer than longest_ttl"
-           : wanted->longest_ttl > wanted->longest_hold
-               ? "longest_ttl would be longer than longest_hold"
+    return wanted->default_ttl > wanted->longest_ttl    ? "default_ttl must not exceed longest_ttl"
+           : wanted->longest_ttl > wanted->longest_hold ? "longest_ttl must not exceed longest_hold"
            : wanted->request_retention > wanted->order_retention
-               ? "request_retention would be longer than order_retention"
+               ? "request_retention must not exceed order_retention"
            : wanted->history_exported > (int64_t)ledger->index
-               ? "history_exported lies beyond the end of the log: it is another cluster's"
+               ? "history_exported is beyond the end of the log; check that the position comes "
+                 "from this cluster"
                : NULL;
 }
 

@@ -166,7 +166,7 @@ static bool find_oldest(struct ledger *ledger, struct oldest *oldest, struct err
     return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_CHANGES,
                                    ledger_key_bytes(&from), bytes_of(NULL, 0), visit_oldest, oldest,
                                    error) &&
-           (!oldest->damaged || ledger_contradiction(error, "a record of changes has no place"));
+           (!oldest->damaged || ledger_contradiction(error, "invalid change feed key"));
 }
 
 /* How many rows it names, one more for itself, and when the last one was written. */
@@ -195,7 +195,7 @@ static bool remove_row(struct ledger *ledger, const struct ledger_key *key, stru
     struct bytes value;
     bool found;
     return ledger_load(ledger, key, &value, &found, error) &&
-           (found || ledger_contradiction(error, "a change that is to end has no history row")) &&
+           (found || ledger_contradiction(error, "a change to be purged has no history row")) &&
            ledger_remove(ledger, key, ledger_record_hash(key, value), error);
 }
 

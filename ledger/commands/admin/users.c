@@ -126,7 +126,7 @@ bool ledger_set_user(struct ledger *ledger, const struct ledger_command *command
     }
     if (!ledger->user.found && ledger->users.count >= LIMIT_USERS) {
         result->verdict = LEDGER_LIMIT_EXCEEDED;
-        result->words = "there are as many users as the ledger keeps: remove some first";
+        result->words = "the maximum number of users is reached; remove a user first";
         return true;
     }
     result->verdict = LEDGER_OK;
@@ -191,14 +191,15 @@ static bool judge_token(struct ledger *ledger, const struct ledger_command *comm
     }
     if (is_known || find_token(ledger, id) < user->token_count) {
         result->verdict = LEDGER_ALREADY_EXISTS;
-        result->words = is_known ? "the token is known already: make a new one"
-                                 : "another token of the user has the same id: make a new one";
+        result->words = is_known ? "the token is already in use; generate a new one"
+                                 : "the user already has a token with this id; generate a new one";
     } else if (kept == LIMIT_USER_TOKENS) {
         result->verdict = LEDGER_LIMIT_EXCEEDED;
-        result->words = "the user has as many tokens as one can have: remove one first";
+        result->words = "the user has the maximum number of tokens; revoke one first";
     } else if (command->has_ttl && command->ttl_ms > LIMIT_TOKEN_DAYS * DAY_MS) {
         result->verdict = LEDGER_LIMIT_EXCEEDED;
-        result->words = "a token that ends can last for 10 years: a longer ttl is none at all";
+        result->words =
+            "a token's ttl must not exceed 10 years; omit ttl for a token that never expires";
     }
     return true;
 }

@@ -23,8 +23,8 @@ bool ledger_version_is_known(const struct ledger *ledger, const char *what, unsi
     return version <= ledger->version_known || PLANTED(UNKNOWN_VERSION_APPLIED) ||
            error_refuse(
                error, ERROR_NEWER,
-               "%s ledger version %u, this program knows versions up to %u: " ADVICE_UPGRADE, what,
-               version, ledger->version_known, version);
+               "%s ledger version %u, but this program supports versions up to %u: " ADVICE_UPGRADE,
+               what, version, ledger->version_known, version);
 }
 
 bool ledger_begin_version(struct ledger *ledger, const struct ledger_entry_header *header,
@@ -33,11 +33,11 @@ bool ledger_begin_version(struct ledger *ledger, const struct ledger_entry_heade
     if (ledger->clock.ledger_version == 0) {
         ledger->clock.ledger_version = LEDGER_VERSION_FIRST;
     }
-    if (!ledger_version_is_known(ledger, "it is of", header->ledger_version, error)) {
+    if (!ledger_version_is_known(ledger, "the entry uses", header->ledger_version, error)) {
         return false;
     }
     return header->ledger_version <= ledger->clock.ledger_version ||
-           error_set(error, "it is of ledger version %u, but the ledger was raised to %u only",
+           error_set(error, "the entry uses ledger version %u, but the ledger is at version %u",
                      header->ledger_version, ledger->clock.ledger_version);
 }
 
@@ -45,7 +45,8 @@ bool ledger_raise_version(struct ledger *ledger, const struct ledger_command *co
                           struct ledger_result *result, struct error *error)
 {
     uint16_t before = ledger->clock.ledger_version;
-    if (!ledger_version_is_known(ledger, "it raises the ledger to", command->version, error)) {
+    if (!ledger_version_is_known(ledger, "the entry raises the ledger to", command->version,
+                                 error)) {
         return false;
     }
     if (command->version < before && !PLANTED(VERSION_LOWERED)) {

@@ -56,7 +56,7 @@ bool ledger_count_is_open(const struct ledger *ledger, struct ledger_result *res
         return true;
     }
     result->verdict = LEDGER_COUNT_CLOSED;
-    result->words = !count->found ? "no count of this id is there, or not any more"
+    result->words = !count->found ? "the count does not exist or has been purged"
                     : count->record.state == COUNT_POSTED ? "the count was posted"
                                                           : "the count was cancelled";
     return false;
@@ -181,7 +181,7 @@ bool ledger_open_count(struct ledger *ledger, const struct ledger_command *comma
     }
     if (ledger->count.found) {
         result->verdict = LEDGER_ALREADY_EXISTS;
-        result->words = "there is, or was not long ago, a count of this id: it takes a new one";
+        result->words = "a count with this id already exists; use a new id";
     } else if (!open_count(ledger, command, result, error)) {
         return false;
     }
@@ -233,7 +233,7 @@ static bool trim_line(struct ledger *ledger, struct bytes key, struct bytes valu
     struct count_line line;
     struct bytes sku;
     if (!ledger_key_read_count_line(key, &sku)) {
-        return ledger_contradiction(error, "the key of a count's line names no SKU");
+        return ledger_contradiction(error, "invalid count line key");
     }
     if (!count_line_decode(value, &line, error)) {
         return false;
@@ -250,7 +250,7 @@ static bool leave_rest(struct ledger *ledger, struct bytes count_id, struct byte
 {
     struct count_record *count = &ledger->count.record;
     if (!ledger_key_read_count_line(next_key, &count->lines_from)) {
-        return ledger_contradiction(error, "the key of a count's line names no SKU");
+        return ledger_contradiction(error, "invalid count line key");
     }
     if (count->state == COUNT_OPEN) {
         count->state = COUNT_CANCELLED;

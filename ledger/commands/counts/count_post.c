@@ -63,7 +63,7 @@ static bool find_waiting(struct ledger *ledger, struct error *error)
         return false;
     }
     if (found.failed) {
-        return error_wrap(error, "a line of a count");
+        return error_wrap(error, "count line");
     }
     struct reader skus = reader_of(buffer_bytes(found.skus));
     line_set_start(&ledger->lines, found.count);
@@ -132,13 +132,12 @@ static bool judge_lines(struct ledger *ledger, const struct ledger_command *comm
 
 static const char *words_of(enum ledger_verdict verdict)
 {
-    return verdict == LEDGER_SKU_NOT_FOUND ? "a line names a SKU that was not counted"
-           : verdict == LEDGER_COUNT_STALE
-               ? "a stock was corrected, or in a strict count changed, since it was counted: count "
-                 "it again"
+    return verdict == LEDGER_SKU_NOT_FOUND ? "a line specifies a SKU that was not counted"
+           : verdict == LEDGER_COUNT_STALE ? "a stock level was corrected after it was counted (or "
+                                             "changed, in a strict count); count it again"
            : verdict == LEDGER_NOT_APPROVED
-               ? "a line changes its stock by more than the setting largest_adjustment allows: "
-                 "another person than the one who counted it must post it, and both must be named"
+               ? "a line's difference exceeds the setting largest_adjustment: it must be posted by "
+                 "someone other than the person who counted it, and both must set actor"
                : NULL;
 }
 

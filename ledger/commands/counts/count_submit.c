@@ -186,14 +186,15 @@ static bool is_timely(const struct ledger *ledger, const struct ledger_command *
     }
     if (moment_ms < ledger->count.record.opened_ms - MINUTE_MS) {
         result->verdict = LEDGER_COUNT_STALE;
-        result->words = "counted_at lies before the count was opened: is it UTC?";
+        result->words = "counted_at is before the count was opened; check that it is in UTC";
     } else if (moment_ms > ledger_now_ms(ledger) + LEDGER_REQUEST_MARGIN_MS) {
         result->verdict = LEDGER_COUNT_STALE;
-        result->words = "counted_at lies more than an hour ahead of the ledger's time: is it UTC?";
+        result->words =
+            "counted_at is more than an hour ahead of ledger time; check that it is in UTC";
     } else if (moment_of(ledger, command) < ledger->trimmed.last_ms) {
         result->verdict = LEDGER_COUNT_STALE;
-        result->words = "what the stocks had at counted_at is not known any more, for the history "
-                        "of that time has ended: count again";
+        result->words = "the stock levels at counted_at are unknown because that history has been "
+                        "purged; count again";
     }
     return result->verdict == LEDGER_VERDICT_UNSPECIFIED;
 }

@@ -85,7 +85,7 @@ static bool read_rows(struct ledger *ledger, struct error *error)
         struct ledger_line *line = &room->items[count++];
         line->quantity = 0;
         if (!ledger_key_read_stock(read_bytes16(&keys), &line->sku, &line->warehouse)) {
-            return ledger_contradiction(error, "a row of kind b names no stock");
+            return ledger_contradiction(error, "invalid backorder allocation key");
         }
     }
     line_set_sum(&ledger->lines, room->items, count);
@@ -184,7 +184,8 @@ static bool find_first(struct ledger *ledger, uint32_t i, struct error *error)
     stock->record.waits_index = first.at.index;
     stock->record.waits_sub = first.at.sub;
     return first.found ||
-           ledger_contradiction(error, "nobody waits for %.*s, which has units for them",
+           ledger_contradiction(error,
+                                "%.*s is marked for backorder allocation but has no backorders",
                                 (int)line->sku.len, (const char *)line->sku.data);
 }
 
@@ -236,7 +237,7 @@ static bool load_first(struct ledger *ledger, struct covering *covering, uint32_
         return false;
     }
     if (!found || !ledger_read_waiting(value, &order_id)) {
-        return ledger_contradiction(error, "a place among those that wait names no order");
+        return ledger_contradiction(error, "a backorder queue entry has no order id");
     }
     buffer_clear(&covering->order_id);
     buffer_append_bytes(&covering->order_id, order_id);
@@ -313,8 +314,9 @@ static bool cover_order(struct ledger *ledger, struct covering *covering, uint32
         }
     }
     if (covering->given == given_before) {
-        return ledger_contradiction(error, "order %.*s has a place and waits for nothing",
-                                    (int)order_id.len, (const char *)order_id.data);
+        return ledger_contradiction(
+            error, "order %.*s is in the backorder queue but has no backordered units",
+            (int)order_id.len, (const char *)order_id.data);
     }
     return ledger_save_order(ledger, order_id, error);
 }

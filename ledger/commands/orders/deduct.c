@@ -169,7 +169,8 @@ bool ledger_deduct(struct ledger *ledger, const struct ledger_command *command,
     }
     if (ledger_refuse_lines(ledger, result)) {
         if (result->verdict == LEDGER_INSUFFICIENT_STOCK && ledger_order_waits(order)) {
-            result->words = "the order still waits for units: what is there can be sold by lines";
+            result->words = "the order still has backordered units; to deduct the units that are "
+                            "held, specify lines";
         }
         return true;
     }

@@ -24,7 +24,7 @@ static bool judge_known_order(struct ledger *ledger, const struct ledger_command
     }
     if (order->state == ORDER_ACTIVE) {
         result->verdict = LEDGER_ORDER_CONFLICT;
-        result->words = "the order is held already: Deduct sells it";
+        result->words = "the order is already held; use Deduct to sell it";
     } else if (order_outcome(order) == ORDER_DEDUCTED &&
                ledger_order_has_lines(ledger, command, true)) {
         result->verdict = LEDGER_OK;

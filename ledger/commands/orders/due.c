@@ -66,7 +66,7 @@ static bool scan_due(struct ledger *ledger, enum ledger_kind kind, int64_t first
         return false;
     }
     return !scan->damaged ||
-           ledger_contradiction(error, "a row of kind %c has a key that holds no time", kind);
+           ledger_contradiction(error, "a row of kind %c has no time in its key", kind);
 }
 
 bool ledger_load_due(struct ledger *ledger, struct error *error)
@@ -96,14 +96,14 @@ static bool load_due_order(struct ledger *ledger, struct bytes key, int64_t *exp
 {
     const struct order_slot *order = &ledger->order;
     if (!ledger_key_read_expiry(key, expires_hold_ms, order_id)) {
-        return ledger_contradiction(error, "an expiry row's key holds no order id");
+        return ledger_contradiction(error, "invalid expiry key");
     }
     if (!ledger_load_order(ledger, *order_id, error)) {
         return false;
     }
     return (order->found && order->record.state == ORDER_ACTIVE &&
             order->record.expires_hold_ms == *expires_hold_ms) ||
-           ledger_contradiction(error, "an expiry row names order %.*s, which is not due then",
+           ledger_contradiction(error, "an expiry row does not match the expiry time of order %.*s",
                                 (int)order_id->len, (const char *)order_id->data);
 }
 
@@ -184,7 +184,8 @@ static bool trim_count(struct ledger *ledger, int64_t when_ms, struct bytes id, 
         return false;
     }
     if (!ledger->count.found || count->purge_ms != when_ms) {
-        return ledger_contradiction(error, "a purge row names count %.*s, which does not end then",
+        return ledger_contradiction(error,
+                                    "a purge row does not match the purge time of count %.*s",
                                     (int)id.len, (const char *)id.data);
     }
     uint32_t lines = count->totals.lines;
@@ -221,7 +222,7 @@ static bool trim_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind
     }
     if (!found || purge_ms != when_ms) {
         return ledger_contradiction(error,
-                                    "a purge row names record %c %.*s, which does not end then",
+                                    "a purge row does not match the purge time of record %c %.*s",
                                     kind, (int)id.len, (const char *)id.data);
     }
     *bytes_left -= (int64_t)value.len;
@@ -272,7 +273,7 @@ static bool sweep_purge(struct ledger *ledger, uint32_t limit, int64_t byte_limi
         enum ledger_kind kind;
         struct bytes id;
         if (!ledger_key_read_purge(read_bytes16(&keys), &when_ms, &kind, &id)) {
-            return ledger_contradiction(error, "a purge row's key names no record");
+            return ledger_contradiction(error, "invalid purge key");
         }
         if (!end_record(ledger, when_ms, kind, id, &byte_limit, error)) {
             return false;

@@ -327,8 +327,8 @@ void ledger_refuse_closed(const struct ledger *ledger, struct ledger_result *res
     result->verdict = closed_verdict(outcome == ORDER_RETURNED ? outcome : order->state);
     if (outcome == ORDER_DEDUCTED && order->state != ORDER_DEDUCTED) {
         result->words = order->state == ORDER_EXPIRED
-                            ? "a part of the order was sold, the hold of the rest has expired"
-                            : "a part of the order was sold, the rest was released";
+                            ? "part of the order was sold, and the hold on the rest has expired"
+                            : "part of the order was sold, and the rest was released";
     }
 }
 

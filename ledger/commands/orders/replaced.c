@@ -44,7 +44,7 @@ bool ledger_refuse_replaced(const struct ledger *ledger, const struct ledger_com
     for (uint32_t i = 0; command->replaces.len != 0 && i < other->line_count; i++) {
         if (other->lines[i].deducted > 0 && !PLANTED(SOLD_AND_REPLACED)) {
             result->verdict = LEDGER_ORDER_DEDUCTED;
-            result->words = "the order that is to be replaced was sold, or a part of it";
+            result->words = "the order to be replaced was already sold, in whole or in part";
             return true;
         }
     }

@@ -84,7 +84,8 @@ void ledger_drop_known_lines(struct ledger *ledger)
 static void refuse_other_lines(struct ledger *ledger, struct ledger_result *result)
 {
     if (ledger_version(ledger) >= 2 && ledger_refuse_lines(ledger, result)) {
-        result->words = "the order exists already, with less of these lines: see \"available\"";
+        result->words =
+            "the order already exists with smaller quantities of these lines; see \"available\"";
     }
     result->verdict = LEDGER_ORDER_CONFLICT;
 }

@@ -23,7 +23,7 @@ static void refuse_nothing(const struct ledger *ledger, struct ledger_result *re
         return;
     }
     result->verdict = LEDGER_QUANTITY_EXCEEDS_OPEN;
-    result->words = "nothing of the order was sold that has not come back yet";
+    result->words = "the order has no sold units left to return";
 }
 
 int64_t ledger_returnable(const struct order_line *line)
@@ -105,7 +105,7 @@ bool ledger_return_order(struct ledger *ledger, const struct ledger_command *com
     }
     if (ledger_refuse_lines(ledger, result)) {
         if (result->verdict == LEDGER_QUANTITY_EXCEEDS_OPEN) {
-            result->words = "a line returns more than was sold and has not come back";
+            result->words = "a line returns more units than were sold and not yet returned";
         }
         return true;
     }
@@ -114,7 +114,7 @@ bool ledger_return_order(struct ledger *ledger, const struct ledger_command *com
     }
     if (is_taken) {
         result->verdict = LEDGER_ALREADY_EXISTS;
-        result->words = "hold_again names an order that exists already: it takes a new id";
+        result->words = "the order in hold_again already exists; use a new id";
         return true;
     }
     if (!ledger_take_back(ledger, command, error) ||

@@ -88,17 +88,17 @@ static const char *obstacle(struct ledger *ledger, const struct ledger_command *
                             const struct all_slot *all)
 {
     if (ledger->keeps_undo) {
-        return "more than the setting largest_adjustment allows, and commands that are done "
-               "together can't wait for another person: send it alone";
+        return "the change exceeds the setting largest_adjustment, and a command in a batch cannot "
+               "wait for approval; send it separately";
     }
     if (command->actor.len == 0) {
-        return "more than the setting largest_adjustment allows: another person can approve it, if "
-               "it says who asks (actor)";
+        return "the change exceeds the setting largest_adjustment; set actor to submit it for "
+               "approval";
     }
     if (all->record.waiting >= LIMIT_WAITING_ADJUSTMENTS) {
         snprintf(ledger->words, sizeof ledger->words,
-                 "more than the setting largest_adjustment allows, and %d others wait to be "
-                 "approved already: have some of them approved or rejected",
+                 "the change exceeds the setting largest_adjustment, and %d adjustments are "
+                 "already pending; approve or reject some first",
                  LIMIT_WAITING_ADJUSTMENTS);
         return ledger->words;
     }
@@ -159,17 +159,18 @@ void ledger_explain_adjustment(struct ledger *ledger, const struct request_recor
     }
     if (result->verdict == LEDGER_AWAITS_APPROVAL) {
         snprintf(ledger->words, sizeof ledger->words,
-                 "more than the setting largest_adjustment allows: nothing has changed yet, and "
-                 "adjustment %" PRIu64 " waits until another person approves it, %d days at most",
+                 "the change exceeds the setting largest_adjustment and has not been applied: "
+                 "adjustment %" PRIu64
+                 " is pending until another person approves it, for up to %d days",
                  result->adjustment, LIFE_DAYS);
         result->words = ledger->words;
     } else if (result->verdict == LEDGER_NOT_APPROVED && by.len == 0) {
         snprintf(ledger->words, sizeof ledger->words,
-                 "nobody has approved it in %d days, and it waits no more", LIFE_DAYS);
+                 "the adjustment expired because it was not approved within %d days", LIFE_DAYS);
         result->words = ledger->words;
     } else if (result->verdict == LEDGER_NOT_APPROVED) {
-        snprintf(ledger->words, sizeof ledger->words, "it was rejected by %.*s%s%.*s", (int)by.len,
-                 (const char *)by.data, why.len != 0 ? ": " : "", (int)why.len,
+        snprintf(ledger->words, sizeof ledger->words, "the adjustment was rejected by %.*s%s%.*s",
+                 (int)by.len, (const char *)by.data, why.len != 0 ? ": " : "", (int)why.len,
                  (const char *)why.data);
         result->words = ledger->words;
     }
@@ -192,7 +193,7 @@ static bool answer_request(struct ledger *ledger, const struct stock_record *sto
         return false;
     }
     if (!found) {
-        return ledger_contradiction(error, "nothing is known of the request of adjustment %" PRIu64,
+        return ledger_contradiction(error, "missing request record for adjustment %" PRIu64,
                                     slot->number);
     }
     struct hash128 before = ledger_record_hash(&key, value);
@@ -225,8 +226,9 @@ static bool conclude(struct ledger *ledger, const struct stock_record *stock,
         return false;
     }
     if (all.record.waiting == 0) {
-        return ledger_contradiction(error, "adjustment %" PRIu64 " waits, and none should",
-                                    slot->number);
+        return ledger_contradiction(
+            error, "adjustment %" PRIu64 " is pending, but the number of pending adjustments is 0",
+            slot->number);
     }
     all.record.waiting--;
     return answer_request(ledger, stock, by, error) &&
@@ -240,14 +242,14 @@ bool ledger_end_adjustment(struct ledger *ledger, int64_t when_ms, struct bytes 
     const struct adjustment_slot *slot = &ledger->adjustment;
     uint64_t number;
     if (!ledger_key_read_adjustment(id, &number)) {
-        return ledger_contradiction(error, "a purge row names an adjustment without a number");
+        return ledger_contradiction(error, "a purge row has an invalid adjustment number");
     }
     if (!load(ledger, number, error)) {
         return false;
     }
     if (!slot->found || slot->record.purge_ms != when_ms) {
         return ledger_contradiction(
-            error, "a purge row names adjustment %" PRIu64 ", which does not end then", number);
+            error, "a purge row does not match the purge time of adjustment %" PRIu64, number);
     }
     *bytes_left -= (int64_t)slot->bytes.len;
     return *bytes_left < 0 || conclude(ledger, NULL, NULL, error);
@@ -260,7 +262,7 @@ static bool waits(const struct ledger *ledger, struct ledger_result *result)
 {
     if (!ledger->adjustment.found) {
         result->verdict = LEDGER_ADJUSTMENT_NOT_FOUND;
-        result->words = "no adjustment of this number waits to be approved, or not any more";
+        result->words = "there is no pending adjustment with this number";
     }
     return ledger->adjustment.found;
 }
@@ -279,8 +281,8 @@ static bool set_anew(const struct adjustment_record *record, const struct stock_
     *on_hand = *on_hand > 0 ? *on_hand : 0;
     if (is_stale(record, stock)) {
         result->verdict = LEDGER_COUNT_STALE;
-        result->words = "somebody has said since how many there are: reject it, and have it asked "
-                        "for anew if it is still needed";
+        result->words = "the stock level was set or counted after this adjustment was requested; "
+                        "reject it, and request it again if it is still needed";
     } else if (*on_hand > LIMIT_QUANTITY) {
         result->verdict = LEDGER_OVERFLOW;
     }
@@ -330,7 +332,8 @@ bool ledger_approve_adjustment(struct ledger *ledger, const struct ledger_comman
     }
     if (bytes_equal(command->actor, ledger->adjustment.record.actor)) {
         result->verdict = LEDGER_NOT_APPROVED;
-        result->words = "who has asked for it can't approve it: another person must";
+        result->words =
+            "the requester cannot approve their own adjustment; another person must approve it";
         return true;
     }
     return execute(ledger, command->actor, result, error) &&

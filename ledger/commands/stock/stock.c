@@ -189,7 +189,7 @@ bool ledger_change_stock(struct ledger *ledger, struct bytes sku, uint32_t wareh
         return ledger_contradiction(
             error,
             "stock %.*s in warehouse %" PRIu32 " has on_hand %" PRId64 ", reserved %" PRId64
-            ", backordered %" PRId64 ", and should change by %" PRId64 ", %" PRId64 ", %" PRId64,
+            ", backordered %" PRId64 ", and cannot change by %" PRId64 ", %" PRId64 ", %" PRId64,
             (int)sku.len, (const char *)sku.data, warehouse, stock->on_hand, stock->reserved,
             stock->backordered, change->on_hand, change->reserved, change->backordered);
     }

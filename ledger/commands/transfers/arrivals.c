@@ -28,8 +28,9 @@ bool ledger_expect(struct ledger *ledger, struct bytes sku, uint32_t warehouse, 
     }
     quantity += change;
     if (quantity < 0) {
-        return ledger_contradiction(error, "less is on its way to %.*s than a transfer says",
-                                    (int)sku.len, (const char *)sku.data);
+        return ledger_contradiction(
+            error, "the incoming quantity of %.*s is less than a transfer's quantity", (int)sku.len,
+            (const char *)sku.data);
     }
     if (quantity == 0) {
         return ledger_remove(ledger, &key, before, error);

@@ -91,7 +91,7 @@ static bool is_on_its_way(const struct ledger *ledger, struct ledger_result *res
 {
     if (!ledger->transfer.found) {
         result->verdict = LEDGER_TRANSFER_STATE;
-        result->words = "no transfer of this id is on its way, or not any more";
+        result->words = "no transfer with this id is in transit";
     }
     return ledger->transfer.found;
 }
@@ -125,7 +125,7 @@ bool ledger_ship_transfer(struct ledger *ledger, const struct ledger_command *co
     }
     if (transfer->found) {
         result->verdict = LEDGER_ALREADY_EXISTS;
-        result->words = "a transfer of this id is on its way already";
+        result->words = "a transfer with this id is already in transit";
         return true;
     }
     line_set_sum(&ledger->lines, command->lines, command->line_count);
@@ -244,7 +244,7 @@ bool ledger_receive_transfer(struct ledger *ledger, const struct ledger_command 
     }
     if (ledger_refuse_lines(ledger, result)) {
         if (result->verdict == LEDGER_QUANTITY_EXCEEDS_OPEN) {
-            result->words = "a line receives more than is on its way";
+            result->words = "a line receives more units than are in transit";
         }
         return true;
     }

@@ -28,29 +28,30 @@ enum ledger_setting_kind { SETTING_NUMBER, SETTING_DURATION, SETTING_SWITCH };
  * too; what it is. */
 #define LEDGER_SETTINGS(X)                                                                         \
     X(default_ttl, DURATION, DEFAULT_TTL_MINUTES *INT64_C(60000), 1000, SETTING_YEAR_MS, NULL,     \
-      "how long an order is held that names no ttl")                                               \
+      "duration of a hold if the request has no ttl")                                              \
     X(longest_ttl, DURATION, DEFAULT_LONGEST_TTL_DAYS *SETTING_DAY_MS, 1000, SETTING_YEAR_MS,      \
-      NULL, "the longest ttl that can be named")                                                   \
+      NULL, "maximum ttl in a request")                                                            \
     X(longest_hold, DURATION, DEFAULT_LONGEST_HOLD_DAYS *SETTING_DAY_MS, 1000, SETTING_YEAR_MS,    \
-      NULL, "how long an order can be held in all, from when it was made")                         \
+      NULL, "maximum total duration of a hold, from the creation of the order")                    \
     X(largest_adjustment, NUMBER, 0, 1, LIMIT_QUANTITY, "any",                                     \
-      "by how many units one SetStock or AdjustStock can change a stock")                          \
+      "maximum change in units by one SetStock or AdjustStock")                                    \
     X(larger_adjustments_wait, SWITCH, 0, 1, 1, "no",                                              \
-      "whether a larger one waits until another person approves it, instead of being refused")     \
-    X(most_lines, NUMBER, LIMIT_LINES, 1, LIMIT_LINES, NULL, "how many lines an order can have")   \
+      "whether larger adjustments wait for approval instead of being refused")                     \
+    X(most_lines, NUMBER, LIMIT_LINES, 1, LIMIT_LINES, NULL,                                       \
+      "maximum number of lines in an order")                                                       \
     X(request_retention, DURATION, SETTING_DAY_MS, 2 * SETTING_HOUR_MS, 90 * SETTING_DAY_MS, NULL, \
-      "how long a request id is remembered")                                                       \
+      "how long request ids are kept for duplicate detection")                                     \
     X(order_retention, DURATION, 90 * SETTING_DAY_MS, SETTING_DAY_MS, 10 * SETTING_YEAR_MS, NULL,  \
-      "how long an order is kept once it is closed")                                               \
+      "how long closed orders are kept")                                                           \
     X(history_retention, DURATION, 0, SETTING_HOUR_MS, 100 * SETTING_YEAR_MS, "forever",           \
-      "how long the changes of stocks are kept")                                                   \
+      "how long stock history is kept")                                                            \
     X(history_awaits_export, SWITCH, 0, 1, 1, "no",                                                \
-      "whether changes stay beyond that until they are exported")                                  \
+      "whether history is kept past history_retention until it is exported")                       \
     X(history_exported, NUMBER, 0, 1, LIMIT_QUANTITY, "none",                                      \
-      "up to which log index the changes are exported")                                            \
+      "log index up to which history has been exported")                                           \
     X(reserve_failed_events, SWITCH, 0, 1, 1, "no",                                                \
-      "whether an order that lacks stock leaves a RESERVE_FAILED in the history")                  \
-    X(read_only, SWITCH, 0, 1, 1, "no", "whether all commands are refused but changes of settings")
+      "whether an order refused for lack of stock is recorded as RESERVE_FAILED")                  \
+    X(read_only, SWITCH, 0, 1, 1, "no", "whether all commands except setting changes are refused")
 
 /* Durations are in milliseconds. */
 struct ledger_settings {

@@ -30,21 +30,21 @@
 #define RPC_STATUSES(X)                                                                            \
     X(OK, 0, 200, "done")                                                                          \
     X(CANCELLED, 1, 499, "the caller cancelled the call")                                          \
-    X(UNKNOWN, 2, 500, "the outcome is not known")                                                 \
+    X(UNKNOWN, 2, 500, "the outcome is unknown")                                                   \
     X(INVALID_ARGUMENT, 3, 400, "the request is malformed")                                        \
-    X(DEADLINE_EXCEEDED, 4, 504, "the deadline passed before the call was done")                   \
-    X(NOT_FOUND, 5, 404, "no such thing")                                                          \
-    X(ALREADY_EXISTS, 6, 409, "it exists already")                                                 \
-    X(PERMISSION_DENIED, 7, 403, "the caller may not do this")                                     \
-    X(RESOURCE_EXHAUSTED, 8, 429, "a limit is reached")                                            \
-    X(FAILED_PRECONDITION, 9, 400, "the system is not in a state for this")                        \
-    X(ABORTED, 10, 409, "the call was aborted; it may be tried again")                             \
-    X(OUT_OF_RANGE, 11, 400, "a value is outside its range")                                       \
-    X(UNIMPLEMENTED, 12, 501, "the server does not do this")                                       \
-    X(INTERNAL, 13, 500, "the server or the wire broke a rule of its own")                         \
-    X(UNAVAILABLE, 14, 503, "the server can't be reached or can't serve now")                      \
+    X(DEADLINE_EXCEEDED, 4, 504, "the deadline passed before the call completed")                  \
+    X(NOT_FOUND, 5, 404, "not found")                                                              \
+    X(ALREADY_EXISTS, 6, 409, "the resource already exists")                                       \
+    X(PERMISSION_DENIED, 7, 403, "permission denied")                                              \
+    X(RESOURCE_EXHAUSTED, 8, 429, "a resource limit is reached")                                   \
+    X(FAILED_PRECONDITION, 9, 400, "the system is not in the required state")                      \
+    X(ABORTED, 10, 409, "the call was aborted and can be retried")                                 \
+    X(OUT_OF_RANGE, 11, 400, "a value is out of range")                                            \
+    X(UNIMPLEMENTED, 12, 501, "the operation is not implemented")                                  \
+    X(INTERNAL, 13, 500, "internal server or protocol error")                                      \
+    X(UNAVAILABLE, 14, 503, "the server is unavailable")                                           \
     X(DATA_LOSS, 15, 500, "data is lost or corrupt")                                               \
-    X(UNAUTHENTICATED, 16, 401, "the caller did not say who it is")
+    X(UNAUTHENTICATED, 16, 401, "the caller is not authenticated")
 
 enum rpc_status {
 #define X(name, number, http, text) RPC_##name = (number),

@@ -31,19 +31,17 @@ struct error {
  * can be made again from the log for as long as no snapshot has let the log be trimmed; a node
  * whose log was trimmed says so when it is started without its state. */
 #define ADVICE_NODE_LOST                                                                           \
-    "leave this node stopped, keep its directory, and replace it: holdfast cluster remove, then "  \
-    "add; the others serve meanwhile (DAMAGE in holdfastd(8))"
+    "leave this node stopped, keep its directory, and replace it (holdfast cluster remove, then "  \
+    "add); the other nodes keep serving (see DAMAGE in holdfastd(8))"
 /* With the version, %u. */
 #define ADVICE_UPGRADE                                                                             \
-    "install a release on this node that knows version %u (holdfastd --version tells)"
+    "upgrade this node to a release that supports version %u (see holdfastd --version)"
 #define ADVICE_STATE_LOST                                                                          \
-    "stop the node, move that database's directory away and start again: the state is made anew "  \
-    "from the log, if that still begins at entry 1; else replace the node (DAMAGE in "             \
-    "holdfastd(8))"
+    "stop the node, move that database's directory away and restart: the state is rebuilt if the " \
+    "log still begins at entry 1; otherwise replace the node (see DAMAGE in holdfastd(8))"
 #define ADVICE_DISK_FAILED                                                                         \
-    "look after the disk (the kernel's log says more) before this node is started again (DAMAGE "  \
-    "in holdfastd(8))"
-#define ADVICE_DISK_FULL "make room, then start this node again"
+    "check the disk and the kernel log before restarting this node (see DAMAGE in holdfastd(8))"
+#define ADVICE_DISK_FULL "free some disk space, then restart this node"
 
 /* Sets the text; returns false, so that a failing call can end with `return error_set(...)`. */
 bool error_set(struct error *error, const char *format, ...) __attribute__((format(printf, 2, 3)));

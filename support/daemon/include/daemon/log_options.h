@@ -16,7 +16,7 @@ bool log_options_take(struct told *told, int level_option, int file_option, enum
     {.name = "log-level",                                                                          \
      .value = "LEVEL",                                                                             \
      .default_words = "info",                                                                      \
-     .help = "debug, info, warning or error",                                                      \
+     .help = "log level: debug, info, warning or error",                                           \
      .reloads = true}
 
 #define LOG_FILE_OPTION_ROW                                                                        \
@@ -24,7 +24,7 @@ bool log_options_take(struct told *told, int level_option, int file_option, enum
      .value = "FILE",                                                                              \
      .kind = OPTION_PATH,                                                                          \
      .default_words = "stderr",                                                                    \
-     .help = "where the log goes; SIGHUP opens it anew",                                           \
+     .help = "log file; reopened on SIGHUP",                                                       \
      .reloads = true}
 
 #endif

@@ -65,6 +65,6 @@ void option_list_print(const struct option_list *list);
     {.name = "config",                                                                             \
      .value = "FILE",                                                                              \
      .kind = OPTION_PATH,                                                                          \
-     .help = "a file with lines `name = value`; # begins a comment"}
+     .help = "configuration file with `name = value` lines; # starts a comment"}
 
 #endif

@@ -16,15 +16,15 @@ bool trace_options_take(struct told *told, int to_option, int sample_option, cha
 #define TRACE_TO_OPTION_ROW                                                                        \
     {.name = "trace-to",                                                                           \
      .value = "HOST:PORT",                                                                         \
-     .default_words = "none, and no traces",                                                       \
-     .help = "a collector of traces, which takes OTLP by gRPC",                                    \
+     .default_words = "tracing disabled",                                                          \
+     .help = "OTLP/gRPC collector to send traces to",                                              \
      .reloads = true}
 
 #define TRACE_SAMPLE_OPTION_ROW                                                                    \
     {.name = "trace-sample",                                                                       \
      .value = "SHARE",                                                                             \
      .default_words = DEFAULT_TRACE_SAMPLE,                                                        \
-     .help = "of the calls whose callers don't say whether they are traced, 0 to 1",               \
+     .help = "fraction of calls to trace when the caller has not decided, 0 to 1",                 \
      .reloads = true}
 
 #endif
