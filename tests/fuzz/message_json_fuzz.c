@@ -27,7 +27,7 @@ static const ProtobufCMessageDescriptor *choose_type(unsigned number)
 /* protobuf lets a map's key come twice; JSON does not. */
 static bool is_known(const struct error *error)
 {
-    return strstr(error->text, "comes twice") != NULL;
+    return strstr(error->text, "duplicate field") != NULL;
 }
 
 static void fail(const char *what, const struct error *error, const struct buffer *json)

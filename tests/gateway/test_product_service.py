@@ -170,7 +170,7 @@ class Products(paths.TestCase):
         for body in ("", "[]", "{", "null", '{"quantity": 1.5}', '{"quantity": "many"}', '{"product_id": {}}', '{"quantity": 99999999999}'):
             self.assertFailed(self.call("POST", path, body), 400, "invalid_argument")
         self.assertFailed(self.call("POST", path, b"\xff"), 400, "invalid_argument")
-        self.assertFailed(self.call("POST", path, '{"a":' + "[" * 100_000), 400, "invalid_argument", "less in each other")
+        self.assertFailed(self.call("POST", path, '{"a":' + "[" * 100_000), 400, "invalid_argument", "fewer levels of nesting")
         self.assertFailed(self.call("POST", path, self.line("x" * 300)), 400, "invalid_argument", "255")
         self.assertFailed(self.call("POST", path, self.line(f"{product}\0x")), 400, "invalid_argument")
         self.assertFailed(self.call("GET", f"{API}/{product}%00x"), 400, "invalid_argument")

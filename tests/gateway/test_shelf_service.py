@@ -67,7 +67,7 @@ class Shelf(paths.TestCase):
         self.assertDone(self.call("GET", "/inventory?page=1000"), items=[], total=len(ids))
         self.assertFailed(self.call("GET", "/inventory?page=100000"), 400, "invalid_argument", "100000")
         self.assertFailed(self.call("GET", "/inventory?limit=2&offset=3"), 400, "invalid_argument", "multiple")
-        self.assertFailed(self.call("GET", "/inventory?page=first"), 400, "invalid_argument", "page: a whole number")
+        self.assertFailed(self.call("GET", "/inventory?page=first"), 400, "invalid_argument", "page: expected an integer")
         low = {each["product_id"] for each in self.call("GET", "/inventory/low-stock?limit=100")[1]["items"]}
         self.assertEqual(low & set(products), set(products[1::2]))
 

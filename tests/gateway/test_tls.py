@@ -100,7 +100,7 @@ class Tls(harness.TestCase):
         def reasons():
             return [event["reason"] for event in node.log_events("turned-away")]
 
-        wait_until(lambda: any("it has no certificate" in reason for reason in reasons()), lambda: f"nobody is told: {reasons()}")
+        wait_until(lambda: any("the peer sent no certificate" in reason for reason in reasons()), lambda: f"nobody is told: {reasons()}")
 
     def get(self, url):
         context = ssl.create_default_context(cafile=self.certificates.path("ca.crt"))
@@ -117,7 +117,7 @@ class Tls(harness.TestCase):
         with self.assertRaises(urllib.error.HTTPError) as plain:
             self.get(f"http://{strict.address}/health")
         with plain.exception as answer:
-            self.assertIn(b"this port speaks TLS alone", answer.read())
+            self.assertIn(b"this port requires TLS", answer.read())
         unknown = ssl.create_default_context(cafile=self.certificates.path("ca.crt"))
         with self.assertRaises(OSError):
             urllib.request.urlopen(f"https://{strict.address}/health", timeout=seconds(10), context=unknown)
@@ -125,7 +125,7 @@ class Tls(harness.TestCase):
     def test_new_certificates_are_taken(self):
         self.certificates.make("gateway", "localhost", HOST, "--overwrite")
         wait_until(lambda: self.gateway.log_events("certificate"), "new files are not taken", 20)
-        self.assertIn("new files are in use", self.gateway.log_events("certificate")[-1]["message"])
+        self.assertIn("reloaded the TLS files", self.gateway.log_events("certificate")[-1]["message"])
         self.assertIn(self.certificates.read("localhost.crt").decode().strip(), self.shake_hands(self.gateway.address))
 
     def test_a_nodes_certificate_is_not_for_gateways(self):

@@ -203,7 +203,7 @@ class Refusals(BackupCase):
         self.expect_damage(undescribed, "is not a backup, or is incomplete")
         short = spoiled("short")
         (short / "backup").write_bytes((good / "backup").read_bytes()[:-1])
-        self.expect_damage(short, "cut short")
+        self.expect_damage(short, "truncated")
         self.assertEqual(holdfastd("--check-backup", good).returncode, 0)  # none of it was written to
 
     def test_the_check_comes_after_what_nodes_have_to_do(self):

@@ -403,8 +403,8 @@ class BadInput(harness.TestCase):
         self.assertEqual(answer(self.leader.client_address, hello), b"")
         self.assertEqual(answer(self.leader.peer_address, hello), b"")
         wait_until(
-            lambda: any("begins TLS" in entry["message"] for entry in self.leader.log_events("client"))
-            and any("speaks TLS" in entry["reason"] for entry in self.leader.log_events("turned-away")),
+            lambda: any("started a TLS handshake" in entry["message"] for entry in self.leader.log_events("client"))
+            and any("uses TLS" in entry["reason"] for entry in self.leader.log_events("turned-away")),
             "the log does not tell of who began TLS",
         )
 

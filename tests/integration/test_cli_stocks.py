@@ -131,7 +131,7 @@ class Stocks(ClusterCase):
         held = self.json_line("order", "reserve", "cli-soon-1", "cli-soon=5", "--allow-backorder", "--ttl", "30d")
         self.assertEqual(held["backordered_lines"], [{"sku": "cli-soon", "warehouse": 1, "quantity": 3}])
         self.assertRegex(self.holdfast("order", "reserve", "cli-soon-2", "cli-soon=1", "--allow-backorder").stdout, r"BACKORDERED\ncli-soon +1 +1\n")
-        self.assertIn("still waits for units", self.holdfast("order", "deduct", "cli-soon-1", status=REFUSED).stdout)
+        self.assertIn("still has backordered units", self.holdfast("order", "deduct", "cli-soon-1", status=REFUSED).stdout)
         self.assertRegex(self.holdfast("stock", "get", "cli-soon").stdout, r"cli-soon +1 +2 +2 +0 +1  4 backordered\n")
         self.holdfast("stock", "adjust", "cli-soon", "+3", "--reason", "RECEIVE")
         waits = [self.json_line("order", "get", f"cli-soon-{i}")["order"]["lines"][0]["backordered"] for i in (1, 2)]

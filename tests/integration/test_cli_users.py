@@ -28,7 +28,7 @@ class Users(ClusterCase):
 
     def test_wrong_words(self):
         for grant, said in (("sel", "did you mean sell?"), ("boss", "read, sell, stock or admin"), ("sell:", "has an empty SKU prefix"), ("sell@0", "the warehouse"),
-                            ("admin:x", "leave out sku_prefix and warehouse"), ("sell:" + "x" * 256, "longer than 255 bytes")):
+                            ("admin:x", "omit sku_prefix and warehouse"), ("sell:" + "x" * 256, "longer than 255 bytes")):
             self.assertIn(said, self.holdfast("user", "set", "wrong", grant, status=USAGE).stderr)
         self.holdfast("user", "set", "wrong", *["sell"] * 17, status=USAGE)
         self.assertIsNone(self.user("wrong"))
@@ -59,7 +59,7 @@ class Users(ClusterCase):
         self.assertEqual([each["id"] for each in self.user("till")["tokens"]], [other["id"]])
         for _ in range(3):
             self.holdfast("user", "token", "add", "till")
-        self.assertIn("as many tokens as one can have", self.holdfast("user", "token", "add", "till", status=REFUSED).stdout)
+        self.assertIn("maximum number of tokens", self.holdfast("user", "token", "add", "till", status=REFUSED).stdout)
 
     def test_batch(self):
         script = "user set batch-1 sell stock:TEA\nuser set batch-2 read@1\nuser remove batch-1\n"

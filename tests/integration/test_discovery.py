@@ -169,8 +169,8 @@ class InAShop(harness.TestCase):
         self.list_nodes(8600, "other.service.consul")
         for endpoints, status, words in (
             (AT_CONSUL, 3, "lists no node"),
-            ("srv:holdfast.service.consul@127.0.0.1:8601", 3, "does not answer"),
-            ("srv:holdfast.service.consul:7070", 2, "write srv:NAME"),
+            ("srv:holdfast.service.consul@127.0.0.1:8601", 3, "did not respond"),
+            ("srv:holdfast.service.consul:7070", 2, "expected srv:NAME"),
         ):
             for verb in (("stock", "get", "tea"), ("cluster", "status")):
                 result = holdfast(*verb, endpoints=endpoints)

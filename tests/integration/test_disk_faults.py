@@ -91,19 +91,19 @@ class Fails(Faulty):
         self.mended(cluster, load, node)
 
     def test_a_sync_of_the_leaders_log(self):
-        self.one_fault(["sync /log/ EIO"], ["/log/", "can't sync it to disk", "Input/output error", "look after the disk"], leader=True)
+        self.one_fault(["sync /log/ EIO"], ["/log/", "cannot sync the file to disk", "Input/output error", "check the disk and the kernel log"], leader=True)
 
     def test_a_write_of_a_followers_log(self):
         self.one_fault(["write /log/ EIO"], ["/log/", "can't write to it at offset", "Input/output error"], leader=False)
 
     def test_no_room_for_the_leaders_log(self):
-        self.one_fault(["write /log/ ENOSPC"], ["/log/", "No space left on device", "make room, then start this node again"], leader=True)
+        self.one_fault(["write /log/ ENOSPC"], ["/log/", "No space left on device", "free some disk space, then restart this node"], leader=True)
 
     def test_a_table_of_the_state_is_not_synced(self):
-        self.one_fault(["sync .sst EIO"], ["state.1", "Input/output error", "look after the disk"], leader=False, filled=True)
+        self.one_fault(["sync .sst EIO"], ["state.1", "Input/output error", "check the disk and the kernel log"], leader=False, filled=True)
 
     def test_a_table_of_the_state_is_not_written(self):
-        self.one_fault(["write .sst ENOSPC"], ["state.1", "No space left on device", "make room"], leader=True, filled=True)
+        self.one_fault(["write .sst ENOSPC"], ["state.1", "No space left on device", "free some disk space"], leader=True, filled=True)
 
     def test_the_states_own_manifest_is_not_written(self):
         self.one_fault(["write /MANIFEST- EIO"], ["state.1", "MANIFEST-", "Input/output error"], leader=False, filled=True)
@@ -114,7 +114,7 @@ class Fails(Faulty):
         leader, voter = cluster.leader(), cluster.followers()[0]
         self.disks[voter.id].fail("sync /manifest EIO")
         leader.kill()
-        self.stopped(voter, "/manifest", "can't sync it to disk", "Input/output error")
+        self.stopped(voter, "/manifest", "cannot sync the file to disk", "Input/output error")
         leader.start()
         self.mended(cluster, load, voter)
 
@@ -134,7 +134,7 @@ class Fails(Faulty):
             node.terminate()
             self.disks[node.id].fail(rule)
             node.start()
-            self.stopped(node, place, "Input/output error", "look after the disk")
+            self.stopped(node, place, "Input/output error", "check the disk and the kernel log")
             self.disks[node.id].mend()
             node.start()
             cluster.wait_caught_up(node)
@@ -170,7 +170,7 @@ class Damaged(Faulty):
             flip(segment, end // 2)
 
         cluster, load, node = self.open_damaged(damage, kill=True)
-        self.stopped(node, "/log/", "is damaged at offset", "replace it: holdfast cluster remove, then add")
+        self.stopped(node, "/log/", "is damaged at offset", "replace it (holdfast cluster remove, then add")
         self.lost(cluster, load)
 
     def test_a_damaged_manifest(self):
@@ -299,7 +299,7 @@ class Full(Faulty):
             except OSError:
                 pass  # full
         stop_filling = filling(self, cluster)
-        self.stopped(node, "No space left on device", "make room, then start this node again")
+        self.stopped(node, "No space left on device", "free some disk space, then restart this node")
         stop_filling()
         slow = next(each for each in cluster.nodes if each is not node)
         self.disks[slow.id].fail("sync /log/ 50", "sync /manifest 50")

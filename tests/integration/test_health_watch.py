@@ -84,7 +84,7 @@ class HealthWatch(harness.TestCase):
             self.assertEqual(watcher.told[-1], NOT_SERVING)
             self.assertOnlyChanges(watcher)
             self.assertEqual(error.code(), grpc.StatusCode.UNAVAILABLE)
-            self.assertIn("go on at another node", error.details())
+            self.assertIn("continue on another node", error.details())
         for watcher in (*watchers.values(), *ledgers.values()):
             watcher.wait_last(SERVING)
             self.assertTrue(watcher.is_open())
@@ -117,7 +117,7 @@ class HealthWatch(harness.TestCase):
             with self.assertRaises(grpc.RpcError) as caught:
                 for _ in call:
                     pass
-            self.assertIn("go on at another node", caught.exception.details())
+            self.assertIn("continue on another node", caught.exception.details())
         node.start()
         cluster.wait_ready()
 

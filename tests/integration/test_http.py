@@ -258,10 +258,10 @@ class Shop(HttpCase):
         request = {"sku": self.sku, "on_hand": 1, "request_id": "p-" + self.sku}
         address = f"{self.leader.host}:{self.leader.port}"
         for headers, words in (
-            ({"Origin": "http://evil.example"}, "another origin"),
+            ({"Origin": "http://evil.example"}, "cross-origin"),
             ({"Host": "evil.example"}, "--host-names"),
             ({"Content-Type": "text/plain"}, "application/json"),
-            ({"Sec-Fetch-Site": "cross-site"}, "another origin"),
+            ({"Sec-Fetch-Site": "cross-site"}, "cross-origin"),
         ):
             with self.subTest(headers):
                 answer = self.connect(self.cluster.leader()).ledger("SetStock", request, {**JSON, **headers})

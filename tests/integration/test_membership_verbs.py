@@ -109,7 +109,7 @@ class Rpcs(harness.TestCase):
             ("AddServer", add(follower.id, new_address()), f"node {follower.id}"),
             ("AddServer", add(9, follower.peer_address), f"node {follower.id}"),
             ("PromoteServer", promote(9), "node 9"),
-            ("RemoveServer", remove(leader.id), f"node {leader.id} leads"),
+            ("RemoveServer", remove(leader.id), f"node {leader.id} is the leader"),
             ("TransferLeadership", transfer(9), "node 9"),
         ):
             with self.subTest(method=method, request=request):
@@ -284,7 +284,7 @@ class Verbs(harness.TestCase):
         self.assertNotEqual(self.cluster.leader().id, before)
         self.assertIn(f"node {self.cluster.leader().id} is the leader (term", out)
         self.assertIn("is already the leader", self.verb("transfer-leader", self.cluster.leader().id).stdout)
-        self.assertIn("node 9 is no member", self.verb("transfer-leader", "9", status=1).stderr)
+        self.assertIn("node 9 is not a member", self.verb("transfer-leader", "9", status=1).stderr)
         for arguments in (("transfer-leader", "0"), ("transfer-leader", "one"), ("transfer-leader", "1", "2"), ("remove",), ("add", "4"), ("promote", "-1")):
             self.verb(*arguments, status=2)
         self.assertIn("host", self.verb("add", "9", "nowhere", status=2).stderr)
@@ -352,8 +352,8 @@ class Verbs(harness.TestCase):
     def test_promote_of_a_voter_and_of_nobody(self):
         self.cluster = self.open_cluster(3)
         self.assertIn("node 2 is already a voter (voters: 3)", self.verb("promote", "2").stdout)
-        self.assertIn("node 9 is no member", self.verb("promote", "9", status=1).stderr)
-        self.assertIn("node 9 is no member", self.verb("promote", "9", "--no-wait", status=1).stderr)
+        self.assertIn("node 9 is not a member", self.verb("promote", "9", status=1).stderr)
+        self.assertIn("node 9 is not a member", self.verb("promote", "9", "--no-wait", status=1).stderr)
 
     def test_status(self):
         self.cluster = self.open_cluster(3)

@@ -30,7 +30,7 @@ def lines_of(path):
 def reloading(program):
     """The options that --help says to change at once."""
     text = run(program, "--help").stdout
-    return set(re.search(r"These change at once.*:\n(.*)", text)[1].replace(",", "").split())
+    return set(re.search(r"These options apply immediately.*:\n(.*)", text)[1].replace(",", "").split())
 
 
 class Configured:
@@ -89,11 +89,11 @@ class CheckConfig(harness.TestCase):
         self.refused(2, "unknown option --speed", "--speed", "9")
         self.refused(2, "at most a quarter", "--heartbeat-ms", "200")
         self.refused(2, "does not start a node", "--restore", "/nowhere", "--peer-address", new_address())
-        self.refused(1, "does not have the address", "--client-address", "192.0.2.1:7070")
+        self.refused(1, "is not assigned to this machine", "--client-address", "192.0.2.1:7070")
         self.refused(1, "use different ports", "--client-address", self.peer)
         self.refused(1, "cannot create the data directory", "--data", self.directory / "not" / "there")
         self.refused(1, "Not a directory", "--data", self.file)
-        self.refused(1, "the log can't be written to", "--log-file", self.directory / "not" / "there")
+        self.refused(1, "cannot write the log to", "--log-file", self.directory / "not" / "there")
         self.refused(1, "TLS", "--tls", "accept", "--node-cert", "/nowhere", "--node-key", "/nowhere", "--tls-ca", "/nowhere")
 
     def test_beside_a_node_that_runs(self):
@@ -112,12 +112,12 @@ class CheckConfig(harness.TestCase):
     def test_a_gateway(self):
         good = run(GATEWAY, "--check-config", HOLDFAST_GATEWAY_BROKER_URL="amqp://user:hunter2@localhost/")
         self.assertEqual((good.returncode, good.stderr), (0, ""))
-        self.assertIn("# broker-url: set, and not shown", good.stdout)
+        self.assertIn("# broker-url: set (hidden)", good.stdout)
         self.assertNotIn("hunter2", good.stdout)
         for status, words, *arguments in (
             (2, "Use json or cloudevents", "--publish-format", "xml"),
             (1, "has no port", "--endpoints", "nowhere"),
-            (1, "does not have the address", "--address", "192.0.2.1:7060"),
+            (1, "is not assigned to this machine", "--address", "192.0.2.1:7060"),
         ):
             result = run(GATEWAY, "--check-config", *arguments)
             self.assertEqual(result.returncode, status, result.stderr)
@@ -210,15 +210,15 @@ class Reload(harness.TestCase):
         for text, words in (
             ("disk-reserve = 1MiB\nspeed = 9\n", "node.conf:2: unknown option 'speed'"),
             ("disk-reserve = much\n", "'much' is not a number"),
-            ("disk-reserve = 1MiB\nlog-file = /not/there\n", "can't be written to /not/there"),
+            ("disk-reserve = 1MiB\nlog-file = /not/there\n", "cannot write the log to /not/there"),
         ):
             answer = self.running.reload(text)
             self.assertEqual(answer["level"], "error")
-            self.assertIn("nothing has changed", answer["message"])
+            self.assertIn("keeping the previous one", answer["message"])
             self.assertIn(words, answer["message"])
             self.assertEqual(self.node.status().disk_reserve_bytes, 512 << 20)
         self.file.unlink()
-        self.assertIn("can't read the configuration file", self.running.reload()["message"])
+        self.assertIn("cannot read the configuration file", self.running.reload()["message"])
 
     def test_a_log_that_is_renamed(self):
         """As logrotate does: nothing is lost, and the new file has the next line; also where the options are no good by then."""
@@ -253,7 +253,7 @@ class Reload(harness.TestCase):
     def test_a_pipe_that_nobody_reads(self):
         pipe = self.directory / "pipe"
         os.mkfifo(pipe)
-        self.assertIn("can't be written", self.reload(log_file=pipe)["message"])
+        self.assertIn("cannot write the log", self.reload(log_file=pipe)["message"])
 
 
 class ReloadOfAGateway(harness.TestCase):
@@ -270,7 +270,7 @@ class ReloadOfAGateway(harness.TestCase):
         answer = running.reload(base + "host-names = shop.example\nlog-level = warning\nbroker-url = amqp://user:hunter2@localhost/\n")
         self.assertEqual(answer["changed"], "host-names: none -> shop.example, log-level: info -> warning")
         self.assertEqual(answer["needs_restart"], "broker-url")
-        self.assertIn("nothing has changed", running.reload("speed = 9\n")["message"])
+        self.assertIn("keeping the previous one", running.reload("speed = 9\n")["message"])
         self.assertEqual(reloading(GATEWAY), {"host-names", "log-level", "log-file", "trace-to", "trace-sample"})
         process.terminate()
         self.assertEqual(process.wait(seconds(20)), 0)

@@ -244,7 +244,7 @@ class Repair(RepairCase):
         flip_table_list(node)
         node.start()
         self.assertEqual(node.wait_exit(), 1)
-        self.assertRegex(node.log_events()[-1]["message"], "Corruption.*made anew from the log")
+        self.assertRegex(node.log_events()[-1]["message"], "Corruption.*rebuilt if the log")
         state_of(node).rename(node.data / "damaged")
         node.start()
         cluster.wait_ready()

@@ -182,7 +182,7 @@ class Counts(LedgerCase):
     def test_form(self):
         named = [ledger_pb2.Line(sku="a", warehouse=1)]
         for call, request, words in (
-            (self.ledger.SubmitCount, ledger_pb2.SubmitCountRequest(count_id="c", lines=named, request_id="r"), "names warehouse 1"),
+            (self.ledger.SubmitCount, ledger_pb2.SubmitCountRequest(count_id="c", lines=named, request_id="r"), "specifies warehouse 1"),
             (self.ledger.SubmitCount, ledger_pb2.SubmitCountRequest(count_id="c", request_id="r"), "lines are missing"),
             (self.ledger.OpenCount, ledger_pb2.OpenCountRequest(request_id="r"), "count_id is empty"),
             (self.ledger.PostCount, ledger_pb2.PostCountRequest(count_id="c"), "request_id is missing"),
@@ -250,7 +250,7 @@ class Approvals(LedgerCase):
         for number in asked[1:]:
             reject = ledger_pb2.RejectAdjustmentRequest(adjustment=number, request_id=f"no-{number}", actor="mia", reason="MISCOUNTED")
             self.assertVerdict(self.ledger.RejectAdjustment(reject), "OK")
-        self.assertEqual(self.assertVerdict(self.ask(2, actor="tom"), "NOT_APPROVED").message, "it was rejected by mia: MISCOUNTED")
+        self.assertEqual(self.assertVerdict(self.ask(2, actor="tom"), "NOT_APPROVED").message, "the adjustment was rejected by mia: MISCOUNTED")
         self.assertEqual(self.waiting(), [])
         (row,) = [row for row in history_of(self.leader.stubs, self.tag) if row.approved_by]
         self.assertEqual((row.actor, row.approved_by, row.on_hand_change), ("tom", "mia", 11))
@@ -264,7 +264,7 @@ class Approvals(LedgerCase):
         self.assertRefused(invalid, self.ledger.ApproveAdjustment, approve(adjustment=1, actor="mia"), "request_id is missing")
         together = ledger_pb2.ExecuteRequest(atomic=True, request_id="all")
         together.commands.add().approve_adjustment.CopyFrom(approve(adjustment=1, actor="mia"))
-        self.assertRefused(invalid, self.ledger.Execute, together, "by itself")
+        self.assertRefused(invalid, self.ledger.Execute, together, "each decision separately")
 
 
 class Orders(LedgerCase):

@@ -103,7 +103,7 @@ class Refused(harness.TestCase):
         self.refused(["--nonsense", "1"], "--nonsense", "--help", status=2)
         self.refused(["start"], "'start'", status=2)
         self.refused(self.flags() + ["--log-level"], "--log-level", "value", status=2)
-        self.refused(self.flags() + ["--id", "2"], "--id", "twice", status=2)
+        self.refused(self.flags() + ["--id", "2"], "--id", "more than once", status=2)
         for name in ("id", "data", "initial_cluster"):
             self.refused(self.flags(**{name: None}), "--" + name.replace("_", "-"), "required", status=2)
         self.refused([], "--data", "required", status=2)
@@ -191,7 +191,7 @@ class Refused(harness.TestCase):
         self.start_and_stop()
 
     def test_an_address_of_another_machine(self):
-        self.refused(self.flags(client_address="192.0.2.1:7070"), "192.0.2.1:7070", "does not have the address")
+        self.refused(self.flags(client_address="192.0.2.1:7070"), "192.0.2.1:7070", "is not assigned to this machine")
         self.assertFalse(self.data.exists())
 
     # ---- the data directory ----
@@ -287,7 +287,7 @@ class Refused(harness.TestCase):
 
     def test_a_directory_in_use(self):
         with running_node(self.flags()):
-            self.refused(self.flags(client_address=new_address()), str(self.data), "locked")
+            self.refused(self.flags(client_address=new_address()), str(self.data), "cannot lock")
 
     def make_node(self):
         """A node by itself that runs and has taken some commands, one log batch each."""
@@ -330,7 +330,7 @@ class Refused(harness.TestCase):
         self.assertEqual(node.terminate(), 0)  # so that the state is on disk
         for segment in (node.data / "log").iterdir():
             segment.unlink()
-        self.refused([str(each) for each in node.command()[1:]], str(node.data), "log", "has held entries")
+        self.refused([str(each) for each in node.command()[1:]], str(node.data), "log", "previously had entries")
 
     def test_a_damaged_manifest(self):
         for damage in (

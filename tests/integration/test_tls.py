@@ -54,7 +54,7 @@ class Tls(harness.TestCase):
         load.check(self)
         refused = holdfast("stock", "get", "sku-1", "--timeout", "1s", endpoints=cluster.endpoints)
         self.assertEqual(refused.returncode, 3)
-        self.assertIn("this port speaks TLS alone", refused.stderr)
+        self.assertIn("this port requires TLS", refused.stderr)
         # By each node, so that followers pass it on to the leader.
         for number, node in enumerate(cluster.nodes):
             taken = holdfast("stock", "set", f"by-{number}", 1, endpoints=node.client_address, environment=certificates.client)
@@ -65,7 +65,7 @@ class Tls(harness.TestCase):
         certificates.make("node", HOST, "--overwrite", "--days", "10")
         (certificates.directory / f"{HOST}.key").chmod(0o644)
         cluster = self.open_tls_cluster(certificates, election_timeout_ms=ELECTION_TIMEOUT_MS)
-        for words in ("this server's certificate ends on", "can be read by everybody"):
+        for words in ("this server's certificate expires on", "is world-readable"):
             said = [words in line["message"] for line in cluster.nodes[0].log_events("certificate")]
             self.assertEqual(said.count(True), 1, words)
         load = Load(cluster, clients=3, credentials=certificates.credentials)
@@ -73,7 +73,7 @@ class Tls(harness.TestCase):
         load.wait_more(20)
 
         def renewals():
-            return [sum("new files are in use" in line["message"] for line in node.log_events("certificate")) for node in cluster.nodes]
+            return [sum("reloaded the TLS files" in line["message"] for line in node.log_events("certificate")) for node in cluster.nodes]
 
         for turn in (1, 2):
             certificates.make("node", HOST, "--overwrite")
@@ -89,7 +89,7 @@ class Tls(harness.TestCase):
         key = certificates.directory / f"{HOST}.key"
         whole = key.read_bytes()
         key.write_bytes(whole[:40])
-        wait_until(lambda: any("no good" in line["message"] for line in cluster.nodes[0].log_events("certificate")), "nobody is told of half a file", 20)
+        wait_until(lambda: any("invalid TLS files" in line["message"] for line in cluster.nodes[0].log_events("certificate")), "nobody is told of half a file", 20)
         self.assertEqual(holdfast("stock", "get", "sku-1", endpoints=cluster.endpoints, environment=certificates.client).returncode, 0)
         key.write_bytes(whole)
         load.wait_more(50)
@@ -99,7 +99,7 @@ class Tls(harness.TestCase):
         certificates.make("node", "elsewhere")
         for end in ("crt", "key"):
             (certificates.directory / f"elsewhere.{end}").replace(certificates.directory / f"{HOST}.{end}")
-        wait_until(lambda: any(f"is not for {HOST}" in line["message"] for line in cluster.nodes[0].log_events("certificate")), "nobody is told", 20)
+        wait_until(lambda: any(f"is not valid for {HOST}" in line["message"] for line in cluster.nodes[0].log_events("certificate")), "nobody is told", 20)
 
     def test_a_crowd_comes_at_once(self):
         certificates = Certificates()

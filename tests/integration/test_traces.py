@@ -211,7 +211,7 @@ class Collectors(harness.TestCase):
         self.work(10)
         wait_until(lambda: self.dropped() >= 50, "nothing was dropped")
         (told,) = self.cluster.nodes[0].log_events("traces")
-        self.assertIn("they are dropped", told["message"])
+        self.assertIn("dropping them", told["message"])
         self.collector.start()
         self.addCleanup(self.collector.stop)
 
@@ -222,7 +222,7 @@ class Collectors(harness.TestCase):
         wait_until(arrives, "no spans, though there is a collector")
         # The collector has them before the node has its answer.
         later = wait_until(lambda: self.cluster.nodes[0].log_events("traces")[1:], "the log does not tell of the collector")
-        self.assertEqual([line["message"] for line in later], ["the collector answers"])
+        self.assertEqual([line["message"] for line in later], ["the collector is accepting spans again"])
 
     def test_one_that_does_not_answer_costs_spans_alone(self):
         self.collector.start()

@@ -64,7 +64,7 @@ class Upgrade(harness.TestCase):
         node.start()
         self.assertEqual(node.wait_exit(), 1)
         self.assertIn(
-            f"ledger version {newer}, this program knows versions up to {now}: install a release on this node that knows version {newer}",
+            f"ledger version {newer}, but this program supports versions up to {now}: upgrade this node to a release that supports version {newer}",
             node.log_path.read_text(),
         )
         node.program = HOLDFASTD_NEXT

@@ -55,8 +55,8 @@ MEMBERS = ("--climate", "members")
 SPOILT = ("--climate", "spoilt")
 WRONG = "the state of this node is wrong"
 COPIES = ("--climate", "copies")
-OTHER_MEMBERS = "libraft knows those"
-CONTRADICTION = "the state database contradicts itself"
+OTHER_MEMBERS = "libraft's committed configuration"
+CONTRADICTION = "the state database is inconsistent"
 SNAPSHOTS = ("--climate", "snapshots")
 UPGRADES = ("--climate", "upgrades")
 LOW_DISKS = ("--climate", "low-disks")
@@ -121,7 +121,7 @@ CAUGHT = {
     "low-disk-goes-round": Planted(("reserve",), 60, LOW_DISKS, first=6),
     "scan-halts": Planted(("repair",), 20, DAMAGE),
     # Or by the ledger, which is asked to apply the failed entry again.
-    "halted-applies": Planted(("repair", "fail-stop"), 20, DAMAGE, "the ledger stands at"),
+    "halted-applies": Planted(("repair", "fail-stop"), 20, DAMAGE, "the ledger is already at index"),
     "halted-is-silent": Planted(("liveness",), 60, DAMAGE),
     "halted-campaigns-early": Planted(("repair",), 20, DAMAGE),
     "halted-never-campaigns": Planted(("liveness",), 60, DAMAGE),

@@ -216,8 +216,8 @@ static void an_order_has_10000_lines_at_most(void **state)
         lines[i] = one_line;
     }
     good(reserve(lines, LIMIT_LINES));
-    malformed(reserve(lines, LIMIT_LINES + 1), "10001 lines");
-    malformed(deduct(lines, LIMIT_LINES + 1), "10001 lines");
+    malformed(reserve(lines, LIMIT_LINES + 1), "too many lines: 10001");
+    malformed(deduct(lines, LIMIT_LINES + 1), "too many lines: 10001");
     free(lines);
 }
 
@@ -236,15 +236,15 @@ static void lines_times_sources_are_bounded(void **state)
     }
     good(command);
     command.line_count++;
-    malformed(command, "their product");
+    malformed(command, "too many combinations");
 }
 
 static void sums_of_one_stock_must_not_overflow(void **state)
 {
     (void)state;
     struct ledger_line lines[] = {{TEXT("A"), 1, LIMIT_QUANTITY}, {TEXT("A"), 0, 1}};
-    bad(reserve(lines, 2), LEDGER_OVERFLOW, "sum");
-    bad(deduct(lines, 2), LEDGER_OVERFLOW, "sum");
+    bad(reserve(lines, 2), LEDGER_OVERFLOW, "total quantity");
+    bad(deduct(lines, 2), LEDGER_OVERFLOW, "total quantity");
     lines[1].warehouse = 2; /* another stock */
     good(reserve(lines, 2));
     lines[1] = (struct ledger_line){TEXT("B"), 1, LIMIT_QUANTITY};

@@ -272,7 +272,7 @@ static void no_index_is_applied_twice(void **state)
     fixture_run(&fixture, "set A 10 => OK 10/0 v1\n");
     assert_false(ledger_apply(fixture.ledger, fixture.index, buffer_bytes(&fixture.entry), NULL,
                               NULL, &error));
-    assert_non_null(strstr(error.text, "can't be applied"));
+    assert_non_null(strstr(error.text, "cannot apply"));
     fixture_run(&fixture, "stock A => 10/0 v1\n");
     fixture_close(&fixture);
 }
@@ -295,18 +295,18 @@ static void a_state_of_a_newer_version_is_refused(void **state)
     put_meta(store, "clock", value.data, value.len);
     assert_null(ledger_open(memory_store_interface(store), &error));
     char words[80];
-    snprintf(words, sizeof words, "ledger version %d, this program knows versions up to %d",
+    snprintf(words, sizeof words, "ledger version %d, but this program supports versions up to %d",
              LEDGER_VERSION + 1, LEDGER_VERSION);
     assert_non_null(strstr(error.text, words));
     value.data[0] = 9;
     put_meta(store, "clock", value.data, value.len);
     assert_null(ledger_open(memory_store_interface(store), &error));
-    assert_non_null(strstr(error.text, "newer version"));
+    assert_non_null(strstr(error.text, "newer release"));
     buffer_clear(&value);
     clock_record_encode(&value, &(struct clock_record){LEDGER_VERSION, 1, 0, 1, {NULL, 0}});
     put_meta(store, "clock", value.data, value.len);
     assert_null(ledger_open(memory_store_interface(store), &error)); /* the digest is missing */
-    assert_non_null(strstr(error.text, "contradicts itself"));
+    assert_non_null(strstr(error.text, "is inconsistent"));
     buffer_free(&value);
     memory_store_free(store);
 }

@@ -85,7 +85,7 @@ static void a_log_of_other_members_is_not_started(void **state)
     fixture_found(fixture, 4);
     fixture->term = 1;
     assert_false(fixture_start(fixture, 1, 3));
-    assert_non_null(strstr(fixture->error.text, "founded by other members"));
+    assert_non_null(strstr(fixture->error.text, "initialized with different members"));
     fixture_free(fixture);
 }
 

@@ -99,27 +99,27 @@ static void snapshots_that_contradict_the_log_are_refused(void **state)
 
     struct fixture *fixture = trimmed(100, 90, 120);
     fixture->snapshot.term = 1; /* entry 100 is of term 2 */
-    start_is_refused(fixture, "another history");
+    start_is_refused(fixture, "conflicts with the snapshot");
 
     fixture = trimmed(100, 101, 120);
     fixture->snapshot.term = 4;
     fixture->term = 4; /* entry 101 is of term 3 */
-    start_is_refused(fixture, "another history");
+    start_is_refused(fixture, "conflicts with the snapshot");
 
     fixture = trimmed(100, 90, 120);
     entry_release(fixture->log[95]); /* a change that the snapshot knows nothing of */
     fixture->log[95] = entry_new_copy(95, 2, ENTRY_CHANGE, fixture_configuration(4));
-    start_is_refused(fixture, "another history");
+    start_is_refused(fixture, "conflicts with the snapshot");
 
     fixture = trimmed(100, 90, 120);
     entry_release(fixture->log[95]);
     fixture->log[95] = entry_new_copy(95, 2, ENTRY_CHANGE, fixture_configuration(4));
     fixture->snapshot.configuration_index = 95; /* with other members */
-    start_is_refused(fixture, "another history");
+    start_is_refused(fixture, "conflicts with the snapshot");
 
     fixture = trimmed(100, 90, 120);
     fixture->snapshot.configuration_index = 95; /* no change at all */
-    start_is_refused(fixture, "another history");
+    start_is_refused(fixture, "conflicts with the snapshot");
 
     fixture = trimmed(100, 90, 120);
     fixture->snapshot.term = 4; /* above the stored one */
@@ -131,7 +131,7 @@ static void snapshots_that_contradict_the_log_are_refused(void **state)
 
     fixture = trimmed(100, 90, 120);
     fixture->applied_index = 99;
-    start_is_refused(fixture, "the state is not the one");
+    start_is_refused(fixture, "the state is outdated");
 
     fixture = trimmed(100, 90, 120);
     fixture->applied_index = 121;
@@ -438,7 +438,7 @@ static void a_standby_that_needs_a_snapshot_gets_no_vote(void **state)
     assert_true(replica_change_members(fixture->replica, &promote, fixture->now_ms, &accepted, &why,
                                        &fixture->error));
     assert_false(accepted);
-    assert_non_null(strstr(why.text, "lacks entries up to 42, which only a snapshot holds"));
+    assert_non_null(strstr(why.text, "needs a snapshot for the entries up to 42"));
     assert_true(fixture_tick(fixture));
     assert_true(fixture_receive(fixture, 4, fixture_append_success(4, fixture->log_last)));
     assert_true(replica_change_members(fixture->replica, &promote, fixture->now_ms, &accepted, &why,

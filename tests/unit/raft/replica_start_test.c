@@ -63,7 +63,7 @@ static void damaged_disks_are_refused(void **state)
     fixture = fixture_new();
     fixture_disk_append(fixture, 1, ENTRY_COMMAND, BYTES_LITERAL("x"));
     fixture->term = 1;
-    start_is_refused(fixture, "founded by other members");
+    start_is_refused(fixture, "initialized with different members");
 }
 
 /* ---- a node that joins ---- */
@@ -284,7 +284,7 @@ static void contradicted_commits_are_final(void **state)
     append = fixture_append(2, 1, 1, 2);
     fixture_append_entry(&append, 2, ENTRY_COMMAND, BYTES_LITERAL("y"));
     assert_false(fixture_receive(fixture, 3, append));
-    every_call_fails_with(fixture, "libraft can't go on");
+    every_call_fails_with(fixture, "libraft failed");
     fixture_free(fixture);
 }
 
@@ -294,7 +294,7 @@ static void writes_nobody_asked_for_are_final(void **state)
     struct fixture *fixture = fixture_new();
     fixture_start_follower(fixture, 3, 1);
     assert_false(replica_log_written(fixture->replica, 1, 5, fixture->now_ms, &fixture->error));
-    every_call_fails_with(fixture, "not asked for");
+    every_call_fails_with(fixture, "unexpected write");
     fixture_free(fixture);
 }
 

@@ -150,14 +150,14 @@ static void what_cannot_be_is_refused_with_the_reason(void **state)
     (void)state;
     struct fixture *fixture = fixture_new();
     fixture_start_follower(fixture, 3, 1);
-    assert_false(transfer(fixture, 2, "does not lead"));
-    assert_false(transfer(fixture, 0, "does not lead"));
+    assert_false(transfer(fixture, 2, "is not the leader"));
+    assert_false(transfer(fixture, 0, "is not the leader"));
     fixture_free(fixture);
 
     fixture = fixture_new();
     fixture_start_leader(fixture, 3, 1);
-    assert_false(transfer(fixture, 1, "leads already"));
-    assert_false(transfer(fixture, 9, "is no member"));
+    assert_false(transfer(fixture, 1, "is already the leader"));
+    assert_false(transfer(fixture, 9, "is not a member"));
     const struct replica_change change = {REPLICA_ADD_STANDBY, 4, "m4:7000"};
     bool accepted;
     struct error why;
@@ -166,17 +166,17 @@ static void what_cannot_be_is_refused_with_the_reason(void **state)
     assert_true(accepted);
     assert_true(fixture_sync_all(fixture));
     acknowledge(fixture, 2);
-    assert_false(transfer(fixture, 4, "has no vote"));
+    assert_false(transfer(fixture, 4, "is not a voter"));
     for (int i = 0; i <= LIMIT_TRANSFER_LAG; i++) {
         fixture_submit(fixture, "x");
         assert_true(fixture_sync_all(fixture));
         acknowledge(fixture, 2);
         assert_true(replica_tick(fixture->replica, fixture->now_ms, &fixture->error));
     }
-    assert_false(transfer(fixture, 3, "lacks 1002 entries"));
+    assert_false(transfer(fixture, 3, "is 1002 entries behind"));
     assert_true(replica_can_submit(fixture->replica)); /* nothing has changed */
     assert_true(transfer(fixture, 2, ""));
-    assert_false(transfer(fixture, 3, "handed to node 2 already"));
+    assert_false(transfer(fixture, 3, "transfer to node 2 is already in progress"));
     /* Nor are members changed meanwhile. */
     const struct replica_change removal = {REPLICA_REMOVE, 3, NULL};
     assert_true(replica_change_members(fixture->replica, &removal, fixture->now_ms, &accepted, &why,

@@ -194,7 +194,7 @@ class GrpcioTest(unittest.TestCase):
                     for _ in stream:
                         pass
                 self.assertEqual(caught.exception.code(), grpc.StatusCode.UNAVAILABLE)
-                self.assertIn("go on at another node", caught.exception.details())
+                self.assertIn("continue on another node", caught.exception.details())
                 if stream is quick:
                     self.assertEqual(server.wait(PATIENCE), 0)  # the slow one is not waited for
         server.stdout.close()

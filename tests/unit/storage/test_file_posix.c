@@ -145,21 +145,21 @@ static void test_errors_say_what_and_where(void **state)
     struct error error;
     size_t count = 0;
     assert_null(files->open(NULL, path_of("none"), false, &error));
-    expect_words(&error, "none: can't open it for writing: No such file or directory");
+    expect_words(&error, "none: cannot open the file for writing: No such file or directory");
     assert_null(files->open(NULL, path_of("none/below"), true, &error));
-    expect_words(&error, "can't open or create it for writing: No such file");
+    expect_words(&error, "cannot open or create the file for writing: No such file");
     assert_false(files->list(NULL, path_of("none"), count_name, &count, &error));
-    expect_words(&error, "can't open the directory: No such file");
+    expect_words(&error, "cannot open the directory: No such file");
     assert_false(files->remove(NULL, path_of("none"), &error));
-    expect_words(&error, "can't remove it: No such file");
+    expect_words(&error, "cannot remove the file: No such file");
     assert_false(files->remove_tree(NULL, path_of("none"), &error));
-    expect_words(&error, "can't remove the directory with what is in it: No such file");
+    expect_words(&error, "cannot remove the directory and its contents: No such file");
     assert_false(files->rename(NULL, path_of("none"), directory, &error));
-    expect_words(&error, "can't put it in its place");
+    expect_words(&error, "cannot rename");
     assert_false(files->make_directory(NULL, path_of("none/below"), &error));
-    expect_words(&error, "can't make the directory: No such file");
+    expect_words(&error, "cannot create the directory: No such file");
     assert_false(files->sync_directory(NULL, path_of("none"), &error));
-    expect_words(&error, "can't open the directory: No such file");
+    expect_words(&error, "cannot open the directory: No such file");
     files->close(files->open(NULL, path_of("plain"), true, &error));
     assert_false(files->make_directory(NULL, path_of("plain"), &error));
     expect_words(&error, "is not a directory");
@@ -175,7 +175,7 @@ static void test_no_space(void **state)
     assert_false(files->write(file, 0, "x", 1, &error));
     assert_string_equal(
         error.text,
-        "/dev/full: can't write to it at offset 0: No space left on device; " ADVICE_DISK_FULL);
+        "/dev/full: cannot write at offset 0: No space left on device; " ADVICE_DISK_FULL);
     files->close(file);
 }
 
@@ -189,7 +189,7 @@ static void test_free_bytes(void **state)
     assert_true(files->free_bytes(NULL, directory, &bytes, &error));
     assert_true(bytes > 0 && bytes <= (uint64_t)status.f_blocks * status.f_frsize);
     assert_false(files->free_bytes(NULL, path_of("none"), &bytes, &error));
-    expect_words(&error, "none: can't find the free space of its file system: No such file");
+    expect_words(&error, "none: cannot get the free disk space: No such file");
 }
 
 static void test_lock(void **state)

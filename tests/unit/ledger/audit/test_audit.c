@@ -115,13 +115,13 @@ static void a_store_that_is_right_passes(void **state)
 static void stocks_that_are_wrong(void **state)
 {
     (void)state;
-    change_stock(-1, 0, 3, "impossible");
-    change_stock(7, -1, 3, "impossible");
+    change_stock(-1, 0, 3, "too long or invalid");
+    change_stock(7, -1, 3, "too long or invalid");
     change_stock(7, 8, 3, "on_hand 7, reserved 8, its history ends at 7, 3");
-    change_stock(INT64_MAX, 3, 3, "impossible");
+    change_stock(INT64_MAX, 3, 3, "too long or invalid");
     change_stock(7, 2, 3, "reserved 2, orders hold 3");
     change_stock(8, 3, 3, "its history ends at 7, 3");
-    change_stock(7, 3, 4, "version 4, its history says 3");
+    change_stock(7, 3, 4, "version 4, its history implies 3");
 }
 
 static void change_order(void (*change)(struct order_record *order, struct order_line *lines),
@@ -241,18 +241,18 @@ static void orders_that_are_wrong(void **state)
     (void)state;
     change_order(close_it, "open", "and lines are open");
     change_order(open_it, "sold", "and no line is open");
-    change_order(deduct_too_much, "open", "impossible");
-    change_order(huge_quantities, "open", "impossible");
-    change_order(return_too_much, "open", "impossible");
+    change_order(deduct_too_much, "open", "too long or invalid");
+    change_order(huge_quantities, "open", "too long or invalid");
+    change_order(return_too_much, "open", "too long or invalid");
     change_order(swap_lines, "open", "out of order");
     change_order(expire_later, "open", "the expiry row of order of open is missing");
     change_order(trim_later, "sold", "the purge row of order of sold is missing");
-    change_order(no_lines, "sold", "no lines and no tombstone");
-    change_order(other_stock, "open", "names a stock that is not there");
-    change_order(nothing_sold, "sold", "closed by act 2, which has moved nothing");
-    change_order(end_before_beginning, "sold", "its hold ends at 1000000000000");
-    change_order(expired_too_early, "sold", "and it was closed at 1000000000000");
-    change_order(made_by_a_request, "tomb", "a tombstone has what ledger version 2 keeps");
+    change_order(no_lines, "sold", "has no lines but is not a tombstone");
+    change_order(other_stock, "open", "refers to a missing stock level");
+    change_order(nothing_sold, "sold", "closed in state 2, but no line has a quantity");
+    change_order(end_before_beginning, "sold", "expires at 1000000000000");
+    change_order(expired_too_early, "sold", ", closed at 1000000000000");
+    change_order(made_by_a_request, "tomb", "a tombstone has fields of ledger version 2");
 }
 
 /* Who does not know version 2 could not read it. */
@@ -268,7 +268,7 @@ static void records_of_a_later_version(void **state)
     order_record_encode(&value, &order);
     put(&fixture, KEY(order, TEXT("o")), &value);
     buffer_free(&value);
-    expect(&fixture, "one of version 1 has what ledger version 2 keeps");
+    expect(&fixture, "a version 1 record has fields of ledger version 2");
 }
 
 static void records_that_are_missing(void **state)
@@ -277,13 +277,13 @@ static void records_that_are_missing(void **state)
     struct fixture fixture;
     build(&fixture);
     drop(&fixture, KEY(history, TEXT("A"), 1, 8, 0)); /* the partial deduct */
-    expect(&fixture, "begins at 9, 3, the one before ended at 10, 4");
+    expect(&fixture, "begins at 9, 3, but the previous row ended at 10, 4");
     build(&fixture);
     drop(&fixture, KEY(history, TEXT("B"), 1, 6, 1));
     expect(&fixture, "stock B@1: on_hand 5, reserved 1, its history ends at 5, 0");
     build(&fixture);
     drop(&fixture, KEY(stock, TEXT("B"), 1));
-    expect(&fixture, "history of B@1: the stock is not there");
+    expect(&fixture, "history of B@1: the stock level is missing");
     build(&fixture);
     drop(&fixture, KEY(order, TEXT("open")));
     expect(&fixture, "stock B@1: reserved 1, orders hold 0");
@@ -314,7 +314,7 @@ static void rows_that_are_too_many(void **state)
     buffer_clear(&mark);
     buffer_append(&mark, "x", 1);
     put(&fixture, KEY(expiry, FIXTURE_START_MS + 1800000, TEXT("open")), &mark);
-    expect(&fixture, "strange value");
+    expect(&fixture, "invalid value");
     buffer_free(&mark);
 }
 
@@ -342,11 +342,11 @@ static void backorders_that_are_wrong(void **state)
     struct error error;
     build_backorder(&fixture, &key);
     drop(&fixture, key);
-    expect(&fixture, "order o waits for A, and has no place there");
+    expect(&fixture, "order o has a backorder for A but is not in the backorder queue");
     build_backorder(&fixture, &key);
     get(&fixture, key, &value);
     put(&fixture, KEY(waiting, TEXT("A"), 1, 99, 0), &value);
-    expect(&fixture, "2 records for 1 lines and stocks with backorders");
+    expect(&fixture, "2 backorder records for 1 backordered lines and stock levels");
     build_backorder(&fixture, &key);
     get(&fixture, KEY(stock, TEXT("A"), 1), &value);
     assert_true(stock_record_decode(buffer_bytes(&value), &stock, &error));
@@ -354,21 +354,21 @@ static void backorders_that_are_wrong(void **state)
     buffer_clear(&value);
     stock_record_encode(&value, &stock);
     put(&fixture, KEY(stock, TEXT("A"), 1), &value);
-    expect(&fixture, "backordered 1, orders wait for 2");
+    expect(&fixture, "backordered 1, backorders total 2");
     build_backorder(&fixture, &key); /* a unit is there, and nobody was told */
     stock.backordered = 2;
     stock.on_hand = 2;
     buffer_clear(&value);
     stock_record_encode(&value, &stock);
     put(&fixture, KEY(stock, TEXT("A"), 1), &value);
-    expect(&fixture, "the row of units for those who wait of A is missing");
+    expect(&fixture, "the backorder allocation marker of A is missing");
     build_backorder(&fixture, &key);
     stock.on_hand = 1;
     stock.waits_sub++;
     buffer_clear(&value);
     stock_record_encode(&value, &stock);
     put(&fixture, KEY(stock, TEXT("A"), 1), &value);
-    expect(&fixture, "order o waits for A, and would not be found");
+    expect(&fixture, "order o has a backorder for A before the start of the queue");
     buffer_free(&value);
 }
 
@@ -383,14 +383,14 @@ static void warehouses_that_are_wrong(void **state)
     fixture_run(&fixture, "put 2 off => OK\nput 3 => OK\n");
     fixture_audit(&fixture);
     drop(&fixture, KEY(warehouse, LEDGER_KIND_DISABLED, 2));
-    expect(&fixture, "the disabling row of warehouse 2 is missing");
+    expect(&fixture, "the disabled marker of warehouse 2 is missing");
     build(&fixture);
     fixture_run(&fixture, "put 3 => OK\n");
     put(&fixture, KEY(warehouse, LEDGER_KIND_DISABLED, 3), &mark);
-    expect(&fixture, "1 rows for 0 disabled warehouses");
+    expect(&fixture, "1 disabled markers for 0 disabled warehouses");
     build(&fixture);
     put(&fixture, KEY(warehouse, LEDGER_KIND_WAREHOUSE, 3), &mark);
-    expect(&fixture, "warehouse 3: a record is damaged");
+    expect(&fixture, "warehouse 3: damaged warehouse record");
     buffer_free(&mark);
 }
 
@@ -407,24 +407,24 @@ static void users_that_are_wrong(void **state)
     fixture_run(&fixture, made);
     fixture_audit(&fixture);
     drop(&fixture, KEY(of, LEDGER_KIND_TOKEN, TEXT(hash)));
-    expect(&fixture, "user ann: a token's row is missing");
+    expect(&fixture, "user ann: a token record is missing");
     build(&fixture);
     fixture_run(&fixture, made);
     token_record_encode(&value, TEXT("bob"));
     put(&fixture, KEY(of, LEDGER_KIND_TOKEN, TEXT(hash)), &value);
-    expect(&fixture, "user ann: a token's row names somebody else");
+    expect(&fixture, "user ann: a token record refers to another user");
     build(&fixture);
     fixture_run(&fixture, made);
     put(&fixture, KEY(of, LEDGER_KIND_TOKEN, TEXT("2")), &value);
-    expect(&fixture, "2 rows for 1 tokens of users");
+    expect(&fixture, "2 token records for 1 user tokens");
     build(&fixture);
     fixture_run(&fixture, "user ann => OK\n");
     drop(&fixture, KEY(of, LEDGER_KIND_USER, TEXT("ann")));
-    expect(&fixture, "0 users, and there should be 1");
+    expect(&fixture, "found 0 users, expected 1");
     build(&fixture);
     fixture_run(&fixture, "user ann => OK\n");
     put(&fixture, KEY(of, LEDGER_KIND_USER, TEXT("ann")), &value);
-    expect(&fixture, "user ann: a record is damaged");
+    expect(&fixture, "user ann: damaged user record");
     buffer_free(&value);
 }
 
@@ -438,18 +438,18 @@ static void transfers_that_are_wrong(void **state)
     fixture_run(&fixture, "ship t A=1 to=2 => OK\n");
     fixture_audit(&fixture);
     drop(&fixture, KEY(transfer, TEXT("t")));
-    expect(&fixture, "stock A@2: incoming 1, transfers bring 0");
+    expect(&fixture, "stock A@2: incoming 1, transfers total 0");
     build(&fixture);
     fixture_run(&fixture, "ship t A=1 to=2 => OK\n");
     get(&fixture, KEY(transfer, TEXT("t")), &value);
     value.len--;
     put(&fixture, KEY(transfer, TEXT("t")), &value);
-    expect(&fixture, "transfer t: a record is damaged");
+    expect(&fixture, "transfer t: damaged transfer record");
     buffer_free(&value);
     build(&fixture);
     fixture_run(&fixture, "ship t A=1 to=2 expected=1h => OK\n");
     drop(&fixture, KEY(arrivals, TEXT("A"), 2, FIXTURE_START_MS + 3600000));
-    expect(&fixture, "stocks expect other units, or at other times, than transfers bring");
+    expect(&fixture, "expected arrivals do not match the quantities or times of the transfers");
 }
 
 /* A count says how many lines it has. */
@@ -465,17 +465,17 @@ static void counts_that_are_wrong(void **state)
     fixture_audit(&fixture);
     opened.opened_index = fixture.index - 2; /* the entry before the last */
     drop(&fixture, KEY(count_line, &opened, TEXT("A")));
-    expect(&fixture, "count c: 2 lines, 1 counted, 0 posted; there are 1, 0, 0");
+    expect(&fixture, "count c: expected 2 lines, 1 counted, 0 posted; found 1, 0, 0");
     build(&fixture);
     fixture_run(&fixture, counted);
     drop(&fixture, KEY(count, TEXT("c")));
-    expect(&fixture, "2 lines of counts, which have 0");
+    expect(&fixture, "found 2 count lines, expected 0");
     build(&fixture);
     fixture_run(&fixture, counted);
     get(&fixture, KEY(count_line, &opened, TEXT("A")), &value);
     value.len--;
     put(&fixture, KEY(count_line, &opened, TEXT("A")), &value);
-    expect(&fixture, "a count's line of A: a record is damaged");
+    expect(&fixture, "count line for A: damaged count line record");
     for (int i = 0; i < 2; i++) {
         struct count_record count;
         struct error error;
@@ -487,7 +487,7 @@ static void counts_that_are_wrong(void **state)
         *(i == 0 ? &count.waiting_from : &count.lines_from) = TEXT("AA");
         count_record_encode(&changed, &count);
         put(&fixture, KEY(count, TEXT("c")), &changed);
-        expect(&fixture, "count c: the line of A would not be found");
+        expect(&fixture, "count c: the line for A is outside the count's scan range");
         buffer_free(&changed);
     }
     buffer_free(&value);
@@ -523,8 +523,8 @@ static void holds_beyond_what_is_there(void **state)
 static void alarms_that_are_not_so(void **state)
 {
     (void)state;
-    const char *const words[] = {"moves units, or says what the last one said",
-                                 "it is overcommitted, its last alarm says else"};
+    const char *const words[] = {"changes quantities or repeats the previous alert",
+                                 "it is overcommitted, which contradicts its last alert"};
     for (size_t i = 0; i < 2; i++) {
         struct fixture fixture;
         struct buffer value = {0};
@@ -597,7 +597,7 @@ static void an_audit_that_is_told_to_stop_ends_without_a_finding(void **state)
     atomic_store(&stop, true);
     assert_false(
         ledger_audit_run_until(memory_store_interface(fixture.store), &stop, audit, &error));
-    assert_non_null(strstr(error.text, "stop"));
+    assert_non_null(strstr(error.text, "cancelled"));
     free(audit);
     fixture_abandon(&fixture);
 }
@@ -620,7 +620,7 @@ static void apply_stops_at_a_contradiction(void **state)
     ledger_command_encode(&value, &command);
     ledger_entry_finish(&value, 1);
     assert_false(ledger_apply(fixture.ledger, 100, buffer_bytes(&value), NULL, NULL, &error));
-    assert_non_null(strstr(error.text, "contradicts itself"));
+    assert_non_null(strstr(error.text, "is inconsistent"));
     buffer_free(&value);
     fixture_abandon(&fixture);
 }

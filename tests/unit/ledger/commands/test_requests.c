@@ -388,8 +388,8 @@ static void a_refusal_for_its_time_says_why(void **state)
     (void)state;
     struct fixture fixture;
     const int64_t hour_ms = 3600000;
-    const char *const ahead = "requested_at lies 10 h 0 min ahead of the ledger's time, and 1 h 0 "
-                              "min is the most: is it UTC?";
+    const char *const ahead = "requested_at is 10 h 0 min ahead of ledger time (maximum: 1 h 0 "
+                              "min); check that it is in UTC";
     fixture_open(&fixture);
     fixture_run(&fixture, "set A 10 => OK 10/0 v1\n");
     expect_words(&fixture, fixture.time_ms + 10 * hour_ms, ahead);
@@ -397,8 +397,7 @@ static void a_refusal_for_its_time_says_why(void **state)
     expect_words(&fixture, fixture.time_ms + hour_ms, ahead);
     fixture_run(&fixture, "wait 3d\ntick\n");
     expect_words(&fixture, fixture.time_ms - 24 * hour_ms - 61000,
-                 "the request was made 24 h 1 min ago: after 23 h 0 min it can't be told from a "
-                 "repetition");
+                 "the request is 24 h 1 min old; duplicates can be detected for only 23 h 0 min");
     fixture_close(&fixture);
 }
 

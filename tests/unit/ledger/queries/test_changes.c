@@ -454,8 +454,9 @@ static void order_that_is_wrong_is_found(void **state)
 {
     (void)state;
     for (int way = 0; way < 4; way++) {
-        static const char *const words[] = {"names other rows", "names other rows",
-                                            "another one's key", "are damaged"};
+        static const char *const words[] = {"does not match the history",
+                                            "does not match the history", "the wrong key",
+                                            "are damaged"};
         struct fixture fixture;
         struct buffer pair[2] = {{0}, {0}}; /* key, value */
         struct error error;

@@ -540,7 +540,7 @@ static void huge_sums_stay_at_their_end(void **state)
     /* So many rows are no work without a break, and a break may end it. */
     assert_false(ledger_sum_changes(fixture.ledger, &(struct ledger_history_filter){.since_ms = 0},
                                     TEXT(""), &breaks, NULL, NULL, &stopped, &error));
-    assert_string_equal(error.text, "the sums were told to end");
+    assert_string_equal(error.text, "the history summary was cancelled");
     buffer_free(&stopped);
     fixture_close(&fixture);
 }

@@ -342,10 +342,10 @@ static void foreign_cursors_are_refused(void **state)
 
     assert_false(
         ledger_list_stock(ledger, TEXT(""), history_cursor, add_stock_row, &ignored, &error));
-    assert_int_equal(strncmp(error.text, "page token", 10), 0);
+    assert_int_equal(strncmp(error.text, "invalid page token", 18), 0);
     assert_false(
         ledger_list_history(ledger, TEXT("A"), 1, stock_cursor, add_history_row, &ignored, &error));
-    assert_int_equal(strncmp(error.text, "page token", 10), 0);
+    assert_int_equal(strncmp(error.text, "invalid page token", 18), 0);
     /* another stock's */
     assert_false(ledger_list_history(ledger, TEXT("B"), 1, history_cursor, add_history_row,
                                      &ignored, &error));

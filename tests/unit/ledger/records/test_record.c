@@ -235,7 +235,7 @@ static void check_every_damage(struct buffer *value, uint8_t newest,
     uint8_t format = value->data[0];
     value->data[0] = newest + 1;
     assert_false(take(buffer_bytes(value), &error));
-    assert_non_null(strstr(error.text, "newer version"));
+    assert_non_null(strstr(error.text, "newer release"));
     value->data[0] = 0;
     assert_false(take(buffer_bytes(value), &error));
     value->data[0] = format;

@@ -99,7 +99,7 @@ static void test_refusals(void **state)
     setenv("HOME", "/home/ann", 1);
     unsetenv("RACK");
     REFUSED("id 7\n", ":1: expected `name = value`, found 'id 7'");
-    REFUSED("id = 7\n\n[node2]\n", ":3: '[node2]' begins a section, and there are none");
+    REFUSED("id = 7\n\n[node2]\n", ":3: sections such as '[node2]' are not supported");
     REFUSED("speed = 9\n", ":1: unknown option 'speed'");
     REFUSED("config = other.conf\n", ":1: unknown option 'config'");
     REFUSED("data = ~/data\n",
@@ -111,10 +111,10 @@ static void test_refusals(void **state)
     REFUSED("data = /srv/${RACK\n", "as /srv/...");
     REFUSED("data = /srv/a ; fast\n",
             ":1: data: '/srv/a ; fast' contains ' ;', which does not start");
-    REFUSED("data = \"/srv/a\n", ":1: data: a quote is opened in");
+    REFUSED("data = \"/srv/a\n", ":1: data: unterminated quote in");
     REFUSED("data = /d\ndisk-reserve = 64MB\n", ":2: disk-reserve: '64MB' is not a number");
     REFUSED("data =\n", ":1: data: the path is empty");
-    REFUSED("data = /d\nid = 1\nid = \0\n", "it is no text, there is a NUL in it");
+    REFUSED("data = /d\nid = 1\nid = \0\n", "the file contains a NUL byte");
 }
 
 static void test_a_second_line_is_told(void **state)
@@ -126,8 +126,8 @@ static void test_a_second_line_is_told(void **state)
                      OPTIONS_RUN);
     assert_int_equal(options.id, 1);
     assert_int_equal(options.doubts.count, 1);
-    assert_non_null(strstr(options.doubts.items[0].text,
-                           ":3: id is given a second time, and not read: line 2"));
+    assert_non_null(
+        strstr(options.doubts.items[0].text, ":3: duplicate option id is ignored; using line 2"));
     options_free(&options);
 }
 

@@ -97,21 +97,24 @@ static void test_refusals(void **state)
     REFUSED("not a cluster id", "--data", "/d", "--cluster-id", "12ab");
     REFUSED("not a cluster id", "--data", "/d", "--cluster-id", "0000000000000000");
     REFUSED("not a cluster id", "--data", "/d", "--cluster-id", "-000000000000001");
-    REFUSED("--peer-address: 0.0.0.0:1 is nowhere", "--data", "/d", "--peer-address", "0.0.0.0:1");
+    REFUSED("--peer-address: 0.0.0.0:1 is a wildcard address", "--data", "/d", "--peer-address",
+            "0.0.0.0:1");
     REFUSED("unknown option --speed", GOOD, "--speed", "9");
     REFUSED("--heartbeat-ms needs a value", GOOD, "--heartbeat-ms");
     REFUSED("unexpected argument 'x'", GOOD, "x");
-    REFUSED("given twice", GOOD, "--id", "3");
+    REFUSED("specified more than once", GOOD, "--id", "3");
     REFUSED("'-5' is not a number", GOOD, "--election-timeout-ms", "-5");
-    REFUSED("or a time such as 500ms: 50 to 60000 is", GOOD, "--election-timeout-ms", "5 min");
+    REFUSED("or a duration such as 500ms (allowed: 50 to 60000)", GOOD, "--election-timeout-ms",
+            "5 min");
     REFUSED("at most a quarter", GOOD, "--heartbeat-ms", "76");
-    REFUSED("'0' is out of range: 1 to 1000000 is", GOOD, "--snapshot-log-entries", "0");
-    REFUSED("'65535' is out of range: 64KiB or more", GOOD, "--snapshot-log-bytes", "65535");
+    REFUSED("'0' is out of range (allowed: 1 to 1000000)", GOOD, "--snapshot-log-entries", "0");
+    REFUSED("'65535' is out of range (allowed: 64KiB or more", GOOD, "--snapshot-log-bytes",
+            "65535");
     REFUSED("a size such as 64MiB: 64KiB to 256MiB is", GOOD, "--log-segment-bytes", "1G");
     REFUSED("must be at least --snapshot-log-bytes 268435456", GOOD, "--held-log-bytes", "65536");
     REFUSED("out of range: 1MiB or more, or 0 is", GOOD, "--snapshot-rate", "1048575");
     REFUSED("--disk-reserve: '64MB' is not a number", GOOD, "--disk-reserve", "64MB");
-    REFUSED("is not debug", GOOD, "--log-level", "loud");
+    REFUSED("invalid log level 'loud'", GOOD, "--log-level", "loud");
     REFUSED("--client-address", GOOD, "--client-address", "nowhere");
     REFUSED("--advertise-peer", GOOD, "--advertise-peer", "10.0.0.1:5");
     REFUSED("path is empty", "--id", "1", "--data", "", "--initial-cluster", "1=a:1");
@@ -126,12 +129,13 @@ static void test_refusals(void **state)
     REFUSED("is not ID=HOST:PORT", "--id", "1", "--data", "/d", "--initial-cluster", "0=a:1");
     REFUSED("more than", "--id", "1", "--data", "/d", "--initial-cluster",
             "1=a:1,2=a:2,3=a:3,4=a:4,5=a:5,6=a:6,7=a:7,8=a:8,9=a:9,10=a:10");
-    REFUSED("can't read the configuration file", "--config", "/does/not/exist");
-    REFUSED("--advertise-client: 0.0.0.0:7070 is nowhere", GOOD, "--client-address",
+    REFUSED("cannot read the configuration file", "--config", "/does/not/exist");
+    REFUSED("--advertise-client: 0.0.0.0:7070 is a wildcard address", GOOD, "--client-address",
             "0.0.0.0:7070");
-    REFUSED("--advertise-client: [::]:7070 is nowhere", GOOD, "--advertise-client", "[::]:7070");
-    REFUSED("node 1: 0.0.0.0:1 is nowhere", "--id", "1", "--data", "/d", "--initial-cluster",
-            "1=0.0.0.0:1");
+    REFUSED("--advertise-client: [::]:7070 is a wildcard address", GOOD, "--advertise-client",
+            "[::]:7070");
+    REFUSED("node 1: 0.0.0.0:1 is a wildcard address", "--id", "1", "--data", "/d",
+            "--initial-cluster", "1=0.0.0.0:1");
 }
 
 static void test_what_the_directory_knows_may_be_left_out(void **state)
@@ -207,9 +211,9 @@ static void test_host_names(void **state)
                      OPTIONS_RUN);
     assert_string_equal(options.host_names, "stock.example,db1,n2");
     options_free(&options);
-    REFUSED("--host-names: 'db1:7070' is not the name of a host", GOOD, "--host-names", "db1:7070");
-    REFUSED("is not the name of a host", GOOD, "--host-names", "http://db1");
-    REFUSED("is not the name of a host", GOOD, "--host-names", "10.0.0.1");
+    REFUSED("--host-names: 'db1:7070' is not a valid host name", GOOD, "--host-names", "db1:7070");
+    REFUSED("is not a valid host name", GOOD, "--host-names", "http://db1");
+    REFUSED("is not a valid host name", GOOD, "--host-names", "10.0.0.1");
 }
 
 static void test_tls(void **state)
@@ -295,8 +299,8 @@ static void test_values_mean_the_same_everywhere(void **state)
     options_free(&options);
     unsetenv("HOLDFAST_DATA");
     unsetenv("HOLDFAST_HEARTBEAT_MS");
-    REFUSED("--data: a quote is opened in \"/d and not closed", "--data", "\"/d");
-    REFUSED("--data: 'x' follows the closing quote", "--data", "'/d' x");
+    REFUSED("--data: unterminated quote in \"/d", "--data", "\"/d");
+    REFUSED("--data: unexpected 'x' after the closing quote", "--data", "'/d' x");
 }
 
 static void test_help_and_version_come_first(void **state)

@@ -352,7 +352,7 @@ static void a_file_that_came_damaged_is_fetched_again(void **state)
     spoilt = 5;
     world_start_3(world);
     WORLD_UNTIL(world, 10000, world_has_caught_up(world, 3));
-    assert_true(world_node_warned(&world->nodes[3], "without the checksum"));
+    assert_true(world_node_warned(&world->nodes[3], "checksum mismatch in the received file"));
     world_free(world);
 }
 

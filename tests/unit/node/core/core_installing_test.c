@@ -178,7 +178,7 @@ static void an_audit_may_begin_while_the_old_state_is_removed(void **state)
 static void stopped_audit_ended(struct audit *audit)
 {
     assert_false(audit->ok);
-    assert_non_null(strstr(audit->error.text, "stop"));
+    assert_non_null(strstr(audit->error.text, "cancelled"));
     free(audit);
 }
 

@@ -275,15 +275,16 @@ static void an_id_is_used_once(void **state)
     uint64_t other = leader == 1 ? 2 : 1;
     const char *fresh = "fresh:1";
     WORLD_UNTIL(world, 2000, is_registered(world, leader, other));
-    refused(world, REPLICA_ADD_STANDBY, other, fresh, "is a member already");
-    refused(world, REPLICA_ADD_STANDBY, 9, world->addresses[other - 1], "is the address of node");
+    refused(world, REPLICA_ADD_STANDBY, other, fresh, "is already a member");
+    refused(world, REPLICA_ADD_STANDBY, 9, world->addresses[other - 1],
+            "is already the address of node");
     refused(world, REPLICA_ADD_STANDBY, 9, "no port", "no port");
     refused(world, REPLICA_ADD_STANDBY, 9, NULL, "needs an address");
     refused(world, REPLICA_ADD_STANDBY, 0, fresh, "must be from 1 to");
     refused(world, REPLICA_ADD_STANDBY, UINT64_C(1) << 32, fresh, "must be from 1 to");
-    refused(world, REPLICA_PROMOTE, 9, NULL, "is no member");
-    refused(world, REPLICA_REMOVE, 9, NULL, "is no member");
-    refused(world, REPLICA_REMOVE, leader, NULL, "hand the leadership over first");
+    refused(world, REPLICA_PROMOTE, 9, NULL, "is not a member");
+    refused(world, REPLICA_REMOVE, 9, NULL, "is not a member");
+    refused(world, REPLICA_REMOVE, leader, NULL, "transfer leadership first");
 
     change(world, REPLICA_REMOVE, other);
     refused(world, REPLICA_ADD_STANDBY, other, fresh, "was used before, and reusing it");
@@ -515,7 +516,7 @@ static void a_new_directory_must_be_told_its_cluster(void **state)
     world_stop(world, 2);
     world->cluster_id--;
     assert_false(world_start(world, 2));
-    assert_non_null(strstr(world->nodes[2].error.text, "and this node was told cluster"));
+    assert_non_null(strstr(world->nodes[2].error.text, "but this node is configured for cluster"));
     /* Told nothing: nobody has told its address to its directory yet. */
     world->nodes[2].is_told_nothing = true;
     assert_false(world_start(world, 2));

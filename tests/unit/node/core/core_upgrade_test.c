@@ -105,7 +105,7 @@ static void a_program_that_is_too_old_stops(void **state)
     assert_false(world_start(world, old));
     assert_non_null(
         strstr(world->nodes[old].error.text,
-               "the state is of ledger version 2, this program knows versions up to 1"));
+               "the state uses ledger version 2, but this program supports versions up to 1"));
     world_free(world);
 
     world = world_of(3, 2);
@@ -114,7 +114,7 @@ static void a_program_that_is_too_old_stops(void **state)
     raise(world, 2);
     WORLD_UNTIL(world, 5000, world->nodes[old].is_stopped);
     assert_non_null(strstr(world->nodes[old].error.text, "raises the ledger to ledger version 2"));
-    assert_non_null(strstr(world->nodes[old].error.text, "install a release"));
+    assert_non_null(strstr(world->nodes[old].error.text, "upgrade this node to a release"));
     world_write(world, 3); /* the others go on */
     start_again(world, old, 2);
     assert_int_equal(ledger_version(world->nodes[old].core.applier.ledger), 2);
@@ -140,7 +140,7 @@ static void a_state_of_a_version_that_it_does_not_know_stops_it(void **state)
     world->nodes[old].ledger_version_known = 1;
     assert_true(world_start(world, old));
     WORLD_UNTIL(world, 60000, world->nodes[old].is_stopped);
-    assert_non_null(strstr(world->nodes[old].error.text, "the state is of ledger version 2"));
+    assert_non_null(strstr(world->nodes[old].error.text, "the state uses ledger version 2"));
     world_crash(world, old, SIM_LOSE_ALL);
     world->nodes[old].ledger_version_known = 2;
     assert_true(world_start(world, old));

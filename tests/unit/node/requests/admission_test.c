@@ -192,7 +192,7 @@ static void test_10001_lines(void **state)
     Holdfast__V1__ReserveRequest request = reserve_of(lines, LIMIT_LINES);
     expect(LEDGER_RESERVE, pack(&request.base), NULL);
     request.n_lines++;
-    expect(LEDGER_RESERVE, pack(&request.base), "10001 lines");
+    expect(LEDGER_RESERVE, pack(&request.base), "too many lines: 10001");
 }
 
 static void raw(const char *bytes, size_t len, const char *words)
@@ -323,8 +323,8 @@ static void test_an_atomic_execute_judges_forms_first(void **state)
     batch.n_commands = 1;
     batch.commands = pointers;
     struct admission *admission = admission_new();
-    static const char *const expected[] = {NULL, "commands[0]: remark",
-                                           "commands[0]: it has a request_id"};
+    static const char *const expected[] = {
+        NULL, "commands[0]: remark", "commands[0]: a command in a batch must not set request_id"};
     for (int i = 0; i < 3; i++) {
         reserve.remark = i == 1 ? text : (char *)(uintptr_t)"";
         reserve.request_id = i == 2 ? text : (char *)(uintptr_t)"";

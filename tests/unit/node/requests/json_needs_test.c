@@ -24,21 +24,21 @@ static void absence_is_not_zero(void **state)
 {
     (void)state;
     assert_needed(&holdfast__v1__set_stock_request__descriptor, "{\"sku\": \"TEAPOT\"}",
-                  "onHand: needed, also where it is 0");
+                  "onHand: required, even if it is 0");
     assert_needed(&holdfast__v1__execute_request__descriptor,
                   "{\"commands\": [{\"set_stock\": {\"sku\": \"TEAPOT\"}}]}",
-                  "commands[0].set_stock.onHand: needed, also where it is 0");
+                  "commands[0].set_stock.onHand: required, even if it is 0");
     assert_needed(
         &holdfast__v1__submit_count_request__descriptor,
         "{\"count_id\": \"c\", \"lines\": [{\"sku\": \"A\", \"quantity\": 0}, {\"sku\": \"B\"}]}",
-        "lines[1].quantity: needed, also where it is 0");
+        "lines[1].quantity: required, even if it is 0");
 }
 
 static void an_empty_list_is_not_all(void **state)
 {
     (void)state;
-    static const char refused[] = "lines: empty, which says neither all nor none: leave it out if "
-                                  "you mean all, and send nothing if you mean none";
+    static const char refused[] =
+        "lines: must not be empty; omit it to select all, or skip the request to select none";
     static const ProtobufCMessageDescriptor *const types[] = {
         &holdfast__v1__release_request__descriptor,
         &holdfast__v1__deduct_request__descriptor,

@@ -105,7 +105,7 @@ static void lengths_beyond_the_limit_are_refused_at_the_prefix(void **state)
     struct error error;
     size_t total;
     assert_false(frame_measure(BYTES_LITERAL("GET / HTTP/1.1\r\n"), 1 << 20, &total, &error));
-    assert_non_null(strstr(error.text, "not Holdfast's peer protocol"));
+    assert_non_null(strstr(error.text, "not in Holdfast's peer protocol"));
 }
 
 /* ---- forgery ---- */
@@ -153,12 +153,12 @@ static void entries_that_do_not_fit_their_frame_are_refused(void **state)
 
     frame_must_be_refused(frame_forge_proto(&forged.header, 13), "1 bytes follow the last entry");
     frame_must_be_refused(frame_forge_proto(&forged.header, 11),
-                          "entry 3 of an AppendEntries claims 4 bytes");
+                          "entry 3 of an AppendEntries declares 4 bytes");
     frame_must_be_refused(frame_forge_proto(&forged.header, 0),
-                          "entry 1 of an AppendEntries claims 4 bytes");
+                          "entry 1 of an AppendEntries declares 4 bytes");
     forged.entries[1].length = UINT32_MAX;
     frame_must_be_refused(frame_forge_proto(&forged.header, 12),
-                          "entry 2 of an AppendEntries claims 4294967295");
+                          "entry 2 of an AppendEntries declares 4294967295");
     forge_append(&forged);
     forged.entries[0].length = LIMIT_ENTRY_BYTES + 1;
     frame_must_be_refused(frame_forge_proto(&forged.header, LIMIT_ENTRY_BYTES + 9),
@@ -174,16 +174,16 @@ static void messages_without_their_clock_are_refused(void **state)
     struct forged forged;
     forge_append(&forged);
     forged.append.clock = NULL;
-    frame_must_be_refused(frame_forge_proto(&forged.header, 12), "no clock");
+    frame_must_be_refused(frame_forge_proto(&forged.header, 12), "missing or unknown clock");
     AppendEntriesResult result = HOLDFAST__PEER__V1__APPEND_ENTRIES_RESULT__INIT;
     Header header = HOLDFAST__PEER__V1__HEADER__INIT;
     header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_APPEND_ENTRIES_RESULT;
     header.append_entries_result = &result;
-    frame_must_be_refused(frame_forge_proto(&header, 0), "no clock");
+    frame_must_be_refused(frame_forge_proto(&header, 0), "missing or unknown clock");
     /* header field 7, the result's field 5, an unknown field in it */
     static const uint8_t unknown[] = {0x3a, 4, 0x2a, 2, 0x78, 1};
     frame_must_be_refused(frame_forge(bytes_of(unknown, sizeof unknown), (struct bytes){0}),
-                          "one this release does");
+                          "missing or unknown clock");
 }
 
 static void impossible_entries_are_refused(void **state)
@@ -215,7 +215,7 @@ static void impossible_entries_are_refused(void **state)
                           "entry 1 of an AppendEntries has term 0");
     forge_append(&forged);
     forged.append.prev_log_index = UINT64_MAX - 2;
-    frame_must_be_refused(frame_forge_proto(&forged.header, 12), "the end of all logs");
+    frame_must_be_refused(frame_forge_proto(&forged.header, 12), "out of range");
 }
 
 static void too_many_entries_are_refused(void **state)
@@ -257,17 +257,16 @@ static void unknown_fields_are_refused_in_messages(void **state)
     buffer_append(&packed, frame->head.data + 16, frame->head.len - 16);
     frame_free(frame);
     buffer_append(&packed, unknown_field, sizeof unknown_field);
-    frame_must_be_refused(frame_forge(buffer_bytes(&packed), (struct bytes){0}),
-                          "fields this release does not know");
+    frame_must_be_refused(frame_forge(buffer_bytes(&packed), (struct bytes){0}), "unknown fields");
     buffer_free(&packed);
     /* of the message: header field 8, length 2 */
     static const uint8_t nested[] = {0x42, 2, 0x78, 0x01};
     frame_must_be_refused(frame_forge(bytes_of(nested, sizeof nested), (struct bytes){0}),
-                          "fields this release does not know");
+                          "unknown fields");
     /* of a question about reads: header field 10, length 2 */
     static const uint8_t read[] = {0x52, 2, 0x78, 0x01};
     frame_must_be_refused(frame_forge(bytes_of(read, sizeof read), (struct bytes){0}),
-                          "fields this release does not know");
+                          "unknown fields");
     /* of an entry: header field 6, AppendEntries' field 5 */
     static const uint8_t entry[] = {0x32, 10, 0x08, 1, 0x2a, 6, 0x08, 1, 0x10, 1, 0x78, 1};
     frame_must_be_refused(frame_forge(bytes_of(entry, sizeof entry), (struct bytes){0}),
@@ -275,8 +274,8 @@ static void unknown_fields_are_refused_in_messages(void **state)
     /* a kind of message that does not exist: field 100 */
     static const uint8_t kind[] = {0xa2, 0x06, 0};
     frame_must_be_refused(frame_forge(bytes_of(kind, sizeof kind), (struct bytes){0}),
-                          "a kind this release");
-    frame_must_be_refused(frame_forge((struct bytes){0}, (struct bytes){0}), "a kind this release");
+                          "unknown frame type");
+    frame_must_be_refused(frame_forge((struct bytes){0}, (struct bytes){0}), "unknown frame type");
 }
 
 static void unknown_fields_are_let_pass_in_hellos(void **state)
@@ -303,7 +302,7 @@ static void answers_need_a_hello(void **state)
     (void)state;
     static const uint8_t answer[] = {0x1a, 0};
     frame_must_be_refused(frame_forge(bytes_of(answer, sizeof answer), (struct bytes){0}),
-                          "from whom");
+                          "identify its sender");
     Holdfast__Peer__V1__Hello hello = HOLDFAST__PEER__V1__HELLO__INIT;
     char address[LIMIT_ADDRESS_BYTES + 2];
     memset(address, 'a', sizeof address);
@@ -312,7 +311,8 @@ static void answers_need_a_hello(void **state)
     Header header = HOLDFAST__PEER__V1__HEADER__INIT;
     header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_HELLO;
     header.hello = &hello;
-    frame_must_be_refused(frame_forge_proto(&header, 0), "client address of 260 bytes");
+    frame_must_be_refused(frame_forge_proto(&header, 0),
+                          "client address in the handshake too long: 260 bytes");
 }
 
 /* ---- fuzz ---- */

@@ -139,7 +139,7 @@ static void snapshots_with_too_many_members_are_refused(void **state)
     Header header = HOLDFAST__PEER__V1__HEADER__INIT;
     header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_INSTALL_SNAPSHOT;
     header.install_snapshot = &install;
-    frame_must_be_refused(frame_forge_proto(&header, 0), "members of 2561 bytes");
+    frame_must_be_refused(frame_forge_proto(&header, 0), "configuration too large: 2561 bytes");
     install.configuration.len = 1;
     frame_must_be_refused(frame_forge_proto(&header, 3), "3 bytes follow");
 }
@@ -244,7 +244,7 @@ static void a_lineage_without_end_is_refused(void **state)
     report.lineage = ids;
     header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_DIGEST_REPORT;
     header.digest_report = &report;
-    frame_must_be_refused(frame_forge_proto(&header, 0), "stems from 10 others");
+    frame_must_be_refused(frame_forge_proto(&header, 0), "lineage has 10 nodes");
 }
 
 static void digests_at_no_index_are_refused(void **state)
@@ -258,16 +258,16 @@ static void digests_at_no_index_are_refused(void **state)
         report.index = indexes[i];
         header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_DIGEST_REPORT;
         header.digest_report = &report;
-        frame_must_be_refused(frame_forge_proto(&header, 0), "which no entry has");
+        frame_must_be_refused(frame_forge_proto(&header, 0), "has the invalid index");
         differs.index = indexes[i];
         header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_DIGEST_DIFFERS;
         header.digest_differs = &differs;
-        frame_must_be_refused(frame_forge_proto(&header, 0), "which no entry has");
+        frame_must_be_refused(frame_forge_proto(&header, 0), "has the invalid index");
         Holdfast__Peer__V1__DigestBorneOut borne_out = HOLDFAST__PEER__V1__DIGEST_BORNE_OUT__INIT;
         borne_out.index = indexes[i];
         header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_DIGEST_BORNE_OUT;
         header.digest_borne_out = &borne_out;
-        frame_must_be_refused(frame_forge_proto(&header, 0), "which no entry has");
+        frame_must_be_refused(frame_forge_proto(&header, 0), "has the invalid index");
     }
 }
 

@@ -49,7 +49,7 @@ static void each_difference_is_named(void **state)
     (void)state;
     struct hello hello = friend();
     hello.protocol_version = 2;
-    refused(&hello, "node 2 speaks peer protocol 2, node 1 speaks 1");
+    refused(&hello, "node 2 uses peer protocol 2, but node 1 uses 1");
     hello = friend();
     hello.cluster_id = 0xc2;
     refused(&hello,
@@ -60,10 +60,10 @@ static void each_difference_is_named(void **state)
     refused(&hello, "the same id");
     hello = friend();
     hello.to_node_id = 3;
-    refused(&hello, "node 2 means node 3, but its address leads to node 1");
+    refused(&hello, "node 2 dialed node 3 but reached node 1");
     hello = friend();
     strcpy(hello.client_address, "stock-2");
-    refused(&hello, "client address nobody can use");
+    refused(&hello, "invalid client address");
 }
 
 /* A release that speaks another protocol may mean other things by the other fields. */

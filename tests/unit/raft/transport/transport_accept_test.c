@@ -52,7 +52,7 @@ static void another_protocol_is_refused(void **state)
     members(fixture, 2);
     node_open(fixture, 1);
     node_open(fixture, 2)->transport->self.protocol_version = PEER_PROTOCOL_VERSION + 1;
-    both_are_told(fixture, "node 2 speaks peer protocol 4, node 1 speaks 3");
+    both_are_told(fixture, "node 2 uses peer protocol 4, but node 1 uses 3");
 }
 
 static void an_incarnation_that_is_not_admitted_is_refused(void **state)
@@ -99,7 +99,7 @@ static void crossed_addresses_are_refused(void **state)
     config.member_count = 1;
     struct node *b = node_open_with(fixture, 2, &config);
     wait_for(fixture, b->refused[3] == 1);
-    says(b->reason, "node 2 means node 3, but its address leads to node 1");
+    says(b->reason, "node 2 dialed node 3 but reached node 1");
 }
 
 /* ---- strangers ---- */
@@ -115,13 +115,16 @@ static void garbage_is_turned_away(void **state)
         struct bytes bytes;
         const char *why;
     } cases[] = {
-        {{(const uint8_t *)"GET / HTTP/1.1\r\n\r\n", 18}, "HTTP/1.1: this port is for the nodes"},
-        {{(const uint8_t *)"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", 24}, "gRPC clients do: this port"},
+        {{(const uint8_t *)"GET / HTTP/1.1\r\n\r\n", 18}, "HTTP/1.1: this is the peer port"},
+        {{(const uint8_t *)"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", 24},
+         "gRPC client): this is the peer port"},
         {{(const uint8_t *)"\x16\3\1\2\0\1\0\1\xfc\3\3\0\0\0\0\0", 16},
-         "needs --tls accept here: this"},
-        {{(const uint8_t *)"an old friend, by telnet\r\n", 26}, "not Holdfast's peer protocol"},
-        {{(const uint8_t *)"HfPr\xff\xff\xff\xff\xff\xff\xff\xff\0\0\0\0", 16}, "claims a header"},
-        {{(const uint8_t *)"HfPr\x10\0\0\0\0\0\x40\0\0\0\0\0", 16}, "claims 4194336 bytes, 4096"},
+         "requires --tls accept on this node): this"},
+        {{(const uint8_t *)"an old friend, by telnet\r\n", 26}, "not in Holdfast's peer protocol"},
+        {{(const uint8_t *)"HfPr\xff\xff\xff\xff\xff\xff\xff\xff\0\0\0\0", 16},
+         "frame header too large"},
+        {{(const uint8_t *)"HfPr\x10\0\0\0\0\0\x40\0\0\0\0\0", 16},
+         "too large: 4194336 bytes (maximum: 4096)"},
         {{(const uint8_t *)"HfPr\1\0\0\0\0\0\0\0\1\2\3\4\5", 17}, "damaged"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
@@ -129,7 +132,7 @@ static void garbage_is_turned_away(void **state)
         raw_send(fixture, fd, cases[i].bytes);
         raw_wait_closed(fixture, fd);
         assert_int_equal(a->turned_away, i + 1);
-        says(a->who, "a stranger from 127.0.0.1");
+        says(a->who, "an unidentified peer from 127.0.0.1");
         says(a->why, cases[i].why);
     }
     assert_int_equal(a->transport->stranger_count, 0);
@@ -163,7 +166,7 @@ static void messages_before_hello_are_turned_away(void **state)
     raw_send_frame(fixture, fd, frame_of_message(&message));
     entry_release(entry);
     raw_wait_closed(fixture, fd);
-    says(a->why, "before a hello");
+    says(a->why, "before its handshake");
     assert_int_equal(a->received_count, 0);
 }
 
@@ -182,7 +185,7 @@ static void a_silent_stranger_is_turned_away_in_time(void **state)
     assert_true(wait_begin(fixture) - since_ms + 1 >= PEER_HELLO_TIMEOUT_MS);
     assert_int_equal(statistics_of(a).turned_away, 2);
     assert_int_equal(a->turned_away, 1); /* the same words */
-    says(a->why, "no hello in time");
+    says(a->why, "timed out waiting for the peer's handshake");
     assert_int_equal(a->transport->stranger_count, 0);
 }
 
@@ -240,7 +243,7 @@ static void strangers_are_bounded(void **state)
     for (size_t i = 0; i < MORE; i++) {
         raw_wait_closed(fixture, strangers[i]);
     }
-    says(a->who, "a stranger from 127.0.0.1");
+    says(a->who, "an unidentified peer from 127.0.0.1");
     assert_true(raw_is_open(member));
 }
 
@@ -301,14 +304,14 @@ static void a_member_that_talks_rubbish_loses_its_connection_only(void **state)
     struct hello hello = hello_of(2, 1);
     raw_send_frame(fixture, fd, frame_of_hello(&hello));
     raw_wait_closed(fixture, fd);
-    says(a->why, "said hello twice");
+    says(a->why, "sent a second handshake");
 
     fd = raw_member(fixture, 2, 1, 1, 4);
     struct peer_message vote = {.type = PEER_REQUEST_VOTE, .sent_term = 1};
     vote.request_vote.candidate_id = 3;
     raw_send_frame(fixture, fd, frame_of_message(&vote));
     raw_wait_closed(fixture, fd);
-    says(a->why, "in the name of node 3");
+    says(a->why, "on behalf of node 3");
     assert_int_equal(a->received_count, 2);
 
     send_number(&fixture->nodes[3], 1, 33);

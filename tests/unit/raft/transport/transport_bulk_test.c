@@ -275,8 +275,8 @@ static void an_unknown_purpose_is_refused(void **state)
     raw_send_frame(fixture, fd, frame_of_hello(&hello));
     struct frame_content content;
     raw_read_frame(fixture, fd, &content);
-    assert_non_null(strstr(content.refusal, "for purpose 2"));
-    assert_non_null(strstr(a->why, "for purpose 2"));
+    assert_non_null(strstr(content.refusal, "connection type 2"));
+    assert_non_null(strstr(a->why, "connection type 2"));
     assert_false(is_taken(a, 2));
 }
 
@@ -299,10 +299,12 @@ static void each_connection_carries_its_own(void **state)
     const struct peer_message gone = {.type = PEER_CHECKPOINT_PART};
     struct peer_message number = {.type = PEER_TIMEOUT_NOW, .sent_term = 1};
     number.timeout_now.term = 1;
-    is_turned_away(fixture, a, raw_member(fixture, 2, 1, 7, 1), &question, "its other connection");
-    is_turned_away(fixture, a, raw_member(fixture, 2, 1, 7, 2), &gone, "its other connection");
-    is_turned_away(fixture, a, raw_bulk(fixture, 7, 3), &number, "something else than questions");
-    is_turned_away(fixture, a, raw_bulk(fixture, 7, 4), &gone, "something else than questions");
+    is_turned_away(fixture, a, raw_member(fixture, 2, 1, 7, 1), &question, "the wrong connection");
+    is_turned_away(fixture, a, raw_member(fixture, 2, 1, 7, 2), &gone, "the wrong connection");
+    is_turned_away(fixture, a, raw_bulk(fixture, 7, 3), &number,
+                   "something other than a snapshot request");
+    is_turned_away(fixture, a, raw_bulk(fixture, 7, 4), &gone,
+                   "something other than a snapshot request");
     assert_false(is_taken(a, 2));
 }
 
@@ -319,8 +321,8 @@ static void asked_and_answered(struct fixture *fixture, struct node *a, int list
     raw_send_frame(fixture, fd, frame);
     wait_for(fixture, bulk_state_of(a, 2) == BULK_NONE);
     assert_int_equal(statistics_of(a).turned_away, before + 1);
-    assert_non_null(strstr(a->who, "node 2, for a checkpoint"));
-    assert_non_null(strstr(a->why, "something else"));
+    assert_non_null(strstr(a->who, "node 2 (snapshot transfer)"));
+    assert_non_null(strstr(a->why, "not requested"));
 }
 
 static void who_is_asked_answers_with_parts_only(void **state)

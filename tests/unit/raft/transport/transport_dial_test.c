@@ -99,7 +99,8 @@ static void a_name_that_can_not_be_resolved_is_told_once_and_tried_again(void **
     struct node *a = open_with_name(fixture);
     wait_for(fixture, a->disconnected[2] == 1);
     says(a, "peer.test");
-    says(a, "looking the name up: temporary failure");
+    says(a, "cannot resolve peer.test:");
+    says(a, ": temporary failure");
     struct node *b = open_named(fixture);
     wait_for(fixture, transport_is_connected(a->transport, b->id));
     assert_int_equal(a->disconnected[2], 1);
@@ -138,7 +139,8 @@ static void a_name_without_addresses_is_told(void **state)
     resolver(0, NULL, NULL);
     struct node *a = open_with_name(fixture);
     wait_for(fixture, a->disconnected[2] == 1);
-    says(a, "looking the name up: unknown node or service");
+    says(a, "cannot resolve peer.test:");
+    says(a, ": unknown node or service");
 }
 
 /* ---- connecting ---- */
@@ -180,7 +182,7 @@ static void connecting_has_a_deadline(void **state)
     raw_connect(fixture, 2);
     struct node *a = node_open(fixture, 1);
     wait_for(fixture, a->disconnected[2] == 1);
-    says(a, "no connection in time");
+    says(a, "connection timed out");
 }
 
 static void the_answer_to_hello_has_a_deadline(void **state)
@@ -191,7 +193,7 @@ static void the_answer_to_hello_has_a_deadline(void **state)
     struct node *a = node_open(fixture, 1);
     int fd = raw_accept(fixture, listener);
     wait_for(fixture, a->disconnected[2] == 1);
-    says(a, "no answer to our hello in time");
+    says(a, "timed out waiting for the handshake response");
     raw_wait_closed(fixture, fd);
     raw_welcome(fixture, listener, 2);
     wait_for(fixture, a->connected[2] == 1);
@@ -223,9 +225,10 @@ static void answers_of_others_are_not_accepted(void **state)
     a->forbidden_incarnation = 666;
     node_open(fixture, 1);
     struct hello hello = hello_of(2, 1);
-    answer_with(fixture, a, listener, frame_of_hello(&hello), "something else than the answer");
+    answer_with(fixture, a, listener, frame_of_hello(&hello),
+                "something other than a handshake response");
     hello = hello_of(3, 1);
-    answer_with(fixture, a, listener, frame_of_answer(&hello, ""), "leads to node 3");
+    answer_with(fixture, a, listener, frame_of_answer(&hello, ""), "belongs to node 3");
     hello = hello_of(2, 1);
     hello.protocol_version = 7;
     answer_with(fixture, a, listener, frame_of_answer(&hello, ""), "peer protocol 7");
@@ -242,7 +245,7 @@ static void answers_of_others_are_not_accepted(void **state)
     message.append_entries.term = 1;
     message.append_entries.entries = &entry;
     message.append_entries.entry_count = 1;
-    answer_with(fixture, a, listener, frame_of_message(&message), "something else");
+    answer_with(fixture, a, listener, frame_of_message(&message), "something other than");
     entry_release(entry);
 }
 
@@ -278,7 +281,7 @@ static void rubbish_in_place_of_an_answer_ends_the_connection(void **state)
     raw_send(fixture, fd, BYTES_LITERAL("HTTP/1.1 400 Bad Request\r\n\r\n"));
     raw_wait_closed(fixture, fd);
     wait_for(fixture, a->disconnected[2] == 1);
-    says(a, "not Holdfast's peer protocol");
+    says(a, "not in Holdfast's peer protocol");
     /* And from one that was welcomed: nothing has a place there. */
     fd = raw_welcome(fixture, listener, 2);
     wait_for(fixture, a->connected[2] == 1);
@@ -286,7 +289,7 @@ static void rubbish_in_place_of_an_answer_ends_the_connection(void **state)
     raw_send_frame(fixture, fd, frame_of_answer(&hello, ""));
     raw_wait_closed(fixture, fd);
     wait_for(fixture, a->disconnected[2] == 2);
-    says(a, "something else than the answer");
+    says(a, "something other than a handshake response");
 }
 
 /* One that welcomes us and hangs up, again and again, is dialled ever more slowly. */

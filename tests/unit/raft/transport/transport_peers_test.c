@@ -158,7 +158,7 @@ static void an_address_nobody_can_use_is_refused(void **state)
     raw_send_frame(fixture, fd, frame_of_hello(&hello));
     struct frame_content content;
     raw_read_frame(fixture, fd, &content);
-    says(content.refusal, "peer address nobody can use");
+    says(content.refusal, "invalid peer address");
     assert_int_equal(content.removed_index, 0);
 }
 

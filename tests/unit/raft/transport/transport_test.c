@@ -406,7 +406,7 @@ static void what_can_not_be_opened_says_why(void **state)
     fixture->members[2].address = "three";
     open_fails(fixture, &config, "node 3: address \"three\" has no port");
     fixture->members[2] = fixture->members[0];
-    open_fails(fixture, &config, "node 1 is twice among the members");
+    open_fails(fixture, &config, "node 1 is listed twice among the members");
 }
 
 static void port_0_is_chosen_and_told(void **state)

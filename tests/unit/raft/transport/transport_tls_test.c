@@ -83,15 +83,15 @@ static void who_skips_a_step_reads_what_to_do(void **state)
     struct node *b = open_with(fixture, 2, tls_at(fixture, ACCEPT));
     wait_for(fixture, a->turned_away == 1 && b->refused[1] == 1);
     says(a->who, "node 2 from 127.0.0.1");
-    says(a->why, "in TLS alone (--tls require): start node 2 with --tls dial");
-    says(b->reason, "in TLS alone (--tls require): start node 2 with --tls dial");
+    says(a->why, "requires TLS from its peers (--tls require); start node 2 with --tls dial");
+    says(b->reason, "requires TLS from its peers (--tls require); start node 2 with --tls dial");
     close_both(fixture, a, b);
 
     open_with(fixture, 1, tls_at(fixture, DIAL));
     open_with(fixture, 2, tls_at(fixture, OFF));
     wait_for(fixture, a->disconnected[2] == 1 && b->turned_away == 1);
-    says(a->reason, "it does not answer in TLS: if it has no --tls accept yet");
-    says(b->why, "it speaks TLS, which needs --tls accept here");
+    says(a->reason, "the peer does not respond to TLS; set --tls accept on it");
+    says(b->why, "the peer uses TLS (which requires --tls accept on this node)");
 }
 
 static void who_speaks_plain_does_not_learn_who_we_are(void **state)
@@ -104,7 +104,7 @@ static void who_speaks_plain_does_not_learn_who_we_are(void **state)
     raw_send_frame(fixture, fd, frame_of_hello(&hello));
     struct frame_content content;
     raw_read_frame(fixture, fd, &content);
-    says(content.refusal, "in TLS alone");
+    says(content.refusal, "requires TLS from its peers");
     assert_int_equal(content.hello.cluster_id, 0);
     assert_int_equal(content.hello.node_id, 0);
     assert_string_equal(content.hello.client_address, "");
@@ -138,7 +138,7 @@ static void assert_refused(struct fixture *fixture, const char *dials, const cha
     size_t told = a->disconnected[2]; /* while nobody was there */
     size_t turned_away = b->turned_away;
     wait_for(fixture, strstr(a->reason, dialling) != NULL && b->turned_away > turned_away);
-    says(b->who, "a stranger from 127.0.0.1");
+    says(b->who, "an unidentified peer from 127.0.0.1");
     says(b->why, accepting);
     told = a->disconnected[2];
     wait_for(fixture, statistics_of(b).turned_away >= 3);
@@ -158,14 +158,14 @@ static void only_nodes_may_connect(void **state)
     tls_fixture_add_for(&certificates, "elsewhere", elsewhere, 1);
     tls_fixture_add(&certificates, "client", TLS_CLIENT, 1);
     tls_fixture_add(&certificates, "expired", TLS_NODE, 0);
-    assert_refused(fixture, "client", "node", "it refuses our certificate",
-                   "its certificate is not a node's: `holdfast cert node HOST` makes one");
-    assert_refused(fixture, "node", "client", "a node needs a node's",
-                   "it refuses our certificate");
-    assert_refused(fixture, "node", "elsewhere", "is for node2.shop, and not for 127.0.0.1",
-                   "it refuses our certificate");
-    assert_refused(fixture, "expired", "node", "it finds our certificate expired",
-                   "its certificate expired on");
+    assert_refused(fixture, "client", "node", "the peer rejected our certificate",
+                   "is not a node certificate; create one with `holdfast cert node HOST`");
+    assert_refused(fixture, "node", "client", "nodes need a node certificate",
+                   "the peer rejected our certificate");
+    assert_refused(fixture, "node", "elsewhere", "is valid for node2.shop, not for 127.0.0.1",
+                   "the peer rejected our certificate");
+    assert_refused(fixture, "expired", "node", "the peer reports that our certificate has expired",
+                   "the peer's certificate expired on");
 }
 
 static void who_dials_takes_new_files(void **state)
@@ -176,7 +176,8 @@ static void who_dials_takes_new_files(void **state)
     const struct transport_tls one = {.dial = tls_open(false, "renewed")};
     struct node *a = open_with(fixture, 1, one);
     struct node *b = open_with(fixture, 2, tls_at(fixture, ACCEPT));
-    wait_for(fixture, strstr(a->reason, "it finds our certificate expired") != NULL);
+    wait_for(fixture,
+             strstr(a->reason, "the peer reports that our certificate has expired") != NULL);
     tls_fixture_add(&certificates, "renewed", TLS_NODE, 1);
     wait_for(fixture, transport_is_connected(a->transport, 2));
     close_both(fixture, a, b);
@@ -271,7 +272,7 @@ static void a_handshake_has_an_end(void **state)
         raw_send(fixture, fd, bytes_of(nothing, sizeof nothing));
     }
     wait_for(fixture, a->turned_away == 1);
-    says(a->why, "its handshake has no end");
+    says(a->why, "the TLS handshake is too large");
     raw_wait_closed(fixture, fd);
 }
 
@@ -330,7 +331,7 @@ static void a_member_that_breaks_tls_is_reported(void **state)
     raw_send(fixture, end.fd, bytes_of(broken, sizeof broken));
     wait_for(fixture, a->turned_away == 1);
     assert_string_equal(a->who, "node 2");
-    says(a->why, "it broke TLS");
+    says(a->why, "TLS protocol error");
     assert_false(transport_is_reached_by(a->transport, 2));
     tls_session_free(end.session);
     tls_target_free(end.target);

@@ -181,7 +181,7 @@ static void broken_replies_are_internal(void **state)
     (void)state;
     /* OK without a message, two messages, compressed, an odd flag, too large. */
     answer_by_hand(RAW(0, 0, 16, 1, 5, 0, 0, 0, 1, STATUS_200, GRPC_STATUS, '0'), false,
-                   RPC_INTERNAL, false, "without a whole reply");
+                   RPC_INTERNAL, false, "without a complete reply");
     answer_by_hand(RAW(0, 0, 1, 1, 4, 0, 0, 0, 1, STATUS_200, 0, 0, 10, 0, 0, 0, 0, 0, 1, 0, 0, 0,
                        0, 0, 0, 0, 0, 0, 0),
                    false, RPC_INTERNAL, false, "second reply");
@@ -190,10 +190,10 @@ static void broken_replies_are_internal(void **state)
         false, RPC_INTERNAL, false, "compressed");
     answer_by_hand(
         RAW(0, 0, 1, 1, 4, 0, 0, 0, 1, STATUS_200, 0, 0, 6, 0, 0, 0, 0, 0, 1, 9, 0, 0, 0, 1, 'y'),
-        false, RPC_INTERNAL, false, "neither 0 nor 1");
+        false, RPC_INTERNAL, false, "invalid compression flag");
     answer_by_hand(
         RAW(0, 0, 1, 1, 4, 0, 0, 0, 1, STATUS_200, 0, 0, 5, 0, 0, 0, 0, 0, 1, 0, 0x7f, 0, 0, 0),
-        false, RPC_INTERNAL, false, "larger");
+        false, RPC_INTERNAL, false, "size limit");
 }
 
 /* ---- many messages ---- */
@@ -266,17 +266,17 @@ static void broken_streams_are_internal(void **state)
     (void)state;
     /* What was whole is given; the server's OK does not make a whole of a half. */
     stream_by_hand(RAW(BEGIN, DATA(11), 0, 0, 0, 0, 1, 'a', 0, 0, 0, 0, 2, END('0')), RPC_INTERNAL,
-                   "without a whole reply", "a|");
+                   "without a complete reply", "a|");
     stream_by_hand(RAW(BEGIN, DATA(7), 0, 0, 0, 0, 1, 'a', 0, END('0')), RPC_INTERNAL,
-                   "without a whole reply", "a|");
+                   "without a complete reply", "a|");
     /* A failure stays what the server says, as when it gives up a slow reader. */
     stream_by_hand(RAW(BEGIN, DATA(7), 0, 0, 0, 0, 1, 'a', 0, END('5')), RPC_NOT_FOUND, "", "a|");
     stream_by_hand(RAW(BEGIN, DATA(12), 0, 0, 0, 0, 1, 'a', 1, 0, 0, 0, 1, 'y'), RPC_INTERNAL,
                    "compressed", "a|");
     stream_by_hand(RAW(BEGIN, DATA(12), 0, 0, 0, 0, 1, 'a', 9, 0, 0, 0, 1, 'y', END('0')),
-                   RPC_INTERNAL, "neither 0 nor 1", "a|");
+                   RPC_INTERNAL, "invalid compression flag", "a|");
     stream_by_hand(RAW(BEGIN, DATA(11), 0, 0, 0, 0, 1, 'a', 0, 0x7f, 0, 0, 0), RPC_INTERNAL,
-                   "larger", "a|");
+                   "size limit", "a|");
     stream_by_hand(
         RAW(0, 0, 1, 1, 4, 0, 0, 0, 1, 0x8d, 0, 0, 5, 0, 1, 0, 0, 0, 1, '<', 'h', 't', 'm', 'l'),
         RPC_UNIMPLEMENTED, "404", "");
@@ -286,7 +286,7 @@ static void resets_are_mapped(void **state)
 {
     (void)state;
     answer_by_hand(RAW(0, 0, 4, 3, 0, 0, 0, 0, 1, 0, 0, 0, 7), false, RPC_UNAVAILABLE, true,
-                   "did not take");
+                   "refused the call");
     answer_by_hand(RAW(0, 0, 4, 3, 0, 0, 0, 0, 1, 0, 0, 0, 8), false, RPC_CANCELLED, false, NULL);
     answer_by_hand(RAW(0, 0, 4, 3, 0, 0, 0, 0, 1, 0, 0, 0, 2), false, RPC_INTERNAL, false, NULL);
     answer_by_hand(RAW(0, 0, 4, 3, 0, 0, 0, 0, 1, 0, 0, 0, 11), false, RPC_RESOURCE_EXHAUSTED,
@@ -383,7 +383,7 @@ static void calls_beyond_the_servers_streams_wait_here(void **state)
     assert_outcome(&results[1], RPC_UNAVAILABLE, true);
     assert_outcome(&results[2], RPC_UNAVAILABLE, true);
     for (int i = 1; i < 3; i++) {
-        assert_non_null(strstr(results[i].message, "takes no more calls"));
+        assert_non_null(strstr(results[i].message, "no longer accepting calls"));
     }
     close_hand_server(&server);
 }
@@ -414,7 +414,7 @@ static void server_without_http2_is_never_sent_to(void **state)
     socket_peer_send(&server.peer, BYTES_LITERAL("HTTP/1.1 400 Bad Request\r\n\r\n"));
     run_until(&server.loop, flag_is_set, &result.done);
     assert_outcome(&result, RPC_UNAVAILABLE, true);
-    assert_non_null(strstr(result.message, "an HTTP/1.1 server answers there"));
+    assert_non_null(strstr(result.message, "the endpoint is an HTTP/1.1 server"));
     close_hand_server(&server);
     /* And one that accepts and says nothing. */
     open_hand_server(&server, 60, 0);
@@ -440,7 +440,7 @@ static void silent_server_is_given_up(void **state)
     socket_peer_send(&server.peer, RAW(SETTINGS));
     run_until(&server.loop, flag_is_set, &result.done);
     assert_outcome(&result, RPC_UNAVAILABLE, false);
-    assert_non_null(strstr(result.message, "no sign of life"));
+    assert_non_null(strstr(result.message, "stopped responding"));
     assert_int_equal(server.states.last, RPC_CLIENT_DISCONNECTED);
     close_hand_server(&server);
 }

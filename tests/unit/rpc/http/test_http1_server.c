@@ -115,7 +115,7 @@ static void client_that_does_not_read_is_dropped(void **state)
     socket_peer_read(&slow, false);
     say(&slow, CALL("Large", "0"));
     run_until(&fixture.loop, connection_dropped, &fixture);
-    assert_non_null(strstr(fixture.notice, "takes nothing of what waits for it"));
+    assert_non_null(strstr(fixture.notice, "is not reading its replies"));
     assert_int_equal(rpc_server_stats(fixture.server).call_bytes, 0);
     socket_peer_close(&slow);
     loop_fixture_close(&fixture);

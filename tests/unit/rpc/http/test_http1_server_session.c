@@ -253,8 +253,10 @@ static void doubtful_requests_end_the_connection(void **state)
             fail_msg("%s\nis answered with\n%s", requests[i], answer);
         }
         assert_field(answer, "connection: close");
-        assert_int_equal(count_of(answer, "HTTP/1.1 "), 1 + count_of(answer, "not HTTP/1.1 ") +
-                                                            count_of(answer, "speaks HTTP/1.1 "));
+        assert_int_equal(count_of(answer, "HTTP/1.1 "),
+                         1 + count_of(answer, "malformed HTTP/1.1 ") +
+                             count_of(answer, "supports only HTTP/1.1 ") +
+                             count_of(answer, "encoding in HTTP/1.1 "));
         assert_int_equal(fixture->handled, 0);
         assert_true(server_session_is_finished(fixture->session));
         assert_string_equal(web_talk(fixture, GET_X), "");
@@ -364,7 +366,7 @@ static void request_that_stops_half_way_is_given_up(void **state)
         const char *answer = web_talk(fixture, "");
         assert_answer(
             answer, "503 Service Unavailable",
-            "{\"code\":\"unavailable\",\"message\":\"the request stopped half-way: nothing "
+            "{\"code\":\"unavailable\",\"message\":\"timed out receiving the request: nothing "
             "was executed\"}\n");
         assert_true(server_session_is_finished(fixture->session));
         web_close(fixture);

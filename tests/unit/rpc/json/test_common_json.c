@@ -59,11 +59,11 @@ static void texts_and_numbers_stand_for_each_other(void **state)
     assert_read("{\"sku\": 4.5}", "{\"sku\":\"4.5\",\"warehouse\":0,\"quantity\":0}");
     assert_read("{\"sku\": \"421.0\"}", "{\"sku\":\"421.0\",\"warehouse\":0,\"quantity\":0}");
     assert_read("", "{\"sku\":\"\",\"warehouse\":0,\"quantity\":0}");
-    assert_refused("{\"sku\": true}", "sku: a text, not true");
-    assert_refused("{\"quantity\": \"two\"}", "quantity: a whole number, not \"two\"");
-    assert_refused("{\"quantity\": 2.5}", "quantity: a whole number, not 2.5");
-    assert_refused("[]", "the message: an object, not a list");
-    assert_refused("{\"sku\": 1, \"sku\": 2}", "sku: comes twice");
+    assert_refused("{\"sku\": true}", "sku: expected a string, got true");
+    assert_refused("{\"quantity\": \"two\"}", "quantity: expected an integer, got \"two\"");
+    assert_refused("{\"quantity\": 2.5}", "quantity: expected an integer, got 2.5");
+    assert_refused("[]", "the message: expected an object, got an array");
+    assert_refused("{\"sku\": 1, \"sku\": 2}", "sku: duplicate field");
 }
 
 static void unknown_keys_are_passed_over(void **state)
@@ -73,13 +73,13 @@ static void unknown_keys_are_passed_over(void **state)
         "{\"a\": 1, \"sku\": 421, \"b\": {\"sku\": [1, {\"c\": []}, \"\\u00e9\"], \"d\": {}},"
         " \"quantity\": 2, \"e\": [[], {}, null, [true, {\"f\": -1.5e3}]]}",
         POT);
-    assert_refused("{\"a\": [1, }", "a: no valid JSON in line 1, byte 11: a value is wanted, not "
-                                    "\"}\"");
+    assert_refused("{\"a\": [1, }",
+                   "a: invalid JSON at line 1, byte 11: expected a value, got \"}\"");
     assert_refused("{\"a\": {\"b\" 1}}",
-                   "a: no valid JSON in line 1, byte 12: a colon is wanted, not \"1}}\"");
-    assert_refused("{\"a\": [[]",
-                   "a: no valid JSON in line 1, byte 10: a comma or ] is wanted, not "
-                   "its end");
+                   "a: invalid JSON at line 1, byte 12: expected a colon, got \"1}}\"");
+    assert_refused(
+        "{\"a\": [[]",
+        "a: invalid JSON at line 1, byte 10: expected a comma or ], got the end of the input");
     struct buffer deep = {0};
     struct buffer wire = {0};
     struct error error;
@@ -88,7 +88,7 @@ static void unknown_keys_are_passed_over(void **state)
         buffer_printf(&deep, "[");
     }
     assert_false(message_from_common_json(LINE, NULL, buffer_bytes(&deep), &wire, &error));
-    assert_non_null(strstr(error.text, "less in each other is wanted"));
+    assert_non_null(strstr(error.text, "expected fewer levels of nesting"));
     buffer_free(&deep);
     buffer_free(&wire);
 }
@@ -102,7 +102,7 @@ static void needs_are_held_against_it(void **state)
     struct error error;
     assert_false(
         message_from_common_json(LINE, needs, BYTES_LITERAL("{\"stock\": 5}"), &wire, &error));
-    assert_string_equal(error.text, "quantity: needed, also where it is 0");
+    assert_string_equal(error.text, "quantity: required, even if it is 0");
     assert_false(message_from_common_json(LINE, needs, BYTES_LITERAL(""), &wire, &error));
     assert_true(
         message_from_common_json(LINE, needs, BYTES_LITERAL("{\"quantity\": 0}"), &wire, &error));
@@ -118,7 +118,7 @@ static void queries(void **state)
                                           &wire, &error));
     assert_again(LINE, &wire, POT);
     assert_false(message_from_common_query(LINE, BYTES_LITERAL("quantity=x"), &wire, &error));
-    assert_string_equal(error.text, "quantity: a whole number, not \"x\"");
+    assert_string_equal(error.text, "quantity: expected an integer, got \"x\"");
     assert_int_equal(wire.len, 0);
     buffer_free(&wire);
 }
@@ -141,11 +141,11 @@ static void parts_of_a_path(void **state)
     assert_true(message_add_path_part(field_of("quantity"), BYTES_LITERAL("0"), &wire, &error));
     size_t len = wire.len;
     assert_false(message_add_path_part(field_of("sku"), BYTES_LITERAL("50%"), &wire, &error));
-    assert_string_equal(error.text, "sku: a % without two hexadecimal digits");
+    assert_string_equal(error.text, "sku: invalid percent-encoding");
     assert_false(message_add_path_part(field_of("sku"), BYTES_LITERAL("%ff"), &wire, &error));
     assert_string_equal(error.text, "sku: not valid UTF-8");
     assert_false(message_add_path_part(field_of("quantity"), BYTES_LITERAL("x"), &wire, &error));
-    assert_string_equal(error.text, "quantity: a whole number, not \"x\"");
+    assert_string_equal(error.text, "quantity: expected an integer, got \"x\"");
     assert_int_equal(wire.len, len);
     assert_again(LINE, &wire, "{\"sku\":\"a+b/c d\",\"warehouse\":0,\"quantity\":0}");
 }

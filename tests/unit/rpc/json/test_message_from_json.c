@@ -62,28 +62,28 @@ static void unknown_keys_are_refused(void **state)
 {
     (void)state;
     REFUSED(GET_STOCK, "{\"SKU\": \"A\"}",
-            "SKU: no such key; there are sku, warehouse, consistency, minLogIndex");
+            "SKU: unknown field; valid fields: sku, warehouse, consistency, minLogIndex");
     REFUSED(GET_STOCK, "{\"sku\\u0001\": \"A\"}",
-            "sku\\u0001: no such key; there are sku, warehouse, consistency, minLogIndex");
+            "sku\\u0001: unknown field; valid fields: sku, warehouse, consistency, minLogIndex");
     REFUSED(RESERVE, "{\"lines\": [{}, {\"qty\": 1}]}",
-            "lines[1].qty: no such key; there are sku, warehouse, quantity");
+            "lines[1].qty: unknown field; valid fields: sku, warehouse, quantity");
     REFUSED(&holdfast__v1__get_settings_request__descriptor, "{\"\": 1}",
-            ": no such key; there are consistency, minLogIndex");
+            ": unknown field; valid fields: consistency, minLogIndex");
     /* min_logIndex, minLog_index: neither form. */
     REFUSED(GET_STOCK, "{\"min_logIndex\": 1}",
-            "min_logIndex: no such key; there are sku, warehouse, consistency, minLogIndex");
+            "min_logIndex: unknown field; valid fields: sku, warehouse, consistency, minLogIndex");
 }
 
 static void keys_come_once(void **state)
 {
     (void)state;
-    REFUSED(GET_STOCK, "{\"sku\": \"A\", \"sku\": \"A\"}", "sku: comes twice");
+    REFUSED(GET_STOCK, "{\"sku\": \"A\", \"sku\": \"A\"}", "sku: duplicate field");
     REFUSED(GET_STOCK, "{\"min_log_index\": 1, \"minLogIndex\": 1}",
-            "minLogIndex: comes twice, for it is the same as min_log_index");
+            "minLogIndex: duplicate field, already given as min_log_index");
     REFUSED(RESERVE, "{\"lines\": [{\"sku\": \"A\"}, {\"sku\": \"B\", \"sku\": \"C\"}]}",
-            "lines[1].sku: comes twice");
+            "lines[1].sku: duplicate field");
     REFUSED(SET_STOCK, "{\"on_hand\": null, \"onHand\": 1}",
-            "onHand: comes twice, for it is the same as on_hand");
+            "onHand: duplicate field, already given as on_hand");
 }
 
 static void null_is_nothing(void **state)
@@ -92,7 +92,7 @@ static void null_is_nothing(void **state)
     assert_read_as(GET_STOCK, "{\"sku\": null, \"consistency\": null}",
                    "{\"sku\":\"\",\"warehouse\":0,\"consistency\":\"LINEARIZABLE\","
                    "\"minLogIndex\":0}");
-    REFUSED(EVERYTHING, "{\"strings\": [\"a\", null]}", "strings[1]: a text, not null");
+    REFUSED(EVERYTHING, "{\"strings\": [\"a\", null]}", "strings[1]: expected a string, got null");
 }
 
 static void whole_numbers(void **state)
@@ -103,25 +103,27 @@ static void whole_numbers(void **state)
     assert_value("anInt32", "-0", "0");
     assert_value("anInt32", "1.5e3", "1500");
     assert_no_value("anInt32", "2147483648",
-                    "a whole number from -2147483648 to 2147483647, not 2147483648");
-    assert_no_value("anInt32", "1.5", "a whole number, not 1.5");
+                    "expected an integer from -2147483648 to 2147483647, got 2147483648");
+    assert_no_value("anInt32", "1.5", "expected an integer, got 1.5");
     assert_value("anInt32", "\"-1.50e1\"", "-15");
     assert_value("anInt32", "2500e-2", "25");
     assert_value("anInt32", "0e99999999999999999999", "0");
-    assert_no_value("anInt32", "1e99999999999999999999",
-                    "a whole number from -2147483648 to 2147483647, not 1e99999999999999999999");
+    assert_no_value(
+        "anInt32", "1e99999999999999999999",
+        "expected an integer from -2147483648 to 2147483647, got 1e99999999999999999999");
     assert_no_value("anInt32", "1e-99999999999999999999",
-                    "a whole number, not 1e-99999999999999999999");
-    assert_no_value("anInt32", "\"\"", "a whole number, not \"\"");
-    assert_no_value("anInt32", "\"01\"", "a whole number, not \"01\"");
-    assert_no_value("anInt32", "\" 1\"", "a whole number, not \" 1\"");
-    assert_no_value("anInt32", "true", "a whole number, not true");
-    assert_no_value("anInt32", "[1]", "a whole number, not a list");
+                    "expected an integer, got 1e-99999999999999999999");
+    assert_no_value("anInt32", "\"\"", "expected an integer, got \"\"");
+    assert_no_value("anInt32", "\"01\"", "expected an integer, got \"01\"");
+    assert_no_value("anInt32", "\" 1\"", "expected an integer, got \" 1\"");
+    assert_no_value("anInt32", "true", "expected an integer, got true");
+    assert_no_value("anInt32", "[1]", "expected an integer, got an array");
     assert_value("aSint32", "-2147483648", "-2147483648");
     assert_value("aSfixed32", "-2147483648", "-2147483648");
     assert_value("aUint32", "4294967295", "4294967295");
-    assert_no_value("aUint32", "4294967296", "a whole number from 0 to 4294967295, not 4294967296");
-    assert_no_value("aUint32", "-1", "a whole number from 0 to 4294967295, not -1");
+    assert_no_value("aUint32", "4294967296",
+                    "expected an integer from 0 to 4294967295, got 4294967296");
+    assert_no_value("aUint32", "-1", "expected an integer from 0 to 4294967295, got -1");
     assert_value("aFixed32", "4294967295", "4294967295");
 }
 
@@ -138,10 +140,10 @@ static void whole_numbers_of_64_bits(void **state)
     assert_value("aUint64", "\"18446744073709551615\"", "\"18446744073709551615\"");
     assert_value("aFixed64", "\"18446744073709551615\"", "\"18446744073709551615\"");
     assert_no_value("anInt64", "\"9223372036854775808\"",
-                    "a whole number from -2^63 to 2^63-1, not \"9223372036854775808\"");
-    assert_no_value("aUint64", "-1", "a whole number from 0 to 2^64-1, not -1");
+                    "expected an integer from -2^63 to 2^63-1, got \"9223372036854775808\"");
+    assert_no_value("aUint64", "-1", "expected an integer from 0 to 2^64-1, got -1");
     assert_no_value("aUint64", "\"18446744073709551616\"",
-                    "a whole number from 0 to 2^64-1, not \"18446744073709551616\"");
+                    "expected an integer from 0 to 2^64-1, got \"18446744073709551616\"");
     assert_value("aUint64", "18446744073709551615", "\"18446744073709551615\"");
     assert_value("anInt64", "1.2345678901234567e16", "\"12345678901234567\"");
 }
@@ -159,31 +161,31 @@ static void real_numbers(void **state)
     assert_value("aDouble", "\"NaN\"", "\"NaN\"");
     assert_value("aFloat", "0.1", "0.1");
     assert_value("aFloat", "\"Infinity\"", "\"Infinity\"");
-    assert_no_value("aFloat", "1e39", "a number up to 3.4e38, not 1e39");
-    assert_no_value("aDouble", "\"1.5 \"", "a number, not \"1.5 \"");
-    assert_no_value("aDouble", "\"0x10\"", "a number, not \"0x10\"");
-    assert_no_value("aDouble", "\"infinity\"", "a number, not \"infinity\"");
-    assert_no_value("aDouble", "false", "a number, not false");
-    assert_no_value("aDouble", "1e400", "a number up to 1.7e308, not 1e400");
+    assert_no_value("aFloat", "1e39", "expected a number up to 3.4e38, got 1e39");
+    assert_no_value("aDouble", "\"1.5 \"", "expected a number, got \"1.5 \"");
+    assert_no_value("aDouble", "\"0x10\"", "expected a number, got \"0x10\"");
+    assert_no_value("aDouble", "\"infinity\"", "expected a number, got \"infinity\"");
+    assert_no_value("aDouble", "false", "expected a number, got false");
+    assert_no_value("aDouble", "1e400", "expected a number up to 1.7e308, got 1e400");
 }
 
 static void bools_enums_texts(void **state)
 {
     (void)state;
     assert_value("aBool", "true", "true");
-    assert_no_value("aBool", "1", "true or false, not 1");
-    assert_no_value("aBool", "\"true\"", "true or false, not \"true\"");
+    assert_no_value("aBool", "1", "expected true or false, got 1");
+    assert_no_value("aBool", "\"true\"", "expected true or false, got \"true\"");
     assert_value("colour", "\"DARK_RED\"", "\"DARK_RED\"");
     assert_value("colour", "-3", "\"BELOW_ZERO\"");
     assert_value("colour", "99", "99");
-    assert_no_value("colour", "\"RED\"", "one of BELOW_ZERO, NONE, DARK_RED, not \"RED\"");
+    assert_no_value("colour", "\"RED\"", "expected one of BELOW_ZERO, NONE, DARK_RED, got \"RED\"");
     assert_no_value("colour", "\"NONE\\u0000\"",
-                    "one of BELOW_ZERO, NONE, DARK_RED, not \"NONE\\u0000\"");
-    assert_no_value("colour", "0.5", "one of BELOW_ZERO, NONE, DARK_RED, not 0.5");
+                    "expected one of BELOW_ZERO, NONE, DARK_RED, got \"NONE\\u0000\"");
+    assert_no_value("colour", "0.5", "expected one of BELOW_ZERO, NONE, DARK_RED, got 0.5");
     assert_value("aString", "\"\\u00e9\\ud83c\\udf4e\\u0000\\/\"",
                  "\"\xc3\xa9\xf0\x9f\x8d\x8e\\u0000/\"");
-    assert_no_value("aString", "5", "a text, not 5");
-    assert_no_value("aString", "{}", "a text, not an object");
+    assert_no_value("aString", "5", "expected a string, got 5");
+    assert_no_value("aString", "{}", "expected a string, got an object");
 }
 
 static void bytes_in_base64(void **state)
@@ -195,11 +197,11 @@ static void bytes_in_base64(void **state)
     assert_value("someBytes", "\"QQ\"", "\"QQ==\"");
     assert_value("someBytes", "\"QUI=\"", "\"QUI=\"");
     assert_value("someBytes", "\"\"", "\"\"");
-    assert_no_value("someBytes", "\"Q\"", "bytes in base64, not \"Q\"");
-    assert_no_value("someBytes", "\"Q===\"", "bytes in base64, not \"Q===\"");
-    assert_no_value("someBytes", "\"QQ=\"", "bytes in base64, not \"QQ=\"");
-    assert_no_value("someBytes", "\"QQ Q\"", "bytes in base64, not \"QQ Q\"");
-    assert_no_value("someBytes", "7", "bytes in base64, not 7");
+    assert_no_value("someBytes", "\"Q\"", "expected a base64 string, got \"Q\"");
+    assert_no_value("someBytes", "\"Q===\"", "expected a base64 string, got \"Q===\"");
+    assert_no_value("someBytes", "\"QQ=\"", "expected a base64 string, got \"QQ=\"");
+    assert_no_value("someBytes", "\"QQ Q\"", "expected a base64 string, got \"QQ Q\"");
+    assert_no_value("someBytes", "7", "expected a base64 string, got 7");
 }
 
 static void lists_and_maps(void **state)
@@ -213,11 +215,12 @@ static void lists_and_maps(void **state)
     assert_value("byText", "{\"a\": 1, \"\": \"0\"}", "{\"a\":1,\"\":0}");
     assert_value("byNumber", "{\"-9223372036854775808\": \"x\", \"0\": \"\"}",
                  "{\"-9223372036854775808\":\"x\",\"0\":\"\"}");
-    assert_no_value("int32s", "1", "a list, not 1");
-    assert_no_value("byText", "[]", "an object, not a list");
-    REFUSED(EVERYTHING, "{\"int32s\": [1, null]}", "int32s[1]: a whole number, not null");
-    REFUSED(EVERYTHING, "{\"byText\": {\"a\": \"x\"}}", "byText.a: a whole number, not \"x\"");
-    REFUSED(EVERYTHING, "{\"byFlag\": {\"yes\": {}}}", "byFlag.yes: true or false, not \"yes\"");
+    assert_no_value("int32s", "1", "expected an array, got 1");
+    assert_no_value("byText", "[]", "expected an object, got an array");
+    REFUSED(EVERYTHING, "{\"int32s\": [1, null]}", "int32s[1]: expected an integer, got null");
+    REFUSED(EVERYTHING, "{\"byText\": {\"a\": \"x\"}}", "byText.a: expected an integer, got \"x\"");
+    REFUSED(EVERYTHING, "{\"byFlag\": {\"yes\": {}}}",
+            "byFlag.yes: expected true or false, got \"yes\"");
 }
 
 static void times(void **state)
@@ -251,12 +254,15 @@ static void times(void **state)
         char value[64];
         char words[128];
         snprintf(value, sizeof value, "\"%s\"", bad[i]);
-        snprintf(words, sizeof words, "a time like \"2026-12-23T10:00:00Z\", not %s", value);
+        snprintf(words, sizeof words,
+                 "expected a timestamp such as \"2026-12-23T10:00:00Z\", got %s", value);
         assert_no_value("time", value, words);
     }
-    assert_no_value("time", "\"0001-01-01T00:00:00+00:01\"",
-                    "a time like \"2026-12-23T10:00:00Z\", not \"0001-01-01T00:00:00+00:01\"");
-    assert_no_value("time", "1766484000", "a time like \"2026-12-23T10:00:00Z\", not 1766484000");
+    assert_no_value(
+        "time", "\"0001-01-01T00:00:00+00:01\"",
+        "expected a timestamp such as \"2026-12-23T10:00:00Z\", got \"0001-01-01T00:00:00+00:01\"");
+    assert_no_value("time", "1766484000",
+                    "expected a timestamp such as \"2026-12-23T10:00:00Z\", got 1766484000");
 }
 
 static void durations(void **state)
@@ -272,7 +278,7 @@ static void durations(void **state)
         char value[64];
         char words[128];
         snprintf(value, sizeof value, "\"%s\"", bad[i]);
-        snprintf(words, sizeof words, "a duration like \"1800s\", not %s", value);
+        snprintf(words, sizeof words, "expected a duration such as \"1800s\", got %s", value);
         assert_no_value("span", value, words);
     }
 }
@@ -302,10 +308,11 @@ static void fields_are_put_in_order(void **state)
 static void one_of_a_oneof(void **state)
 {
     (void)state;
-    REFUSED(EVERYTHING, "{\"aText\": \"\", \"aNumber\": 0}", "aNumber: can't stand beside aText");
+    REFUSED(EVERYTHING, "{\"aText\": \"\", \"aNumber\": 0}",
+            "aNumber: cannot be combined with aText");
     REFUSED(&holdfast__v1__execute_request__descriptor,
             "{\"commands\": [{\"reserve\": {}, \"setStock\": {}}]}",
-            "commands[0].setStock: can't stand beside reserve");
+            "commands[0].setStock: cannot be combined with reserve");
     /* 0 says something there. */
     assert_read_as(&holdfast__v1__command__descriptor,
                    "{\"set_policy\": {\"safety_stock\": 0, \"backorder_limit\": null}}",
@@ -325,13 +332,13 @@ static void needed_numbers(void **state)
     const ProtobufCMessageDescriptor *execute = &holdfast__v1__execute_request__descriptor;
     struct buffer wire = {0};
     struct error error;
-    assert_not_read(SET_STOCK, needs, BYTES_LITERAL("{}"), "onHand: needed, also where it is 0");
+    assert_not_read(SET_STOCK, needs, BYTES_LITERAL("{}"), "onHand: required, even if it is 0");
     assert_not_read(SET_STOCK, needs, BYTES_LITERAL("{\"on_hand\": null}"),
-                    "onHand: needed, also where it is 0");
+                    "onHand: required, even if it is 0");
     assert_not_read(
         execute, needs,
         BYTES_LITERAL("{\"commands\": [{\"submitCount\": {\"lines\": [{\"sku\": \"A\"}]}}]}"),
-        "commands[0].submitCount.lines[0].quantity: needed, also where it is 0");
+        "commands[0].submitCount.lines[0].quantity: required, even if it is 0");
     assert_true(message_from_json_needing(SET_STOCK, needs, BYTES_LITERAL("{\"onHand\": 0}"), &wire,
                                           &error));
     /* Lines of others need none. */
@@ -347,9 +354,9 @@ static void lists_that_must_not_be_empty(void **state)
     static const struct message_need needs[] = {{RESERVE, NULL, "lines"}, {0}};
     struct buffer wire = {0};
     struct error error;
-    assert_not_read(RESERVE, needs, BYTES_LITERAL("{\"lines\": []}"),
-                    "lines: empty, which says neither all nor none: leave it out if you mean all, "
-                    "and send nothing if you mean none");
+    assert_not_read(
+        RESERVE, needs, BYTES_LITERAL("{\"lines\": []}"),
+        "lines: must not be empty; omit it to select all, or skip the request to select none");
     assert_true(message_from_json_needing(RESERVE, needs, BYTES_LITERAL("{}"), &wire, &error));
     assert_true(message_from_json_needing(RESERVE, needs, BYTES_LITERAL("{\"lines\": null}"), &wire,
                                           &error));
@@ -362,28 +369,28 @@ static void lists_that_must_not_be_empty(void **state)
 static void what_is_no_json(void **state)
 {
     (void)state;
-    REFUSED(RESERVE, " ", "the message: empty; {} is an object without keys");
-#define BROKEN(json, place, words) REFUSED(RESERVE, json, place ": no valid JSON in " words)
-    BROKEN("{", "the message", "line 1, byte 2: a key in quotes or } is wanted, not its end");
-    BROKEN("{}\0", "the message", "line 1, byte 3: the end is wanted, not \"\\u0000\"");
-    BROKEN("{} {}", "the message", "line 1, byte 4: the end is wanted, not \"{}\"");
+    REFUSED(RESERVE, " ", "the message: empty; send {} for an object without fields");
+#define BROKEN(json, place, words) REFUSED(RESERVE, json, place ": invalid JSON at " words)
+    BROKEN("{", "the message",
+           "line 1, byte 2: expected a quoted key or }, got the end of the input");
+    BROKEN("{}\0", "the message", "line 1, byte 3: expected the end of the input, got \"\\u0000\"");
+    BROKEN("{} {}", "the message", "line 1, byte 4: expected the end of the input, got \"{}\"");
     BROKEN("{\"lines\": [{\"sku\": \"A\"},\n {\"sku\": \"B\" \"quantity\": 1}]}", "lines[1]",
-           "line 2, byte 14: a comma or } is wanted, not \"\\\"quantity\\\": 1}]}\"");
-    BROKEN("{\"lines\": [], }", "the message",
-           "line 1, byte 15: a key in quotes is wanted, not \"}\"");
-    BROKEN("{\"lines\": [{}, ]}", "lines[1]", "line 1, byte 16: a value is wanted, not \"]}\"");
+           "line 2, byte 14: expected a comma or }, got \"\\\"quantity\\\": 1}]}\"");
+    BROKEN("{\"lines\": [], }", "the message", "line 1, byte 15: expected a quoted key, got \"}\"");
+    BROKEN("{\"lines\": [{}, ]}", "lines[1]", "line 1, byte 16: expected a value, got \"]}\"");
     BROKEN("{\"lines\": [{} {}]}", "lines[1]",
-           "line 1, byte 15: a comma or ] is wanted, not \"{}]}\"");
+           "line 1, byte 15: expected a comma or ], got \"{}]}\"");
     BROKEN("{'lines': []}", "the message",
-           "line 1, byte 2: a key in quotes or } is wanted, not \"'lines': []}\"");
-    BROKEN("{\"lines\" []}", "the message", "line 1, byte 10: a colon is wanted, not \"[]}\"");
+           "line 1, byte 2: expected a quoted key or }, got \"'lines': []}\"");
+    BROKEN("{\"lines\" []}", "the message", "line 1, byte 10: expected a colon, got \"[]}\"");
     BROKEN("{\"actor\": \"\xff\"}", "actor",
-           "line 1, byte 12: UTF-8 is wanted, not \"\xef\xbf\xbd\\\"}\"");
+           "line 1, byte 12: expected UTF-8, got \"\xef\xbf\xbd\\\"}\"");
     BROKEN("{\"actor\": \"a\nb\"}", "actor",
-           "line 1, byte 13: a quote at the end of the text is wanted, not \"\\nb\\\"}\"");
+           "line 1, byte 13: expected a closing quote, got \"\\nb\\\"}\"");
     BROKEN("{\"actor\": \"a", "actor",
-           "line 1, byte 13: a quote at the end of the text is wanted, not its end");
-    BROKEN("{\"actor\": NaN}", "actor", "line 1, byte 11: a value is wanted, not \"NaN}\"");
+           "line 1, byte 13: expected a closing quote, got the end of the input");
+    BROKEN("{\"actor\": NaN}", "actor", "line 1, byte 11: expected a value, got \"NaN}\"");
     static const char *const escapes[] = {
         "\\x41", "\\u12g4", "\\u123", "\\ud800", "\\ud800\\n", "\\ud800\\u0041", "\\udc00\\udc00"};
     for (size_t i = 0; i < sizeof escapes / sizeof *escapes; i++) {
@@ -392,7 +399,7 @@ static void what_is_no_json(void **state)
         char json[64];
         snprintf(json, sizeof json, "{\"actor\": \"%s\"}", escapes[i]);
         assert_false(message_from_json(RESERVE, bytes_of_string(json), &wire, &error));
-        assert_non_null(strstr(error.text, "byte 12: an escape that stands for a character"));
+        assert_non_null(strstr(error.text, "byte 12: expected a valid escape sequence"));
         buffer_free(&wire);
     }
     static const char *const numbers[] = {"01", "-", "+1", ".5", "1.", "1e", "1e+", "0x10", "--1"};
@@ -402,12 +409,12 @@ static void what_is_no_json(void **state)
         char json[64];
         snprintf(json, sizeof json, "{\"aDouble\": %s}", numbers[i]);
         assert_false(message_from_json(EVERYTHING, bytes_of_string(json), &wire, &error));
-        assert_non_null(strstr(error.text, "no valid JSON in line 1, byte 1"));
+        assert_non_null(strstr(error.text, "invalid JSON at line 1, byte 1"));
         buffer_free(&wire);
     }
-    REFUSED(RESERVE, "[]", "the message: an object, not a list");
-    REFUSED(RESERVE, "\"x\"", "the message: an object, not \"x\"");
-    REFUSED(RESERVE, "{\"lines\": [5]}", "lines[0]: an object, not 5");
+    REFUSED(RESERVE, "[]", "the message: expected an object, got an array");
+    REFUSED(RESERVE, "\"x\"", "the message: expected an object, got \"x\"");
+    REFUSED(RESERVE, "{\"lines\": [5]}", "lines[0]: expected an object, got 5");
 }
 
 static void texts_of_users_are_cut(void **state)
@@ -419,11 +426,11 @@ static void texts_of_users_are_cut(void **state)
     snprintf(json, sizeof json, "{\"warehouse\": \"\\n%02000d\"}", 0);
     assert_not_read(
         GET_STOCK, NULL, bytes_of_string(json),
-        "warehouse: a whole number, not \"\\n0000000000000000000000000000000000000000\"...");
+        "warehouse: expected an integer, got \"\\n0000000000000000000000000000000000000000\"...");
     snprintf(json, sizeof json, "{\"%02000d\": 1}", 0);
     assert_false(message_from_json(GET_STOCK, bytes_of_string(json), &wire, &error));
     assert_true(strlen(error.text) < 200);
-    assert_non_null(strstr(error.text, "0: no such key; there are sku"));
+    assert_non_null(strstr(error.text, "0: unknown field; valid fields: sku"));
     buffer_free(&wire);
 }
 
@@ -457,7 +464,7 @@ static void everything_is_bounded(void **state)
         buffer_append(&deep, "}", 1);
     }
     assert_false(message_from_json(EVERYTHING, buffer_bytes(&deep), &wire, &error));
-    assert_non_null(strstr(error.text, "nested: more than 100 messages in each other"));
+    assert_non_null(strstr(error.text, "nested: messages are nested more than 100 levels deep"));
     assert_true(memcmp(error.text, "...", 3) == 0);
     buffer_free(&deep);
 

@@ -49,17 +49,16 @@ static void pairs_are_decoded(void **state)
     assert_same(GET_STOCK, "&min%5Flog_index=7&&sku=a+%2b%20%C3%a9%3D=%26&",
                 "{\"minLogIndex\": 7, \"sku\": \"a + \xc3\xa9==&\"}");
     assert_same(GET_STOCK, "sku", "{\"sku\": \"\"}");
-    assert_refused(GET_STOCK, "sku=50%",
-                   "the message: a % in the query without two hexadecimal digits");
-    assert_refused(GET_STOCK, "sku=%4g",
-                   "the message: a % in the query without two hexadecimal digits");
+    assert_refused(GET_STOCK, "sku=50%", "the message: invalid percent-encoding in the query");
+    assert_refused(GET_STOCK, "sku=%4g", "the message: invalid percent-encoding in the query");
     assert_refused(GET_STOCK, "sku=%ff", "sku: not valid UTF-8");
-    assert_refused(GET_STOCK, "sku%00=A",
-                   "sku\\u0000: no such key; there are sku, warehouse, consistency, minLogIndex");
-    assert_refused(GET_STOCK, "sku=A&sku=B", "sku: comes twice");
+    assert_refused(
+        GET_STOCK, "sku%00=A",
+        "sku\\u0000: unknown field; valid fields: sku, warehouse, consistency, minLogIndex");
+    assert_refused(GET_STOCK, "sku=A&sku=B", "sku: duplicate field");
     assert_refused(GET_STOCK, "minLogIndex=1&min_log_index=1",
-                   "min_log_index: comes twice, for it is the same as minLogIndex");
-    assert_refused(GET_STOCK, "warehouse=one", "warehouse: a whole number, not \"one\"");
+                   "min_log_index: duplicate field, already given as minLogIndex");
+    assert_refused(GET_STOCK, "warehouse=one", "warehouse: expected an integer, got \"one\"");
 }
 
 static void values_of_all_types(void **state)
@@ -78,10 +77,11 @@ static void values_of_all_types(void **state)
                 "times=2026-12-23T10:00:00Z&int32s=2&times=2026-12-24T10:00:00Z&int32s=1",
                 "{\"times\": [\"2026-12-23T10:00:00Z\", \"2026-12-24T10:00:00Z\"], "
                 "\"int32s\": [2, 1]}");
-    assert_refused(EVERYTHING, "aBool=1", "aBool: true or false, not \"1\"");
-    assert_refused(EVERYTHING, "int32s=1&int32s=x", "int32s: a whole number, not \"x\"");
-    assert_refused(EVERYTHING, "time=%221%22",
-                   "time: a time like \"2026-12-23T10:00:00Z\", not \"\\\"1\\\"\"");
+    assert_refused(EVERYTHING, "aBool=1", "aBool: expected true or false, got \"1\"");
+    assert_refused(EVERYTHING, "int32s=1&int32s=x", "int32s: expected an integer, got \"x\"");
+    assert_refused(
+        EVERYTHING, "time=%221%22",
+        "time: expected a timestamp such as \"2026-12-23T10:00:00Z\", got \"\\\"1\\\"\"");
 }
 
 static void messages_are_json(void **state)
@@ -95,10 +95,10 @@ static void messages_are_json(void **state)
                 "{\"nested\": {\"aBool\": true}, \"byText\": {\"a\": 1}}");
     assert_same(EVERYTHING, "nested=null", "{}");
     assert_refused(batch, "keys={\"sku\":\"A\"}&keys={\"SKU\":\"B\"}",
-                   "keys.SKU: no such key; there are sku, warehouse");
+                   "keys.SKU: unknown field; valid fields: sku, warehouse");
     assert_refused(batch, "keys=A",
-                   "keys: no valid JSON in line 1, byte 1: a value is wanted, not \"A\"");
-    assert_refused(EVERYTHING, "byText={}&byText={}", "byText: comes twice");
+                   "keys: invalid JSON at line 1, byte 1: expected a value, got \"A\"");
+    assert_refused(EVERYTHING, "byText={}&byText={}", "byText: duplicate field");
 }
 
 int main(void)

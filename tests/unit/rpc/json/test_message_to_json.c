@@ -140,7 +140,7 @@ static void assert_no_order(struct bytes wire, const char *expected)
 static void what_is_no_message(void **state)
 {
     (void)state;
-    const char *no_order = "these bytes are no holdfast.v1.Order";
+    const char *no_order = "the data is not a valid holdfast.v1.Order";
     assert_no_order(BYTES_LITERAL("\x0a"), no_order);
     assert_no_order(BYTES_LITERAL("\x0a\x05"
                                   "A"),
@@ -149,9 +149,9 @@ static void what_is_no_message(void **state)
     assert_no_order(BYTES_LITERAL("\x00\x01"), no_order);
     assert_no_order(BYTES_LITERAL("\x0b\x0c"), no_order); /* a group */
     assert_no_order(BYTES_LITERAL("\x10\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"), no_order);
-    assert_no_order(BYTES_LITERAL("\x1a\x01\x08"), "these bytes are no holdfast.v1.OrderLine");
+    assert_no_order(BYTES_LITERAL("\x1a\x01\x08"), "the data is not a valid holdfast.v1.OrderLine");
     assert_no_order(BYTES_LITERAL("\x22\x02\x10\xff"),
-                    "these bytes are no google.protobuf.Timestamp");
+                    "the data is not a valid google.protobuf.Timestamp");
     assert_no_order(BYTES_LITERAL("\x22\x06\x10\xff\xff\xff\xff\x0f"),
                     "a google.protobuf.Timestamp is out of range");
 }
@@ -168,7 +168,7 @@ static void output_is_bounded(void **state)
         buffer_append(&wire, "\x0a\x00", 2);
     }
     assert_false(message_to_json(list, buffer_bytes(&wire), &json, &error));
-    assert_string_equal(error.text, "more than 64 MiB as JSON: ask for less at once");
+    assert_string_equal(error.text, "the response exceeds 64 MiB as JSON; request less data");
     assert_int_equal(json.len, 0);
     assert_true(json.capacity < 2 * LIMIT_JSON_BYTES);
     buffer_free(&wire);
@@ -188,7 +188,7 @@ static void output_is_bounded(void **state)
         wire = outer;
     }
     assert_false(message_to_json(EVERYTHING, buffer_bytes(&wire), &json, &error));
-    assert_string_equal(error.text, "more than 100 messages in each other");
+    assert_string_equal(error.text, "messages are nested more than 100 levels deep");
     buffer_free(&wire);
     buffer_free(&json);
 }

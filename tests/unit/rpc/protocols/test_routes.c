@@ -68,12 +68,14 @@ static void failures_have_the_status_of_shops(void **state)
         {"GET /things/%ff", "", "", "400 Bad Request",
          "{\"code\":\"invalid_argument\",\"message\":\"service: not valid UTF-8\"}\n"},
         {"PUT /things/pot", JSON, "{", "400 Bad Request",
-         "{\"code\":\"invalid_argument\",\"message\":\"the message: no valid JSON in line 1, byte "
-         "2: a key in quotes or } is wanted, not its end\"}\n"},
+         "{\"code\":\"invalid_argument\",\"message\":\"the message: invalid JSON at line 1, byte "
+         "2: expected a quoted key or }, got the end of the input\"}\n"},
         {"GET /things", "", "", "405 Method Not Allowed",
-         "{\"code\":\"unimplemented\",\"message\":\"this path takes POST\"}\n"},
+         "{\"code\":\"unimplemented\",\"message\":\"method not allowed; this path supports "
+         "POST\"}\n"},
         {"GET /things/", "", "", "405 Method Not Allowed",
-         "{\"code\":\"unimplemented\",\"message\":\"this path takes POST\"}\n"},
+         "{\"code\":\"unimplemented\",\"message\":\"method not allowed; this path supports "
+         "POST\"}\n"},
         {"GET /things/a/b/c", "", "", "404 Not Found",
          "{\"code\":\"unimplemented\",\"message\":\"unknown method /things/a/b/c\"}\n"},
         {"GET /thing", "", "", "404 Not Found",
@@ -144,7 +146,7 @@ static void large_bodies_keep_their_path(void **state)
     const char *answer = web_ask(fixture, "PUT /things/pot", JSON,
                                  "{\"service\":\"a name that is longer than it may be\"}");
     assert_non_null(strstr(answer, "HTTP/1.1 413"));
-    assert_non_null(strstr(answer, "the request has 50 bytes, and 40 are the limit"));
+    assert_non_null(strstr(answer, "the request is too large: 50 bytes (maximum: 40)"));
     web_close(fixture);
 }
 

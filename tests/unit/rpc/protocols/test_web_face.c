@@ -54,7 +54,8 @@ static void reads_may_be_asked_by_get(void **state)
     assert_field(answer, "content-type: application/proto");
     answer = web_ask(fixture, "GET /test.Web/Set?service=x", "", "");
     assert_answer(answer, "405 Method Not Allowed",
-                  "{\"code\":\"unimplemented\",\"message\":\"/test.Web/Set takes POST\"}\n");
+                  "{\"code\":\"unimplemented\",\"message\":\"method not allowed; /test.Web/Set "
+                  "supports POST\"}\n");
     assert_field(answer, "allow: POST");
     web_close(fixture);
 }
@@ -117,8 +118,8 @@ static void what_is_wrong_is_said(void **state)
     assert_refused("GET /test.Web/Get?servis=x", "", "", "400", "servis");
     assert_refused("POST /test.Web/None", JSON, "{}", "404", "unknown method /test.Web/None");
     assert_refused("GET /none?a=b", "", "", "404", "unknown method /none\"");
-    assert_refused("PUT /test.Web/Get", JSON, "{}", "405", "takes GET, HEAD, POST");
-    assert_refused("POST /", JSON, "{}", "405", "takes GET, HEAD");
+    assert_refused("PUT /test.Web/Get", JSON, "{}", "405", "supports GET, HEAD, POST");
+    assert_refused("POST /", JSON, "{}", "405", "supports GET, HEAD");
     assert_refused("OPTIONS /test.Web/Get", "", "", "405", "allow: GET, HEAD, POST");
     /* What a form can send, and curl without a header. */
     assert_refused("POST /test.Web/Set", "Content-Type: application/x-www-form-urlencoded\r\n",
@@ -129,21 +130,21 @@ static void what_is_wrong_is_said(void **state)
     assert_refused("POST /test.Web/Set", "", "{}", "415", "accept-post: application/json");
     assert_refused("POST /test.Web/Raw", JSON, "{}", "415", "");
     assert_refused("POST /test.Web/Get", "Content-Type: application/grpc\r\n", "{}", "505",
-                   "gRPC needs HTTP/2");
+                   "gRPC requires HTTP/2");
     assert_refused("POST /test.Web/Get", JSON "Connect-Protocol-Version: 2\r\n", "{}", "400",
-                   "only 1 is known");
+                   "; use 1");
     assert_refused("POST /test.Web/Get", JSON "Connect-Timeout-Ms: soon\r\n", "{}", "400",
                    "connect-timeout-ms");
     assert_refused("POST /test.Web/Get", JSON "Connect-Timeout-Ms: 12345678901\r\n", "{}", "400",
                    "at most 10 digits");
     assert_refused("POST /test.Web/Get", JSON "Content-Encoding: gzip\r\n", "{}", "501",
-                   "only identity is");
+                   "use identity");
     assert_refused("GET /test.Web/Get?connect=v1&encoding=json&compression=gzip&message=x", "", "",
-                   "501", "only identity is");
+                   "501", "use identity");
     assert_refused("GET /test.Web/Get?connect=v1&encoding=xml&message=x", "", "", "415",
                    "json or proto");
     assert_refused("GET /test.Web/Get?connect=v1&encoding=proto&base64=1&message=*", "", "", "400",
-                   "no base64");
+                   "invalid base64");
     assert_refused("GET /test.Web/Watch?connect=v1&encoding=json&message=x", "", "", "405", "POST");
     /* A stream's failures travel in a 200, so its requests must say that they know. */
     assert_refused("POST /test.Web/Watch", JSON CONNECT, "{}", "415", "");
@@ -162,10 +163,9 @@ static void deadline_is_kept_by_the_server(void **state)
     fixture->registry->now_ms = start + 50;
     call_registry_expire(fixture->registry);
     assert_int_equal(fixture->cancelled, 1);
-    assert_answer(
-        web_talk(fixture, ""), "504 Gateway Timeout",
-        "{\"code\":\"deadline_exceeded\",\"message\":\"the deadline passed before the call "
-        "was done\"}\n");
+    assert_answer(web_talk(fixture, ""), "504 Gateway Timeout",
+                  "{\"code\":\"deadline_exceeded\",\"message\":\"the deadline passed before the "
+                  "call completed\"}\n");
     /* The handler's answer comes too late, and the next request is another matter. */
     rpc_call_reply(fixture->held, BYTES_LITERAL("\n\4late"));
     fixture->held = NULL;
@@ -534,7 +534,7 @@ static void stopping_server_ends_its_streams(void **state)
     server_streams_stop(fixture->registry, fixture->session->calls);
     const char *answer = web_talk(fixture, "");
     assert_non_null(
-        strstr(answer, "{\"code\":\"unavailable\",\"message\":\"the server is stopping"));
+        strstr(answer, "{\"code\":\"unavailable\",\"message\":\"the server is shutting down"));
     assert_int_equal(fixture->cancelled, 1);
     assert_true(server_session_is_finished(fixture->session));
     web_close(fixture);

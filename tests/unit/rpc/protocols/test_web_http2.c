@@ -142,7 +142,7 @@ static void refusals_have_bodies(void **state)
     pump(&pair);
     assert_told(stream, "504",
                 "{\"code\":\"deadline_exceeded\",\"message\":\"the deadline passed before the call "
-                "was done\"}\n");
+                "completed\"}\n");
     assert_int_equal(pair.fixture->cancelled, 1);
     close_pair(&pair);
 }

@@ -174,7 +174,7 @@ static void broken_body_ends_both_ways(void **state)
     struct web_fixture *fixture = web_open(NULL);
     web_talk(fixture, HEAD("Talk", ""));
     const char *answer = web_talk(fixture, "no chunk\r\n");
-    assert_non_null(strstr(strstr(answer, "\r\n") + 2 + GRPC_PREFIX_BYTES, "not HTTP/1.1"));
+    assert_non_null(strstr(strstr(answer, "\r\n") + 2 + GRPC_PREFIX_BYTES, "malformed HTTP/1.1"));
     assert_int_equal(fixture->cancelled, 1);
     assert_true(server_session_is_finished(fixture->session));
     web_close(fixture);
@@ -245,7 +245,7 @@ static void other_forms_are_refused_in_words(void **state)
     const char *answer =
         web_ask(fixture, "POST /test.Web/Join", "Content-Type: application/json\r\n", "{}");
     assert_int_equal(strncmp(answer, "HTTP/1.1 415 ", 13), 0);
-    assert_non_null(strstr(answer, "call it by gRPC, or by Connect"));
+    assert_non_null(strstr(answer, "use gRPC or Connect"));
     web_close(fixture);
     fixture = web_open(NULL);
     answer = web_ask(fixture, "GET /test.Web/Join", "", "");

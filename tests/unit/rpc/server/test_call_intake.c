@@ -227,11 +227,11 @@ static void broken_message_ends_the_call(void **state)
         const char *status;
         const char *words;
     } cases[] = {
-        {"\2\0\0\0\1x", 6, "13", "first byte"},
+        {"\2\0\0\0\1x", 6, "13", "compression flag"},
         {"\1\0\0\0\1x", 6, "13", "compressed"},
-        {"\0\1\0\0\0", 5, "8", "the limit is 1000"},
-        {"\0\0\0\0\5cut", 8, "13", "cut short"},
-        {"\0\0\0", 3, "13", "cut short"},
+        {"\0\1\0\0\0", 5, "8", "maximum: 1000"},
+        {"\0\0\0\0\5cut", 8, "13", "truncated"},
+        {"\0\0\0", 3, "13", "truncated"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct fixture *fixture = fixture_open(&(struct rpc_server_limits){.message_bytes = 1000});
@@ -269,7 +269,8 @@ static void silence_between_messages_is_no_fault(void **state)
     say_raw(fixture, stream, bytes_of("\0\0", 2), false);
     look_at_the_clock(fixture, LIMIT_STALL_MS);
     assert_trailers_only(stream, "10");
-    assert_non_null(strstr(peer_header(stream, "grpc-message"), "half-way"));
+    assert_non_null(
+        strstr(peer_header(stream, "grpc-message"), "waiting for the rest of a message"));
     assert_int_equal(fixture->listeners_cancelled, 1);
     fixture_close(fixture);
 }
@@ -329,7 +330,7 @@ static void streams_and_bytes_over_the_limit_are_refused(void **state)
     assert_false(first->ended);
     say(fixture, first, text, false);
     assert_trailers_only(first, "8");
-    assert_non_null(strstr(peer_header(first, "grpc-message"), "bytes"));
+    assert_non_null(strstr(peer_header(first, "grpc-message"), "memory limit"));
     assert_int_equal(fixture->registry->stats.calls_refused, 2);
     fixture_close(fixture);
 }
@@ -345,7 +346,7 @@ static void stopping_server_ends_what_is_not_whole(void **state)
     server_streams_stop(fixture->registry, fixture->session->calls);
     pump(fixture);
     assert_trailers_only(open, "14");
-    assert_non_null(strstr(peer_header(open, "grpc-message"), "go on at another node"));
+    assert_non_null(strstr(peer_header(open, "grpc-message"), "continue on another node"));
     assert_int_equal(fixture->listeners_cancelled, 1);
     rpc_call_reply(working, BYTES_LITERAL("done"));
     pump(fixture);

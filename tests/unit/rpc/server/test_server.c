@@ -178,7 +178,7 @@ static void silent_connection_is_closed(void **state)
     /* Browsers connect ahead, and may never need it: only who has begun is told of. */
     assert_int_equal(rpc_server_stats(fixture.server).connections_dropped, 1);
     assert_int_equal(fixture.notices, 1);
-    assert_non_null(strstr(fixture.notice, "did not begin to speak"));
+    assert_non_null(strstr(fixture.notice, "did not send a request"));
     socket_peer_close(&silent);
     socket_peer_close(&half);
     close_peer(&honest);
@@ -218,7 +218,7 @@ static void other_protocols_are_answered_in_their_own_way(void **state)
     run_until(&fixture.loop, flag_is_set, &tls.ended);
     assert_int_equal(tls.received.len, 0);
     assert_int_equal(fixture.notices, 1);
-    assert_non_null(strstr(fixture.notice, "127.0.0.1 begins TLS"));
+    assert_non_null(strstr(fixture.notice, "127.0.0.1 started a TLS handshake"));
     socket_peer_close(&tls);
     loop_fixture_close(&fixture);
 }
@@ -244,7 +244,7 @@ static void garbage_is_cut_and_noticed(void **state)
     run_until(&fixture.loop, connection_ended, &broken);
     assert_int_equal(broken.peer->goaway_count, 1);
     assert_int_equal(broken.peer->goaway_error, NGHTTP2_PROTOCOL_ERROR);
-    assert_non_null(strstr(fixture.notice, "broke the protocol"));
+    assert_non_null(strstr(fixture.notice, "violated the protocol"));
     close_peer(&broken);
     loop_fixture_close(&fixture);
 }
@@ -310,7 +310,7 @@ static void client_that_does_not_read_is_bounded_and_dropped(void **state)
     }
     exchange(&slow);
     run_until(&fixture.loop, connection_dropped, &fixture);
-    assert_non_null(strstr(fixture.notice, "takes nothing"));
+    assert_non_null(strstr(fixture.notice, "is not reading"));
     assert_int_equal(rpc_server_stats(fixture.server).call_bytes, 0);
     echo_works(&fixture, &honest);
     close_peer(&slow);
@@ -383,7 +383,7 @@ static void client_without_a_sign_of_life_is_cut(void **state)
         (void)stream_ended(&wait);
         uv_run(&fixture.loop, UV_RUN_ONCE);
     }
-    assert_non_null(strstr(fixture.notice, "no sign of life"));
+    assert_non_null(strstr(fixture.notice, "stopped responding"));
     assert_int_equal(fixture.held_count, 2);
     assert_int_equal(fixture.cancelled, 1);
     assert_false(waiting.socket.ended);

@@ -282,7 +282,8 @@ static void reader_that_takes_nothing_is_ended(void **state)
     look_at_the_clock(fixture, 1);
     /* The status goes past the shut window. */
     assert_status(stuck, "8");
-    assert_non_null(strstr(peer_header(stuck, "grpc-message"), "was taken for 30.0 s"));
+    assert_non_null(
+        strstr(peer_header(stuck, "grpc-message"), "did not read from the stream for 30.0 s"));
     assert_true(stuck->closed);
     assert_int_equal(stuck->data.len, 1000);
     assert_int_equal(fixture->streams_cancelled, 1);
@@ -408,14 +409,14 @@ static void stopping_server_sends_its_readers_on(void **state)
     server_streams_stop(fixture->registry, fixture->session->calls);
     pump(fixture);
     assert_status(quick, "14");
-    assert_non_null(strstr(peer_header(quick, "grpc-message"), "go on at another node"));
+    assert_non_null(strstr(peer_header(quick, "grpc-message"), "continue on another node"));
     assert_int_equal(quick->data.len, GRPC_PREFIX_BYTES + 4); /* what was sent has arrived */
     assert_int_equal(fixture->streams_cancelled, 2);
     assert_false(slow->ended);
     /* Nobody waits long for a reader that does not read, and its status is the same. */
     look_at_the_clock(fixture, STREAM_FAREWELL_MS);
     assert_status(slow, "14");
-    assert_non_null(strstr(peer_header(slow, "grpc-message"), "go on at another node"));
+    assert_non_null(strstr(peer_header(slow, "grpc-message"), "continue on another node"));
     /* Nor does a new one begin. */
     assert_trailers_only(open_stream(fixture, NULL), "14");
     fixture_close(fixture);

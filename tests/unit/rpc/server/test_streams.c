@@ -251,7 +251,7 @@ static void assert_sent_on(const struct receiver *receiver)
 {
     assert_outcome(&receiver->result, RPC_UNAVAILABLE, false);
     assert_true(receiver->result.answered);
-    assert_non_null(strstr(receiver->result.message, "go on at another node"));
+    assert_non_null(strstr(receiver->result.message, "continue on another node"));
 }
 
 static void draining_server_ends_its_streams(void **state)
@@ -359,7 +359,7 @@ static void reader_that_falls_silent_is_cut(void **state)
         uv_run(&streams.server.loop, UV_RUN_ONCE);
     }
     run_until(&streams.server.loop, no_streams, &streams); /* it takes what comes, PING too */
-    assert_non_null(strstr(streams.server.notice, "no sign of life"));
+    assert_non_null(strstr(streams.server.notice, "stopped responding"));
     socket_peer_close(&socket);
     close_streams(&streams);
 }

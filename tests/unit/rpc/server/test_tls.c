@@ -135,17 +135,19 @@ static void assert_refused(struct tls_context *server, struct tls_context *clien
 static void who_can_not_connect_reads_why(void **state)
 {
     (void)state;
-    assert_refused(NULL, open_context(false, NULL, true), false, "so it may not speak TLS",
-                   "begins TLS: this port speaks gRPC and HTTP, without TLS");
-    assert_refused(open_context(true, "node", false), NULL, true, "this port speaks TLS alone",
-                   "speaks without TLS");
+    assert_refused(NULL, open_context(false, NULL, true), false, "may not support TLS",
+                   "started a TLS handshake: this port serves gRPC and HTTP, without TLS");
+    assert_refused(open_context(true, "node", false), NULL, true, "this port requires TLS",
+                   "connected without TLS");
     assert_refused(open_context(true, "expired", false), open_context(false, NULL, true), true,
-                   "no connection by TLS: its certificate expired on",
-                   "fails in TLS: it finds our certificate expired");
+                   "TLS connection failed: the peer's certificate expired on",
+                   "had a TLS error: the peer reports that our certificate has expired");
     assert_refused(open_context(true, "node", true), open_context(false, NULL, true), true,
-                   "it requires a client's certificate", "fails in TLS: it has no certificate");
+                   "the peer requires a valid client certificate",
+                   "had a TLS error: the peer sent no certificate");
     assert_refused(open_context(true, "node", true), open_context(false, "expired", true), true,
-                   "it finds our certificate expired", "fails in TLS: its certificate expired on");
+                   "the peer reports that our certificate has expired",
+                   "had a TLS error: the peer's certificate expired on");
 }
 
 static void say_in_pieces(struct tls_session *session, struct bytes text, size_t piece_bytes,
@@ -218,7 +220,7 @@ static void garbage_in_tls_ends_the_connection(void **state)
     socket_peer_connect(&rude, &fixture.loop, rpc_server_port(fixture.server));
     socket_peer_send(&rude, BYTES_LITERAL("\x16\3\1\0\5hello"));
     run_until(&fixture.loop, flag_is_set, &rude.ended);
-    assert_non_null(strstr(fixture.notice, "127.0.0.1 fails in TLS: it broke TLS"));
+    assert_non_null(strstr(fixture.notice, "127.0.0.1 had a TLS error: TLS protocol error"));
     assert_true(rude.received.len > 0 && rude.received.data[0] == 0x15); /* an alert says so */
     socket_peer_close(&rude);
     loop_fixture_close(&fixture);

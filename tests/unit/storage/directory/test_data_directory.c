@@ -66,7 +66,7 @@ static void test_strangers_are_refused(void **state)
     must_refuse(&options, "belongs to cluster 00000000000000c1");
     options.cluster_id = 0xc1;
     options.node_id = 3;
-    must_refuse(&options, "belongs to node 2, and this is node 3");
+    must_refuse(&options, "belongs to node 2, but this is node 3");
     assert_int_equal(sim_disk_count(disk, SIM_WRITE), writes); /* nothing was changed */
 
     options.node_id = 2;
@@ -87,7 +87,7 @@ static void test_a_lock_that_fails_is_no_other_node(void **state)
     struct error error = {0};
     sim_disk_fail(disk, SIM_LOCK, 1, ENOSPC);
     assert_null(data_directory_open(&options, &error));
-    assert_non_null(strstr(error.text, "the data directory /data can't be locked: /data/lock: "));
+    assert_non_null(strstr(error.text, "cannot lock the data directory /data: /data/lock: "));
     assert_non_null(strstr(error.text, strerror(ENOSPC)));
     assert_null(strstr(error.text, "another node"));
     data_directory_close(directory_must_open(&options));
@@ -222,7 +222,7 @@ static void test_failures_are_final(void **state)
             assert_non_null(strstr(error.text, "Input/output error"));
             assert_int_equal(data_directory_term(directory), 2);
             assert_false(data_directory_store_hard_state(directory, 4, 2, &error));
-            assert_non_null(strstr(error.text, "failed before"));
+            assert_non_null(strstr(error.text, "an earlier failure"));
             data_directory_close(directory);
             sim_disk_crash(disk, SIM_LOSE_SOME);
             directory = directory_must_open(&options);

@@ -414,9 +414,9 @@ static void test_failures_are_final(void **state)
                              : data_directory_begin_log(directory, &error));
             assert_non_null(strstr(error.text, "Input/output error"));
             assert_false(data_directory_store_hard_state(directory, 4, 2, &error));
-            assert_non_null(strstr(error.text, "failed before"));
+            assert_non_null(strstr(error.text, "an earlier failure"));
             assert_false(install(directory, 51, &error));
-            assert_non_null(strstr(error.text, "failed before"));
+            assert_non_null(strstr(error.text, "an earlier failure"));
             expect_snapshot(directory, 0);
             assert_int_equal(data_directory_generation(directory), 1);
             data_directory_close(directory);

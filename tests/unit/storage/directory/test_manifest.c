@@ -165,7 +165,7 @@ static void test_full_configuration(void **state)
         slot[96]++;
         set_crc(slot);
     }
-    expect_refusal(bytes_of(file, sizeof file), "neither of its two records can be read");
+    expect_refusal(bytes_of(file, sizeof file), "both of its records are unreadable");
 }
 
 static void test_every_byte_flipped_in_either_slot(void **state)
@@ -184,7 +184,7 @@ static void test_every_byte_flipped_in_either_slot(void **state)
     for (size_t at = 0; at < MANIFEST_SLOT_BYTES; at += 7) {
         file[at] ^= 1;
         file[MANIFEST_BYTES - 1 - at] ^= 1;
-        expect_refusal(bytes_of(file, sizeof file), "neither of its two records can be read");
+        expect_refusal(bytes_of(file, sizeof file), "both of its records are unreadable");
         file[at] ^= 1;
         file[MANIFEST_BYTES - 1 - at] ^= 1;
     }
@@ -269,7 +269,7 @@ static void test_short_files(void **state)
     put_slot(file, 0, &sample);
     put_slot(file, 1, &sample);
     for (size_t len = 0; len < MANIFEST_SLOT_BYTES; len += 13) {
-        expect_refusal(bytes_of(file, len), "neither");
+        expect_refusal(bytes_of(file, len), "both of its records are unreadable");
     }
     struct manifest chosen;
     struct error error;
@@ -285,7 +285,8 @@ static void test_newer_format(void **state)
     put_slot(file, 1, &sample);
     file[MANIFEST_SLOT_BYTES + 4] = 3;
     set_crc(file + MANIFEST_SLOT_BYTES);
-    expect_refusal(bytes_of(file, sizeof file), "has format 3, this program reads formats up to 2");
+    expect_refusal(bytes_of(file, sizeof file),
+                   "has format 3, but this program supports formats up to 2");
 }
 
 int main(void)

@@ -243,11 +243,11 @@ static void expect_final(struct fixture *f)
 {
     struct error error = {0};
     assert_false(fixture_append(f, f->expected.last + 1, 1, 1, 10, &error));
-    assert_non_null(strstr(error.text, "failed before"));
+    assert_non_null(strstr(error.text, "an earlier failure"));
     struct log_record record;
     struct buffer memory = {0};
     assert_int_equal(log_store_read(f->store, 1, 1, 10, &record, &memory, &error), 0);
-    assert_non_null(strstr(error.text, "failed before"));
+    assert_non_null(strstr(error.text, "an earlier failure"));
     buffer_free(&memory);
 }
 

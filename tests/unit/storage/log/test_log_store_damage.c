@@ -308,7 +308,7 @@ static void test_newer_format(void **state)
         content[BATCH_BYTES + 56 + i] = (uint8_t)(sum >> (8 * i));
     }
     sim_disk_set_content(f->disk, SEGMENT_1, bytes_of(content, sizeof content));
-    fixture_refuse(f, "format 2 at offset 448", "this program reads format 1");
+    fixture_refuse(f, "format 2 at offset 448", "this program supports format 1");
     fixture_free(f);
 }
 

@@ -16,10 +16,10 @@ static void test_a_lost_log_is_not_a_new_one(void **state)
     fixture_close(f);
     uint8_t zeros[SEGMENT_BYTES] = {0};
     sim_disk_set_content(f->disk, segment(1), bytes_of(zeros, sizeof zeros));
-    refused_with(f, 0, 0, segment(1), "the log has held entries, and it begins with none");
+    refused_with(f, 0, 0, segment(1), "the log is empty but previously had entries");
     struct error error;
     assert_true(f->files.remove(f->disk, segment(1), &error));
-    refused_with(f, 0, 0, FIXTURE_LOG " holds no segment", "leave this node stopped");
+    refused_with(f, 0, 0, FIXTURE_LOG " contains no segments", "leave this node stopped");
 
     /* Without that word it would have been a new one. */
     f->begun = false;
@@ -53,7 +53,7 @@ static void test_begin_fails(void **state)
     assert_string_equal(error.text, "not now");
     assert_int_equal(log_store_last_index(f->store), 0); /* it does not count */
     assert_false(fixture_append(f, 1, 1, 1, 10, &error));
-    assert_non_null(strstr(error.text, "failed before"));
+    assert_non_null(strstr(error.text, "an earlier failure"));
     fixture_close(f);
     /* The entry is there, and does not count before it is noted. */
     assert_null(log_store_open(&options, NULL, NULL, NULL, &error));
@@ -82,14 +82,15 @@ static void expect_replaced(uint64_t index, uint64_t term)
     struct fixture *f = log_of_entries(20);
     append_one_by_one(f, 42, 2);
     fixture_close(f);
-    refused_with(f, index, term, FIXTURE_LOG " holds entries 1 to 42, and not the one",
+    refused_with(f, index, term,
+                 FIXTURE_LOG " contains entries 1 to 42, but not the snapshot's last entry",
                  "leave this node stopped");
     /* The same in the middle of an install. */
     f->begun = false;
     f->expected.last = index;
     struct error dropped;
     fixture_open(f, &dropped);
-    assert_non_null(strstr(dropped.text, FIXTURE_LOG ": dropped a log that ended with entry 42"));
+    assert_non_null(strstr(dropped.text, FIXTURE_LOG ": dropped a log ending at entry 42"));
     expect_reads(f, index + 1);
     assert_int_equal(log_store_disk_bytes(f->store), 0);
     for (uint64_t i = 1; i <= 11; i++) {

@@ -94,7 +94,7 @@ static void test_power_cut_while_trimming(void **state)
             trimmed = log_store_trim(f->store, 29, &error);
             if (!trimmed) {
                 assert_false(fixture_append(f, 43, 1, 1, 10, &error));
-                assert_non_null(strstr(error.text, "failed before"));
+                assert_non_null(strstr(error.text, "an earlier failure"));
             }
             fixture_close(f);
             sim_disk_crash(f->disk, (enum sim_loss)loss);
@@ -122,7 +122,7 @@ static void test_missing_segments_are_refused(void **state)
     struct error error;
     /* An older manifest than the log's. */
     refused_with(f, 0, 0, segment(1), "is missing");
-    refused_with(f, 19, 1, segment(6), "begins with entry 21, and the snapshot ends with entry 19");
+    refused_with(f, 19, 1, segment(6), "begins at entry 21, but the snapshot ends at entry 19");
     set_snapshot(f, 20, 1);
     fixture_open(f, NULL);
     fixture_close(f);
@@ -132,11 +132,10 @@ static void test_missing_segments_are_refused(void **state)
     assert_true(f->files.remove(f->disk, segment(6), &error));
     assert_true(f->files.remove(f->disk, segment(7), &error));
     assert_true(f->files.remove(f->disk, segment(8), &error));
-    refused_with(f, 30, 1, segment(10),
-                 "begins with entry 37, and the snapshot ends with entry 30");
+    refused_with(f, 30, 1, segment(10), "begins at entry 37, but the snapshot ends at entry 30");
     assert_true(f->files.remove(f->disk, segment(10), &error));
     assert_true(f->files.remove(f->disk, segment(11), &error));
-    refused_with(f, 30, 1, FIXTURE_LOG " holds no segment", "leave this node stopped");
+    refused_with(f, 30, 1, FIXTURE_LOG " contains no segments", "leave this node stopped");
     fixture_free(f);
 }
 
@@ -224,9 +223,9 @@ static void test_failures_are_final(void **state)
                                    : log_store_reset(f->store, 50, &error));
             assert_non_null(strstr(error.text, "Input/output error"));
             assert_false(log_store_trim(f->store, 30, &error));
-            assert_non_null(strstr(error.text, "failed before"));
+            assert_non_null(strstr(error.text, "an earlier failure"));
             assert_false(log_store_reset(f->store, 50, &error));
-            assert_non_null(strstr(error.text, "failed before"));
+            assert_non_null(strstr(error.text, "an earlier failure"));
             fixture_free(f);
         }
     }

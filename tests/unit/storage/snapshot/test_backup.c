@@ -78,17 +78,19 @@ static void what_is_not_whole_is_refused(void **state)
     struct buffer encoded = {0};
     backup_description_encode(&description, &encoded);
     for (size_t len = 0; len < encoded.len; len++) {
-        expect_refused(bytes_of(encoded.data, len), len < 8 ? "does not begin" : "cut short");
+        expect_refused(bytes_of(encoded.data, len),
+                       len < 8 ? "not a backup description" : "truncated");
     }
     for (size_t at = 8; at < encoded.len; at++) {
         encoded.data[at] ^= 0x10;
-        expect_refused(buffer_bytes(&encoded), "has changed since");
+        expect_refused(buffer_bytes(&encoded), "was modified");
         encoded.data[at] ^= 0x10;
     }
     encoded.data[4] = 2;
-    expect_refused(buffer_bytes(&encoded), "it has format 2, this program reads formats up to 1");
+    expect_refused(buffer_bytes(&encoded),
+                   "has format 2, but this program supports formats up to 1");
     encoded.data[0] = 'x';
-    expect_refused(buffer_bytes(&encoded), "does not begin");
+    expect_refused(buffer_bytes(&encoded), "not a backup description");
     buffer_free(&encoded);
 }
 

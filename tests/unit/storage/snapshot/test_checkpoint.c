@@ -18,7 +18,7 @@ static void test_list(void **state)
     assert_true(files.make_directory(disk, "/c", &error));
     struct checkpoint_list list;
     assert_false(checkpoint_list_make(&files, "/c", &list, &error));
-    assert_string_equal(error.text, "/c holds no files");
+    assert_string_equal(error.text, "/c contains no files");
     assert_false(checkpoint_list_make(&files, "/none", &list, &error));
     static uint8_t large[2 * CHECKPOINT_READ_BYTES + 17];
     for (size_t i = 0; i < sizeof large; i++) {
@@ -65,7 +65,7 @@ static void test_list(void **state)
     }
     sim_disk_set_content(disk, "/c/a b", BYTES_LITERAL("x"));
     assert_false(checkpoint_list_make(&files, "/c", &list, &error));
-    assert_non_null(strstr(error.text, "/c/a b has a name"));
+    assert_non_null(strstr(error.text, "/c/a b is not a valid state file name"));
     checkpoint_list_free(&list);
     sim_disk_free(disk);
 }
@@ -148,7 +148,7 @@ static void test_bad_lists_are_refused(void **state)
     struct buffer encoded = {0};
     begin_list(&encoded, LIST_FORMAT + 1, 1);
     add_file(&encoded, BYTES_LITERAL("a"), 1, 1);
-    expect_refused(&encoded, "format 3, this program reads format 2");
+    expect_refused(&encoded, "format 3, but this program supports format 2");
     begin_list(&encoded, LIST_FORMAT, 0);
     expect_refused(&encoded, "1 to 16384 files, not 0");
     begin_list(&encoded, LIST_FORMAT, LIMIT_CHECKPOINT_FILES + 1);
@@ -158,16 +158,16 @@ static void test_bad_lists_are_refused(void **state)
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         begin_list(&encoded, LIST_FORMAT, 1);
         add_file(&encoded, bytes_of_string(names[i]), 1, 1);
-        expect_refused(&encoded, "no name that a file may have");
+        expect_refused(&encoded, "has an invalid name");
     }
     begin_list(&encoded, LIST_FORMAT, 1);
     add_file(&encoded, BYTES_LITERAL("a\0b"), 1, 1);
-    expect_refused(&encoded, "no name that a file may have");
+    expect_refused(&encoded, "has an invalid name");
     char long_name[LIMIT_CHECKPOINT_NAME_BYTES + 1];
     memset(long_name, 'x', sizeof long_name);
     begin_list(&encoded, LIST_FORMAT, 1);
     add_file(&encoded, bytes_of(long_name, sizeof long_name), 1, 1);
-    expect_refused(&encoded, "no name that a file may have");
+    expect_refused(&encoded, "has an invalid name");
     for (size_t i = 0; i < 2; i++) {
         begin_list(&encoded, LIST_FORMAT, 2);
         add_file(&encoded, BYTES_LITERAL("b"), 1, 1);
@@ -177,23 +177,23 @@ static void test_bad_lists_are_refused(void **state)
     begin_list(&encoded, LIST_FORMAT, 2);
     add_file(&encoded, BYTES_LITERAL("a"), LIMIT_CHECKPOINT_BYTES, 1);
     add_file(&encoded, BYTES_LITERAL("b"), 1, 1);
-    expect_refused(&encoded, "gives b an impossible size");
+    expect_refused(&encoded, "invalid size for b");
     begin_list(&encoded, LIST_FORMAT, 1);
     add_file(&encoded, BYTES_LITERAL("a"), 0, 1);
-    expect_refused(&encoded, "gives a an impossible size");
+    expect_refused(&encoded, "invalid size for a");
     begin_list(&encoded, LIST_FORMAT, 1);
     add_file(&encoded, BYTES_LITERAL("a"), 1, 1);
     write_u32(&encoded, LIMIT_LINEAGE + 1);
-    expect_refused(&encoded, "stems from 10 nodes");
+    expect_refused(&encoded, "lineage of 10 nodes");
     begin_list(&encoded, LIST_FORMAT, 1);
     add_file(&encoded, BYTES_LITERAL("a"), 1, 1);
     write_u32(&encoded, 1);
-    expect_refused(&encoded, "is cut short");
+    expect_refused(&encoded, "is truncated");
     begin_list(&encoded, LIST_FORMAT, 1);
     add_file(&encoded, BYTES_LITERAL("a"), 1, 1);
     write_u32(&encoded, 0);
     write_u8(&encoded, 0);
-    expect_refused(&encoded, "goes on after its end");
+    expect_refused(&encoded, "has trailing data");
     buffer_free(&encoded);
 }
 
@@ -261,11 +261,11 @@ static void test_reading(void **state)
             assert_int_equal(out.len, left < most ? left : most);
             assert_memory_equal(out.data, content.data + offset, out.len);
         } else {
-            assert_non_null(strstr(error.text, "has no byte"));
+            assert_non_null(strstr(error.text, "has no data at offset"));
         }
     }
     assert_false(checkpoint_reader_read(reader, list.count, 0, 10, &out, &error));
-    assert_non_null(strstr(error.text, "has no byte"));
+    assert_non_null(strstr(error.text, "has no data at offset"));
     assert_false(checkpoint_reader_read(reader, SIZE_MAX, UINT64_MAX, 10, &out, &error));
 
     /* What was longer once. */

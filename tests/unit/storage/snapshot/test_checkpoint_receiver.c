@@ -199,7 +199,7 @@ static void test_wrong_bytes(void **state)
         assert_int_equal(
             checkpoint_receiver_take(carrying.receiver, bytes_of(content, range.left + 1), &error),
             CHECKPOINT_WRONG);
-        assert_non_null(strstr(error.text, "nobody asked for"));
+        assert_non_null(strstr(error.text, "not requested"));
         if (range.left > 1) {
             assert_int_equal(checkpoint_receiver_take(carrying.receiver,
                                                       bytes_of(content, range.left - 1), &error),
@@ -207,7 +207,7 @@ static void test_wrong_bytes(void **state)
             assert_int_equal(
                 checkpoint_receiver_take(carrying.receiver, bytes_of(content, 1), &error),
                 CHECKPOINT_WRONG);
-            assert_non_null(strstr(error.text, "without the checksum"));
+            assert_non_null(strstr(error.text, "checksum mismatch in the received file"));
             assert_non_null(strstr(error.text, carrying.list.files[range.file].name));
         }
         assert_true(checkpoint_receiver_wants(carrying.receiver, &again));
@@ -271,7 +271,7 @@ static void test_failing_disk(void **state)
         assert_true(checkpoint_receiver_wants(carrying.receiver, &range));
         assert_int_equal(checkpoint_receiver_take(carrying.receiver, bytes_of(content, 1), &error),
                          CHECKPOINT_FAILED);
-        assert_non_null(strstr(error.text, "failed before"));
+        assert_non_null(strstr(error.text, "an earlier failure"));
         disconnect(&carrying);
         sim_disk_free(carrying.disk);
     }

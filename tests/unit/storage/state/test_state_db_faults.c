@@ -113,11 +113,11 @@ static void expect(const char *words)
 static void must_end(struct state_db *db, uint64_t index)
 {
     assert_false(state_db_commit(db, index + 1, &error));
-    expect("failed before");
+    expect("an earlier failure");
     assert_false(state_db_check(db, &error));
-    expect("failed before");
+    expect("an earlier failure");
     assert_false(state_db_close(db, &error));
-    expect("failed before");
+    expect("an earlier failure");
 }
 
 /* One round of it; false where nobody says why any more. */
@@ -131,7 +131,7 @@ static bool fails_with_words(const char *rule, const char *words, const char *ad
     }
     set_fault(rule);
     uint64_t index = commit_from(db, begin + COMMITS_BEFORE + 1);
-    bool has_words = strstr(error.text, "no longer says why") == NULL;
+    bool has_words = strstr(error.text, "for an unknown reason") == NULL;
     expect(has_words ? words : ADVICE_DISK_FULL);
     expect(has_words ? advice : ADVICE_DISK_FAILED);
     must_end(db, index);

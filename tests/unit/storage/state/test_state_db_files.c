@@ -45,7 +45,7 @@ static void expect_refusal_of(bool foreign, const char *words, const char *words
     expect_no_open(&own, words);
     expect_no_open(&fetched, words_of_fetched);
     assert_int_equal(is_foreign, foreign);
-    assert_true(!foreign || strstr(error.text, "made anew") == NULL);
+    assert_true(!foreign || strstr(error.text, "is rebuilt") == NULL);
 }
 
 static void expect_refusal(const char *words)
@@ -57,7 +57,7 @@ static void test_newer_format(void **state)
 {
     (void)state;
     with_raw_database("Aapplied", 8, "\2\0\0\0\1\0\0\0\0\0\0\0", 12);
-    const char *words = "format 2, this program reads format 1";
+    const char *words = "format 2, but this program supports format 1";
     expect_refusal_of(true, words, words);
 }
 
@@ -65,7 +65,7 @@ static void test_broken_applied_index(void **state)
 {
     (void)state;
     with_raw_database("Aapplied", 8, "\1\0\0\0\1\0\0\0", 8);
-    expect_refusal("an applied index that can't be read");
+    expect_refusal("an unreadable applied index");
 }
 
 static void test_not_a_nodes_database(void **state)
@@ -86,7 +86,7 @@ static void test_a_database_of_another_library(void **state)
     assert_non_null(file);
     assert_true(fputs("something else", file) >= 0);
     assert_int_equal(fclose(file), 0);
-    expect_refusal_of(true, "can't be opened: Corruption", "can't be opened: Corruption");
+    expect_refusal_of(true, "cannot be opened: Corruption", "cannot be opened: Corruption");
 }
 
 /* Nobody has this much: the disk is as good as full. */
@@ -97,14 +97,14 @@ static void test_no_room(void **state)
                                              .write_buffer_bytes = (size_t)1 << 60};
     assert_null(state_db_open(&options, &error));
     assert_non_null(strstr(error.text, directory));
-    assert_non_null(strstr(error.text, "make room"));
+    assert_non_null(strstr(error.text, "free some disk space"));
 }
 
 static void test_open_twice(void **state)
 {
     (void)state;
     struct state_db *db = must_open();
-    expect_refusal("can't be opened");
+    expect_refusal("cannot be opened");
     must_close(db);
 }
 
@@ -177,7 +177,7 @@ static void test_flipped_block(void **state)
     }
     assert_non_null(strstr(error.text, "Corruption"));
     assert_non_null(strstr(error.text, directory));
-    assert_non_null(strstr(error.text, "made anew from the log"));
+    assert_non_null(strstr(error.text, "rebuilt if the log"));
 }
 
 static void test_cut_table(void **state)
@@ -185,7 +185,7 @@ static void test_cut_table(void **state)
     (void)state;
     fill_and_close();
     flip_in_tables(1, true);
-    expect_refusal_of(true, "made anew from the log", "can't be opened: Corruption");
+    expect_refusal_of(true, "rebuilt if the log", "cannot be opened: Corruption");
 }
 
 /* RocksDB calls it a corruption, and there is nothing foreign in it: the table can't be read. So it
@@ -203,8 +203,8 @@ static void test_table_that_is_gone(void **state)
                     unlinkat(dirfd(stream), entry->d_name, 0) == 0);
     }
     closedir(stream);
-    expect_refusal("made anew from the log");
-    assert_non_null(strstr(error.text, "can't be opened: Corruption"));
+    expect_refusal("rebuilt if the log");
+    assert_non_null(strstr(error.text, "cannot be opened: Corruption"));
 }
 
 static size_t count_files(const char *end)
@@ -330,10 +330,10 @@ static void commit_until_it_fails(void)
             _exit(4);
         }
     } while (state_db_commit(db, index, &error));
-    if (strstr(error.text, directory) == NULL || strstr(error.text, "can't be written") == NULL) {
+    if (strstr(error.text, directory) == NULL || strstr(error.text, "cannot be written") == NULL) {
         _exit(5);
     }
-    if (state_db_commit(db, index, &error) || strstr(error.text, "failed before") == NULL) {
+    if (state_db_commit(db, index, &error) || strstr(error.text, "an earlier failure") == NULL) {
         _exit(6);
     }
     if (state_db_applied_index(db) != index - 1 || state_db_close(db, &error)) {

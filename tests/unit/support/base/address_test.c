@@ -65,39 +65,39 @@ static void bad_addresses_name_their_bad_part(void **state)
         {"127.0.0.1", "no port"},
         {":7000", "no host"},
         {"[]:7000", "no host"},
-        {"localhost:", "without a port"},
-        {"localhost:x", "\"x\" is no port"},
-        {"localhost:-1", "\"-1\" is no port"},
-        {"localhost:+1", "\"+1\" is no port"},
-        {"localhost: 1", "\" 1\" is no port"},
+        {"localhost:", "empty port"},
+        {"localhost:x", "\"x\" is not a valid port"},
+        {"localhost:-1", "\"-1\" is not a valid port"},
+        {"localhost:+1", "\"+1\" is not a valid port"},
+        {"localhost: 1", "\" 1\" is not a valid port"},
         {"localhost:70000", "above 65535"},
         {"localhost:65536", "above 65535"},
-        {"localhost:100000", "\"100000\" is no port"},
-        {"localhost:99999999999999999999", "is no port"},
+        {"localhost:100000", "\"100000\" is not a valid port"},
+        {"localhost:99999999999999999999", "is not a valid port"},
         {"localhost:0", "port 0"},
         {"::1:7000", "in brackets"},
         {"2001:db8::7:443", "in brackets"},
         {"[::1:7000", "without ']'"},
         {"[::1]7000", "after ']'"},
         {"[::1]", "after ']'"},
-        {"[::1]:", "without a port"},
-        {"[::g]:7000", "\"::g\" is no IPv6 address"},
-        {"[127.0.0.1]:7000", "no IPv6 address"},
-        {"[fe80::1%eth0]:7000", "no IPv6 address"},
-        {"300.1.1.1:7000", "\"300.1.1.1\" is no IPv4 address"},
-        {"10.1:7000", "\"10.1\" is no IPv4 address"},
-        {"1.2.3.4.5:7000", "no IPv4 address"},
-        {"12345:7000", "no IPv4 address"},
+        {"[::1]:", "empty port"},
+        {"[::g]:7000", "\"::g\" is not a valid IPv6 address"},
+        {"[127.0.0.1]:7000", "not a valid IPv6 address"},
+        {"[fe80::1%eth0]:7000", "not a valid IPv6 address"},
+        {"300.1.1.1:7000", "\"300.1.1.1\" is not a valid IPv4 address"},
+        {"10.1:7000", "\"10.1\" is not a valid IPv4 address"},
+        {"1.2.3.4.5:7000", "not a valid IPv4 address"},
+        {"12345:7000", "not a valid IPv4 address"},
         {"a..b:7000", "empty label"},
         {".a:7000", "empty label"},
         {".:7000", "empty label"},
         {"a..:7000", "empty label"},
         {"-a:7000", "begins or ends with '-'"},
         {"a-.b:7000", "begins or ends with '-'"},
-        {"a b:7000", "none of letters"},
-        {"a/b:7000", "none of letters"},
+        {"a b:7000", "may contain only letters"},
+        {"a/b:7000", "may contain only letters"},
         {"http://a:7000", "in brackets"},
-        {"h\xc3\xb6st:7000", "none of letters"},
+        {"h\xc3\xb6st:7000", "may contain only letters"},
         {LABEL_63 "4.x:7000", "label of 64 bytes"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
@@ -178,9 +178,10 @@ static void names_that_lead_nowhere_are_named(void **state)
     struct error words;
     address_explain_unfound("stock-9", true, "unknown node or service", &words);
     assert_string_equal(
-        words.text, "the host name stock-9 is unknown; check its spelling, and this machine's DNS");
+        words.text,
+        "the host name stock-9 is unknown; check its spelling and this machine's DNS settings");
     address_explain_unfound("stock-9", false, "temporary failure", &words);
-    assert_non_null(strstr(words.text, "stock-9 ended with \"temporary failure\""));
+    assert_non_null(strstr(words.text, "stock-9 (temporary failure)"));
 }
 
 int main(void)

@@ -25,7 +25,7 @@ static void test_is_the_file(void **state)
 static void test_has_its_name(void **state)
 {
     (void)state;
-    assert_string_equal(embedded_test_files[0].name, "/tests/unit/base/embed_test.c");
+    assert_string_equal(embedded_test_files[0].name, "/tests/unit/support/base/embed_test.c");
     assert_null(embedded_test_files[1].name);
 }
 

@@ -152,8 +152,8 @@ static void the_address_that_can_not_be_had_is_named(void **state)
     snprintf(text, sizeof text, "127.0.0.1:%u", taken.port);
     assert_refused(text, "", "in use");
     listening_close(&taken);
-    assert_refused("elsewhere.test:7070", "(203.0.113.8:7070)", "does not have the address");
-    assert_refused("no.such.host.invalid:7070", "", "looked up");
+    assert_refused("elsewhere.test:7070", "(203.0.113.8:7070)", "is not assigned to this machine");
+    assert_refused("no.such.host.invalid:7070", "", "cannot resolve");
     assert_refused("no-port", "", "no port");
 }
 

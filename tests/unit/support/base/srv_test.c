@@ -110,7 +110,7 @@ static void what_is_no_node_is_left_out(void **state)
     put_node(&answer, 0, "a:1,b.shop", 7070);
     put_record(&answer, NULL, TYPE_SRV, BYTES_LITERAL("\0\0\0\0\1\1"));
     assert_false(srv_read_answer(buffer_bytes(&answer), true, &found, &error));
-    assert_string_equal(error.text, "the name server lists no node");
+    assert_string_equal(error.text, "the DNS response lists no nodes");
     put_record(&answer, NULL, TYPE_SRV, BYTES_LITERAL("\0\0\0\0\0\x50\1d\xc0\x0c"));
     assert_found(&answer, true, "d.stock.shop:80");
     buffer_free(&answer);

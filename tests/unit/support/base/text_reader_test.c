@@ -113,10 +113,10 @@ static void refuses(struct bytes raw, const char *encoding, const char *words)
 static void what_is_no_text(void **state)
 {
     (void)state;
-    refuses(BYTES_LITERAL("x"), "klingon", "\"klingon\" is no encoding");
-    refuses(BYTES_LITERAL("\xff\xfei\0d\0="), NULL, "UTF-16LE begins at byte 7: the file is cut");
-    refuses(BYTES_LITERAL("\xff\xfei\0\0\xdc"), NULL, "UTF-16LE begins at byte 5");
-    refuses(BYTES_LITERAL("ab\x81"), "cp1252", "cp1252 begins at byte 3");
+    refuses(BYTES_LITERAL("x"), "klingon", "unknown encoding \"klingon\"");
+    refuses(BYTES_LITERAL("\xff\xfei\0d\0="), NULL, "UTF-16LE at byte 7: the file is truncated");
+    refuses(BYTES_LITERAL("\xff\xfei\0\0\xdc"), NULL, "UTF-16LE at byte 5");
+    refuses(BYTES_LITERAL("ab\x81"), "cp1252", "cp1252 at byte 3");
 }
 
 int main(void)

@@ -26,12 +26,12 @@ static void files_that_are_no_good_are_named(void **state)
     } cases[] = {
         {"none.crt", "node.key", NULL, "none.crt: No such file or directory"},
         {"node.crt", "none.key", NULL, "none.key: No such file or directory"},
-        {"node.crt", "other.key", NULL, "other.key: it is not the key of the certificate"},
+        {"node.crt", "other.key", NULL, "other.key: the key does not match the certificate"},
         {"text", "node.key", NULL, "text: no certificate in PEM"},
         {"node.crt", "text", NULL, "text: no private key in PEM"},
-        {"node.crt", "locked.key", NULL, "locked.key: the key has a passphrase"},
-        {"node.crt", "node.key", "text", "text: no CA's certificate in PEM"},
-        {"node.crt", "node.key", "", "it is not a file"},
+        {"node.crt", "locked.key", NULL, "locked.key: keys with a passphrase"},
+        {"node.crt", "node.key", "text", "text: no CA certificate in PEM"},
+        {"node.crt", "node.key", "", "not a regular file"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct error error;

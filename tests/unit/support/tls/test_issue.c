@@ -82,15 +82,15 @@ static void what_is_no_ca_signs_nothing(void **state)
     struct tls_pair made = {0};
     const struct tls_wish wish = {.holder = TLS_CLIENT, .name = "orders", .days = 1};
     assert_false(tls_issue(&wish, &authority, &made, &error));
-    assert_non_null(strstr(error.text, "the CA's certificate can't be read"));
+    assert_non_null(strstr(error.text, "cannot read the CA certificate"));
     assert_true(tls_issue(&(struct tls_wish){.holder = TLS_AUTHORITY, .name = "CA", .days = 1},
                           NULL, &authority, &error));
     assert_true(tls_issue(&wish, &authority, &client, &error));
     assert_false(tls_issue(&wish, &client, &made, &error));
-    assert_string_equal(error.text, "the CA's certificate is not that of a CA");
+    assert_string_equal(error.text, "the certificate is not a CA certificate");
     const struct tls_pair mixed = {.certificate = authority.certificate, .key = client.key};
     assert_false(tls_issue(&wish, &mixed, &made, &error));
-    assert_non_null(strstr(error.text, "the CA's key is not that of its certificate"));
+    assert_non_null(strstr(error.text, "the CA key does not match the CA certificate"));
     char long_name[LIMIT_COMMON_NAME + 2];
     memset(long_name, 'x', sizeof long_name - 1);
     long_name[sizeof long_name - 1] = '\0';

@@ -180,24 +180,28 @@ static void what_is_wrong_is_said_in_words(void **state)
         const char *client_says;
         const char *server_says;
     } cases[] = {
-        {"expired", NULL, NULL, "localhost", "its certificate expired on 20",
-         "it finds our certificate expired"},
+        {"expired", NULL, NULL, "localhost", "the peer's certificate expired on 20",
+         "the peer reports that our certificate has expired"},
         {"stranger", NULL, NULL, "localhost",
-         "its certificate is not of a CA in /tmp/holdfast-tls-",
-         "it does not know the CA that our certificate is of"},
+         "the peer's certificate is not signed by a CA in /tmp/holdfast-tls-",
+         "the peer does not trust the CA of our certificate"},
         {"node", NULL, NULL, "10.1.2.3",
-         "its certificate is for localhost, 127.0.0.1, and not for "
+         "the peer's certificate is valid for localhost, 127.0.0.1, not for "
          "10.1.2.3",
-         "it refuses our certificate"},
-        {"node", NULL, NULL, "stock.shop", "and not for stock.shop", "it refuses our certificate"},
-        {"unnamed", NULL, NULL, "localhost", "and not for localhost", "it refuses our certificate"},
-        {"orders", NULL, NULL, "localhost", "a node needs a node's", "it refuses our certificate"},
-        {"node", "ca.crt", NULL, "localhost", "it requires a client's certificate",
-         "it has no certificate, and one is required here"},
+         "the peer rejected our certificate"},
+        {"node", NULL, NULL, "stock.shop", ", not for stock.shop",
+         "the peer rejected our certificate"},
+        {"unnamed", NULL, NULL, "localhost", ", not for localhost",
+         "the peer rejected our certificate"},
+        {"orders", NULL, NULL, "localhost", "nodes need a node certificate",
+         "the peer rejected our certificate"},
+        {"node", "ca.crt", NULL, "localhost", "the peer requires a valid client certificate",
+         "the peer sent no certificate, but one is required"},
         {"node", "ca.crt", "stranger", "localhost",
-         "it does not know the CA that our certificate is of", "its certificate is not of a CA in"},
-        {"node", "ca.crt", "expired", "localhost", "it finds our certificate expired",
-         "its certificate expired on"},
+         "the peer does not trust the CA of our certificate",
+         "the peer's certificate is not signed by a CA in"},
+        {"node", "ca.crt", "expired", "localhost",
+         "the peer reports that our certificate has expired", "the peer's certificate expired on"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct pair pair =
@@ -220,7 +224,7 @@ static void who_speaks_no_tls_is_told_apart(void **state)
     pair.client.session = tls_session_connect(pair.target, &pair.client.out);
     assert_false(tls_session_receive(pair.client.session, BYTES_LITERAL("HTTP/1.1 400 Bad"),
                                      &pair.client.plain, &pair.client.out, &pair.client.error));
-    assert_string_equal(pair.client.error.text, "it does not speak TLS");
+    assert_string_equal(pair.client.error.text, "the peer is not using TLS");
     close_pair(&pair);
 }
 
@@ -259,7 +263,8 @@ static void versions_before_1_2_are_not_spoken(void **state)
         }
         assert_int_equal(tls_session_is_open(server->session), cases[i].is_spoken);
         if (!cases[i].is_spoken) {
-            assert_string_equal(server->error.text, "it speaks neither TLS 1.2 nor TLS 1.3");
+            assert_string_equal(server->error.text,
+                                "the peer supports neither TLS 1.2 nor TLS 1.3");
         }
         SSL_free(client);
         SSL_CTX_free(context);
@@ -375,7 +380,7 @@ static void new_keys_are_not_made_without_end(void **state)
         buffer_clear(&server->out);
     }
     assert_in_range(updates, 5, 50);
-    assert_non_null(strstr(server->error.text, "changes its keys again and again"));
+    assert_non_null(strstr(server->error.text, "too many TLS key updates"));
     SSL_free(client);
     SSL_CTX_free(context);
     close_pair(&pair);

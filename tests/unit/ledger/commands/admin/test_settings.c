@@ -190,8 +190,8 @@ static void a_refusal_names_the_setting(void **state)
     fixture_open(&fixture);
     fixture_run(&fixture, "settings longest_ttl=1d => OK\n");
     fixture_apply(&fixture, &reserve, note_words, words);
-    assert_string_equal(words, "more than the setting longest_ttl allows: 1d, the longest ttl that "
-                               "can be named");
+    assert_string_equal(
+        words, "the request exceeds the setting longest_ttl (1d, maximum ttl in a request)");
     fixture_close(&fixture);
 }
 

@@ -245,8 +245,8 @@ static bool take_key(void *context, struct bytes key, struct bytes value)
 static void damage_is_found_behind_what_is_gone(void **state)
 {
     (void)state;
-    static const char *const words[] = {"names other rows", "its history ends at",
-                                        "is older than all", "its history ends at"};
+    static const char *const words[] = {"does not match the history", "its history ends at",
+                                        "is older than the start", "its history ends at"};
     for (int way = 0; way < 4; way++) {
         struct fixture fixture;
         struct buffer pair[2] = {{0}, {0}}; /* the last row of the last stock */

@@ -278,8 +278,8 @@ static void grants_that_say_nothing_clear_are_refused(void **state)
     } bad[] = {
         {{.role = 0}, "grants[0]: role is 0"},
         {{.role = 5}, "grants[0]: role is 5"},
-        {{.role = LEDGER_ROLE_ADMIN, .warehouse = 1}, "leave out"},
-        {{.role = LEDGER_ROLE_ADMIN, .sku_prefix = TEXT("A")}, "leave out"},
+        {{.role = LEDGER_ROLE_ADMIN, .warehouse = 1}, "omit sku_prefix"},
+        {{.role = LEDGER_ROLE_ADMIN, .sku_prefix = TEXT("A")}, "omit sku_prefix"},
         {{.role = LEDGER_ROLE_READ, .sku_prefix = TEXT("\xff")}, "sku_prefix is not UTF-8"},
         {{.role = LEDGER_ROLE_READ, .sku_prefix = {(const uint8_t *)long_prefix, 256}},
          "sku_prefix is longer than 255 bytes"},
@@ -294,7 +294,7 @@ static void grants_that_say_nothing_clear_are_refused(void **state)
     }
     const struct ledger_grant good = {.role = LEDGER_ROLE_SELL, .sku_prefix = TEXT("A")};
     command.grants = grants_of(&room, &good, LIMIT_GRANTS + 1);
-    assert_refused(&command, "a user can have 16");
+    assert_refused(&command, "maximum per user: 16");
     command.grants = grants_of(&room, &good, LIMIT_GRANTS);
     assert_true(ledger_command_check(&command, NULL, &error));
     command.grants.encoded.len--;

@@ -105,9 +105,10 @@ static void the_state_keeps_it(void **state)
     assert_non_null(scene.ledger);
     assert_int_equal(ledger_version(scene.ledger), 3);
     assert_null(ledger_open_knowing(memory_store_interface(scene.store), 2, &scene.error));
-    assert_non_null(strstr(scene.error.text,
-                           "the state is of ledger version 3, this program knows versions up to 2: "
-                           "install a release on this node that knows version 3"));
+    assert_non_null(
+        strstr(scene.error.text,
+               "the state uses ledger version 3, but this program supports versions up to 2: "
+               "upgrade this node to a release that supports version 3"));
     end(&scene);
 }
 
@@ -123,7 +124,7 @@ static void a_program_stops_at_what_it_does_not_know(void **state)
     end(&scene);
     begin(&scene, 2);
     assert_false(raise(&scene, 3, 0));
-    assert_non_null(strstr(scene.error.text, "log entry 1: it is of ledger version 3"));
+    assert_non_null(strstr(scene.error.text, "log entry 1: the entry uses ledger version 3"));
     end(&scene);
 }
 
@@ -135,7 +136,7 @@ static void a_header_beyond_the_ledger_is_damage(void **state)
     assert_true(raise(&scene, 1, 2));
     assert_true(raise(&scene, 2, 0));
     assert_false(raise(&scene, 3, 0));
-    assert_non_null(strstr(scene.error.text, "raised to 2 only"));
+    assert_non_null(strstr(scene.error.text, "the ledger is at version 2"));
     end(&scene);
 }
 

@@ -231,24 +231,24 @@ static void the_words_say_who_and_why(void **state)
     (void)state;
     fixture_open(&fixture);
     fixture_run(&fixture, TWO_NEEDED);
-    expect_words(&fixture, &toms, "adjustment 1 waits until another person approves it");
-    expect_words(&fixture, &toms, "adjustment 1 waits until another person approves it");
+    expect_words(&fixture, &toms, "adjustment 1 is pending until another person approves it");
+    expect_words(&fixture, &toms, "adjustment 1 is pending until another person approves it");
     command.request_id = TEXT("s");
-    expect_words(&fixture, &command, "adjustment 2 waits");
+    expect_words(&fixture, &command, "adjustment 2 is pending");
     command.request_id = TEXT("t");
     command.actor = TEXT("");
-    expect_words(&fixture, &command, "if it says who asks (actor)");
+    expect_words(&fixture, &command, "set actor to submit it for approval");
     command = (struct ledger_command){.kind = LEDGER_APPROVE_ADJUSTMENT,
                                       .request_id = TEXT("yes"),
                                       .adjustment = 1,
                                       .actor = TEXT("tom")};
-    expect_words(&fixture, &command, "who has asked for it can't approve it");
+    expect_words(&fixture, &command, "the requester cannot approve");
     fixture_run(&fixture, "reject 1 actor=mia reason=miscounted => OK\n");
-    expect_words(&fixture, &toms, "it was rejected by mia: miscounted");
+    expect_words(&fixture, &toms, "the adjustment was rejected by mia: miscounted");
     fixture_run(&fixture, "wait 8d\ntick\n");
     command = toms;
     command.request_id = TEXT("s");
-    expect_words(&fixture, &command, "nobody has approved it in 7 days");
+    expect_words(&fixture, &command, "not approved within 7 days");
     fixture_close(&fixture);
 }
 
@@ -270,7 +270,8 @@ static void long_names_are_told_whole(void **state)
                                           .reason = bytes_of_string(longest)};
     fixture_apply(&fixture, &reject, NULL, NULL);
     fixture_apply(&fixture, &toms, note_words, words);
-    assert_int_equal(strlen(words), strlen("it was rejected by : ") + 2 * (size_t)LIMIT_TEXT_BYTES);
+    assert_int_equal(strlen(words),
+                     strlen("the adjustment was rejected by : ") + 2 * (size_t)LIMIT_TEXT_BYTES);
     fixture_close(&fixture);
 }
 
