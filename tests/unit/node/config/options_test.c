@@ -108,11 +108,11 @@ static void test_refusals(void **state)
             "5 min");
     REFUSED("at most a quarter", GOOD, "--heartbeat-ms", "76");
     REFUSED("'0' is out of range (allowed: 1 to 1000000)", GOOD, "--snapshot-log-entries", "0");
-    REFUSED("'65535' is out of range (allowed: 64KiB or more", GOOD, "--snapshot-log-bytes",
+    REFUSED("'65535' is out of range (allowed: 64KiB or more)", GOOD, "--snapshot-log-bytes",
             "65535");
-    REFUSED("a size such as 64MiB: 64KiB to 256MiB is", GOOD, "--log-segment-bytes", "1G");
+    REFUSED("a size such as 64MiB (allowed: 64KiB to 256MiB)", GOOD, "--log-segment-bytes", "1G");
     REFUSED("must be at least --snapshot-log-bytes 268435456", GOOD, "--held-log-bytes", "65536");
-    REFUSED("out of range: 1MiB or more, or 0 is", GOOD, "--snapshot-rate", "1048575");
+    REFUSED("out of range (allowed: 1MiB or more, or 0)", GOOD, "--snapshot-rate", "1048575");
     REFUSED("--disk-reserve: '64MB' is not a number", GOOD, "--disk-reserve", "64MB");
     REFUSED("invalid log level 'loud'", GOOD, "--log-level", "loud");
     REFUSED("--client-address", GOOD, "--client-address", "nowhere");
