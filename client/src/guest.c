@@ -23,7 +23,7 @@ static bool check_token(const char *token, struct error *error)
                          LIMIT_TOKEN_BYTES);
     }
     return strspn(token, TOKEN_LETTERS) == len ||
-           error_set(error, "the token contains invalid characters; check for spaces, quotes or "
+           error_set(error, "the token has invalid characters; check for spaces, quotes or "
                             "line breaks");
 }
 

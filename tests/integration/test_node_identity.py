@@ -322,7 +322,7 @@ class SeparateAuthorities(IdentityCase):
         first.start()
         second.start()
         wait_until(
-            lambda: second.log_events("peer-connected") or logged(first, "turned-away", "the clients' CA"),
+            lambda: second.log_events("peer-connected") or logged(first, "turned-away", "signed by the client CA"),
             "the process is neither admitted nor refused",
             20,
         )

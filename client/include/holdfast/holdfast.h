@@ -1236,7 +1236,7 @@ HF_API HF_MUST_CHECK hf_verdict hf_list_history(hf_client *client, const char *s
  *         ... if event->op is not 0: process the event and store event->position
  *         hf_free(event);
  *     }
- *  */
+ */
 
 typedef struct hf_watch hf_watch;
 

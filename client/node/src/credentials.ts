@@ -79,7 +79,7 @@ export function loadTls(tls: TlsOptions | undefined): () => ChannelCredentials {
 /** What a header can hold. The token itself is in no message. */
 function checkToken(token: string): string {
   if (!/^[\x21-\x7e]{1,8192}$/.test(token)) {
-    throw new HoldfastError("invalid", "token is empty, is longer than 8,192 bytes, or contains invalid characters");
+    throw new HoldfastError("invalid", "token: the value is empty, is longer than 8,192 bytes, or contains invalid characters");
   }
   return token;
 }

@@ -74,7 +74,7 @@ test("an omitted request is an empty one", async (context) => {
 
 test("wrong options are refused with their names", () => {
   for (const [options, words] of [
-    [{ endpoints: "nowhere" }, /^endpoints: "nowhere"/],
+    [{ endpoints: "nowhere" }, /^endpoints: invalid address "nowhere"/],
     [{ timeoutMs: 0 }, /^timeoutMs is 0/],
     [{ timeoutMs: Number.NaN }, /^timeoutMs is NaN/],
     [{ timeoutMs: "5000" }, /^timeoutMs must be a number/],

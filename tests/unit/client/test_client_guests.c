@@ -138,7 +138,7 @@ static void wrong_guests_are_refused_with_a_reason(void **state)
         hf_guest guest;
         const char *words;
     } cases[] = {
-        {{sizeof(hf_guest), "a b", NULL}, "the token contains invalid characters"},
+        {{sizeof(hf_guest), "a b", NULL}, "the token has invalid characters"},
         {{sizeof(hf_guest), "", NULL}, "the token has 0 characters"},
         {{sizeof(hf_guest), NULL, "a b"}, "guest.address"},
         {{1, NULL, NULL}, "initialize it with HF_GUEST"},

@@ -125,7 +125,7 @@ class Call:
             for message in method.identified(self._request):
                 _identify(message)
         if self._request.ByteSize() > MOST_BYTES:
-            raise errors.Invalid(f"{method.python_name}: the request has {self._request.ByteSize()} bytes; the maximum is {MOST_BYTES}. Split it into smaller requests")
+            raise errors.Invalid(f"{method.python_name}: the request has {self._request.ByteSize()} bytes; the maximum is {MOST_BYTES}. Split the request")
 
     def steps(self) -> Generator[Union[Pause, Attempt], Optional[End], Any]:
         deadline = time.monotonic() + self._timeout
