@@ -155,7 +155,7 @@ static bool execute(struct ledger *ledger, const struct ledger_command *command,
         LEDGER_COMMANDS(X)
 #undef X
     }
-    assert(false && "ledger_command_check lets no other kind pass");
+    assert(false && "ledger_command_check must reject unknown command kinds");
     return false;
 }
 

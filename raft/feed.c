@@ -109,7 +109,7 @@ static bool store_hard_state(struct replica *replica, struct error *error)
         return true;
     }
     if (term < replica->stored_term) {
-        return error_set(error, "the term went back from %" PRIu64 " to %" PRIu64,
+        return error_set(error, "the Raft term decreased from %" PRIu64 " to %" PRIu64,
                          replica->stored_term, term);
     }
     if (!replica->env.store_hard_state(replica->env.context, term, vote, error)) {
@@ -255,7 +255,7 @@ static bool take_entries(struct replica *replica, const struct raft_update *upda
         replica_write(replica, source + skipped, count);
     }
     if (raft_last_index(&replica->raft) != replica->last_index) {
-        return error_set(error, "libraft's log ends at %llu, ours at %" PRIu64,
+        return error_set(error, "libraft's log ends at %llu, but this node's log ends at %" PRIu64,
                          raft_last_index(&replica->raft), replica->last_index);
     }
     return true;

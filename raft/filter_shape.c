@@ -28,8 +28,9 @@ static bool request_vote_is_sound(uint64_t peer_id, const struct peer_message *m
                          message->request_vote.candidate_id);
     }
     if (message->request_vote.term == 0 || message->request_vote.term != expected) {
-        return error_set(why, "vote request for term %" PRIu64 " sent in term %" PRIu64,
-                         message->request_vote.term, message->sent_term);
+        return error_set(
+            why, "invalid vote request: it has term %" PRIu64 " and was sent in term %" PRIu64,
+            message->request_vote.term, message->sent_term);
     }
     if (!is_plausible(message->request_vote.term) ||
         !is_plausible(message->request_vote.last_log_index) ||
@@ -74,12 +75,15 @@ static bool append_entries_is_sound(const struct peer_message *message, struct e
     uint64_t last_term = message->append_entries.prev_log_term;
     size_t count = message->append_entries.entry_count;
     if (term == 0 || term != message->sent_term || !is_plausible(term)) {
-        return error_set(why, "entries of term %" PRIu64 " sent in term %" PRIu64, term,
-                         message->sent_term);
+        return error_set(
+            why, "invalid AppendEntries: it has term %" PRIu64 " and was sent in term %" PRIu64,
+            term, message->sent_term);
     }
     if (!is_plausible(index) || !is_plausible(message->append_entries.leader_commit) ||
         (index == 0) != (last_term == 0) || last_term > term) {
-        return error_set(why, "entries of term %" PRIu64 " after %" PRIu64 " of term %" PRIu64,
+        return error_set(why,
+                         "invalid AppendEntries: term %" PRIu64 ", previous index %" PRIu64
+                         ", previous term %" PRIu64,
                          term, index, last_term);
     }
     if (count > LIMIT_APPEND_ENTRIES) {
@@ -119,8 +123,9 @@ static bool install_snapshot_is_sound(const struct peer_message *message, struct
     uint64_t last_term = message->install_snapshot.last_term;
     const struct entry *configuration = message->install_snapshot.configuration;
     if (term == 0 || term != message->sent_term || !is_plausible(term)) {
-        return error_set(why, "a snapshot of term %" PRIu64 " sent in term %" PRIu64, term,
-                         message->sent_term);
+        return error_set(
+            why, "invalid snapshot message: it has term %" PRIu64 " and was sent in term %" PRIu64,
+            term, message->sent_term);
     }
     if (index == 0 || !is_plausible(index) || last_term == 0 || last_term > term ||
         configuration->index == 0 || configuration->index > index) {
@@ -153,7 +158,8 @@ bool filter_message_is_sound(uint64_t peer_id, const struct peer_message *messag
         return request_vote_is_sound(peer_id, message, why);
     case PEER_REQUEST_VOTE_RESULT:
         return is_plausible(message->request_vote_result.term) ||
-               error_set(why, "a vote reply of term %" PRIu64, message->request_vote_result.term);
+               error_set(why, "invalid vote reply: term %" PRIu64,
+                         message->request_vote_result.term);
     case PEER_APPEND_ENTRIES:
         return append_entries_is_sound(message, why);
     case PEER_APPEND_ENTRIES_RESULT:
@@ -161,8 +167,9 @@ bool filter_message_is_sound(uint64_t peer_id, const struct peer_message *messag
     case PEER_TIMEOUT_NOW:
         return (message->timeout_now.term == message->sent_term &&
                 is_plausible(message->timeout_now.term)) ||
-               error_set(why, "a timeout-now of term %" PRIu64 " sent in term %" PRIu64,
-                         message->timeout_now.term, message->sent_term);
+               error_set(
+                   why, "invalid TimeoutNow: it has term %" PRIu64 " and was sent in term %" PRIu64,
+                   message->timeout_now.term, message->sent_term);
     case PEER_INSTALL_SNAPSHOT:
         return install_snapshot_is_sound(message, why);
     case PEER_READ_INDEX:

@@ -127,8 +127,8 @@ static bool send_append_entries(struct replica *replica, uint64_t peer_id,
         replica_freshness_for_append(replica, replica_peer_slot(replica, peer_id));
     if (append->term != replica->term || end > replica->last_index) {
         return error_set(error,
-                         "libraft sends entries up to %" PRIu64 " of term %llu, our log ends at "
-                         "%" PRIu64 " in term %" PRIu64,
+                         "libraft tried to send entries up to %" PRIu64
+                         " of term %llu, but this node's log ends at %" PRIu64 " in term %" PRIu64,
                          end, append->term, replica->last_index, replica->term);
     }
     do {
@@ -228,7 +228,7 @@ bool replica_send(struct replica *replica, const struct raft_message *message, s
         return replica_send_snapshot(replica, message->server_id, &message->install_snapshot,
                                      error);
     default:
-        return error_set(error, "libraft sends a message of the unexpected type %d",
+        return error_set(error, "libraft tried to send a message of unexpected type %d",
                          (int)message->type);
     }
     replica_send_message(replica, message->server_id, &out);

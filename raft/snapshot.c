@@ -201,8 +201,9 @@ bool replica_send_snapshot(struct replica *replica, uint64_t peer_id,
     if (install->term != replica->term || install->last_index != snapshot->index ||
         install->last_term != snapshot->term) {
         return error_set(error,
-                         "libraft sends a snapshot at %llu of term %llu in term %llu, ours is at "
-                         "%" PRIu64 " of term %" PRIu64 " in term %" PRIu64,
+                         "libraft tried to send a snapshot at %llu of term %llu in term %llu, but "
+                         "this node's snapshot is at %" PRIu64 " of term %" PRIu64
+                         " in term %" PRIu64,
                          install->last_index, install->last_term, install->term, snapshot->index,
                          snapshot->term, replica->term);
     }
@@ -365,11 +366,11 @@ bool replica_take_snapshot(struct replica *replica, const struct raft_update *up
     if (index != replica->offer.install_snapshot.index ||
         install->metadata.term != replica->offer.install_snapshot.last_term ||
         index <= replica->commit_index || raft_last_index(&replica->raft) != index) {
-        return error_set(error,
-                         "libraft installs a snapshot at %" PRIu64 " of term %llu over a log that "
-                         "is committed up to %" PRIu64 " and then ends at %llu",
-                         index, install->metadata.term, replica->commit_index,
-                         raft_last_index(&replica->raft));
+        return error_set(
+            error,
+            "libraft installed an unexpected snapshot at %" PRIu64
+            " of term %llu: the commit index is %" PRIu64 " and the log now ends at %llu",
+            index, install->metadata.term, replica->commit_index, raft_last_index(&replica->raft));
     }
     forget_log(replica);
     tail_init(&replica->tail, index + 1, LIMIT_LOG_TAIL_ENTRIES, LIMIT_LOG_TAIL_BYTES);

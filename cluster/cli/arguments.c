@@ -243,7 +243,7 @@ static bool option_set(const struct command_option *option, const char *value, s
     case OPTION_END:
         break;
     }
-    assert(!"an option of no kind");
+    assert(!"unknown option kind");
     return false;
 }
 

@@ -70,7 +70,7 @@ uint32_t distribution_draw(const struct distribution *distribution, struct rando
     case DISTRIBUTION_HOT:
         return 0;
     }
-    assert(!"a distribution of no kind");
+    assert(!"unknown distribution kind");
     return 0;
 }
 

@@ -153,7 +153,7 @@ static bool read_to_end(struct feed *feed, uint64_t *number, struct error *error
 static void report_gap(struct feed *feed, const char *why)
 {
     log_error("changes are missing", LOG_TEXT("position", feed->position), LOG_TEXT("message", why),
-              LOG_TEXT("next", "publishing continues with the oldest change that is kept"));
+              LOG_TEXT("next", "publishing continues from the oldest retained change"));
     worker_gap(feed->worker);
     feed->is_after_gap = true;
 }
@@ -167,15 +167,17 @@ static bool replace_missing_position(struct feed *feed, struct error *error)
         free(feed->position);
         feed->position = memory_strdup((const char *)remembered->data);
         log_warning("position restored", LOG_TEXT("position", feed->position),
-                    LOG_TEXT("message", "the broker has lost the position. Publishing continues "
-                                        "from the last one that this gateway stored"));
+                    LOG_TEXT("message", "the broker has lost the change feed position. Publishing "
+                                        "resumes from the last position that this gateway saved"));
         return true;
     }
     if (!broker_has_published(feed->broker, &feed->use, &has_published, error)) {
         return false;
     }
     if (has_published) {
-        report_gap(feed, "changes were published before, but the broker has lost the position");
+        report_gap(
+            feed,
+            "changes were published before, but the broker has lost the change feed position");
     } else {
         log_info("no stored position", LOG_TEXT("queue", feed->use.queue),
                  LOG_TEXT("message", "only changes made from now on are published"));

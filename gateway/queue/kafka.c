@@ -121,7 +121,7 @@ static void on_stored(rd_kafka_t *handle, const rd_kafka_message_t *message, voi
     kafka->unconfirmed--;
     kafka->waits_since_ms = 0;
     if (message->err != 0) {
-        lose(kafka, "a message could not be stored", rd_kafka_err2str(message->err));
+        lose(kafka, "Kafka could not store a message", rd_kafka_err2str(message->err));
     }
 }
 

@@ -355,17 +355,20 @@ void audit_totals(struct audit_run *run)
                             total->backordered);
         }
         if (total->low.is_known && stock_is_low(stock) != total->low.is_on) {
-            audit_violation(
-                run, "stock %.*s@%" PRIu32 ": it is%s low, which contradicts its last alert",
-                (int)sku.len, (const char *)sku.data, warehouse, total->low.is_on ? " not" : "");
+            audit_violation(run,
+                            "stock %.*s@%" PRIu32
+                            ": the stock level is%s low, which contradicts its last alert",
+                            (int)sku.len, (const char *)sku.data, warehouse,
+                            total->low.is_on ? " not" : "");
         }
         if (total->short_of_units.is_known &&
             (stock_overcommitted(stock) > 0) != total->short_of_units.is_on) {
-            audit_violation(run,
-                            "stock %.*s@%" PRIu32
-                            ": it is%s overcommitted, which contradicts its last alert",
-                            (int)sku.len, (const char *)sku.data, warehouse,
-                            total->short_of_units.is_on ? " not" : "");
+            audit_violation(
+                run,
+                "stock %.*s@%" PRIu32
+                ": the stock level is%s overcommitted, which contradicts its last alert",
+                (int)sku.len, (const char *)sku.data, warehouse,
+                total->short_of_units.is_on ? " not" : "");
         }
         if (total->is_cut ? stock->version < total->version : stock->version != total->version) {
             audit_violation(

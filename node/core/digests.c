@@ -231,7 +231,7 @@ static void list_reports(const struct point *point, struct error *alarm)
         len += (size_t)snprintf(
             alarm->text + len, sizeof alarm->text - len, "%s node %" PRIu64 " has %.8s...%s",
             i > 0 ? "," : "", report->id, text_of(report->digest, text),
-            report->lineage.count > 0 ? ", from a snapshot and not compared since" : "");
+            report->lineage.count > 0 ? " (unverified copy from a snapshot)" : "");
     }
 }
 

@@ -161,7 +161,7 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
                       outcome->message);
     } else if (!outcome->answered) {
         rpc_call_fail(call, forwarded->is_read ? RPC_UNAVAILABLE : RPC_UNKNOWN,
-                      "the leader gave no answer: %s", outcome->message);
+                      "the leader did not respond: %s", outcome->message);
     } else {
         uint32_t pause_ms = rpc_outcome_pause_ms(outcome);
         if (pause_ms > 0) {

@@ -14,7 +14,7 @@ static void add_grants(struct arena *arena, const struct user_record *user,
 {
     struct ledger_grant grants[LIMIT_GRANTS];
     bool is_good = ledger_grants_read(&user->grants, grants);
-    assert(is_good && "the record's decoder has seen to it");
+    assert(is_good && "the record decoder must have validated this field");
     message->n_grants = user->grants.count;
     message->grants = must_alloc(arena, message->n_grants * sizeof *message->grants);
     for (size_t i = 0; i < message->n_grants; i++) {
@@ -31,7 +31,7 @@ static void add_limits(struct arena *arena, const struct user_record *user,
 {
     struct ledger_limit limits[LIMIT_CALL_LIMITS];
     bool is_good = ledger_limits_read(&user->limits, limits);
-    assert(is_good && "the record's decoder has seen to it");
+    assert(is_good && "the record decoder must have validated this field");
     message->n_limits = user->limits.count;
     message->limits = must_alloc(arena, message->n_limits * sizeof *message->limits);
     for (size_t i = 0; i < message->n_limits; i++) {

@@ -70,7 +70,7 @@ struct pages pages_new(void)
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
         for (const struct embedded_file *file = lists[i]; file->name != NULL; file++) {
             const char *type = content_type_of(file->name);
-            assert(type != NULL && "a file of a kind that content_types does not have");
+            assert(type != NULL && "the file type is missing from content_types");
             add(&pages, (struct rpc_page){.path = path_of(file->name),
                                           .content_type = type,
                                           .body = file->content});

@@ -409,7 +409,7 @@ void dial_expire(struct peer *peer, uint64_t now)
         break;
     case DIAL_RESOLVING:
     case DIAL_CONNECTED:
-        assert(false && "these states have no deadline");
+        assert(false && "unexpected timeout in a dial state without a deadline");
     }
 }
 

@@ -398,7 +398,7 @@ struct frame *frame_of_message(const struct peer_message *message)
     case PEER_PONG:
         return build_pong(&header, message);
     }
-    assert(false && "a message has one of the types above");
+    assert(false && "unknown peer message type");
     abort();
 }
 

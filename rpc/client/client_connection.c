@@ -191,7 +191,7 @@ static void close_if_over(struct client_connection *connection)
     }
     if (connection->state == CONNECTION_RETIRED &&
         http2_client_session_request_count(connection->session) == 0) {
-        lose(connection, "the server went away", NULL);
+        lose(connection, "the server closed the connection (GOAWAY)", NULL);
     } else if (http2_client_session_is_finished(connection->session)) {
         lose(connection,
              connection->state == CONNECTION_GREETING ? "the endpoint is not a gRPC server"

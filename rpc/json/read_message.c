@@ -193,7 +193,7 @@ static bool refuse_lack(const struct reading *reading, const struct json_place *
         &member, reading->error,
         field->label == PROTOBUF_C_LABEL_REPEATED
             ? "must not be empty; omit it to select all, or skip the request to select none"
-            : "required, even if it is 0");
+            : "this field is required; set it even if its value is 0");
     buffer_free(&name);
     return false;
 }

@@ -147,7 +147,7 @@ static uint32_t fields_of(const struct route *route)
             fields |= bit;
         }
     }
-    assert(pattern.len == 0 && "a path begins with a slash");
+    assert(pattern.len == 0 && "a route path must begin with a slash");
     return fields;
 }
 

@@ -90,7 +90,7 @@ static void tell_end(struct rpc_call *call)
         call_refuse_request(call, &why);
         return;
     }
-    assert(on_end != NULL && "a handler that takes many messages calls rpc_call_receive");
+    assert(on_end != NULL && "a client-streaming handler must call rpc_call_receive");
     call_intake_close(call);
     on_end(context, call);
 }

@@ -138,7 +138,7 @@ struct call_registry *call_registry_new(const struct rpc_server_config *config, 
         const struct rpc_route *route = &config->routes[i];
         const struct call_target *target =
             call_registry_find(registry, bytes_of_string(route->method));
-        assert(target != NULL && "a route leads to no method");
+        assert(target != NULL && "a route refers to an unknown method");
         route_table_add(&registry->routes, route, target);
     }
     return registry;

@@ -53,7 +53,7 @@ static bool read_current(struct direct_file *file, char name[MAX_CURRENT_BYTES +
 {
     struct bytes data;
     if (file->size == 0 || file->size > MAX_CURRENT_BYTES) {
-        return direct_file_damaged(file, "it has %" PRIu64 " bytes", file->size);
+        return direct_file_damaged(file, "invalid file size: %" PRIu64 " bytes", file->size);
     }
     if (!direct_file_read(file, 0, file->size, &data)) {
         return false;

@@ -41,7 +41,8 @@ static bool check_next(struct direct_file *file, struct file_check *check)
 bool check_log_segment(struct direct_file *file, struct file_check *check, uint64_t max_bytes)
 {
     if (file->size < check->written_bytes) {
-        return direct_file_damaged(file, "it has %" PRIu64 " bytes, but %" PRIu64 " were written",
+        return direct_file_damaged(file,
+                                   "the file has %" PRIu64 " bytes, but %" PRIu64 " were written",
                                    file->size, check->written_bytes);
     }
     uint64_t end = check->is_growing ? check->written_bytes : file->size;

@@ -362,7 +362,7 @@ void tracer_set(struct tracer *tracer, const char *collector, double share)
         const struct rpc_client_config config = {.address = collector};
         struct error error;
         tracer->client = rpc_client_open(tracer->loop, &config, &error);
-        assert(tracer->client != NULL && "the caller has checked the address");
+        assert(tracer->client != NULL && "the caller must validate the collector address");
         tracer->collector = memory_strdup(collector);
     }
 }

@@ -382,7 +382,7 @@ class LostPosition(QueueCase):
         began = int(time.time())
         second = self.start_gateway()
         [gap] = second.log_events("changes are missing")
-        self.assertIn("lost the position", gap["message"])
+        self.assertIn("lost the change feed position", gap["message"])
         self.assertGreaterEqual(read_metrics(second)["holdfast_gateway_last_gap_timestamp_seconds"], began)
         while shop.hear()[0][1]["data"]["on_hand_after"] != 12:  # the ledger still has it
             pass

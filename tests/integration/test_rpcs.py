@@ -826,7 +826,7 @@ class NoQuorum(harness.TestCase):
             leader.pause()
             answer = connection.call("/holdfast.v1.Ledger/Reserve", reserve("order", ("sku", 1)).SerializeToString())
         self.assertEqual(answer.grpc_status, grpc.StatusCode.UNKNOWN.value[0], answer)
-        self.assertIn("the leader gave no answer", answer.grpc_message)
+        self.assertIn("the leader did not respond", answer.grpc_message)
         leader.resume()
         cluster.wait_ready()
         cluster.check_sound()

@@ -242,8 +242,8 @@ static void tell_difference(struct asked_node *node, const struct asked_node *ot
     char words[440];
     snprintf(words, sizeof words,
              "at log index %" PRIu64 " its records (%" PRIu64 " %s, %" PRIu64 " %s, %" PRIu64
-             " %s) have digest %.40s, but those of %s (%" PRIu64 ", %" PRIu64 ", %" PRIu64
-             ") have %.40s",
+             " %s) have digest %.40s, but the records of %s (%" PRIu64 ", %" PRIu64 ", %" PRIu64
+             ") have digest %.40s",
              a->applied_index, a->stocks, readable_words(a->stocks, "stock level", "stock levels"),
              a->orders, readable_words(a->orders, "order", "orders"), a->history_rows,
              readable_words(a->history_rows, "history row", "history rows"), a->recomputed_digest,

@@ -38,7 +38,7 @@ bool rocketmq_take_stored(struct rocketmq *mq, size_t server, const struct rocke
         if (outlet->server == server && outlet->under_way > 0 && outlet->sent == frame->number) {
             outlet->under_way = 0;
             return frame->code == ROCKETMQ_DONE || frame->code == ROCKETMQ_NO_COPY ||
-                   error_set(error, "messages to %s could not be stored: %s",
+                   error_set(error, "RocketMQ could not store messages in topic %s: %s",
                              mq->topics[outlet->topic].name, frame->remark);
         }
     }

@@ -129,7 +129,7 @@ static bool take_offer(struct core *core, uint64_t peer_id, const struct repair_
     if (fit == REPLICA_COPY_IS_AHEAD) {
         error_set(&status,
                   "node %" PRIu64 " has a copy of the state at entry %" PRIu64
-                  "; waiting until this node's log is committed that far",
+                  "; waiting until this node has committed that entry",
                   peer_id, reply->copy.index);
     } else {
         error_set(&status,

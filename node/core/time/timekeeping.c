@@ -159,8 +159,8 @@ void core_clock_warning(const struct core *core, char text[CLOCK_WARNING_BYTES])
     if (core_leads(core) && ahead_ms > LIMIT_CLOCK_SKEW_MS) {
         snprintf(text, CLOCK_WARNING_BYTES,
                  "ledger time is %" PRId64
-                 " ms ahead of the wall clocks because of an earlier clock error. It runs at nine "
-                 "tenths of normal speed until they catch up",
+                 " ms ahead of the wall clocks because of an earlier clock error. It runs 10%% "
+                 "slower until the wall clocks catch up",
                  ahead_ms);
     }
 }

@@ -48,11 +48,11 @@ class Cluster(unittest.TestCase):
         result = self.verify(1, 3, 5, leader=1)
         self.assertEqual((result.returncode, lines_of(result)[-1]["wrong"], lines_of(result)[-1]["verdict"]), (1, [3], "WRONG"))
         self.assertIn(b"node 3 (127.0.0.1:5): differs: at log index 76 its records", result.stderr)
-        self.assertIn(b"have digest bb, but those of the majority (0, 0, 0) have aa", result.stderr)
+        self.assertIn(b"have digest bb, but the records of the majority (0, 0, 0) have digest aa", result.stderr)
         # Of two, nobody knows which one is right; a node that is not reached changes nothing of it.
         result = self.verify(1, 5, 2, leader=1)
         self.assertEqual((result.returncode, lines_of(result)[-1]["wrong"], lines_of(result)[-1]["unchecked"]), (1, [1, 2], [3]))
-        self.assertEqual(result.stderr.count(b"those of another node"), 2)
+        self.assertEqual(result.stderr.count(b"the records of another node"), 2)
 
     def test_a_node_that_is_wrong_by_itself_is_named(self):
         result = self.verify(1, 7, 3, leader=1)

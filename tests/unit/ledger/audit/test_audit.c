@@ -523,8 +523,9 @@ static void holds_beyond_what_is_there(void **state)
 static void alarms_that_are_not_so(void **state)
 {
     (void)state;
-    const char *const words[] = {"changes quantities or repeats the previous alert",
-                                 "it is overcommitted, which contradicts its last alert"};
+    const char *const words[] = {
+        "changes quantities or repeats the previous alert",
+        "the stock level is overcommitted, which contradicts its last alert"};
     for (size_t i = 0; i < 2; i++) {
         struct fixture fixture;
         struct buffer value = {0};

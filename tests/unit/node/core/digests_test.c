@@ -528,7 +528,7 @@ static void a_copy_is_no_witness(void **state)
     report_copy(fixture, 2, 10, wrong, of(1));
     expect_status(fixture, 0, false, "");
     report(fixture, 3, 10, right);
-    expect_status(fixture, 10, false, "node 2 has 00000000..., from a snapshot");
+    expect_status(fixture, 10, false, "node 2 has 00000000... (unverified copy from a snapshot)");
     assert_int_equal(fixture->sent_count + fixture->stops + fixture->borne_out, 0);
     /* Of five the others are enough, and copy and original are told alike. */
     end(fixture);

@@ -24,14 +24,15 @@ static void absence_is_not_zero(void **state)
 {
     (void)state;
     assert_needed(&holdfast__v1__set_stock_request__descriptor, "{\"sku\": \"TEAPOT\"}",
-                  "onHand: required, even if it is 0");
-    assert_needed(&holdfast__v1__execute_request__descriptor,
-                  "{\"commands\": [{\"set_stock\": {\"sku\": \"TEAPOT\"}}]}",
-                  "commands[0].set_stock.onHand: required, even if it is 0");
+                  "onHand: this field is required; set it even if its value is 0");
+    assert_needed(
+        &holdfast__v1__execute_request__descriptor,
+        "{\"commands\": [{\"set_stock\": {\"sku\": \"TEAPOT\"}}]}",
+        "commands[0].set_stock.onHand: this field is required; set it even if its value is 0");
     assert_needed(
         &holdfast__v1__submit_count_request__descriptor,
         "{\"count_id\": \"c\", \"lines\": [{\"sku\": \"A\", \"quantity\": 0}, {\"sku\": \"B\"}]}",
-        "lines[1].quantity: required, even if it is 0");
+        "lines[1].quantity: this field is required; set it even if its value is 0");
 }
 
 static void an_empty_list_is_not_all(void **state)

@@ -332,13 +332,15 @@ static void needed_numbers(void **state)
     const ProtobufCMessageDescriptor *execute = &holdfast__v1__execute_request__descriptor;
     struct buffer wire = {0};
     struct error error;
-    assert_not_read(SET_STOCK, needs, BYTES_LITERAL("{}"), "onHand: required, even if it is 0");
+    assert_not_read(SET_STOCK, needs, BYTES_LITERAL("{}"),
+                    "onHand: this field is required; set it even if its value is 0");
     assert_not_read(SET_STOCK, needs, BYTES_LITERAL("{\"on_hand\": null}"),
-                    "onHand: required, even if it is 0");
+                    "onHand: this field is required; set it even if its value is 0");
     assert_not_read(
         execute, needs,
         BYTES_LITERAL("{\"commands\": [{\"submitCount\": {\"lines\": [{\"sku\": \"A\"}]}}]}"),
-        "commands[0].submitCount.lines[0].quantity: required, even if it is 0");
+        "commands[0].submitCount.lines[0].quantity: this field is required; set it even if its "
+        "value is 0");
     assert_true(message_from_json_needing(SET_STOCK, needs, BYTES_LITERAL("{\"onHand\": 0}"), &wire,
                                           &error));
     /* Lines of others need none. */
