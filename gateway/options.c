@@ -53,7 +53,7 @@ static const struct option_row rows[OPTION_COUNT] = {
                         .default_words = DEFAULT_GATEWAY_ADDRESS,
                         .help = "address on which to serve gRPC and HTTP"},
     [OPTION_TLS] = {.name = "tls",
-                    .value = "STEP",
+                    .value = "MODE",
                     .default_words = "off",
                     .help =
                         "TLS for incoming connections: off, accept (TLS or plaintext) or require"},
@@ -74,8 +74,8 @@ static const struct option_row rows[OPTION_COUNT] = {
     [OPTION_CLIENT_CERTS] = {.name = "client-certs",
                              .value = "none|require",
                              .default_words = "require",
-                             .help = "whether --client-ca requires a certificate. With none, "
-                                     "clients may also connect without one"},
+                             .help = "with --client-ca: whether a client certificate is mandatory "
+                                     "(require) or optional (none)"},
     [OPTION_ACCESS] =
         {.name = "access",
          .value = "off|on",

@@ -385,8 +385,8 @@ int verb_playground(int argc, char **argv)
                    "ENDPOINTS\" when the cluster accepts requests.",
         .details =
             "The nodes use consecutive client ports starting at --port, followed by the same "
-            "number of peer ports. Data, logs and process ids are stored in --dir, which is kept "
-            "and can be reused.\n\n"
+            "number of peer ports. Data, logs and process ids are stored in a temporary directory. "
+            "To keep them and resume later, use --dir.\n\n"
             "You can kill nodes to test failover: the playground reports it and keeps running. "
             "\"sh DIR/node-1.command\" restarts node 1 with the same options. Its process id is in "
             "DIR/node-1.pid and its log in DIR/node-1.log.\n\n"

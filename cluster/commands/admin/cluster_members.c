@@ -325,9 +325,8 @@ int verb_cluster_promote(int argc, char **argv)
         .operands = "ID",
         .summary = "Promote a standby to a voter once it has caught up.",
         .details = "Waits up to --timeout until the node is within a few hundred log entries of "
-                   "the leader. If the leader then refuses the promotion because the node's data "
-                   "directory is not registered yet or another membership change is in progress, "
-                   "the command retries for about five seconds.",
+                   "the leader. It then retries for about five seconds if the node is not "
+                   "registered yet or another membership change is in progress.",
         .examples = "holdfast cluster promote 4\n",
         .options = options,
         .operands_min = 1,

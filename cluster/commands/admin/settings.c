@@ -294,7 +294,7 @@ int verb_settings(int argc, char **argv)
             "Values look like default_ttl=1h, order_retention=365d, largest_adjustment=10000 or "
             "history_retention=forever. Durations need a unit. A change takes effect on all nodes "
             "at the same log index. Existing holds keep their expiry. Shortening history_retention "
-            "permanently deletes older history at once.",
+            "permanently deletes older history.",
         .examples = "holdfast settings\n"
                     "holdfast settings default_ttl=15m\n",
         .options = options,

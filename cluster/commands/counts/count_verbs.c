@@ -236,8 +236,8 @@ int verb_count_submit(int argc, char **argv)
                    "is refused for a SKU that changed during that minute, because the change could "
                    "have come before or after the count. Recount it, or include seconds.\n\n"
                    "A file needs the columns sku and counted. Optional columns are counted_at and "
-                   "warehouse (see Files in holdfast(1)). Every row needs a time, from counted_at "
-                   "or --counted-at. Rows with the same SKU are summed. Submitting the same file "
+                   "warehouse (see Files in holdfast(1)). If any row lacks counted_at, you must "
+                   "give --counted-at. Rows with the same SKU are summed. Submitting the same file "
                    "again changes nothing.",
         .examples = "holdfast count submit aisle-7 apple=96 pear=0 --counted-at 14:05:30\n"
                     "holdfast count submit year-end --file counted.csv\n",
@@ -353,8 +353,8 @@ int verb_count_post(int argc, char **argv)
             "on hand. Closing a count that has uncounted SKUs requires --incomplete. If you list "
             "SKUs, only those are posted and the count stays open.\n\n"
             "Posting can leave a SKU overcommitted, with fewer units on hand than reserved. Such "
-            "SKUs are listed. They accept no new orders, and the remaining units go to the orders "
-            "that are deducted first. To find the affected orders, run order list --sku SKU.",
+            "SKUs are listed. They accept no new orders. Existing orders can be deducted until the "
+            "units run out. To find the affected orders, run order list --sku SKU.",
         .examples = "holdfast count post aisle-7\n",
         .options = options,
         .operands_min = 1,

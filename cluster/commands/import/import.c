@@ -236,8 +236,8 @@ int verb_import(int argc, char **argv)
             "differs, and is changed only with --overwrite.\n\n"
             "The whole file is validated before anything changes. To resume an interrupted import, "
             "run it again. Repeating a completed import changes nothing, even if orders have "
-            "changed the stock since. With --overwrite, this is true for 24 hours; after that, or "
-            "with a different --request-id, the file counts as a new import.\n\n"
+            "changed the stock since. With --overwrite, the same file is applied again after 24 "
+            "hours, or if you give a different --request-id.\n\n"
             "Refused rows are listed at the end and the exit status is 1. Fix them and import the "
             "same file again.",
         .examples = "holdfast import stock.csv --dry-run\n"

@@ -265,8 +265,8 @@ int verb_batch(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "batch",
         .operands = "FILE",
-        .summary = "Apply the commands in a file atomically: all succeed or none does. Exits with "
-                   "status 1 and reports the command if one is refused.",
+        .summary = "Apply the commands in a file atomically: all succeed or none does. If a "
+                   "command is refused, reports it and exits with status 1.",
         .details =
             "Each line is a command that makes one change, written without the word holdfast, such "
             "as `stock adjust \"TEA SET\" +2 --reason BUNDLE`. Quoting follows shell rules, but "

@@ -93,8 +93,8 @@ int verb_order_list(int argc, char **argv)
     struct command_syntax syntax = {
         .verb = "order list",
         .operands = "",
-        .summary =
-            "List active orders, earliest expiry first. Orders in other states are listed by id.",
+        .summary = "List active orders, earliest expiry first. With another --state, orders are "
+                   "sorted by id.",
         .details = "Listing any state other than active scans all orders, which is slow if there "
                    "are millions.",
         .examples = "holdfast order list --expires-within 5m\n"

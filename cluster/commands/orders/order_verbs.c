@@ -21,9 +21,9 @@
 #define TTL_MINUTES      WORDS_OF(DEFAULT_TTL_MINUTES) "m"
 
 static const char ttl_help[] =
-    "Hold duration, such as 15m; a plain number means seconds. Unless changed with holdfast "
-    "settings, the maximum is " TTL_DAYS " (with --allow-backorder, " HOLD_DAYS
-    ") and the default is " TTL_MINUTES;
+    "Hold duration, such as 15m; a plain number means seconds. The default is " TTL_MINUTES
+    ". The maximum is " TTL_DAYS ", or " HOLD_DAYS
+    " with --allow-backorder. To change these values, use holdfast settings";
 
 static bool take_order_id(struct verb *verb, const char **order_id)
 {

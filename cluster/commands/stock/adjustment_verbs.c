@@ -43,8 +43,8 @@ int verb_stock_waiting(int argc, char **argv)
         .verb = "stock waiting",
         .operands = "",
         .summary = "List pending adjustments, which need another person's approval, oldest first.",
-        .details = "CHANGE is the quantity that approval adds to the stock level, regardless of "
-                   "sales in the meantime. ON HAND is the quantity at the time of the request. "
+        .details = "Approval adds CHANGE to the units on hand at that time, so sales since the "
+                   "request are preserved. ON HAND is the quantity at the time of the request. "
                    "Pending adjustments expire after 7 days.",
         .examples = "holdfast stock waiting\n",
         .options = options,

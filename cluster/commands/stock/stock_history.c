@@ -119,10 +119,11 @@ int verb_stock_history(int argc, char **argv)
         .verb = "stock history",
         .operands = "[SKU]",
         .summary = "Show the changes of one stock level, or of all, oldest first.",
-        .details = "CHANGE is the change in units on hand and HELD is the change in reserved "
-                   "units. ON HAND and RESERVED are the quantities after the change. WH is the "
-                   "warehouse, if it is not 1. Times are local. --wide adds ACTOR. If you give no "
-                   "SKU, ON HAND and RESERVED appear only with --wide.",
+        .details =
+            "CHANGE shows the units added to or removed from ON HAND, and HELD shows the same for "
+            "RESERVED. ON HAND and RESERVED are the resulting quantities. WH is the "
+            "warehouse, if it is not 1. Times are local. --wide adds ACTOR. If you give no "
+            "SKU, ON HAND and RESERVED appear only with --wide.",
         .examples = "holdfast stock history apple --last 20\n"
                     "holdfast stock history --since 9:00\n",
         .options = options,

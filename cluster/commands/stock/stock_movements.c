@@ -82,8 +82,9 @@ int verb_stock_movements(int argc, char **argv)
         .verb = "stock movements",
         .operands = "[SKU]",
         .summary = "Summarize the changes of one SKU, or of every SKU, by operation.",
-        .details = "Shows the number of changes and the units added (+) and removed (-), on hand "
-                   "and held. --wide adds the minimum, maximum and mean size of a change.",
+        .details = "Shows the number of changes, and how many units they added to (+) and removed "
+                   "from (-) the on-hand and held quantities. --wide adds the minimum, maximum and "
+                   "mean size of a change.",
         .examples = "holdfast stock movements --since yesterday --until today\n",
         .options = options,
         .operands_max = 1,
