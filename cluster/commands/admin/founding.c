@@ -66,6 +66,11 @@ static void append_configuration(struct buffer *out, const struct founding *foun
                        "node-key = " FOUNDING_CONFIGURATION "/node.key\n"
                        "access = on\n"
                        "admin-token = " FOUNDING_CONFIGURATION "/admin.token\n");
+    buffer_printf(out,
+                  "\n# Only certificates for the members' hosts and for these hosts count as node "
+                  "certificates.\n"
+                  "node-hosts = %s\n",
+                  client->host);
 }
 
 static bool write_in(const char *directory, const char *name, struct bytes text, mode_t hidden,

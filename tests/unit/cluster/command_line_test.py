@@ -278,6 +278,8 @@ class Founding(unittest.TestCase):
         self.assertEqual(second["advertise-peer"], "stock-2.shop:7071")
         self.assertEqual(first["join"], "10.0.0.1:7070,stock-2.shop:7070,[2001:db8::3]:7070")
         self.assertEqual(first["join"], third["join"])
+        # With node-hosts, the certificate of a removed node cannot pose as that of a member that has moved.
+        self.assertEqual([each["node-hosts"] for each in (first, second, third)], ["10.0.0.1", "stock-2.shop", "2001:db8::3"])
         self.assertFalse({"id", "initial-cluster"} & first.keys())
 
     def test_a_shell_takes_what_it_prints_and_writes(self):
