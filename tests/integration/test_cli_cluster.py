@@ -28,7 +28,7 @@ class Cluster(ClusterCase):
             self.assertRegex(self.holdfast("settings").stdout, r"default_ttl +1h +30m(.*\n)+last changed .* by anna\n$")
             long = self.json_line("order", "reserve", "cli-set-1", "cli-set=1", "--ttl", "3h", status=REFUSED)
             self.assertResult(long, "LIMIT_EXCEEDED")
-            self.assertIn("longest_ttl allows: 2h", long["message"])
+            self.assertIn("longest_ttl (2h", long["message"])
             self.assertIn("longest_ttl must not exceed", self.json_line("settings", "longest_ttl=91d", status=REFUSED)["message"])
             self.holdfast("settings", "longest_ttl=2y", status=USAGE)
         finally:

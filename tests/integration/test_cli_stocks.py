@@ -147,7 +147,7 @@ class Stocks(ClusterCase):
         self.assertEqual(self.json_line("stock", "retire", "cli-old")["stock"]["retired"], True)
         self.assertNotIn("cli-old", [stock["sku"] for stock in self.json_lines("stock", "list")])
         self.assertEqual(self.json_line("stock", "get", "cli-old")["stock"]["available"], 0)
-        self.assertIn(", or is retired there\n", self.holdfast("order", "reserve", "cli-old-2", "cli-old=1", status=REFUSED).stdout)
+        self.assertIn(" or is retired there\n", self.holdfast("order", "reserve", "cli-old-2", "cli-old=1", status=REFUSED).stdout)
         self.holdfast("stock", "check", "cli-old=1", status=REFUSED)
         self.holdfast("order", "deduct", "cli-old-1")
         self.holdfast("stock", "set", "cli-old", "7")

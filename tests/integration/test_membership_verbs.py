@@ -240,7 +240,7 @@ class Removal(harness.TestCase):
         status, text, _ = ask(leader, "RemoveServer", remove(alive.id))
         self.assertEqual(status, REFUSED, text)
         self.assertIn(f"node {dead.id}", text)
-        self.assertIn("majority", text)
+        self.assertIn("lose its quorum", text)
         # The dead one may go: two are left, and both are heard from.
         status, reply, _ = ask(leader, "RemoveServer", remove(dead.id))
         self.assertEqual(status, OK, reply)

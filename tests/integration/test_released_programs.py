@@ -25,6 +25,10 @@ REWORDED = {
     '"as many tokens as one can have"': '"maximum number of tokens"',
     '"names warehouse 1"': '"specifies warehouse 1"',
     '"it was rejected by mia: MISCOUNTED"': '"the adjustment was rejected by mia: MISCOUNTED"',
+    '"longest_ttl allows: 2h"': '"longest_ttl (2h"',
+    '", or is retired there\\n"': '" or is retired there\\n"',
+    '"made {days} days ago"': '"is {days} days old"',
+    '"the leader gave no answer"': '"the leader did not respond"',
     '"by itself"': '"each decision separately"',
 }
 

@@ -120,7 +120,7 @@ class Repair(RepairCase):
         self.repairs_at_start(lambda node: next(state_of(node).glob("*.sst")).unlink(), "state.1", "No such file")
 
     def test_a_missing_state(self):
-        self.repairs_at_start(lambda node: shutil.rmtree(state_of(node)), "state.1 is gone")
+        self.repairs_at_start(lambda node: shutil.rmtree(state_of(node)), "state.1 is missing")
 
     def test_a_leader_that_meets_damage_in_a_read(self):
         cluster = self.open_stocked()

@@ -439,7 +439,7 @@ class Execute(LedgerCase):
             command.set_stock.requested_at.FromMilliseconds(now_ms - days * WHOLE_DAY_MS - 3600_000)
         for days, result in zip((3, 5, 7), self.ledger.Execute(batch).results):
             self.assertVerdict(result, "REQUEST_EXPIRED")
-            self.assertIn(f"made {days} days ago", result.message)
+            self.assertIn(f"is {days} days old", result.message)
 
     def test_each_command_has_its_own_verdict(self):
         sku, order = self.tag, self.tag
