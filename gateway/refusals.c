@@ -43,8 +43,8 @@ void job_refuse(struct job *job, hf_verdict verdict, const char *message)
 static const char *words_of(const hf_result *result, bool conflicts)
 {
     return result->verdict == HF_AWAITS_APPROVAL
-               ? "not done yet: a second person has to approve a change of so many units, and it "
-                 "waits for that. Don't send it again"
+               ? "the adjustment is pending: a change of this size requires approval by a second "
+                 "person. Do not send it again"
            : conflicts ? hf_verdict_text(result->verdict)
                        : result->message;
 }

@@ -212,7 +212,9 @@ static enum broker_outcome take_frame(struct amqp *broker, int timeout_ms, struc
             goes_on = fail_returned(method->decoded, error);
             break;
         case AMQP_BASIC_CANCEL_METHOD:
-            goes_on = error_set(error, "a queue was deleted or moved");
+            goes_on = error_set(
+                error,
+                "the broker cancelled the subscription because a queue was deleted or moved");
             break;
         default:
             goes_on = amqp_fail_closed(error, "connection lost", method);

@@ -175,9 +175,8 @@ static bool replace_missing_position(struct feed *feed, struct error *error)
         return false;
     }
     if (has_published) {
-        report_gap(
-            feed,
-            "changes were published before, but the broker has lost the change feed position");
+        report_gap(feed, "the broker has lost the change feed position that was stored when "
+                         "earlier changes were published");
     } else {
         log_info("no stored position", LOG_TEXT("queue", feed->use.queue),
                  LOG_TEXT("message", "only changes made from now on are published"));

@@ -171,7 +171,8 @@ static void on_given_back(struct job *job, const hf_results *results)
         job_refuse_result(job, result);
     } else if (!result->existed) {
         job_fail(job, RPC_NOT_FOUND,
-                 "nothing was ever locked for this order; a lock that comes now is refused");
+                 "nothing was ever locked for this order. Later requests to lock stock for it will "
+                 "be refused");
     } else {
         job_reply_empty(job);
     }

@@ -69,10 +69,13 @@ bool enrollment_check(const enrollment_plan *plan, const char *peer_address, str
     struct buffer configuration = {0};
     bool is_valid = encode_founders(plan, &configuration, error);
     buffer_free(&configuration);
-    return is_valid && ((plan->node_id <= plan->n_founders &&
-                         strcmp(plan->founders[plan->node_id - 1], peer_address) == 0) ||
-                        error_set(error, "founder %" PRIu64 " must be this node's peer address, %s",
-                                  plan->node_id, peer_address));
+    return is_valid &&
+           ((plan->node_id <= plan->n_founders &&
+             strcmp(plan->founders[plan->node_id - 1], peer_address) == 0) ||
+            error_set(error,
+                      "entry %" PRIu64
+                      " of founders (counting from 1) must be this node's peer address, %s",
+                      plan->node_id, peer_address));
 }
 
 /* ---- the stored plan ---- */

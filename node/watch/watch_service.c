@@ -257,7 +257,8 @@ static void feed(struct watch *watch)
         watch_put(watch, &watches->full);
         break;
     case WATCH_REFUSED:
-        rpc_call_fail(watch->call, RPC_INVALID_ARGUMENT, "position: its last part is invalid");
+        rpc_call_fail(watch->call, RPC_INVALID_ARGUMENT,
+                      "position: invalid value; pass it exactly as Watch returned it");
         watch_free(watch);
         break;
     case WATCH_GONE:

@@ -46,7 +46,7 @@ static const hf_stock_sum *sum_of(struct arena *arena, const Holdfast__V1__Stock
     }
     for (size_t i = 0; i < reply->n_places; i++) {
         if (reply->places[i]->stock == NULL) {
-            error_set(error, "places[%zu] has no stock", i);
+            error_set(error, "the reply has no stock field in places[%zu]", i);
             return NULL;
         }
         places[i] = place_of(arena, reply->places[i]);

@@ -225,9 +225,9 @@ static void fail_not_found(struct verb *verb, const struct replacement *replacem
         }
     }
     verb_fail(verb, EXIT_CODE_REFUSED,
-              "nothing was changed: no empty node was found in place of node %" PRIu64
-              " (%s). Start one there with --join and an empty data directory, or name another "
-              "with --node",
+              "no empty node was found to replace node %" PRIu64
+              " (%s); nothing was changed. Start a node at that address with --join and an empty "
+              "data directory, or specify another node with --node",
               replacement->id, replacement->old->peer_address);
 }
 

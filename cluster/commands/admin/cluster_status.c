@@ -198,7 +198,8 @@ static void warn_of_even_voters(const struct nodes *nodes)
         fprintf(stderr, "warning: the cluster has 2 voters and stops if either fails. ");
     } else {
         fprintf(stderr,
-                "warning: the cluster has %zu voters, which tolerate no more failures than %zu. ",
+                "warning: the cluster has %zu voters, but tolerates only as many failures as a "
+                "cluster of %zu. ",
                 voters, voters - 1);
     }
     if (standby != 0) {

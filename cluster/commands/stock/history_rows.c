@@ -53,9 +53,10 @@ void history_rows_end(struct history_rows *rows)
     table_free(&rows->table);
     if (rows->incomplete_until_ms != 0) {
         stdout_flush();
-        verb_note(verb,
-                  "changes up to %s may be missing: they were purged, or they predate ledger "
-                  "version 2 and appear only in each SKU's own history",
-                  readable_time(rows->incomplete_until_ms, time));
+        verb_note(
+            verb,
+            "changes up to %s may be missing: they were purged, or they were made before ledger "
+            "version 2. To see changes made before version 2, list the history of one SKU",
+            readable_time(rows->incomplete_until_ms, time));
     }
 }

@@ -167,11 +167,11 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
         list->content = hash128_add(
             list->content, hash_of_row(&row, bytes_of_string(id_table_text(&list->keys, number))));
     }
-    return is_new ||
-           table_file_refuse(file, COLUMN_SKU, error,
-                             "is a duplicate of line %" PRIu64
-                             "; keep one row, with the sum if the SKU is stored in two places",
-                             list->rows[number].line);
+    return is_new || table_file_refuse(file, COLUMN_SKU, error,
+                                       "is a duplicate of line %" PRIu64
+                                       "; keep only one row. If the rows are for different "
+                                       "shelves, add up their quantities",
+                                       list->rows[number].line);
 }
 
 /* ---- what is held ---- */
