@@ -174,7 +174,7 @@ class Products(paths.TestCase):
         self.assertFailed(self.call("POST", path, self.line("x" * 300)), 400, "invalid_argument", "255")
         self.assertFailed(self.call("POST", path, self.line(f"{product}\0x")), 400, "invalid_argument")
         self.assertFailed(self.call("GET", f"{API}/{product}%00x"), 400, "invalid_argument")
-        self.assertFailed(self.call("POST", path, " " * (5 << 20)), 413, "resource_exhausted", "limit")
+        self.assertFailed(self.call("POST", path, " " * (5 << 20)), 413, "resource_exhausted", "(maximum: 4194304)")
         self.assertFailed(self.call("DELETE", f"{API}/{product}"), 405, "unimplemented", "GET, HEAD, PUT")
         self.assertEqual(self.headers["Allow"], "GET, HEAD, PUT")
         self.assertFailed(self.call("GET", "/api/v2/inventory"), 404, "unimplemented")
