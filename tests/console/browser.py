@@ -153,11 +153,20 @@ class Page:
             raise AssertionError(f"{expression}: {answer['exceptionDetails'].get('exception', {}).get('description')}")
         return answer["result"].get("value")
 
+    def _run_unless_navigating(self, expression):
+        """Returns None if the page is replaced during the evaluation, as it is after a login."""
+        try:
+            return self.run(expression)
+        except AssertionError as error:
+            if "Inspected target navigated" not in str(error):
+                raise
+            return None
+
     def wait(self, condition, timeout=60):
         """Until a JavaScript expression is true. Its value."""
         limit = time.monotonic() + timeout
         look = f"(() => {{ try {{ const value = {condition}; return value instanceof Node || value }} catch {{ return null }} }})()"
-        while not (value := self.run(look)):
+        while not (value := self._run_unless_navigating(look)):
             if time.monotonic() > limit:
                 raise AssertionError(f"still not so: {condition}\n{self.text()}")
             time.sleep(0.02)
