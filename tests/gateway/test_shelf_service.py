@@ -173,7 +173,7 @@ class Shelf(paths.TestCase):
             self.assertFailed(self.post(verb, {"product_id": product}), 400, "invalid_argument")
         self.assertFailed(self.post("reserve", {"sku": product, "quantity": 1, "order_id": self.order}), 400, "invalid_argument", "the product id is missing")
         self.post("reserve", self.line(product, 1))
-        self.assertFailed(self.post("reserve", self.line(product, 2)), 409, "failed_precondition", f"other lines: {product}: 2 wanted, 1 in the order")
+        self.assertFailed(self.post("reserve", self.line(product, 2)), 409, "failed_precondition", f"different lines: {product}: 2 wanted, 1 in the order")
         self.assertFailed(self.post("deduct", {"product_id": "other", "order_id": self.order}), 404, "not_found", "other")
         self.assertEqual(self.stock_of(product), (1, 1))
 
