@@ -133,11 +133,11 @@ static void tell_of_cluster(struct gateway *gateway)
     if (state == CLUSTER_ANSWERS) {
         log_info("cluster", LOG_TEXT("message", "the cluster is reachable"));
     } else {
-        log_warning(
-            "cluster",
-            LOG_TEXT("message", "the cluster is not responding. Check that a majority of its nodes "
-                                "are running and that --endpoints lists their client addresses"),
-            LOG_TEXT("reason", gateway->silence.text));
+        log_warning("cluster",
+                    LOG_TEXT("message",
+                             "the cluster is not responding. Check that a majority of its nodes "
+                             "are running and that --endpoints lists their client addresses"),
+                    LOG_TEXT("reason", gateway->silence.text));
     }
 }
 

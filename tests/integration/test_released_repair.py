@@ -23,7 +23,9 @@ class MixedCluster(RepairCase):
         flip_table_list(node)
         node.start()
         wait_until(
-            lambda: any(each.count("runs a release that does not support repair") == 2 for each in messages(node, "repair")),
+            lambda: any(
+                each.count("runs a release that does not support repair") == 2 for each in messages(node, "repair")
+            ),
             lambda: f"it does not explain: {messages(node, 'repair')}",
             30,
         )

@@ -286,7 +286,7 @@ static bool may_be_added(const struct core *core, const struct replica_change *c
         !PLANTED(ID_GIVEN_AGAIN)) {
         return error_set(why,
                          "id %" PRIu64 " was used before, and reusing it could lose acknowledged "
-                                       "writes. Use a new id and an empty directory",
+                         "writes. Use a new id and an empty directory",
                          change->id);
     }
     if (change->address == NULL) {

@@ -206,7 +206,7 @@ static void check_files_done(struct pool_work *work)
     if (reading->ok) {
         error_set(&reading->error,
                   "node %" PRIu64 " rejected this node's snapshot as damaged, but the local files "
-                                  "are intact; check the disk of that node",
+                  "are intact; check the disk of that node",
                   reading->peer_id);
     }
     if (!reading->ok && reading->error.kind == ERROR_DAMAGED) {
