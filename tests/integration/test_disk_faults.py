@@ -94,7 +94,7 @@ class Fails(Faulty):
         self.one_fault(["sync /log/ EIO"], ["/log/", "cannot sync the file to disk", "Input/output error", "check the disk and the kernel log"], leader=True)
 
     def test_a_write_of_a_followers_log(self):
-        self.one_fault(["write /log/ EIO"], ["/log/", "can't write to it at offset", "Input/output error"], leader=False)
+        self.one_fault(["write /log/ EIO"], ["/log/", "cannot write at offset", "Input/output error"], leader=False)
 
     def test_no_room_for_the_leaders_log(self):
         self.one_fault(["write /log/ ENOSPC"], ["/log/", "No space left on device", "free some disk space, then restart this node"], leader=True)

@@ -45,7 +45,7 @@ class MembershipCase(harness.TestCase):
             with self.assertRaises(grpc.RpcError) as refused:
                 call()
             self.assertEqual(refused.exception.code(), grpc.StatusCode.UNAVAILABLE)
-            self.assertIn(f"removed from the cluster, at log index {index}", refused.exception.details())
+            self.assertIn(f"removed from the cluster at log index {index}", refused.exception.details())
         self.assertFalse(node.serving())
         self.assertEqual(node.status(5).removed_index, index)
         status = holdfast("cluster", "status", endpoints=node.client_address).stdout
