@@ -105,7 +105,8 @@ class Refused(harness.TestCase):
         self.refused(self.flags() + ["--log-level"], "--log-level", "value", status=2)
         self.refused(self.flags() + ["--id", "2"], "--id", "more than once", status=2)
         for name in ("id", "data", "initial_cluster"):
-            self.refused(self.flags(**{name: None}), "--" + name.replace("_", "-"), "required", status=2)
+            problem = "is new" if name == "initial_cluster" else "required"
+            self.refused(self.flags(**{name: None}), "--" + name.replace("_", "-"), problem, status=2)
         self.refused([], "--data", "required", status=2)
 
     def test_values(self):
@@ -182,7 +183,7 @@ class Refused(harness.TestCase):
         for name, address in (("client", self.client), ("peer", self.peer)):
             host, port = address.rsplit(":", 1)
             with socket.create_server((host, int(port))), self.subTest(name):
-                self.refused(self.flags(), address, "in use", "another node")
+                self.refused(self.flags(), address, "in use", "another server or node")
                 self.assertFalse(self.data.exists(), "a node that can't listen made its directory")
         # Both the same, by mistake.
         self.refused(self.flags(client_address=self.peer), self.peer, "--client-address", "--peer-address")
