@@ -26,8 +26,8 @@ class JsonCalls(paths.TestCase):
 
     def test_a_stock_is_not_emptied_by_a_misspelt_key(self):
         product = self.new_stock(2)
-        self.assertFailed(self.post("InventoryService/SetInventory", product_id=product), 400, "invalid_argument", "stock: required")
-        self.assertFailed(self.post("InventoryService/SetStock", product_id=product), 400, "invalid_argument", "count: required")
+        self.assertFailed(self.post("InventoryService/SetInventory", product_id=product), 400, "invalid_argument", "stock: this field is required")
+        self.assertFailed(self.post("InventoryService/SetStock", product_id=product), 400, "invalid_argument", "count: this field is required")
         self.assertEqual(self.stock_of(product), (2, 0))
 
 

@@ -61,7 +61,7 @@ class Products(paths.TestCase):
             self.assertFailed(self.call("PUT", path, body), 400, "invalid_argument")
         # What says nothing of the quantity must not empty the stock.
         for body in ({"operation": "set"}, {"stock": 7, "operation": "set"}, {"quantity": None, "operation": "set"}):
-            self.assertFailed(self.call("PUT", path, body), 400, "invalid_argument", "quantity: required")
+            self.assertFailed(self.call("PUT", path, body), 400, "invalid_argument", "quantity: this field is required")
         self.assertFailed(self.call("PUT", f"{API}/nothing", {"quantity": 1, "operation": "add"}), 404, "not_found")
         self.assertEqual(self.stock_of(product), (11, 0))
         for _ in range(2):
