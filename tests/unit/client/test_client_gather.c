@@ -103,12 +103,14 @@ static void what_is_in_doubt_together_goes_again(void **state)
                       (struct fake_step){.what = FAKE_FAIL, .status = RPC_UNKNOWN});
     submit_all(fixture->client, &answers);
     await_all(&answers);
-    assert_in_range(fake_cluster_commands(fixture->nodes), CALLS + 2, 2 * CALLS);
-    int again = 0;
+    /* The second failure may hit the retry of the first, so a call takes up to three attempts. */
+    size_t attempts = 0;
     for (int i = 0; i < CALLS; i++) {
-        again += answers.items[i].result.attempts > 1;
+        assert_in_range(answers.items[i].result.attempts, 1, 3);
+        attempts += answers.items[i].result.attempts;
     }
-    assert_int_equal(fake_cluster_commands(fixture->nodes), CALLS + again);
+    assert_true(attempts >= CALLS + 2);
+    assert_int_equal(fake_cluster_commands(fixture->nodes), attempts);
 }
 
 /* The first never waits, and who waits for its answer does not wait for others. */
