@@ -127,3 +127,7 @@ foreach each : [
       priority: each[2] > 0 ? 0 : -1)
   endforeach
 endforeach
+
+# Needs no node, so that it is quick to build while you work on the ledger.
+test('released_digests', python, args: files('test_released_digests.py'), suite: ['integration', 'full'],
+  env: integration_environment, depends: [ledger_transcript, integration_stubs], timeout: 600)

@@ -9,6 +9,7 @@ model_run_lib = static_library('model_run', 'generate.c', 'generate_again.c', 'g
   dependencies: [model_dep, in_memory_dep])
 model_run_dep = declare_dependency(link_with: model_run_lib, dependencies: [model_dep, in_memory_dep])
 model_test = executable('model-test', 'model_test.c', dependencies: model_run_dep)
+ledger_transcript = executable('ledger-transcript', 'transcript.c', dependencies: model_run_dep) # for test_released_digests.py
 
 foreach name, fixture : {'model': [], 'shrink': ledger_fixture, 'side_by_side': []}
   test('model_' + name + '_itself',

@@ -1,0 +1,193 @@
+/*
+ * transcript.c - prints every result and digest that a ledger produces for random log entries, so
+ * that two builds can be compared (tests/integration/test_released_digests.py).
+ *
+ *   ledger-transcript generate FIRST_SEED SEEDS COMMANDS > ENTRIES
+ *   ledger-transcript apply < ENTRIES > TRANSCRIPT
+ *
+ * This file is also compiled against the sources of release 71cdb36, so it may use only what both
+ * have. Message texts are left out, because they are not an interface.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "generate.h"
+#include "ledger/ledger.h"
+#include "memory_store.h"
+
+enum { RELEASED_LEDGER_VERSION = 3 };
+
+/* Precedes each entry in ENTRIES. Both programs run on the same machine. */
+struct frame {
+    uint64_t seed;        /* a new seed starts a new ledger */
+    uint64_t index;       /* in the log */
+    uint64_t entry_lines; /* for ledger_bound_entries; 0: the default */
+    uint64_t reopen;      /* close and open the ledger first */
+    uint64_t length;
+};
+
+/* ---- generate ---- */
+
+/* Every fifth ledger stays at version 2; the generator itself leaves some at version 1. */
+static void cap_versions(struct sequence_entry *entry, struct command_pool *pool, uint64_t seed)
+{
+    uint16_t cap = seed % 5 == 1 ? 2 : RELEASED_LEDGER_VERSION;
+    for (uint32_t i = 0; i < entry->count; i++) {
+        if (entry->commands[i]->kind == LEDGER_RAISE_VERSION && entry->commands[i]->version > cap) {
+            struct ledger_command *capped = command_pool_add(pool, entry->commands[i]);
+            capped->version = cap;
+            entry->commands[i] = capped;
+        }
+    }
+}
+
+static void generate(uint64_t seed, uint32_t commands)
+{
+    struct command_pool *pool = command_pool_new();
+    struct sequence sequence = {0};
+    struct buffer encoded = {0};
+    generate_sequence(&sequence, pool, seed, commands);
+    for (uint32_t i = 0; i < sequence.count; i++) {
+        struct sequence_entry *entry = &sequence.entries[i];
+        cap_versions(entry, pool, seed);
+        buffer_clear(&encoded);
+        sequence_entry_encode(entry, &encoded);
+        struct frame frame = {seed, entry->index, sequence.entry_lines, entry->reopen, encoded.len};
+        fwrite(&frame, sizeof frame, 1, stdout);
+        fwrite(encoded.data, 1, encoded.len, stdout);
+    }
+    buffer_free(&encoded);
+    sequence_free(&sequence);
+    command_pool_free(pool);
+}
+
+/* ---- apply ---- */
+
+static void print_stock_key(const char *label, struct bytes sku, uint32_t warehouse)
+{
+    printf(" %s=", label);
+    if (sku.len != 0) {
+        fwrite(sku.data, 1, sku.len, stdout);
+    }
+    printf("@%" PRIu32, warehouse);
+}
+
+static void print_lines(const char *label, const struct ledger_line *lines, uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        print_stock_key(label, lines[i].sku, lines[i].warehouse);
+        printf(":%" PRId64, lines[i].quantity);
+    }
+}
+
+static void print_stock(const struct ledger_result *result)
+{
+    const struct stock_record *stock = &result->stock;
+    print_stock_key("stock", result->stock_sku, result->stock_warehouse);
+    printf(" on_hand=%" PRId64 " reserved=%" PRId64 " backordered=%" PRId64 " incoming=%" PRId64
+           " policy=%" PRId64 ",%" PRId64 ",%" PRId64 " retired=%d version=%" PRIu64
+           " created=%" PRId64 " updated=%" PRId64 " last_index=%" PRIu64,
+           stock->on_hand, stock->reserved, stock->backordered, stock->incoming,
+           stock->low_stock_threshold, stock->safety_stock, stock->backorder_limit, stock->retired,
+           stock->version, stock->created_ms, stock->updated_ms, stock->last_index);
+}
+
+static void print_result(void *context, uint32_t position, const struct ledger_result *result)
+{
+    (void)context;
+    printf("command %" PRIu32 " %s more=%d refused=%" PRIu32 " replayed=%d at=%" PRIu64 ".%" PRIu32
+           " state=%d existed=%d expires=%" PRId64 " adjustment=%" PRIu64,
+           position, ledger_verdict_name(result->verdict), result->more, result->refused,
+           result->replayed, result->log_index, result->log_position, (int)result->order_state,
+           result->existed, result->expires_at_ms, result->adjustment);
+    for (uint32_t i = 0; i < result->failed_line_count; i++) {
+        const struct ledger_failed_line *line = &result->failed_lines[i];
+        print_stock_key("failed", line->sku, line->warehouse);
+        printf(":%" PRId64 ":%" PRId64 ":%s", line->requested, line->available,
+               ledger_verdict_name(line->reason));
+    }
+    print_lines("placed", result->placed_lines, result->placed_line_count);
+    print_lines("backordered", result->backordered_lines, result->backordered_line_count);
+    if (result->has_count) {
+        printf(" count=%" PRIu32 ",%" PRIu32 ",%" PRIu32, result->count.lines,
+               result->count.counted, result->count.posted);
+    }
+    if (result->has_stock) {
+        print_stock(result);
+    }
+    printf("\n");
+}
+
+struct replica {
+    uint64_t seed;
+    struct memory_store *store;
+    struct ledger *ledger;
+};
+
+static bool apply_entry(struct replica *replica, const struct frame *frame, struct bytes entry,
+                        struct error *error)
+{
+    bool is_new = replica->store == NULL || replica->seed != frame->seed;
+    if (is_new || frame->reopen) {
+        ledger_close(replica->ledger);
+        if (is_new) {
+            memory_store_free(replica->store);
+            replica->store = memory_store_new();
+            replica->seed = frame->seed;
+        }
+        replica->ledger = ledger_open(memory_store_interface(replica->store), error);
+        if (replica->ledger == NULL) {
+            return false;
+        }
+        if (frame->entry_lines != 0) {
+            ledger_bound_entries(replica->ledger, (uint32_t)frame->entry_lines);
+        }
+    }
+    printf("seed %" PRIu64 " entry %" PRIu64 "\n", frame->seed, frame->index);
+    if (!ledger_apply(replica->ledger, frame->index, entry, print_result, NULL, error)) {
+        return false;
+    }
+    struct hash128 digest = ledger_digest(replica->ledger);
+    printf("digest %016" PRIx64 "%016" PRIx64 " version %u\n", digest.high, digest.low,
+           ledger_version(replica->ledger));
+    return true;
+}
+
+static bool apply_all(struct error *error)
+{
+    struct replica replica = {0};
+    struct buffer entry = {0};
+    struct frame frame;
+    bool ok = true;
+    while (ok && fread(&frame, sizeof frame, 1, stdin) == 1) {
+        uint8_t *data = buffer_reserve(&entry, frame.length);
+        ok = fread(data, 1, frame.length, stdin) == frame.length
+                 ? apply_entry(&replica, &frame, bytes_of(data, frame.length), error)
+                 : error_set(error, "the input ends inside an entry");
+    }
+    buffer_free(&entry);
+    ledger_close(replica.ledger);
+    memory_store_free(replica.store);
+    return ok;
+}
+
+int main(int argc, char **argv)
+{
+    struct error error = {0};
+    if (argc == 5 && strcmp(argv[1], "generate") == 0) {
+        uint64_t first = strtoull(argv[2], NULL, 10);
+        uint64_t seeds = strtoull(argv[3], NULL, 10);
+        for (uint64_t i = 0; i < seeds; i++) {
+            generate(first + i, (uint32_t)strtoul(argv[4], NULL, 10));
+        }
+    } else if (argc != 2 || strcmp(argv[1], "apply") != 0) {
+        fprintf(stderr, "usage: ledger-transcript generate FIRST_SEED SEEDS COMMANDS > ENTRIES\n"
+                        "       ledger-transcript apply < ENTRIES\n");
+        return 2;
+    } else if (!apply_all(&error)) {
+        fprintf(stderr, "ledger-transcript: %s\n", error.text);
+        return 1;
+    }
+    return fflush(stdout) == 0 && !ferror(stdout) ? 0 : 1;
+}
