@@ -42,6 +42,64 @@ static void cap_versions(struct sequence_entry *entry, struct command_pool *pool
     }
 }
 
+/* Appends a copy of a command under a new request id, and returns it to be changed. */
+static struct ledger_command *add_copy(struct sequence_entry *entry, struct command_pool *pool,
+                                       const struct ledger_command *command)
+{
+    char id[64];
+    snprintf(id, sizeof id, "copy-%" PRIu64 "-%" PRIu32, entry->index, entry->count);
+    struct ledger_command *copy = command_pool_add(pool, command);
+    copy->request_id = command_pool_text(pool, bytes_of_string(id));
+    sequence_entry_add(entry, copy);
+    return copy;
+}
+
+/* Follows a submission with what the generator rarely does: a counted_at that is out of range, a
+ * line that is posted twice, and a second shelf for a line that is already posted. */
+static void add_count_cases(struct sequence_entry *entry, struct command_pool *pool,
+                            const struct ledger_command *submit)
+{
+    static const int64_t offsets_ms[] = {-7200000, -61000, -59000, 3599000, 3601000};
+    struct ledger_line line = {.sku = submit->lines[0].sku};
+    struct ledger_command post = {
+        .kind = LEDGER_POST_COUNT, .count_id = submit->count_id, .lines = &line, .line_count = 1};
+    add_copy(entry, pool, submit)->counted_at_ms = entry->time_ms + offsets_ms[entry->index % 5];
+    add_copy(entry, pool, &post);
+    add_copy(entry, pool, &post);
+    add_copy(entry, pool, submit)->add = true;
+    add_copy(entry, pool, &post);
+}
+
+static void add_rare_cases(struct sequence_entry *entry, struct command_pool *pool, uint64_t seed)
+{
+    for (uint32_t i = 0, count = entry->count; i < count; i++) {
+        const struct ledger_command *command = entry->commands[i];
+        if (command->kind == LEDGER_SUBMIT_COUNT && command->line_count != 0) {
+            add_count_cases(entry, pool, command);
+        } else if (command->kind == LEDGER_DEDUCT_NOW && entry->index % 4 == 0) {
+            add_copy(entry, pool, command)->resent = true;
+        } else if (command->kind == LEDGER_RESERVE && entry->index % 4 == 0) {
+            struct ledger_line line = {BYTES_LITERAL("A"), 1, LIMIT_QUANTITY};
+            struct ledger_command edit = {.kind = LEDGER_RESERVE,
+                                          .mode = LEDGER_RESERVE_SET_LINES,
+                                          .order_id = command->order_id,
+                                          .lines = &line,
+                                          .line_count = 1};
+            add_copy(entry, pool, &edit);
+        } else if (command->kind == LEDGER_RAISE_VERSION) {
+            int64_t limit_ms = seed % 8 == 2 ? 30000 : 7200000; /* holds run into longest_hold */
+            struct ledger_command change = {
+                .kind = LEDGER_CHANGE_SETTINGS,
+                .has_default_ttl = true,
+                .has_longest_ttl = true,
+                .has_longest_hold = true,
+                .settings = {
+                    .default_ttl = limit_ms, .longest_ttl = limit_ms, .longest_hold = limit_ms}};
+            add_copy(entry, pool, &change);
+        }
+    }
+}
+
 static void generate(uint64_t seed, uint32_t commands)
 {
     struct command_pool *pool = command_pool_new();
@@ -51,6 +109,9 @@ static void generate(uint64_t seed, uint32_t commands)
     for (uint32_t i = 0; i < sequence.count; i++) {
         struct sequence_entry *entry = &sequence.entries[i];
         cap_versions(entry, pool, seed);
+        if (seed % 4 == 2 || seed % 10 == 3) {
+            add_rare_cases(entry, pool, seed);
+        }
         buffer_clear(&encoded);
         sequence_entry_encode(entry, &encoded);
         struct frame frame = {seed, entry->index, sequence.entry_lines, entry->reopen, encoded.len};
