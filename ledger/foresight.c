@@ -8,7 +8,9 @@
  * no warehouse is taken for one of the first, and an atomic batch is not looked into. The commands
  * have not been checked yet; where the entry is damaged it stops, and whoever applies it says so.
  */
-#include "machine.h"
+#include "foresight.h"
+
+#include "state.h"
 
 /* Of one command: more would be out of the processor's cache again before they are asked for. */
 #define LINES_FORESEEN 16u

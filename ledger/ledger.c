@@ -12,13 +12,25 @@
  * What can fail: the store; an entry that is damaged or newer than this program; an index that has
  * been applied already. The ledger must not be used any more then, nor the changes be committed.
  */
-#include "machine.h"
-
 #include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "commands/admin/history_upkeep.h"
+#include "commands/admin/settings.h"
+#include "commands/admin/users.h"
+#include "commands/admin/version.h"
+#include "commands/admin/warehouse.h"
+#include "commands/batch.h"
+#include "commands/command.h"
+#include "commands/orders/cover.h"
+#include "commands/orders/due.h"
+#include "commands/orders/refusal.h"
+#include "commands/repetition.h"
 #include "commands/shared_ids.h"
+#include "foresight.h"
+#include "queries/changes.h"
+#include "records/store_access.h"
 
 static bool load_clock(struct ledger *ledger, struct error *error)
 {
@@ -145,18 +157,18 @@ const struct ledger_moves *ledger_last_moves(const struct ledger *ledger)
 
 /* ---- one command ---- */
 
-static bool execute(struct ledger *ledger, const struct ledger_command *command,
-                    struct ledger_result *result, struct error *error)
+static void execute(struct ledger *ledger, const struct ledger_command *command,
+                    struct ledger_result *result)
 {
     switch (command->kind) {
 #define X(number, NAME, name, ...)                                                                 \
     case LEDGER_##NAME:                                                                            \
-        return ledger_##name(ledger, command, result, error);
+        ledger_execute_##name(ledger, command, result);                                            \
+        return;
         LEDGER_COMMANDS(X)
 #undef X
     }
     assert(false && "ledger_command_check must reject unknown command kinds");
-    return false;
 }
 
 /* Arguments, overflow: what fails here leaves no trace, for it fails again whenever it is repeated.
@@ -180,37 +192,39 @@ static enum ledger_verdict judge_form(const struct ledger *ledger,
     return form.verdict == LEDGER_OK ? LEDGER_VERDICT_UNSPECIFIED : form.verdict;
 }
 
-bool ledger_execute(struct ledger *ledger, const struct ledger_command *command,
-                    struct ledger_result *result, struct error *error)
+void ledger_execute(struct ledger *ledger, const struct ledger_command *command,
+                    struct ledger_result *result)
 {
     result->verdict = judge_form(ledger, command);
-    return result->verdict != LEDGER_VERDICT_UNSPECIFIED || execute(ledger, command, result, error);
+    if (result->verdict == LEDGER_VERDICT_UNSPECIFIED) {
+        execute(ledger, command, result);
+    }
 }
 
-static bool judge(struct ledger *ledger, const struct ledger_command *command,
-                  struct ledger_result *result, struct error *error)
+/* Executes the command, unless it is a retry of a request whose result was kept. */
+static void execute_once(struct ledger *ledger, const struct ledger_command *command,
+                         struct ledger_result *result)
 {
     result->verdict = judge_form(ledger, command);
     if (result->verdict != LEDGER_VERDICT_UNSPECIFIED) {
-        return true;
+        return;
     }
     if (command->request_id.len == 0) {
-        return execute(ledger, command, result, error);
+        execute(ledger, command, result);
+        return;
     }
     bool is_known;
-    if (!ledger_repeat_request(ledger, command, result, &is_known, error)) {
-        return false;
-    }
-    if (is_known) {
-        return true;
+    if (!ledger_repeat_request(ledger, command, result, &is_known, &ledger->error) || is_known) {
+        return;
     }
     if (ledger_command_needs_request_id(command) && !ledger_request_is_timely(ledger, command)) {
         result->verdict = LEDGER_REQUEST_EXPIRED;
-    } else if (!execute(ledger, command, result, error)) {
-        return false;
+    } else {
+        execute(ledger, command, result);
     }
-    return !ledger_request_is_kept(ledger, command, result) ||
-           ledger_keep_request(ledger, command, result, error);
+    if (!ledger_failed(ledger) && ledger_request_is_kept(ledger, command, result)) {
+        ledger_keep_request(ledger, command, result, &ledger->error);
+    }
 }
 
 /* ---- one entry ---- */
@@ -244,10 +258,14 @@ static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *re
         }
         ledger_foresee(ledger, &ahead, reader->read + LEDGER_COMMANDS_FORESEEN);
         struct ledger_result result = {.log_index = ledger->index, .log_position = log_position};
-        if (!ledger_touch(ledger, 1 + command.line_count, error) ||
-            !judge(ledger, &command, &result, error) ||
-            (result.failed_line_count != 0 &&
-             !ledger_tell_refusal(ledger, &command, &result, error))) {
+        ledger_touch(ledger, 1 + command.line_count);
+        if (!ledger_failed(ledger)) {
+            execute_once(ledger, &command, &result);
+        }
+        if (result.failed_line_count != 0 && !ledger_failed(ledger)) {
+            ledger_tell_refusal(ledger, &command, &result, &ledger->error);
+        }
+        if (ledger_failed(ledger)) {
             return error_wrap(error, "command %" PRIu32, position);
         }
         assert(result.verdict != LEDGER_VERDICT_UNSPECIFIED);
@@ -266,18 +284,7 @@ static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *re
     return error->text[0] == '\0'; /* else the entry is damaged */
 }
 
-/* The digest can't count itself: it goes past ledger_put. */
-bool ledger_store_digest(struct ledger *ledger, struct error *error)
-{
-    struct ledger_key key;
-    ledger_key_meta(&key, LEDGER_META_DIGEST);
-    struct buffer *value = ledger_value(ledger);
-    digest_record_encode(value, ledger->digest);
-    return ledger->store.ops->put(ledger->store.store, LEDGER_KIND_META, ledger_key_bytes(&key),
-                                  buffer_bytes(value), error);
-}
-
-static bool store_clock_and_digest(struct ledger *ledger, struct error *error)
+static void store_clock_and_digest(struct ledger *ledger)
 {
     struct ledger_key clock_key;
     ledger_key_meta(&clock_key, LEDGER_META_CLOCK);
@@ -286,11 +293,9 @@ static bool store_clock_and_digest(struct ledger *ledger, struct error *error)
     clock.changes = buffer_bytes(&ledger->changes);
     clock_record_encode(value, &clock);
     const struct hash128 *before = ledger->clock_stored ? &ledger->clock_hash : NULL;
-    if (!ledger_put(ledger, &clock_key, before, buffer_bytes(value), &ledger->clock_hash, error)) {
-        return false;
-    }
+    ledger_put(ledger, &clock_key, before, buffer_bytes(value), &ledger->clock_hash);
     ledger->clock_stored = true;
-    return ledger_store_digest(ledger, error);
+    ledger_store_digest(ledger);
 }
 
 /* What is due ends in proportion to what the entry's commands can make. From version 2 on that is
@@ -308,11 +313,14 @@ static bool sweep(struct ledger *ledger, const struct ledger_entry_reader *reade
     return ledger_sweep(ledger, command_count, entry_bytes, error);
 }
 
-bool ledger_touch(struct ledger *ledger, uint32_t lines, struct error *error)
+void ledger_touch(struct ledger *ledger, uint32_t lines)
 {
     ledger->touched += lines;
-    ledger->gave_up = ledger->touched_most != 0 && ledger->touched > ledger->touched_most;
-    return !ledger->gave_up || error_set(error, "the entry affects too many lines for a dry run");
+    if (ledger->touched_most != 0 && ledger->touched > ledger->touched_most &&
+        !ledger_failed(ledger)) {
+        ledger->gave_up = true;
+        error_set(&ledger->error, "the entry affects too many lines for a dry run");
+    }
 }
 
 bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
@@ -335,19 +343,20 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
     ledger->touched = 0;
     ledger->moves = (struct ledger_moves){0};
     advance_clock(&ledger->clock, &reader.header, index);
-    if (!sweep(ledger, &reader, entry.len, error) ||
-        !apply_commands(ledger, &reader, visit, context, error) ||
-        (ledger->has_to_cover && !ledger_cover(ledger, error)) ||
-        !ledger_end_changes(ledger, error) || !store_clock_and_digest(ledger, error)) {
-        return error_wrap(error, "log entry %" PRIu64, index);
+    if (sweep(ledger, &reader, entry.len, &ledger->error) &&
+        apply_commands(ledger, &reader, visit, context, &ledger->error) && ledger->has_to_cover) {
+        ledger_cover(ledger, &ledger->error);
     }
-    return true;
+    ledger_end_changes(ledger);
+    store_clock_and_digest(ledger);
+    return ledger_take_error(ledger, error) || error_wrap(error, "log entry %" PRIu64, index);
 }
 
 bool ledger_try(struct ledger *ledger, uint64_t index, struct bytes entry, uint32_t most,
                 ledger_result_visit visit, void *context, bool *gave_up, struct error *error)
 {
     ledger->touched_most = most;
+    ledger->gave_up = false;
     bool applied = ledger_apply(ledger, index, entry, visit, context, error);
     ledger->touched_most = 0;
     *gave_up = ledger->gave_up;

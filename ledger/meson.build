@@ -20,6 +20,7 @@ ledger_sources = files(
   'commands/admin/version.c',
   'commands/admin/warehouse.c',
   'commands/batch.c',
+  'commands/command_lines.c',
   'commands/counts/count.c',
   'commands/counts/count_post.c',
   'commands/counts/count_submit.c',

@@ -20,6 +20,7 @@
 #include <stdlib.h>
 
 #include "base/codec.h"
+#include "records/store_access.h"
 
 /* Records are handled a page at a time, since a visitor must not call the store. */
 enum { PAGE_RECORDS = 256, PAGE_BYTES = 1 << 20 };

@@ -6,6 +6,7 @@
 
 #include <inttypes.h>
 
+#include "commands/orders/backorder.h"
 #include "commands/shared_ids.h"
 
 /* ---- orders ---- */

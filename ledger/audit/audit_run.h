@@ -7,7 +7,7 @@
 
 #include <stdatomic.h>
 
-#include "machine.h"
+#include "state.h"
 
 /* What a stock's alarms of one kind say. */
 struct alarm {

@@ -5,6 +5,10 @@
 
 #include <inttypes.h>
 
+#include "commands/admin/history_upkeep.h"
+#include "commands/orders/cover.h"
+#include "queries/changes.h"
+
 /* ---- the order of changes ---- */
 
 static void add_key(struct hash128 *sum, struct bytes history_key)

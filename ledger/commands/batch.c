@@ -128,3 +128,5 @@ uint32_t ledger_visit_batch(struct ledger *ledger, const struct ledger_command *
     }
     return count;
 }
+
+OLD_STYLE_COMMAND(batch)

@@ -3,6 +3,8 @@
  */
 #include "shared_ids.h"
 
+#include "machine.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 

@@ -15,7 +15,7 @@
 #define LEDGER_SHARED_IDS_H
 
 #include "ledger/record.h"
-#include "machine.h"
+#include "state.h"
 
 /* Returns the owner that a user's requests have in their records; never 0. */
 uint64_t shared_id_owner(struct bytes user);

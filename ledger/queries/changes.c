@@ -13,10 +13,12 @@
  * their turn has come (old_changes.c). The oldest ones end by age, their names with them
  * (trim_history.c). What can fail: the store; a row that is named and not there.
  */
-#include "machine.h"
+#include "queries/changes.h"
 
 #include <assert.h>
 #include <inttypes.h>
+
+#include "records/store_access.h"
 
 /* ---- writing ---- */
 
@@ -45,47 +47,49 @@ static void write_name(struct buffer *changes, const struct ledger_position *at,
     changes->len = (size_t)(end - changes->data);
 }
 
-static bool store_changes(struct ledger *ledger, struct error *error)
+static void store_changes(struct ledger *ledger)
 {
     struct ledger_key key;
     ledger_key_changes(&key, ledger->index, ledger->sub - 1);
-    bool stored = ledger_put(ledger, &key, NULL, buffer_bytes(&ledger->changes), NULL, error);
+    ledger_put(ledger, &key, NULL, buffer_bytes(&ledger->changes), NULL);
     buffer_clear(&ledger->changes);
     ledger->changes_count = 0;
     if (ledger->awaits_changes) {
         ledger->history_due_ms = 0;
     }
-    return stored;
 }
 
-bool ledger_note_change(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                        struct error *error)
+void ledger_note_change(struct ledger *ledger, struct bytes sku, uint32_t warehouse)
 {
     uint32_t sub = ledger->sub++;
     if (ledger->clock.ledger_version < 2) {
-        return true;
+        return;
     }
     bool is_first = ledger->changes.len == 0 || ledger->changes_index != ledger->index;
     const struct ledger_position at = {ledger->index, sub};
     write_name(&ledger->changes, is_first ? &at : NULL, sku, warehouse);
     ledger->changes_index = ledger->index;
     ledger->changes_count++;
-    return ledger->changes_count < LIMIT_CHANGES_PER_RECORD || store_changes(ledger, error);
+    if (ledger->changes_count >= LIMIT_CHANGES_PER_RECORD) {
+        store_changes(ledger);
+    }
 }
 
-bool ledger_end_changes(struct ledger *ledger, struct error *error)
+void ledger_end_changes(struct ledger *ledger)
 {
     /* Enough there can only be if this entry has made some: the last is its own. */
-    return ledger->changes_count < LEAST_CHANGES_PER_RECORD || store_changes(ledger, error);
+    if (ledger->changes_count >= LEAST_CHANGES_PER_RECORD) {
+        store_changes(ledger);
+    }
 }
 
-bool ledger_place_change(struct ledger *ledger, const struct change *change, struct error *error)
+void ledger_place_change(struct ledger *ledger, const struct change *change)
 {
     struct ledger_key key;
     ledger_key_changes(&key, change->at.index, change->at.sub);
     struct buffer *value = ledger_value(ledger);
     write_name(value, &change->at, change->sku, change->warehouse);
-    return ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL, error);
+    ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL);
 }
 
 /* ---- reading ---- */

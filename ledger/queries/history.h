@@ -8,7 +8,7 @@
 #ifndef LEDGER_HISTORY_H
 #define LEDGER_HISTORY_H
 
-#include "machine.h"
+#include "state.h"
 
 /* Where a time lies in the log. Entries up to `before` were made before it, and those from `from`
  * on at that time or later; those in between are not known yet. Each row that is seen on the way

@@ -6,9 +6,9 @@
  * are those with an expiry row; for all others every order is looked at. So a list looks at no more
  * than LIMIT_LISTED_LINES at a time, found or not, and says where it goes on.
  */
-#include "machine.h"
-
 #include "base/codec.h"
+#include "commands/orders/order.h"
+#include "records/store_access.h"
 
 enum { ORDER_CURSOR = 'o', EXPIRY_CURSOR = 'e' };
 

@@ -9,9 +9,9 @@
  * overdue or has no date is promised to nobody: nobody knows when it comes
  * (docs/internals/decisions.md, 25).
  */
-#include "machine.h"
-
 #include <inttypes.h>
+
+#include "commands/admin/warehouse.h"
 
 static void add(int64_t *sum, int64_t more)
 {

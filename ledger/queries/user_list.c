@@ -1,7 +1,8 @@
 /*
  * user_list.c - reads of users: one by its name, one by a token's hash, all of them.
  */
-#include "machine.h"
+#include "commands/admin/users.h"
+#include "records/store_access.h"
 
 #define USER_CURSOR 'u'
 

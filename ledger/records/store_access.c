@@ -6,11 +6,39 @@
  * there now; whoever changes a record has read it before and knows its hash, so keeping the digest
  * costs two short hashes and no read.
  */
+#include "records/store_access.h"
+
 #include <assert.h>
 
-#include "base/codec.h"
 #include "base/planted.h"
-#include "machine.h"
+
+bool ledger_take_error(struct ledger *ledger, struct error *error)
+{
+    if (!ledger_failed(ledger)) {
+        return true;
+    }
+    *error = ledger->error;
+    ledger->error = (struct error){0};
+    return false;
+}
+
+/* ---- reading ---- */
+
+bool ledger_get(struct ledger *ledger, const struct ledger_key *key, struct bytes *value)
+{
+    return !ledger_failed(ledger) &&
+           ledger->store.ops->get(ledger->store.store, ledger_key_kind(key), ledger_key_bytes(key),
+                                  value, &ledger->error) == STORE_FOUND;
+}
+
+void ledger_scan(struct ledger *ledger, enum ledger_kind kind, struct bytes from, struct bytes to,
+                 store_visit visit, void *context)
+{
+    if (!ledger_failed(ledger)) {
+        ledger->store.ops->scan(ledger->store.store, kind, from, to, visit, context,
+                                &ledger->error);
+    }
+}
 
 bool ledger_load(struct ledger *ledger, const struct ledger_key *key, struct bytes *value,
                  bool *found, struct error *error)
@@ -29,19 +57,15 @@ struct hash128 ledger_record_hash(const struct ledger_key *key, struct bytes val
 /* ---- undoing ---- */
 
 /* {key, found u8, value, all of that's length u32}, so that it can be read from the end. */
-static bool note_before(struct ledger *ledger, const struct ledger_key *key, struct error *error)
+static void note_before(struct ledger *ledger, const struct ledger_key *key)
 {
     struct bytes value = {NULL, 0};
-    bool found;
-    if (!ledger_load(ledger, key, &value, &found, error)) {
-        return false;
-    }
+    bool found = ledger_get(ledger, key, &value);
     size_t from = ledger->undo.len;
     write_bytes16(&ledger->undo, bytes_of(key->data, key->len));
     write_u8(&ledger->undo, found);
     write_bytes32(&ledger->undo, found ? value : bytes_of(NULL, 0));
     write_u32(&ledger->undo, (uint32_t)(ledger->undo.len - from));
-    return true;
 }
 
 void ledger_begin_undo(struct ledger *ledger)
@@ -66,7 +90,7 @@ void ledger_forget_undo(struct ledger *ledger)
     ledger->keeps_undo = false;
 }
 
-static bool put_back(struct ledger *ledger, struct bytes note, struct error *error)
+static void put_back(struct ledger *ledger, struct bytes note)
 {
     const struct ledger_store *store = &ledger->store;
     struct reader in = reader_of(note);
@@ -76,20 +100,21 @@ static bool put_back(struct ledger *ledger, struct bytes note, struct error *err
     assert(!in.failed && key.data != NULL && key.len > 0); /* our own note */
     enum ledger_kind kind = (enum ledger_kind)key.data[0];
     key = bytes_of(key.data + 1, key.len - 1);
-    return found ? store->ops->put(store->store, kind, key, value, error)
-                 : store->ops->remove(store->store, kind, key, error);
+    if (found) {
+        store->ops->put(store->store, kind, key, value, &ledger->error);
+    } else {
+        store->ops->remove(store->store, kind, key, &ledger->error);
+    }
 }
 
-bool ledger_undo(struct ledger *ledger, struct error *error)
+void ledger_undo(struct ledger *ledger)
 {
     ledger->keeps_undo = false;
-    for (size_t end = ledger->undo.len; end > 0;) {
+    for (size_t end = ledger->undo.len; end > 0 && !ledger_failed(ledger);) {
         struct reader length = reader_of(bytes_of(ledger->undo.data + end - 4, 4));
         size_t note = read_u32(&length);
         end -= note + 4;
-        if (!put_back(ledger, bytes_of(ledger->undo.data + end, note), error)) {
-            return false;
-        }
+        put_back(ledger, bytes_of(ledger->undo.data + end, note));
     }
     ledger->digest = ledger->before.digest;
     ledger->sub = ledger->before.sub;
@@ -102,19 +127,25 @@ bool ledger_undo(struct ledger *ledger, struct error *error)
     ledger->request_floor = ledger->before.request_floor;
     ledger->users = ledger->before.users;
     ledger->moves = ledger->before.moves;
-    return true;
 }
 
 /* ---- writing ---- */
 
-bool ledger_put(struct ledger *ledger, const struct ledger_key *key, const struct hash128 *before,
-                struct bytes value, struct hash128 *after, struct error *error)
+static inline bool begin_write(struct ledger *ledger, const struct ledger_key *key)
+{
+    if (ledger->keeps_undo) {
+        note_before(ledger, key);
+    }
+    return !ledger_failed(ledger);
+}
+
+void ledger_put(struct ledger *ledger, const struct ledger_key *key, const struct hash128 *before,
+                struct bytes value, struct hash128 *after)
 {
     struct hash128 hash = ledger_record_hash(key, value);
-    if ((ledger->keeps_undo && !note_before(ledger, key, error)) ||
-        !ledger->store.ops->put(ledger->store.store, ledger_key_kind(key), ledger_key_bytes(key),
-                                value, error)) {
-        return false;
+    if (begin_write(ledger, key)) {
+        ledger->store.ops->put(ledger->store.store, ledger_key_kind(key), ledger_key_bytes(key),
+                               value, &ledger->error);
     }
     if (before != NULL && !PLANTED(DIGEST_KEEPS_REPLACED)) {
         ledger->digest = hash128_subtract(ledger->digest, *before);
@@ -123,19 +154,15 @@ bool ledger_put(struct ledger *ledger, const struct ledger_key *key, const struc
     if (after != NULL) {
         *after = hash;
     }
-    return true;
 }
 
-bool ledger_remove(struct ledger *ledger, const struct ledger_key *key, struct hash128 before,
-                   struct error *error)
+void ledger_remove(struct ledger *ledger, const struct ledger_key *key, struct hash128 before)
 {
-    if ((ledger->keeps_undo && !note_before(ledger, key, error)) ||
-        !ledger->store.ops->remove(ledger->store.store, ledger_key_kind(key), ledger_key_bytes(key),
-                                   error)) {
-        return false;
+    if (begin_write(ledger, key)) {
+        ledger->store.ops->remove(ledger->store.store, ledger_key_kind(key), ledger_key_bytes(key),
+                                  &ledger->error);
     }
     ledger->digest = hash128_subtract(ledger->digest, before);
-    return true;
 }
 
 static struct bytes row_mark(void)
@@ -143,14 +170,38 @@ static struct bytes row_mark(void)
     return bytes_of(ledger_row_mark, sizeof ledger_row_mark);
 }
 
-bool ledger_put_row(struct ledger *ledger, const struct ledger_key *key, struct error *error)
+void ledger_put_row(struct ledger *ledger, const struct ledger_key *key)
 {
-    return ledger_put(ledger, key, NULL, row_mark(), NULL, error);
+    ledger_put(ledger, key, NULL, row_mark(), NULL);
 }
 
-bool ledger_remove_row(struct ledger *ledger, const struct ledger_key *key, struct error *error)
+void ledger_remove_row(struct ledger *ledger, const struct ledger_key *key)
 {
-    return ledger_remove(ledger, key, ledger_record_hash(key, row_mark()), error);
+    ledger_remove(ledger, key, ledger_record_hash(key, row_mark()));
+}
+
+void ledger_schedule_purge(struct ledger *ledger, enum ledger_kind kind, struct bytes id,
+                           int64_t when_ms)
+{
+    struct ledger_key key;
+    ledger_key_purge(&key, when_ms, kind, id);
+    if (when_ms < ledger->first_purge_ms) {
+        ledger->first_purge_ms = when_ms;
+    }
+    ledger_put_row(ledger, &key);
+}
+
+/* The digest cannot count itself, so it bypasses ledger_put. */
+void ledger_store_digest(struct ledger *ledger)
+{
+    struct ledger_key key;
+    ledger_key_meta(&key, LEDGER_META_DIGEST);
+    struct buffer *value = ledger_value(ledger);
+    digest_record_encode(value, ledger->digest);
+    if (!ledger_failed(ledger)) {
+        ledger->store.ops->put(ledger->store.store, LEDGER_KIND_META, ledger_key_bytes(&key),
+                               buffer_bytes(value), &ledger->error);
+    }
 }
 
 struct buffer *ledger_value(struct ledger *ledger)

@@ -127,3 +127,5 @@ bool ledger_forget_nodes(struct ledger *ledger, struct error *error)
     free(nodes.hashes);
     return forgotten && (nodes.count == 0 || ledger_store_digest(ledger, error));
 }
+
+OLD_STYLE_COMMAND(register_node)

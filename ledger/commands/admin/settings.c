@@ -87,8 +87,8 @@ bool ledger_setting_check(const char *name, int64_t value, struct error *error)
                                              most, setting->zero);
 }
 
-void ledger_refuse_by_setting(struct ledger *ledger, struct ledger_result *result,
-                              enum ledger_setting_number number)
+enum ledger_verdict ledger_exceeds_setting(struct ledger *ledger, struct ledger_result *result,
+                                           enum ledger_setting_number number)
 {
     const struct ledger_setting *setting = &ledger_setting_table[number];
     char value[VALUE_BYTES];
@@ -96,30 +96,27 @@ void ledger_refuse_by_setting(struct ledger *ledger, struct ledger_result *resul
              setting->name,
              in_words(setting, *ledger_setting_value(&ledger->settings, number), value),
              setting->about);
-    result->verdict = LEDGER_LIMIT_EXCEEDED;
     result->words = ledger->words;
+    return LEDGER_LIMIT_EXCEEDED;
 }
 
-bool ledger_refuse_long_ttl(struct ledger *ledger, const struct ledger_command *command,
-                            struct ledger_result *result)
+enum ledger_verdict ledger_check_ttl(struct ledger *ledger, const struct ledger_command *command,
+                                     struct ledger_result *result)
 {
     enum ledger_setting_number longest =
         command->allow_backorder ? LEDGER_SETTING_longest_hold : LEDGER_SETTING_longest_ttl;
-    bool is_long =
-        command->has_ttl && command->ttl_ms > *ledger_setting_value(&ledger->settings, longest);
-    if (is_long) {
-        ledger_refuse_by_setting(ledger, result, longest);
+    if (command->has_ttl && command->ttl_ms > *ledger_setting_value(&ledger->settings, longest)) {
+        return ledger_exceeds_setting(ledger, result, longest);
     }
-    return is_long;
+    return LEDGER_OK;
 }
 
-bool ledger_refuse_many_lines(struct ledger *ledger, uint32_t count, struct ledger_result *result)
+enum ledger_verdict ledger_check_line_count(struct ledger *ledger, uint32_t count,
+                                            struct ledger_result *result)
 {
-    bool are_many = count > ledger->settings.most_lines;
-    if (are_many) {
-        ledger_refuse_by_setting(ledger, result, LEDGER_SETTING_most_lines);
-    }
-    return are_many;
+    return count > ledger->settings.most_lines
+               ? ledger_exceeds_setting(ledger, result, LEDGER_SETTING_most_lines)
+               : LEDGER_OK;
 }
 
 /* ---- the record ---- */
@@ -314,3 +311,5 @@ bool ledger_change_settings(struct ledger *ledger, const struct ledger_command *
     settings_record_encode(encoded, &record);
     return ledger_put(ledger, &key, found ? &before : NULL, buffer_bytes(encoded), NULL, error);
 }
+
+OLD_STYLE_COMMAND(change_settings)

@@ -246,3 +246,8 @@ bool ledger_remove_token(struct ledger *ledger, const struct ledger_command *com
     }
     return drop_token(ledger, at, error) && save_user(ledger, command, error);
 }
+
+OLD_STYLE_COMMAND(set_user)
+OLD_STYLE_COMMAND(remove_user)
+OLD_STYLE_COMMAND(add_token)
+OLD_STYLE_COMMAND(remove_token)

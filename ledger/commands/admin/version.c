@@ -63,3 +63,5 @@ unsigned ledger_version(const struct ledger *ledger)
 {
     return ledger->clock.ledger_version != 0 ? ledger->clock.ledger_version : LEDGER_VERSION_FIRST;
 }
+
+OLD_STYLE_COMMAND(raise_version)

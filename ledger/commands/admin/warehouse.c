@@ -132,3 +132,5 @@ bool ledger_put_warehouse(struct ledger *ledger, const struct ledger_command *co
     return ledger_put(ledger, &key, found ? &before : NULL, buffer_bytes(encoded), NULL, error) &&
            (!switched || switch_holds(ledger, number, warehouse.enabled, error));
 }
+
+OLD_STYLE_COMMAND(put_warehouse)

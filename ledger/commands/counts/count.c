@@ -288,3 +288,6 @@ bool ledger_trim_count(struct ledger *ledger, struct bytes count_id, bool *is_go
     return lines.more ? leave_rest(ledger, count_id, read_bytes16(&in), error)
                       : ledger_remove(ledger, &own, count->hash, error);
 }
+
+OLD_STYLE_COMMAND(open_count)
+OLD_STYLE_COMMAND(cancel_count)

@@ -230,3 +230,5 @@ bool ledger_post_count(struct ledger *ledger, const struct ledger_command *comma
     ledger_show_count(ledger, result);
     return true;
 }
+
+OLD_STYLE_COMMAND(post_count)

@@ -234,3 +234,5 @@ bool ledger_submit_count(struct ledger *ledger, const struct ledger_command *com
     ledger_show_count(ledger, result);
     return true;
 }
+
+OLD_STYLE_COMMAND(submit_count)

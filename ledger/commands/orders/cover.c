@@ -32,22 +32,23 @@ enum { GIVEN_LINE_COST = 4, ORDER_LINES_FOR_ONE = 16 };
 
 /* ---- the rows ---- */
 
-bool ledger_note_to_cover(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                          struct stock_slot *slot, struct error *error)
+void ledger_note_to_cover(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
+                          struct stock_slot *slot)
 {
     struct ledger_key row;
     ledger_key_to_cover(&row, sku, warehouse);
     struct ledger_key *from = &ledger->to_cover_from;
     slot->to_cover = stock_is_to_cover(&slot->record);
     if (!slot->to_cover) {
-        return ledger_remove_row(ledger, &row, error);
+        (ledger_remove_row)(ledger, &row);
+        return;
     }
     ledger->has_to_cover = true;
     write_bytes16(&ledger->to_cover, ledger_key_bytes(&row));
     if (from->len != 0 && bytes_compare(ledger_key_bytes(&row), ledger_key_bytes(from)) < 0) {
         *from = row;
     }
-    return ledger_put_row(ledger, &row, error);
+    (ledger_put_row)(ledger, &row);
 }
 
 /* The keys of the first rows, each with its length. */

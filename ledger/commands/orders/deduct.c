@@ -188,3 +188,5 @@ bool ledger_deduct(struct ledger *ledger, const struct ledger_command *command,
     result->order_state = ledger_shown_state(ledger, order);
     return true;
 }
+
+OLD_STYLE_COMMAND(deduct)

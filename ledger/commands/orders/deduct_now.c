@@ -135,3 +135,5 @@ bool ledger_deduct_now(struct ledger *ledger, const struct ledger_command *comma
            (result->verdict != LEDGER_OK || request.id == 0 ||
             ledger_keep_request(ledger, command, result, error));
 }
+
+OLD_STYLE_COMMAND(deduct_now)

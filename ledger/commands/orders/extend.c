@@ -43,3 +43,5 @@ bool ledger_extend(struct ledger *ledger, const struct ledger_command *command,
     ledger_show_hold(ledger, command, result);
     return true;
 }
+
+OLD_STYLE_COMMAND(extend)

@@ -127,17 +127,6 @@ bool ledger_save_order(struct ledger *ledger, struct bytes order_id, struct erro
     return ledger_put(ledger, &key, before, buffer_bytes(value), &order->hash, error);
 }
 
-bool ledger_schedule_purge(struct ledger *ledger, enum ledger_kind kind, struct bytes id,
-                           int64_t when_ms, struct error *error)
-{
-    struct ledger_key key;
-    ledger_key_purge(&key, when_ms, kind, id);
-    if (when_ms < ledger->first_purge_ms) {
-        ledger->first_purge_ms = when_ms;
-    }
-    return ledger_put_row(ledger, &key, error);
-}
-
 bool ledger_give_back_open(struct ledger *ledger, struct bytes order_id, enum history_op op,
                            const struct ledger_command *command, bool more_comes,
                            struct error *error)
@@ -330,32 +319,6 @@ void ledger_refuse_closed(const struct ledger *ledger, struct ledger_result *res
                             ? "part of the order was sold, and the hold on the rest has expired"
                             : "part of the order was sold, and the rest was released";
     }
-}
-
-bool ledger_refuse_lines(struct ledger *ledger, struct ledger_result *result)
-{
-    struct line_set *lines = &ledger->lines;
-    struct failed_lines *failed = &ledger->failed;
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < lines->count; i++) {
-        count += lines->items[i].reason != LEDGER_VERDICT_UNSPECIFIED;
-    }
-    if (count == 0) {
-        return false;
-    }
-    line_set_sort_by_appearance(lines);
-    failed->items = array_grow(failed->items, &failed->capacity, count, sizeof *failed->items);
-    result->failed_line_count = 0;
-    for (uint32_t i = 0; i < lines->count; i++) {
-        const struct summed_line *line = &lines->items[i];
-        if (line->reason != LEDGER_VERDICT_UNSPECIFIED) {
-            failed->items[result->failed_line_count++] = (struct ledger_failed_line){
-                line->sku, line->warehouse, line->quantity, line->available, line->reason};
-        }
-    }
-    result->failed_lines = failed->items;
-    result->verdict = failed->items[0].reason;
-    return true;
 }
 
 /* ---- its lines, and those of a command ---- */

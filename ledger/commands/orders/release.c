@@ -134,3 +134,5 @@ bool ledger_release(struct ledger *ledger, const struct ledger_command *command,
     judge_closed_order(ledger, command, result);
     return true;
 }
+
+OLD_STYLE_COMMAND(release)

@@ -140,19 +140,6 @@ static bool adds_to_order(struct ledger *ledger, const struct ledger_command *co
 
 /* ---- holding ---- */
 
-bool ledger_load_stocks(struct ledger *ledger, struct error *error)
-{
-    ledger_prepare_stocks(ledger);
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        const struct summed_line *line = &ledger->lines.items[i];
-        if (!ledger_load_stock(ledger, line->sku, line->warehouse, &ledger->stocks.items[i],
-                               error)) {
-            return false;
-        }
-    }
-    return true;
-}
-
 bool ledger_judge_stocks(struct ledger *ledger, bool may_wait, struct error *error)
 {
     uint32_t at = 0;
@@ -347,3 +334,5 @@ bool ledger_reserve(struct ledger *ledger, const struct ledger_command *command,
     }
     return !PLANTED(HOLD_LEAK_ON_REPLAY) || !result->replayed || leak_hold(ledger, command, error);
 }
+
+OLD_STYLE_COMMAND(reserve)

@@ -132,3 +132,5 @@ bool ledger_return_order(struct ledger *ledger, const struct ledger_command *com
     result->expires_at_ms = ledger_shown_expiry_ms(ledger, order);
     return true;
 }
+
+OLD_STYLE_COMMAND(return_order)

@@ -354,3 +354,6 @@ bool ledger_reject_adjustment(struct ledger *ledger, const struct ledger_command
     return ledger_tell_rejected(ledger, &ledger->adjustment.record, command, error) &&
            conclude(ledger, NULL, command, error);
 }
+
+OLD_STYLE_COMMAND(approve_adjustment)
+OLD_STYLE_COMMAND(reject_adjustment)

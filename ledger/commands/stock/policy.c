@@ -68,3 +68,6 @@ bool ledger_retire_sku(struct ledger *ledger, const struct ledger_command *comma
     slot.record.retired = true;
     return finish(ledger, command, &slot, changes, result, error);
 }
+
+OLD_STYLE_COMMAND(set_policy)
+OLD_STYLE_COMMAND(retire_sku)

@@ -9,37 +9,30 @@
  * has units for those who wait has a row that says so. What can fail: the store; or a stock that
  * does not hold what an order says it holds, which no command can cause.
  */
-#include "machine.h"
+#include "commands/stock/stock.h"
 
 #include <inttypes.h>
 
-bool ledger_load_stock(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                       struct stock_slot *slot, struct error *error)
+#include "commands/admin/warehouse.h"
+#include "commands/orders/cover.h"
+#include "queries/changes.h"
+#include "records/store_access.h"
+
+void ledger_load_stock(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
+                       struct stock_slot *slot)
 {
     struct ledger_key key;
     ledger_key_stock(&key, sku, warehouse);
     struct bytes value;
     *slot = (struct stock_slot){0};
-    if (!ledger_load(ledger, &key, &value, &slot->found, error)) {
-        return false;
-    }
+    slot->found = ledger_get(ledger, &key, &value) &&
+                  stock_record_decode(value, &slot->record, &ledger->error);
     if (slot->found) {
         slot->hash = ledger_record_hash(&key, value);
-        if (!stock_record_decode(value, &slot->record, error)) {
-            return false;
-        }
         slot->is_low = stock_is_low(&slot->record);
         slot->is_overcommitted = stock_overcommitted(&slot->record) > 0;
         slot->to_cover = stock_is_to_cover(&slot->record);
     }
-    return true;
-}
-
-void ledger_prepare_stocks(struct ledger *ledger)
-{
-    struct stock_slots *stocks = &ledger->stocks;
-    stocks->items =
-        array_grow(stocks->items, &stocks->capacity, ledger->lines.count, sizeof *stocks->items);
 }
 
 void ledger_judge_line(struct summed_line *line, const struct stock_slot *stock, int64_t available)
@@ -64,29 +57,27 @@ void ledger_judge_free(struct summed_line *line, const struct stock_slot *stock,
     }
 }
 
-bool ledger_judge_hold(struct ledger *ledger, struct summed_line *line,
-                       const struct stock_slot *stock, struct own_units own, struct error *error)
+void ledger_judge_hold(struct ledger *ledger, struct summed_line *line,
+                       const struct stock_slot *stock, struct own_units own)
 {
     bool disabled = false;
     if (line->quantity <= own.held) {
-        return true; /* it has them, whatever the stock has become */
+        return; /* it has them, whatever the stock has become */
     }
     ledger_judge_free(line, stock, own);
-    if (ledger->has_disabled_warehouse && line->reason != LEDGER_SKU_NOT_FOUND &&
-        !ledger_is_disabled(ledger, line->warehouse, &disabled, error)) {
-        return false;
+    if (ledger->has_disabled_warehouse && line->reason != LEDGER_SKU_NOT_FOUND) {
+        ledger_is_disabled(ledger, line->warehouse, &disabled, &ledger->error);
     }
     if (disabled) {
         line->available = 0;
         line->reason = LEDGER_WAREHOUSE_DISABLED;
     }
     line->available = line->available > own.held ? line->available : own.held;
-    return true;
 }
 
 /* Inline, for an order pays for it with each of its lines. */
-static inline bool write_history(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                                 const struct history_record *row, struct error *error)
+static inline void write_history(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
+                                 const struct history_record *row)
 {
     struct ledger_key key;
     ledger->moves.changes[row->op]++;
@@ -94,8 +85,8 @@ static inline bool write_history(struct ledger *ledger, struct bytes sku, uint32
     ledger_key_history(&key, sku, warehouse, ledger->index, ledger->sub);
     struct buffer *value = ledger_value(ledger);
     history_record_encode(value, row);
-    return ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL, error) &&
-           ledger_note_change(ledger, sku, warehouse, error);
+    ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL);
+    ledger_note_change(ledger, sku, warehouse);
 }
 
 void ledger_note_counted(const struct ledger *ledger, struct stock_slot *slot, bool changes)
@@ -106,8 +97,8 @@ void ledger_note_counted(const struct ledger *ledger, struct stock_slot *slot, b
     }
 }
 
-bool ledger_save_stock(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                       struct stock_slot *slot, struct error *error)
+void ledger_save_stock(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
+                       struct stock_slot *slot)
 {
     struct ledger_key key;
     ledger_key_stock(&key, sku, warehouse);
@@ -116,9 +107,10 @@ bool ledger_save_stock(struct ledger *ledger, struct bytes sku, uint32_t warehou
     slot->record.last_index = ledger->index;
     stock_record_encode(value, &slot->record);
     const struct hash128 *before = slot->found ? &slot->hash : NULL;
-    return ledger_put(ledger, &key, before, buffer_bytes(value), &slot->hash, error) &&
-           (slot->to_cover == stock_is_to_cover(&slot->record) ||
-            ledger_note_to_cover(ledger, sku, warehouse, slot, error));
+    ledger_put(ledger, &key, before, buffer_bytes(value), &slot->hash);
+    if (slot->to_cover != stock_is_to_cover(&slot->record)) {
+        ledger_note_to_cover(ledger, sku, warehouse, slot);
+    }
 }
 
 /* Is it as its last alarms say? */
@@ -129,13 +121,12 @@ static bool is_told(const struct stock_slot *slot)
 }
 
 /* An alarm is a change that moves nothing. Where there are two, the first one's has the second. */
-bool ledger_tell_alarm(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                       struct stock_slot *slot, const struct stock_change *change,
-                       struct error *error)
+void ledger_tell_alarm(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
+                       struct stock_slot *slot, const struct stock_change *change)
 {
     struct stock_change alarm = {.order_id = change->order_id, .command = change->command};
     if (is_told(slot)) {
-        return true;
+        return;
     }
     if (stock_is_low(&slot->record) != slot->is_low) {
         slot->is_low = !slot->is_low;
@@ -144,7 +135,7 @@ bool ledger_tell_alarm(struct ledger *ledger, struct bytes sku, uint32_t warehou
         slot->is_overcommitted = !slot->is_overcommitted;
         alarm.op = slot->is_overcommitted ? HISTORY_OVERCOMMITTED : HISTORY_MADE_GOOD;
     }
-    return ledger_change_stock(ledger, sku, warehouse, slot, &alarm, error);
+    ledger_change_stock(ledger, sku, warehouse, slot, &alarm);
 }
 
 static inline void fill_row(struct history_record *row, const struct ledger *ledger,
@@ -177,21 +168,21 @@ static inline void fill_row(struct history_record *row, const struct ledger *led
     }
 }
 
-bool ledger_change_stock(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                         struct stock_slot *slot, const struct stock_change *change,
-                         struct error *error)
+void ledger_change_stock(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
+                         struct stock_slot *slot, const struct stock_change *change)
 {
     struct stock_record *stock = &slot->record;
     struct history_record row;
     fill_row(&row, ledger, stock, change);
     if (row.on_hand_after < 0 || row.on_hand_after > LIMIT_QUANTITY || row.reserved_after < 0 ||
         row.reserved_after > LIMIT_QUANTITY || row.backordered_after < 0) {
-        return ledger_contradiction(
-            error,
+        ledger_inconsistent(
+            ledger,
             "stock %.*s in warehouse %" PRIu32 " has on_hand %" PRId64 ", reserved %" PRId64
             ", backordered %" PRId64 ", and cannot change by %" PRId64 ", %" PRId64 ", %" PRId64,
             (int)sku.len, (const char *)sku.data, warehouse, stock->on_hand, stock->reserved,
             stock->backordered, change->on_hand, change->reserved, change->backordered);
+        return;
     }
     if (!slot->found) {
         stock->version = 1;
@@ -202,27 +193,26 @@ bool ledger_change_stock(struct ledger *ledger, struct bytes sku, uint32_t wareh
     stock->on_hand = row.on_hand_after;
     stock->reserved = row.reserved_after;
     stock->backordered = row.backordered_after;
-    if (!ledger_save_stock(ledger, sku, warehouse, slot, error)) {
-        return false;
-    }
+    ledger_save_stock(ledger, sku, warehouse, slot);
     slot->found = true;
-    return write_history(ledger, sku, warehouse, &row, error) &&
-           (change->more_comes || is_told(slot) ||
-            ledger_tell_alarm(ledger, sku, warehouse, slot, change, error));
+    write_history(ledger, sku, warehouse, &row);
+    if (!change->more_comes && !is_told(slot)) {
+        ledger_tell_alarm(ledger, sku, warehouse, slot, change);
+    }
 }
 
 /* A row of which no unit moves. The stock is saved, too: who sums up a time passes over those that
  * have not changed since (history_sums.c). */
-static bool tell(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                 struct stock_slot *slot, const struct history_record *row, struct error *error)
+static void tell(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
+                 struct stock_slot *slot, const struct history_record *row)
 {
-    return ledger_save_stock(ledger, sku, warehouse, slot, error) &&
-           write_history(ledger, sku, warehouse, row, error);
+    ledger_save_stock(ledger, sku, warehouse, slot);
+    write_history(ledger, sku, warehouse, row);
 }
 
-bool ledger_tell_lacking(struct ledger *ledger, struct stock_slot *slot,
+void ledger_tell_lacking(struct ledger *ledger, struct stock_slot *slot,
                          const struct ledger_command *command,
-                         const struct ledger_failed_line *line, struct error *error)
+                         const struct ledger_failed_line *line)
 {
     const struct stock_change change = {
         .op = HISTORY_RESERVE_FAILED, .order_id = command->order_id, .command = command};
@@ -230,22 +220,22 @@ bool ledger_tell_lacking(struct ledger *ledger, struct stock_slot *slot,
     fill_row(&row, ledger, &slot->record, &change);
     row.requested = line->requested;
     row.available = line->available;
-    return tell(ledger, line->sku, line->warehouse, slot, &row, error);
+    tell(ledger, line->sku, line->warehouse, slot, &row);
 }
 
-bool ledger_tell_rejected(struct ledger *ledger, const struct adjustment_record *adjustment,
-                          const struct ledger_command *command, struct error *error)
+void ledger_tell_rejected(struct ledger *ledger, const struct adjustment_record *adjustment,
+                          const struct ledger_command *command)
 {
     const struct stock_change change = {.op = HISTORY_REJECTED, .command = command};
     struct stock_slot slot;
     struct history_record row;
-    if (!ledger_load_stock(ledger, adjustment->sku, adjustment->warehouse, &slot, error)) {
-        return false;
-    }
+    ledger_load_stock(ledger, adjustment->sku, adjustment->warehouse, &slot);
     fill_row(&row, ledger, &slot.record, &change);
     row.requested = adjustment->change;
     row.asked_by = adjustment->actor;
-    return !slot.found || tell(ledger, adjustment->sku, adjustment->warehouse, &slot, &row, error);
+    if (slot.found) {
+        tell(ledger, adjustment->sku, adjustment->warehouse, &slot, &row);
+    }
 }
 
 void ledger_result_stock(struct ledger_result *result, const struct ledger_command *command,

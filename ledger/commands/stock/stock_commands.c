@@ -124,3 +124,6 @@ bool ledger_adjust_stock(struct ledger *ledger, const struct ledger_command *com
         .op = HISTORY_ADJUST, .on_hand = command->quantity, .command = command};
     return finish_stock_command(ledger, command, &slot, &change, result, error);
 }
+
+OLD_STYLE_COMMAND(set_stock)
+OLD_STYLE_COMMAND(adjust_stock)

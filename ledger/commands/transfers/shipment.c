@@ -318,3 +318,7 @@ bool ledger_cancel_transfer(struct ledger *ledger, const struct ledger_command *
     result->verdict = LEDGER_OK;
     return save_transfer(ledger, command->transfer_id, error);
 }
+
+OLD_STYLE_COMMAND(ship_transfer)
+OLD_STYLE_COMMAND(receive_transfer)
+OLD_STYLE_COMMAND(cancel_transfer)

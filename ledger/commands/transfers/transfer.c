@@ -84,3 +84,5 @@ bool ledger_transfer(struct ledger *ledger, const struct ledger_command *command
     result->verdict = LEDGER_OK;
     return true;
 }
+
+OLD_STYLE_COMMAND(transfer)

@@ -7,8 +7,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "machine.h"
 #include "records/key.h"
+#include "records/store_access.h"
 
 static void build(struct fixture *fixture)
 {

@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 #include "base/limits.h"
-#include "machine.h"
+#include "commands/repetition.h"
 
 #define ANN " actor=ann authenticated"
 #define BOB " actor=bob authenticated"

@@ -8,7 +8,8 @@
 #include <stdio.h>
 
 #include "base/random.h"
-#include "machine.h"
+#include "commands/admin/settings.h"
+#include "commands/repetition.h"
 
 static const struct fixture_case cases[] = {
     {"before version 2 there is no such command", "version 1\n"

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "machine.h"
+#include "state.h"
 
 static const struct fixture_case cases[] = {
     {"a hold of 30 minutes when none is asked for", "set A 10      => OK 10/0 v1\n"

@@ -1,0 +1,24 @@
+/*
+ * settings.h - loading the settings, and checking commands against them.
+ */
+#ifndef LEDGER_COMMANDS_ADMIN_SETTINGS_H
+#define LEDGER_COMMANDS_ADMIN_SETTINGS_H
+
+#include "state.h"
+
+/* Reads ledger->settings from the store. */
+bool ledger_load_settings(struct ledger *ledger, struct error *error);
+/* How long a request that was made then is remembered. */
+int64_t ledger_request_life_ms(const struct ledger *ledger, int64_t requested_at_ms);
+/* What the floor becomes when that changes. */
+struct ledger_request_floor ledger_next_floor(const struct ledger *ledger);
+/* Returns LIMIT_EXCEEDED, with a message that names the setting and its value. */
+enum ledger_verdict ledger_exceeds_setting(struct ledger *ledger, struct ledger_result *result,
+                                           enum ledger_setting_number number);
+/* Recognize retries before these checks: the settings may have changed since the first attempt. */
+enum ledger_verdict ledger_check_ttl(struct ledger *ledger, const struct ledger_command *command,
+                                     struct ledger_result *result);
+enum ledger_verdict ledger_check_line_count(struct ledger *ledger, uint32_t count,
+                                            struct ledger_result *result);
+
+#endif

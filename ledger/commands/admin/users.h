@@ -1,0 +1,14 @@
+/*
+ * users.h - loading users.
+ */
+#ifndef LEDGER_COMMANDS_ADMIN_USERS_H
+#define LEDGER_COMMANDS_ADMIN_USERS_H
+
+#include "state.h"
+
+/* Reads ledger->users from the store. */
+bool ledger_load_users(struct ledger *ledger, struct error *error);
+/* Into ledger->user. */
+bool ledger_load_user(struct ledger *ledger, struct bytes name, struct error *error);
+
+#endif

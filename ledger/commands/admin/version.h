@@ -1,0 +1,15 @@
+/*
+ * version.h - checking the ledger version of the state and of an entry.
+ */
+#ifndef LEDGER_COMMANDS_ADMIN_VERSION_H
+#define LEDGER_COMMANDS_ADMIN_VERSION_H
+
+#include "state.h"
+
+bool ledger_version_is_known(const struct ledger *ledger, const char *what, unsigned version,
+                             struct error *error);
+/* The head of an entry: can it be applied? */
+bool ledger_begin_version(struct ledger *ledger, const struct ledger_entry_header *header,
+                          struct error *error);
+
+#endif

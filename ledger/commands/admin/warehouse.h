@@ -1,0 +1,14 @@
+/*
+ * warehouse.h - which warehouses are disabled.
+ */
+#ifndef LEDGER_COMMANDS_ADMIN_WAREHOUSE_H
+#define LEDGER_COMMANDS_ADMIN_WAREHOUSE_H
+
+#include "state.h"
+
+/* Reads ledger->has_disabled_warehouse from the store. */
+bool ledger_load_disabled(struct ledger *ledger, struct error *error);
+bool ledger_is_disabled(struct ledger *ledger, uint32_t warehouse, bool *disabled,
+                        struct error *error);
+
+#endif

@@ -1,0 +1,22 @@
+/*
+ * cover.h - giving units that have arrived to backorders.
+ */
+#ifndef LEDGER_COMMANDS_ORDERS_COVER_H
+#define LEDGER_COMMANDS_ORDERS_COVER_H
+
+#include "state.h"
+
+/* Has it units for those who wait? A stock has its row in the store as long as it has. */
+static inline bool stock_is_to_cover(const struct stock_record *stock)
+{
+    return stock->backordered > 0 && stock_free(stock) > 0;
+}
+/* The stock has been written: it gets its row, or loses it. */
+void ledger_note_to_cover(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
+                          struct stock_slot *slot);
+/* Reads ledger->has_to_cover from the store. */
+bool ledger_load_to_cover(struct ledger *ledger, struct error *error);
+/* The end of an entry that has_to_cover: those who wait get what has come, within bounds. */
+bool ledger_cover(struct ledger *ledger, struct error *error);
+
+#endif

@@ -1,0 +1,15 @@
+/*
+ * due.h - expiring holds and purging records at the start of an entry.
+ */
+#ifndef LEDGER_COMMANDS_ORDERS_DUE_H
+#define LEDGER_COMMANDS_ORDERS_DUE_H
+
+#include "state.h"
+
+/* Reads the lower bounds from the store. */
+bool ledger_load_due(struct ledger *ledger, struct error *error);
+/* The head of an entry: expires and trims what is due, within bounds. */
+bool ledger_sweep(struct ledger *ledger, uint32_t command_count, size_t entry_bytes,
+                  struct error *error);
+
+#endif

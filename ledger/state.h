@@ -1,0 +1,165 @@
+/*
+ * state.h - the state machine's memory: what it caches of the store, the entry being applied, and
+ * buffers that commands reuse so that the steady state allocates nothing.
+ *
+ * Storage errors are sticky. The first one stays in ledger->error. From then on reads find nothing
+ * and writes do nothing, and ledger_apply reports it after the command. So the rules never pass
+ * errors around. Queries and ledger_open return false with a struct error instead.
+ */
+#ifndef LEDGER_STATE_H
+#define LEDGER_STATE_H
+
+#include "base/codec.h"
+#include "commands/lines.h"
+#include "ledger/ledger.h"
+#include "ledger/results.h"
+#include "ledger/settings.h"
+#include "slots.h"
+
+/* The META record "history". */
+struct trimmed_record {
+    struct ledger_position last; /* in the order of changes: up to it all rows are gone */
+    int64_t last_ms;
+    /* Rows of version 1 lie before it, and some of them have no place in that order; 0: all have */
+    struct ledger_position old_end;
+    int64_t old_end_ms;    /* when version 1 ended */
+    int64_t old_step_ms;   /* when some got their places last */
+    struct bytes old_from; /* the key from which on they have none */
+};
+
+struct ledger {
+    struct ledger_store store;
+    struct error error; /* the first storage error; empty if there is none */
+    struct ledger_settings settings;
+    struct ledger_request_floor request_floor;
+    bool has_looked_for_shared_ids; /* commands/shared_ids.h */
+    bool may_have_shared_ids;
+    bool is_id_taken; /* another user's request has the id of the command that is being executed */
+    struct users_record users;
+    /* From version 2 on: no further command of an entry is executed once it has touched so many
+     * lines (ledger_apply). */
+    uint32_t entry_lines;
+    uint16_t version_known;
+    struct clock_record clock;
+    bool clock_stored;
+    struct hash128 clock_hash; /* if stored */
+    struct hash128 digest;
+    uint64_t nodes_registered; /* since it was opened */
+    uint32_t counts_opened;    /* by the entry */
+
+    /* Lower bounds of the first expiry and purge rows, INT64_MAX if there are none: a cache of the
+     * store that spares each entry a scan. Set exactly by each sweep, lowered by each put; removing
+     * the first row leaves it too low, which costs one scan for nothing. */
+    int64_t first_expiry_hold_ms;
+    int64_t first_purge_ms;
+    /* Is there a warehouse that takes no new holds? Exact: set when one is put and when the ledger
+     * is opened, so that an order asks for none where there is none. */
+    bool has_disabled_warehouse;
+    /* Is there a stock that has units for those who wait? Exact between entries. If earlier ones
+     * have left some, where their rows begin; else empty. And the keys of those that have got
+     * units by this entry, each with its length. */
+    bool has_to_cover;
+    struct ledger_key to_cover_from;
+    struct buffer to_cover;
+
+    /* Whose the last history rows are: too few for a record (changes.c). */
+    struct buffer changes;
+
+    /* What is gone of the history (trim_history.c). */
+    struct trimmed_record trimmed;
+    struct ledger_key old_from; /* trimmed.old_from views it */
+    /* Before this time there is nothing to do about the history, whatever the next entry has; and
+     * is a further record of changes all that is waited for? Exact, but for a ledger that was just
+     * opened. */
+    int64_t history_due_ms;
+    bool awaits_changes;
+    bool history_waits; /* for its export */
+
+    /* The entry being applied. */
+    uint64_t index;
+    uint32_t sub;           /* next history row's place in it */
+    uint32_t changes_count; /* rows in `changes`, and */
+    uint64_t changes_index; /* the entry of the last of them, if it is this one */
+    uint32_t touched;       /* lines, as ledger_try counts them */
+    uint32_t touched_most;  /* it is given up beyond; 0: never */
+    bool gave_up;
+    struct ledger_moves moves; /* so far */
+
+    /* What stood where a batch has written, the last one at the end (store_access.c), and what else
+     * it changes. */
+    struct buffer undo;
+    bool keeps_undo;
+    struct {
+        struct hash128 digest;
+        uint32_t sub;
+        struct buffer changes;
+        uint32_t changes_count;
+        uint64_t changes_index;
+        bool has_disabled_warehouse;
+        struct ledger_settings settings;
+        struct ledger_request_floor request_floor;
+        struct users_record users;
+        struct ledger_moves moves;
+    } before;
+
+    /* Reused from command to command. */
+    struct ledger_command_lines command_lines;
+    struct ledger_command_lines foreseen_lines;
+    struct line_set lines;
+    struct stock_slots stocks; /* parallel to lines */
+    struct order_slot order;
+    struct order_slot replaced;          /* by the command's order */
+    struct ledger_command_lines placed;  /* lines that have got their warehouses */
+    struct ledger_command_lines waiting; /* lines that a result tells of */
+    struct transfer_slot transfer;
+    struct count_slot count;
+    struct adjustment_slot adjustment;
+    struct user_slot user;
+    struct failed_lines failed;
+    struct results batch; /* of the commands of one */
+    struct buffer value;  /* a record being encoded */
+    char words[640];      /* of a result: may have two texts of a command */
+    struct buffer due;    /* keys of rows that are due */
+    struct order_lines query_lines;
+    struct transfer_lines query_transfer_lines;
+    struct {
+        struct ledger_stock_place *items;
+        uint32_t capacity;
+    } places;
+    struct {
+        struct ledger_arrival *items;
+        uint32_t capacity;
+    } arrivals; /* of one place after the other */
+};
+
+static inline int64_t ledger_now_ms(const struct ledger *ledger)
+{
+    return ledger->clock.time_ms;
+}
+
+/* Ledger time without the outages: what expiries are kept in. Never negative, never runs back. */
+static inline int64_t ledger_hold_now_ms(const struct ledger *ledger)
+{
+    return ledger->clock.time_ms - ledger->clock.credits_ms;
+}
+
+static inline bool ledger_failed(const struct ledger *ledger)
+{
+    return ledger->error.text[0] != '\0';
+}
+
+/* Moves the storage error to `error`. Returns true if there was none. */
+bool ledger_take_error(struct ledger *ledger, struct error *error);
+
+/* Reports that the store contradicts itself. Returns false. */
+#define ledger_contradiction(error, ...)                                                           \
+    (error_set(error, __VA_ARGS__),                                                                \
+     error_wrap(error, "the state database is inconsistent (" ADVICE_STATE_LOST ")"))
+/* The same as a storage error of the ledger. */
+#define ledger_inconsistent(ledger, ...)                                                           \
+    ((void)(ledger_failed(ledger) || ledger_contradiction(&(ledger)->error, __VA_ARGS__)))
+
+/* Counts lines as work of the entry. Beyond the limit of ledger_try the entry fails. */
+void ledger_touch(struct ledger *ledger, uint32_t lines);
+
+#endif
