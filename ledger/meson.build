@@ -64,8 +64,10 @@ ledger_sources = files(
   'queries/user_list.c',
   'records/adjustment_record.c',
   'records/count_record.c',
+  'records/history_record.c',
   'records/key.c',
   'records/record.c',
+  'records/stock_record.c',
   'records/store_access.c',
   'records/transfer_record.c',
   'records/user_record.c')

@@ -4,11 +4,6 @@
  * on them. A record is written in the oldest format that can hold it: a program that knows no newer
  * one reads all that its ledger version writes.
  *
- *   stock    on_hand, reserved, low_stock_threshold i64, version u64, created, updated i64,
- *            last_index u64
- *   stock,   the same, and safety_stock, incoming i64, flags u8 (1: retired); with flag 4
- *   format 2 counted i64, counted_version u64; with flag 2 backorder_limit, backordered i64, and
- *            where that is not 0 waits_index u64, waits_sub u32
  *   order    state u8, tombstone u8, created, expires (hold time), closed, purge i64,
  *            actor, reason, line count u32, then for each line sku, warehouse u32, reserved,
  *            deducted, released, expired, returned i64
@@ -17,13 +12,6 @@
  *            end; 16: each has backordered i64, and where that is not 0 waits_index u64, waits_sub
  *            u32; 4: after the lines are the times of changes, length u16 and i64 each; 8: version
  *            1 has closed it, and expires is in hold time
- *   history  op u8, on_hand before, after, reserved before, after, time i64, order_id, request_id,
- *            actor, reason, remark, trace_id; of alarms low_stock_threshold, safety_stock i64; of
- *            RESERVE_FAILED requested, available i64; of REJECTED requested i64, asked_by
- *   history, the same, and backordered before, after i64
- *   format 2
- *   history, the same, and approved_by
- *   format 3
  *   request  hash of the fields 2 x u64, purge i64, verdict u8, order state u8, existed u8,
  *            has stock u8 (and then the stock's fields), failed line count u32, then for each
  *            sku, warehouse u32, requested, available i64, reason u8
@@ -32,7 +20,7 @@
  *   request, the same as format 1, and refused u32
  *   format 3
  *   request, the same, but has stock is 0 or the stock's format, and the end is adjustment u64,
- *   format 4 rejected_by, rejected_why
+ *   format 4 rejected_by, rejected_why; adjustment is 0 only with a stock of format 3
  *   request, owner u64, then a whole request record of an earlier format
  *   format 5
  *   clock    ledger version u16, time, credits i64, last index u64
@@ -54,15 +42,13 @@
 
 #include "commands/lines.h"
 #include "record_parts.h"
+#include "stock_record.h"
 
-#define ORDER_FORMAT    2
-#define STOCK_FORMAT    2 /* of requests that have one, too */
-#define BATCH_FORMAT    3 /* of a batch's request that was refused */
-#define WAITING_FORMAT  4 /* of a request that waits for a second person, or has waited */
-#define OWNED_FORMAT    5 /* of an authenticated user's request */
-#define CLOCK_FORMAT    2
-#define HISTORY_FORMAT  2
-#define APPROVED_FORMAT 3 /* of a history row that names two people */
+#define ORDER_FORMAT   2
+#define BATCH_FORMAT   3 /* of a batch's request that was refused */
+#define WAITING_FORMAT 4 /* of a request that waits for a second person, or has waited */
+#define OWNED_FORMAT   5 /* of an authenticated user's request */
+#define CLOCK_FORMAT   2
 
 enum {
     ORDER_LINE_LEAST_BYTES = 2 + 4 + 5 * 8,
@@ -81,107 +67,6 @@ static struct bytes read_line_stock(struct reader *in, uint32_t *warehouse)
 static enum ledger_verdict read_verdict(struct reader *in)
 {
     return (enum ledger_verdict)read_enum(in, LEDGER_OK, LEDGER_VERDICTS - 1);
-}
-
-/* ---- stock ---- */
-
-/* What else a stock of format 2 says. */
-enum { STOCK_RETIRED = 1, STOCK_BACKORDERS = 2, STOCK_COUNTED = 4 };
-
-static bool has_backorders(const struct stock_record *stock)
-{
-    return (stock->backorder_limit | stock->backordered) != 0;
-}
-
-static uint8_t format_of_stock(const struct stock_record *stock)
-{
-    bool is_first = stock->safety_stock == 0 && stock->incoming == 0 && !stock->retired &&
-                    stock->counted_version == 0 && !has_backorders(stock);
-    return is_first ? 1 : STOCK_FORMAT;
-}
-
-static void write_more_of_stock(struct buffer *out, const struct stock_record *stock)
-{
-    write_i64(out, stock->safety_stock);
-    write_i64(out, stock->incoming);
-    write_u8(out, (uint8_t)((stock->retired ? STOCK_RETIRED : 0) |
-                            (has_backorders(stock) ? STOCK_BACKORDERS : 0) |
-                            (stock->counted_version != 0 ? STOCK_COUNTED : 0)));
-    if (stock->counted_version != 0) {
-        write_i64(out, stock->counted_ms);
-        write_u64(out, stock->counted_version);
-    }
-    if (has_backorders(stock)) {
-        write_i64(out, stock->backorder_limit);
-        write_i64(out, stock->backordered);
-    }
-    if (stock->backordered != 0) {
-        write_u64(out, stock->waits_index);
-        write_u32(out, stock->waits_sub);
-    }
-}
-
-static void write_stock(struct buffer *out, const struct stock_record *stock)
-{
-    write_i64(out, stock->on_hand);
-    write_i64(out, stock->reserved);
-    write_i64(out, stock->low_stock_threshold);
-    write_u64(out, stock->version);
-    write_i64(out, stock->created_ms);
-    write_i64(out, stock->updated_ms);
-    write_u64(out, stock->last_index);
-    if (format_of_stock(stock) == STOCK_FORMAT) {
-        write_more_of_stock(out, stock);
-    }
-}
-
-static void read_stock(struct reader *in, uint8_t format, struct stock_record *stock)
-{
-    *stock = (struct stock_record){0};
-    stock->on_hand = read_quantity(in);
-    stock->reserved = read_quantity(in);
-    stock->low_stock_threshold = read_quantity(in);
-    stock->version = read_u64(in);
-    stock->created_ms = read_time(in);
-    stock->updated_ms = read_time(in);
-    stock->last_index = read_u64(in);
-    if (format == STOCK_FORMAT) {
-        stock->safety_stock = read_quantity(in);
-        stock->incoming = read_quantity(in);
-        unsigned flags = read_enum(in, 0, STOCK_RETIRED | STOCK_BACKORDERS | STOCK_COUNTED);
-        stock->retired = (flags & STOCK_RETIRED) != 0;
-        if ((flags & STOCK_COUNTED) != 0) {
-            stock->counted_ms = read_time(in);
-            stock->counted_version = read_u64(in);
-            in->failed = in->failed || stock->counted_version == 0;
-        }
-        if ((flags & STOCK_BACKORDERS) != 0) {
-            stock->backorder_limit = read_quantity(in);
-            stock->backordered = read_quantity(in);
-            in->failed = in->failed || !has_backorders(stock);
-        }
-        if (stock->backordered != 0) {
-            stock->waits_index = read_u64(in);
-            stock->waits_sub = read_u32(in);
-        }
-    }
-}
-
-void stock_record_encode(struct buffer *out, const struct stock_record *stock)
-{
-    write_u8(out, format_of_stock(stock));
-    write_stock(out, stock);
-}
-
-bool stock_record_decode(struct bytes value, struct stock_record *stock, struct error *error)
-{
-    struct reader in = reader_of(value);
-    uint8_t format = read_format_to(&in, "stock", STOCK_FORMAT, error);
-    if (format == 0) {
-        return false;
-    }
-    read_stock(&in, format, stock);
-    return read_end(&in, "stock", error);
 }
 
 /* ---- order ---- */
@@ -379,90 +264,6 @@ enum order_state order_outcome(const struct order_record *order)
     return kept ? ORDER_DEDUCTED : sold ? ORDER_RETURNED : order->state;
 }
 
-/* ---- history ---- */
-
-void history_record_encode(struct buffer *out, const struct history_record *row)
-{
-    bool is_approved = row->approved_by.len != 0;
-    bool has_backordered = is_approved || (row->backordered_before | row->backordered_after) != 0;
-    write_u8(out, is_approved ? APPROVED_FORMAT : has_backordered ? HISTORY_FORMAT : RECORD_FORMAT);
-    write_u8(out, (uint8_t)row->op);
-    write_i64(out, row->on_hand_before);
-    write_i64(out, row->on_hand_after);
-    write_i64(out, row->reserved_before);
-    write_i64(out, row->reserved_after);
-    write_i64(out, row->time_ms);
-    write_bytes16(out, row->order_id);
-    write_bytes16(out, row->request_id);
-    write_bytes16(out, row->actor);
-    write_bytes16(out, row->reason);
-    write_bytes16(out, row->remark);
-    write_bytes16(out, row->trace_id);
-    if (history_op_is_alarm(row->op)) {
-        write_i64(out, row->low_stock_threshold);
-        write_i64(out, row->safety_stock);
-    } else if (row->op == HISTORY_RESERVE_FAILED) {
-        write_i64(out, row->requested);
-        write_i64(out, row->available);
-    } else if (row->op == HISTORY_REJECTED) {
-        write_i64(out, row->requested);
-        write_bytes16(out, row->asked_by);
-    }
-    if (has_backordered) {
-        write_i64(out, row->backordered_before);
-        write_i64(out, row->backordered_after);
-    }
-    if (is_approved) {
-        write_bytes16(out, row->approved_by);
-    }
-}
-
-bool history_record_decode(struct bytes value, struct history_record *row, struct error *error)
-{
-    struct reader in = reader_of(value);
-    *row = (struct history_record){0};
-    uint8_t format = read_format_to(&in, "history", APPROVED_FORMAT, error);
-    if (format == 0) {
-        return false;
-    }
-    row->op = (enum history_op)read_enum(&in, HISTORY_SET, HISTORY_REJECTED);
-    in.failed |= row->op > HISTORY_COVER && history_op_moves_units(row->op);
-    row->on_hand_before = read_quantity(&in);
-    row->on_hand_after = read_quantity(&in);
-    row->reserved_before = read_quantity(&in);
-    row->reserved_after = read_quantity(&in);
-    row->time_ms = read_time(&in);
-    row->order_id = read_bytes16(&in);
-    row->request_id = read_bytes16(&in);
-    row->actor = read_bytes16(&in);
-    row->reason = read_bytes16(&in);
-    row->remark = read_bytes16(&in);
-    row->trace_id = read_bytes16(&in);
-    if (history_op_is_alarm(row->op)) {
-        row->low_stock_threshold = read_quantity(&in);
-        row->safety_stock = read_quantity(&in);
-    } else if (row->op == HISTORY_RESERVE_FAILED) {
-        row->requested = read_quantity(&in);
-        row->available = read_quantity(&in);
-    } else if (row->op == HISTORY_REJECTED) {
-        row->requested = read_i64(&in);
-        row->asked_by = read_bytes16(&in);
-        in.failed = in.failed || row->requested == 0 || row->requested > LIMIT_QUANTITY ||
-                    row->requested < -LIMIT_QUANTITY || row->asked_by.len == 0;
-    }
-    if (format >= HISTORY_FORMAT) {
-        row->backordered_before = read_quantity(&in);
-        row->backordered_after = read_quantity(&in);
-    }
-    if (format == APPROVED_FORMAT) {
-        row->approved_by = read_bytes16(&in);
-        in.failed = in.failed || row->approved_by.len == 0;
-    } else if (format == HISTORY_FORMAT) {
-        in.failed = in.failed || (row->backordered_before | row->backordered_after) == 0;
-    }
-    return read_end(&in, "history", error);
-}
-
 /* ---- request ---- */
 
 void failed_lines_free(struct failed_lines *lines)
@@ -474,24 +275,25 @@ void failed_lines_free(struct failed_lines *lines)
 void request_record_encode(struct buffer *out, const struct request_record *request)
 {
     assert(request->failed_line_count <= LIMIT_STORED_FAILED_LINES);
-    uint8_t stock_format = request->has_stock ? format_of_stock(&request->stock) : 0;
+    uint8_t stock_format = request->has_stock ? stock_fields_format(&request->stock) : 0;
+    bool names_format = request->adjustment != 0 || stock_format == STOCK_FORMAT_SHELF;
     if (request->owner != 0) {
         write_u8(out, OWNED_FORMAT);
         write_u64(out, request->owner);
     }
-    write_u8(out, request->refused != 0      ? BATCH_FORMAT
-                  : request->adjustment != 0 ? WAITING_FORMAT
-                  : request->has_stock       ? stock_format
-                                             : RECORD_FORMAT);
+    write_u8(out, request->refused != 0 ? BATCH_FORMAT
+                  : names_format        ? WAITING_FORMAT
+                  : request->has_stock  ? stock_format
+                                        : RECORD_FORMAT);
     write_u64(out, request->fields.low);
     write_u64(out, request->fields.high);
     write_i64(out, request->purge_ms);
     write_u8(out, (uint8_t)request->verdict);
     write_u8(out, (uint8_t)request->order_state);
     write_u8(out, request->existed);
-    write_u8(out, request->adjustment != 0 ? stock_format : request->has_stock);
+    write_u8(out, names_format ? stock_format : request->has_stock);
     if (request->has_stock) {
-        write_stock(out, &request->stock);
+        stock_fields_write(out, stock_format, &request->stock);
     }
     write_u32(out, request->failed_line_count);
     for (uint32_t i = 0; i < request->failed_line_count; i++) {
@@ -504,7 +306,7 @@ void request_record_encode(struct buffer *out, const struct request_record *requ
     }
     if (request->refused != 0) {
         write_u32(out, request->refused);
-    } else if (request->adjustment != 0) {
+    } else if (names_format) {
         write_u64(out, request->adjustment);
         write_bytes16(out, request->rejected_by);
         write_bytes16(out, request->rejected_why);
@@ -551,10 +353,11 @@ bool request_record_decode(struct bytes value, struct request_record *request,
     request->verdict = read_verdict(&in);
     request->order_state = (enum order_state)read_enum(&in, ORDER_STATE_NONE, ORDER_RETURNED);
     request->existed = read_flag(&in);
-    uint8_t stock_format = read_enum(&in, 0, format == WAITING_FORMAT ? STOCK_FORMAT : 1);
+    uint8_t stock_format = read_enum(&in, 0, format == WAITING_FORMAT ? STOCK_FORMAT_SHELF : 1);
     request->has_stock = stock_format != 0;
+    in.failed = in.failed || (request->has_stock && format == BATCH_FORMAT);
     if (request->has_stock) {
-        read_stock(&in, format == WAITING_FORMAT ? stock_format : format, &request->stock);
+        stock_fields_read(&in, format == WAITING_FORMAT ? stock_format : format, &request->stock);
     }
     read_failed_lines(&in, request, room);
     if (format == BATCH_FORMAT) {
@@ -564,7 +367,7 @@ bool request_record_decode(struct bytes value, struct request_record *request,
         request->adjustment = read_u64(&in);
         request->rejected_by = read_bytes16(&in);
         request->rejected_why = read_bytes16(&in);
-        in.failed = in.failed || request->adjustment == 0;
+        in.failed = in.failed || (request->adjustment == 0 && stock_format != STOCK_FORMAT_SHELF);
     }
     return read_end(&in, "request", error);
 }

@@ -51,6 +51,9 @@ bool model_stock_record_equal(const struct stock_record *a, const struct stock_r
            same_unsigned("counted_version", a->counted_version, b->counted_version, difference) &&
            same_signed("backorder_limit", a->backorder_limit, b->backorder_limit, difference) &&
            same_signed("backordered", a->backordered, b->backordered, difference) &&
+           same_signed("confirmed", a->confirmed, b->confirmed, difference) &&
+           same_signed("damaged", a->damaged, b->damaged, difference) &&
+           same_signed("inspection", a->inspection, b->inspection, difference) &&
            same_unsigned("version", a->version, b->version, difference) &&
            same_signed("created_ms", a->created_ms, b->created_ms, difference) &&
            same_signed("updated_ms", a->updated_ms, b->updated_ms, difference) &&
@@ -111,6 +114,13 @@ static bool history_row_equal(const struct history_record *a, const struct histo
                        difference) &&
            same_signed("backordered_after", a->backordered_after, b->backordered_after,
                        difference) &&
+           same_signed("confirmed_before", a->confirmed_before, b->confirmed_before, difference) &&
+           same_signed("confirmed_after", a->confirmed_after, b->confirmed_after, difference) &&
+           same_signed("damaged_before", a->damaged_before, b->damaged_before, difference) &&
+           same_signed("damaged_after", a->damaged_after, b->damaged_after, difference) &&
+           same_signed("inspection_before", a->inspection_before, b->inspection_before,
+                       difference) &&
+           same_signed("inspection_after", a->inspection_after, b->inspection_after, difference) &&
            same_signed("time_ms", a->time_ms, b->time_ms, difference) &&
            same_bytes("order_id", a->order_id, b->order_id, difference) &&
            same_bytes("request_id", a->request_id, b->request_id, difference) &&

@@ -74,7 +74,7 @@ static bool edit_line(struct model *model, const struct ledger_command *command,
     line->reserved += wanted - had.held - had.waiting;
     line->backordered -= given_up;
     if (held != 0 || given_up != 0) {
-        struct moved by = {0, held, -given_up};
+        struct moved by = {.reserved = held, .backordered = -given_up};
         rules_count_held(model, line, held);
         state_move(model, line->sku, line->warehouse, held > 0 ? HISTORY_RESERVE : HISTORY_RELEASE,
                    by, command->order_id, command);

@@ -182,7 +182,7 @@ void rules_give_back(struct model *model, struct order_version *version, struct 
         int64_t open = open_of(line);
         if (open > 0) {
             struct part part = waiting_part(line);
-            struct moved by = {0, -part.held, -part.waiting};
+            struct moved by = {.reserved = -part.held, .backordered = -part.waiting};
             *(op == HISTORY_EXPIRE ? &line->expired : &line->released) += open;
             line->released_last = op == HISTORY_RELEASE ? open : 0;
             line->backordered = 0;
@@ -711,7 +711,7 @@ static void release_lines(struct model *model, const struct ledger_command *comm
         int64_t promised = line->backordered;
         line->backordered = promised > want->quantity ? promised - want->quantity : 0;
         promised -= line->backordered; /* so much of it is given up, the rest is given back */
-        struct moved by = {0, promised - want->quantity, -promised};
+        struct moved by = {.reserved = promised - want->quantity, .backordered = -promised};
         line->released += want->quantity;
         line->released_last = want->quantity;
         rules_count_held(model, line, by.reserved);

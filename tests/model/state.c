@@ -207,6 +207,12 @@ static struct history_record make_row(struct model *model, enum history_op op,
         .reserved_after = now->reserved,
         .backordered_before = now->backordered,
         .backordered_after = now->backordered,
+        .confirmed_before = now->confirmed,
+        .confirmed_after = now->confirmed,
+        .damaged_before = now->damaged,
+        .damaged_after = now->damaged,
+        .inspection_before = now->inspection,
+        .inspection_after = now->inspection,
         .time_ms = model->time_ms,
         .order_id = state_text(model, order_id),
         /* an order's lines are told by the order, if all are meant */
@@ -286,7 +292,7 @@ void state_change_stock(struct model *model, struct bytes sku, uint32_t warehous
                         enum history_op op, int64_t on_hand_change, int64_t reserved_change,
                         struct bytes order_id, const struct ledger_command *command)
 {
-    struct moved by = {on_hand_change, reserved_change, 0};
+    struct moved by = {.on_hand = on_hand_change, .reserved = reserved_change};
     state_move(model, sku, warehouse, op, by, order_id, command);
 }
 
@@ -302,12 +308,18 @@ void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum 
     change->row.on_hand_after += by.on_hand;
     change->row.reserved_after += by.reserved;
     change->row.backordered_after += by.backordered;
+    change->row.confirmed_after += by.confirmed;
+    change->row.damaged_after += by.damaged;
+    change->row.inspection_after += by.inspection;
     if (by.on_hand != 0 || now.version == 0) {
         now.version++;
     }
     now.on_hand += by.on_hand;
     now.reserved += by.reserved;
     now.backordered += by.backordered;
+    now.confirmed += by.confirmed;
+    now.damaged += by.damaged;
+    now.inspection += by.inspection;
     now.updated_ms = model->time_ms;
     now.last_index = model->last_index;
     assert(now.on_hand >= 0 && now.reserved >= 0 && now.backordered >= 0); /* else: invariants.c */

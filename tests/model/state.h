@@ -300,6 +300,9 @@ struct moved {
     int64_t on_hand;
     int64_t reserved;
     int64_t backordered;
+    int64_t confirmed;
+    int64_t damaged;
+    int64_t inspection;
 };
 void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum history_op op,
                 struct moved by, struct bytes order_id, const struct ledger_command *command);

@@ -69,7 +69,7 @@ const struct promise *waiting_promise_of(const struct model *model, const struct
 void waiting_begin(struct model *model, const struct ledger_command *command,
                    struct order_line *line, int64_t units, const struct promise *place)
 {
-    struct moved by = {0, 0, units};
+    struct moved by = {.backordered = units};
     bool takes_over = place != NULL && place->waits_index != 0;
     line->backordered += units;
     line->waits_index = takes_over ? place->waits_index : model->last_index;
@@ -162,7 +162,7 @@ static void give(struct model *model, const struct stock *stock, struct bytes or
         state_order_line(&version->record, version->lines, stock->sku, stock->warehouse);
     int64_t units = units_for_them(stock);
     units = units < line->backordered ? units : line->backordered;
-    struct moved by = {0, units, -units};
+    struct moved by = {.reserved = units, .backordered = -units};
     line->backordered -= units;
     rules_count_held(model, line, units);
     state_move(model, line->sku, line->warehouse, HISTORY_COVER, by, order_id, NULL);

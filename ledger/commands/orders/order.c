@@ -141,14 +141,13 @@ bool ledger_give_back_open(struct ledger *ledger, struct bytes order_id, enum hi
             continue;
         }
         struct stock_slot stock;
-        struct stock_change change = {op,
-                                      0,
-                                      -order_line_held(line),
-                                      order_id,
-                                      command,
-                                      -line->backordered,
-                                      more_comes &&
-                                          ledger_wanted_line(ledger, &at, line)->quantity > 0};
+        struct stock_change change = {
+            .op = op,
+            .reserved = -order_line_held(line),
+            .order_id = order_id,
+            .command = command,
+            .backordered = -line->backordered,
+            .more_comes = more_comes && ledger_wanted_line(ledger, &at, line)->quantity > 0};
         if (!ledger_load_stock(ledger, line->sku, line->warehouse, &stock, error) ||
             !ledger_change_stock(ledger, line->sku, line->warehouse, &stock, &change, error) ||
             !ledger_wait_less(ledger, order_id, line, line->backordered, error)) {

@@ -61,9 +61,11 @@ static bool release_lines(struct ledger *ledger, const struct ledger_command *co
         struct order_line *of = ledger_order_line(&ledger->order, &at, line);
         assert(of != NULL);
         int64_t waiting = of->backordered < line->quantity ? of->backordered : line->quantity;
-        struct stock_change change = {
-            HISTORY_RELEASE, 0,    waiting - line->quantity, command->order_id, command,
-            -waiting,        false};
+        struct stock_change change = {.op = HISTORY_RELEASE,
+                                      .reserved = waiting - line->quantity,
+                                      .order_id = command->order_id,
+                                      .command = command,
+                                      .backordered = -waiting};
         if (!ledger_load_stock(ledger, line->sku, line->warehouse, &stock, error) ||
             !ledger_change_stock(ledger, line->sku, line->warehouse, &stock, &change, error) ||
             !ledger_wait_less(ledger, command->order_id, of, waiting, error)) {

@@ -71,8 +71,11 @@ static bool change_line(struct ledger *ledger, const struct ledger_command *comm
     struct bytes id = command->order_id;
     struct stock_slot stock;
     int64_t less = waiting < 0 ? -waiting : 0;
-    struct stock_change change = {
-        held > 0 ? HISTORY_RESERVE : HISTORY_RELEASE, 0, held, id, command, -less, false};
+    struct stock_change change = {.op = held > 0 ? HISTORY_RESERVE : HISTORY_RELEASE,
+                                  .reserved = held,
+                                  .order_id = id,
+                                  .command = command,
+                                  .backordered = -less};
     line->reserved += held + waiting;
     return ledger_load_stock(ledger, line->sku, line->warehouse, &stock, error) &&
            ((held == 0 && less == 0) ||

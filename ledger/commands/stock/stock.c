@@ -151,7 +151,18 @@ static inline void fill_row(struct history_record *row, const struct ledger *led
         .order_id = change->order_id,
         .backordered_before = stock->backordered,
         .backordered_after = stock->backordered + change->backordered,
+        .confirmed_before = stock->confirmed,
+        .confirmed_after = stock->confirmed + change->confirmed,
+        .damaged_before = stock->damaged,
+        .damaged_after = stock->damaged + change->damaged,
+        .inspection_before = stock->inspection,
+        .inspection_after = stock->inspection + change->inspection,
     };
+    if (ledger->clock.ledger_version >= LEDGER_VERSION_SHELF) {
+        row->has_available = true;
+        row->available_before = stock_available(stock);
+        row->available_after = row->available_before;
+    }
     if (history_op_is_alarm(change->op)) {
         row->low_stock_threshold = stock->low_stock_threshold;
         row->safety_stock = stock->safety_stock;
@@ -175,7 +186,9 @@ void ledger_change_stock(struct ledger *ledger, struct bytes sku, uint32_t wareh
     struct history_record row;
     fill_row(&row, ledger, stock, change);
     if (row.on_hand_after < 0 || row.on_hand_after > LIMIT_QUANTITY || row.reserved_after < 0 ||
-        row.reserved_after > LIMIT_QUANTITY || row.backordered_after < 0) {
+        row.reserved_after > LIMIT_QUANTITY || row.backordered_after < 0 ||
+        (row.confirmed_after | row.damaged_after | row.inspection_after) < 0 ||
+        row.damaged_after + row.inspection_after > row.on_hand_after) {
         ledger_inconsistent(
             ledger,
             "stock %.*s in warehouse %" PRIu32 " has on_hand %" PRId64 ", reserved %" PRId64
@@ -193,6 +206,10 @@ void ledger_change_stock(struct ledger *ledger, struct bytes sku, uint32_t wareh
     stock->on_hand = row.on_hand_after;
     stock->reserved = row.reserved_after;
     stock->backordered = row.backordered_after;
+    stock->confirmed = row.confirmed_after;
+    stock->damaged = row.damaged_after;
+    stock->inspection = row.inspection_after;
+    row.available_after = row.has_available ? stock_available(stock) : 0;
     ledger_save_stock(ledger, sku, warehouse, slot);
     slot->found = true;
     write_history(ledger, sku, warehouse, &row);

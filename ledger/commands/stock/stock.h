@@ -33,6 +33,9 @@ struct stock_change {
     struct bytes order_id;
     const struct ledger_command *command; /* who and why; NULL: the ledger itself */
     int64_t backordered;                  /* by how much */
+    int64_t confirmed;                    /* by how much; these three from ledger version 4 on */
+    int64_t damaged;
+    int64_t inspection;
     bool more_comes; /* the command changes this slot once more, and alarms wait for that */
 };
 /* Changes the stock (creating it if it was not found) and writes the history row. The slot follows.

@@ -18,6 +18,33 @@
 #include "ledger/settings.h"
 #include "ledger/verdict.h"
 
+/* The ledger version of observations, stock conditions and history rows that have `available`. */
+#define LEDGER_VERSION_SHELF 4
+
+/* Units that an observed quantity leaves out. */
+enum { NET_OF_CONFIRMED = 1, NET_OF_UNSELLABLE = 2, NET_OF_ALL = 3 };
+
+/* The newest observations of a stock level (commands/stock/observation.h). All 0 if the newest one
+ * is the one at counted_ms, or else the level's creation. */
+struct stock_observed {
+    int64_t time_ms;   /* of the newest one, not counting feed rows that made no correction */
+    int64_t newest_ms; /* of the newest one of any kind, if that is later */
+    int64_t basis_ms;  /* of the one that on_hand is based on, if that is later than time_ms */
+    int64_t net_of;    /* of the basis */
+    int64_t import;    /* the tag of the import that made the last one; 0: none */
+    /* The last one gave a negative result: by how many units, and when it was booked. */
+    int64_t shortfall;
+    int64_t shortfall_ms;
+};
+
+/* The position of a history row; index 0: none. */
+struct row_link {
+    int64_t index;
+    int64_t sub;
+};
+
+enum stock_policy { POLICY_LOW_STOCK, POLICY_SAFETY_STOCK, POLICY_BACKORDER_LIMIT, STOCK_POLICIES };
+
 struct stock_record {
     int64_t on_hand;
     int64_t reserved;
@@ -40,18 +67,37 @@ struct stock_record {
     int64_t backordered;
     /* While there are some: no order's line waits for them since before this place. */
     uint64_t waits_index;
+    /* From ledger version 4 on: */
+    int64_t confirmed;  /* part of `reserved` */
+    int64_t damaged;    /* part of on_hand */
+    int64_t inspection; /* part of on_hand */
+    struct stock_observed observed;
+    struct row_link last_dated;            /* the last history row that has occurred_ms */
+    int64_t policy_import[STOCK_POLICIES]; /* the tag of the import that set each; 0: none */
 };
+
+static inline int64_t stock_unsellable(const struct stock_record *stock)
+{
+    return stock->damaged + stock->inspection;
+}
+
+/* The units on hand that are fit for sale, held or not. */
+static inline int64_t stock_sellable(const struct stock_record *stock)
+{
+    return stock->on_hand - stock_unsellable(stock);
+}
 
 /* Units that orders hold, and that are not there: after a count, or a SetStock with `force`. */
 static inline int64_t stock_overcommitted(const struct stock_record *stock)
 {
-    return stock->reserved > stock->on_hand ? stock->reserved - stock->on_hand : 0;
+    int64_t missing = stock->reserved - stock_sellable(stock);
+    return missing > 0 ? missing : 0;
 }
 
 /* Units that nobody holds, for those who wait first of all. Below 0 where more are kept back. */
 static inline int64_t stock_free(const struct stock_record *stock)
 {
-    return stock->on_hand - stock->reserved - stock->safety_stock;
+    return stock_sellable(stock) - stock->reserved - stock->safety_stock;
 }
 
 /* What a new hold can take. */
@@ -164,7 +210,7 @@ enum history_op {
     HISTORY_RESERVE_FAILED = 24, /* an order lacked stock (refusal.c) */
     HISTORY_REJECTED = 25,       /* a change that waited for a second person (adjustments.c) */
 };
-#define HISTORY_KINDS 32 /* above each of them */
+#define HISTORY_KINDS 40 /* above each of them */
 
 static inline bool history_op_moves_units(enum history_op op)
 {
@@ -219,6 +265,28 @@ struct history_record {
     int64_t backordered_after;
     struct bytes approved_by; /* SET and ADJUST that have waited for a second person: who it was */
     struct bytes asked_by;    /* REJECTED: whose change it would have been */
+    /* From ledger version 4 on: */
+    bool has_available; /* the row is of that version */
+    int64_t available_before;
+    int64_t available_after;
+    int64_t confirmed_before;
+    int64_t confirmed_after;
+    int64_t damaged_before;
+    int64_t damaged_after;
+    int64_t inspection_before;
+    int64_t inspection_after;
+    int64_t low_stock_threshold_before; /* these four: of policy changes */
+    int64_t safety_stock_before;
+    int64_t backorder_limit_before;
+    int64_t backorder_limit;
+    bool retired;
+    bool warehouse_disabled;
+    bool crossed_zero;
+    /* When the movement occurred or the level was observed; 0: when it was booked. Rows that have
+     * it are called dated, and form a chain from stock_record.last_dated. */
+    int64_t occurred_ms;
+    struct row_link previous_dated;
+    struct bytes import_id;
 };
 
 /* How many units the change is about, whichever way they go: what an order gives up it has held, or

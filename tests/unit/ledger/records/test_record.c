@@ -249,11 +249,11 @@ static void damage_is_refused(void **state)
     (void)state;
     struct buffer value = {0};
     stock_record_encode(&value, &stock);
-    check_every_damage(&value, 2, take_stock);
+    check_every_damage(&value, 3, take_stock);
     stock_record_encode(&value, &stock_2);
-    check_every_damage(&value, 2, take_stock);
+    check_every_damage(&value, 3, take_stock);
     stock_record_encode(&value, &backordered_stock);
-    check_every_damage(&value, 2, take_stock);
+    check_every_damage(&value, 3, take_stock);
     order_record_encode(&value, &waiting_order);
     check_every_damage(&value, 2, take_order);
     order_record_encode(&value, &order);
@@ -261,13 +261,13 @@ static void damage_is_refused(void **state)
     order_record_encode(&value, &order_2);
     check_every_damage(&value, 2, take_order);
     history_record_encode(&value, &row);
-    check_every_damage(&value, 3, take_history);
+    check_every_damage(&value, 4, take_history);
     history_record_encode(&value, &row_2);
-    check_every_damage(&value, 3, take_history);
+    check_every_damage(&value, 4, take_history);
     history_record_encode(&value, &alarm);
-    check_every_damage(&value, 3, take_history);
+    check_every_damage(&value, 4, take_history);
     history_record_encode(&value, &refusal);
-    check_every_damage(&value, 3, take_history);
+    check_every_damage(&value, 4, take_history);
     request_record_encode(&value, &request);
     check_every_damage(&value, 5, take_request);
     struct request_record request_2 = request;
@@ -280,7 +280,7 @@ static void damage_is_refused(void **state)
     request_record_encode(&value, &request_2);
     check_every_damage(&value, 5, take_request);
     history_record_encode(&value, &approved);
-    check_every_damage(&value, 3, take_history);
+    check_every_damage(&value, 4, take_history);
     adjustment_record_encode(&value, &adjustment);
     check_every_damage(&value, 1, take_adjustment);
     adjustments_record_encode(&value, &(struct adjustments_record){3, 2});
@@ -473,6 +473,79 @@ static void stocks_are_written_in_the_oldest_format(void **state)
     assert_int_equal(value.data[0], 1);
     failed_lines_free(&room);
     buffer_free(&value);
+}
+
+static void stocks_of_version_4_store_only_what_they_use(void **state)
+{
+    (void)state;
+    static const struct stock_record full = {
+        STOCK_OF_1,
+        .confirmed = 1,
+        .damaged = 2,
+        .inspection = 3,
+        .observed = {1100, 1300, 1200, NET_OF_ALL, INT64_MAX, 5, 1400},
+        .last_dated = {98, UINT32_MAX},
+        .policy_import = {11, 12, 13},
+    };
+    struct buffer value = {0};
+    struct stock_record back;
+    struct request_record answer = request;
+    struct request_record answer_back;
+    struct failed_lines room = {0};
+    struct error error;
+    stock_record_encode(&value, &(struct stock_record){STOCK_OF_1, .damaged = 2});
+    assert_int_equal(value.data[0], 3);
+    assert_int_equal(value.len, 1 + 9 * 8 + 1 + 4 + 1);
+    assert_memory_equal(value.data + value.len - 5, "\x02\0\0\0\x02", 5);
+    value.data[value.len - 1] = 11; /* more than is on hand */
+    assert_false(take_stock(buffer_bytes(&value), &error));
+    buffer_clear(&value);
+    stock_record_encode(&value, &full);
+    assert_true(stock_record_decode(buffer_bytes(&value), &back, &error));
+    assert_memory_equal(&back, &full, sizeof back);
+    assert_int_equal(stock_sellable(&back), 5);
+    assert_int_equal(stock_available(&back), 1);
+    check_every_damage(&value, 3, take_stock);
+    answer.stock = full;
+    request_record_encode(&value, &answer);
+    assert_true(request_record_decode(buffer_bytes(&value), &answer_back, &room, &error));
+    assert_memory_equal(&answer_back.stock, &full, sizeof full);
+    assert_int_equal(answer_back.failed_line_count, 2);
+    check_every_damage(&value, 5, take_request);
+    failed_lines_free(&room);
+}
+
+static void rows_of_version_4_store_only_what_they_use(void **state)
+{
+    (void)state;
+    struct history_record sparse = {.op = HISTORY_RESERVE,
+                                    .has_available = true,
+                                    .time_ms = 300,
+                                    .reserved_after = 2,
+                                    .crossed_zero = true,
+                                    .order_id = TEXT_INIT("o")};
+    static const uint8_t expected[] = {
+        4, HISTORY_RESERVE, 4, 0x11, 0, 0, 0, 0xac, 2, 2, 1, 0, 1, 0, 'o'};
+    struct buffer value = {0};
+    struct history_record back;
+    struct error error;
+    history_record_encode(&value, &sparse);
+    assert_same(buffer_bytes(&value), bytes_of(expected, sizeof expected));
+    value.data[9] = 0; /* a stored 0 would be a second encoding of the same row */
+    assert_false(take_history(buffer_bytes(&value), &error));
+    buffer_clear(&value);
+    sparse.requested = -LIMIT_QUANTITY;
+    sparse.damaged_after = LIMIT_QUANTITY;
+    sparse.previous_dated = (struct row_link){7, 8};
+    sparse.import_id = TEXT("feed");
+    history_record_encode(&value, &sparse);
+    assert_true(history_record_decode(buffer_bytes(&value), &back, &error));
+    assert_true(back.has_available && back.crossed_zero && !back.retired);
+    assert_int_equal(back.requested, -LIMIT_QUANTITY);
+    assert_int_equal(back.damaged_after, LIMIT_QUANTITY);
+    assert_int_equal(back.previous_dated.sub, 8);
+    assert_same(back.import_id, sparse.import_id);
+    check_every_damage(&value, 4, take_history);
 }
 
 static void settings_are_written_in_the_oldest_format(void **state)
@@ -782,6 +855,8 @@ int main(void)
         cmocka_unit_test(orders_come_back),
         cmocka_unit_test(orders_are_written_in_the_oldest_format),
         cmocka_unit_test(stocks_are_written_in_the_oldest_format),
+        cmocka_unit_test(stocks_of_version_4_store_only_what_they_use),
+        cmocka_unit_test(rows_of_version_4_store_only_what_they_use),
         cmocka_unit_test(settings_are_written_in_the_oldest_format),
         cmocka_unit_test(the_outcome_is_what_was_sold),
         cmocka_unit_test(stocks_and_history_come_back),

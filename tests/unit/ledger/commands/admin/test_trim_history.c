@@ -270,8 +270,15 @@ static void damage_is_found_behind_what_is_gone(void **state)
         } else if (way == 2) { /* a row that should be gone */
             struct ledger_key old = KEY(history, TEXT("A"), 1, 5, 0);
             memory_store_set(fixture.store, LEDGER_KIND_HISTORY, ledger_key_bytes(&old), &value);
-        } else { /* on_hand_after, after format, op and on_hand_before */
-            pair[1].data[10]++;
+        } else {
+            struct history_record row;
+            struct buffer changed = {0};
+            assert_true(history_record_decode(value, &row, &error));
+            row.on_hand_after++;
+            history_record_encode(&changed, &row);
+            buffer_free(&pair[1]);
+            pair[1] = changed;
+            value = buffer_bytes(&changed);
             memory_store_set(fixture.store, LEDGER_KIND_HISTORY, buffer_bytes(&pair[0]), &value);
         }
         struct ledger_audit *audit = memory_alloc(sizeof *audit);

@@ -1,0 +1,206 @@
+/*
+ * history_record.c - encodes and decodes history rows (record.c has the general rules).
+ *
+ *   history  op u8, on_hand before, after, reserved before, after, time i64, order_id, request_id,
+ *            actor, reason, remark, trace_id; of alarms low_stock_threshold, safety_stock i64; of
+ *            RESERVE_FAILED requested, available i64; of REJECTED requested i64, asked_by
+ *   history, the same, and backordered before, after i64
+ *   format 2
+ *   history, the same, and approved_by
+ *   format 3
+ *   history, every row of ledger version 4: op u8, flags u8, `numbers` as sparse numbers
+ *   format 4 (sparse.h), a mask u16 of the `texts` that are not empty, and those texts
+ */
+#include "ledger/record.h"
+#include "record_parts.h"
+#include "sparse.h"
+
+#define HISTORY_FORMAT  2
+#define APPROVED_FORMAT 3 /* of a history row that names two people */
+#define SPARSE_FORMAT   4
+
+/* ---- formats 1 to 3 ---- */
+
+static void write_fixed(struct buffer *out, const struct history_record *row)
+{
+    bool is_approved = row->approved_by.len != 0;
+    bool has_backordered = is_approved || (row->backordered_before | row->backordered_after) != 0;
+    write_u8(out, is_approved ? APPROVED_FORMAT : has_backordered ? HISTORY_FORMAT : RECORD_FORMAT);
+    write_u8(out, (uint8_t)row->op);
+    write_i64(out, row->on_hand_before);
+    write_i64(out, row->on_hand_after);
+    write_i64(out, row->reserved_before);
+    write_i64(out, row->reserved_after);
+    write_i64(out, row->time_ms);
+    write_bytes16(out, row->order_id);
+    write_bytes16(out, row->request_id);
+    write_bytes16(out, row->actor);
+    write_bytes16(out, row->reason);
+    write_bytes16(out, row->remark);
+    write_bytes16(out, row->trace_id);
+    if (history_op_is_alarm(row->op)) {
+        write_i64(out, row->low_stock_threshold);
+        write_i64(out, row->safety_stock);
+    } else if (row->op == HISTORY_RESERVE_FAILED) {
+        write_i64(out, row->requested);
+        write_i64(out, row->available);
+    } else if (row->op == HISTORY_REJECTED) {
+        write_i64(out, row->requested);
+        write_bytes16(out, row->asked_by);
+    }
+    if (has_backordered) {
+        write_i64(out, row->backordered_before);
+        write_i64(out, row->backordered_after);
+    }
+    if (is_approved) {
+        write_bytes16(out, row->approved_by);
+    }
+}
+
+static void read_fixed(struct reader *in, uint8_t format, struct history_record *row)
+{
+    row->op = (enum history_op)read_enum(in, HISTORY_SET, HISTORY_REJECTED);
+    in->failed |= row->op > HISTORY_COVER && history_op_moves_units(row->op);
+    row->on_hand_before = read_quantity(in);
+    row->on_hand_after = read_quantity(in);
+    row->reserved_before = read_quantity(in);
+    row->reserved_after = read_quantity(in);
+    row->time_ms = read_time(in);
+    row->order_id = read_bytes16(in);
+    row->request_id = read_bytes16(in);
+    row->actor = read_bytes16(in);
+    row->reason = read_bytes16(in);
+    row->remark = read_bytes16(in);
+    row->trace_id = read_bytes16(in);
+    if (history_op_is_alarm(row->op)) {
+        row->low_stock_threshold = read_quantity(in);
+        row->safety_stock = read_quantity(in);
+    } else if (row->op == HISTORY_RESERVE_FAILED) {
+        row->requested = read_quantity(in);
+        row->available = read_quantity(in);
+    } else if (row->op == HISTORY_REJECTED) {
+        row->requested = read_i64(in);
+        row->asked_by = read_bytes16(in);
+        in->failed = in->failed || row->requested == 0 || row->requested > LIMIT_QUANTITY ||
+                     row->requested < -LIMIT_QUANTITY || row->asked_by.len == 0;
+    }
+    if (format >= HISTORY_FORMAT) {
+        row->backordered_before = read_quantity(in);
+        row->backordered_after = read_quantity(in);
+    }
+    if (format == APPROVED_FORMAT) {
+        row->approved_by = read_bytes16(in);
+        in->failed = in->failed || row->approved_by.len == 0;
+    } else if (format == HISTORY_FORMAT) {
+        in->failed = in->failed || (row->backordered_before | row->backordered_after) == 0;
+    }
+}
+
+/* ---- format 4 ---- */
+
+#define AT(member)       offsetof(struct history_record, member)
+#define QUANTITY(member) {AT(member), 0, LIMIT_QUANTITY}
+
+/* The order of both tables is part of the format: append only. */
+static const struct sparse_number numbers[] = {
+    {AT(time_ms), 0, LIMIT_DUE_MS},
+    QUANTITY(on_hand_before),
+    QUANTITY(on_hand_after),
+    QUANTITY(reserved_before),
+    QUANTITY(reserved_after),
+    QUANTITY(available_before),
+    QUANTITY(available_after),
+    QUANTITY(backordered_before),
+    QUANTITY(backordered_after),
+    QUANTITY(confirmed_before),
+    QUANTITY(confirmed_after),
+    QUANTITY(damaged_before),
+    QUANTITY(damaged_after),
+    QUANTITY(inspection_before),
+    QUANTITY(inspection_after),
+    QUANTITY(low_stock_threshold_before),
+    QUANTITY(low_stock_threshold),
+    QUANTITY(safety_stock_before),
+    QUANTITY(safety_stock),
+    QUANTITY(backorder_limit_before),
+    QUANTITY(backorder_limit),
+    {AT(requested), -LIMIT_QUANTITY, LIMIT_QUANTITY},
+    QUANTITY(available),
+    {AT(occurred_ms), 0, LIMIT_TIME_MS},
+    {AT(previous_dated.index), 0, INT64_MAX},
+    {AT(previous_dated.sub), 0, UINT32_MAX},
+};
+
+static const size_t texts[] = {
+    AT(order_id), AT(request_id),  AT(actor),    AT(reason),    AT(remark),
+    AT(trace_id), AT(approved_by), AT(asked_by), AT(import_id),
+};
+
+enum { ROW_RETIRED = 1, ROW_WAREHOUSE_DISABLED = 2, ROW_CROSSED_ZERO = 4, ROW_FLAGS = 7 };
+
+static void write_sparse(struct buffer *out, const struct history_record *row)
+{
+    write_u8(out, SPARSE_FORMAT);
+    write_u8(out, (uint8_t)row->op);
+    write_u8(out, (uint8_t)((row->retired ? ROW_RETIRED : 0) |
+                            (row->warehouse_disabled ? ROW_WAREHOUSE_DISABLED : 0) |
+                            (row->crossed_zero ? ROW_CROSSED_ZERO : 0)));
+    sparse_write(out, row, numbers, SPARSE_COUNT(numbers));
+    size_t mask_at = out->len;
+    unsigned mask = 0;
+    write_u16(out, 0);
+    for (size_t i = 0; i < SPARSE_COUNT(texts); i++) {
+        const struct bytes *text = (const void *)((const char *)row + texts[i]);
+        if (text->len != 0) {
+            mask |= 1u << i;
+            write_bytes16(out, *text);
+        }
+    }
+    out->data[mask_at] = (uint8_t)mask;
+    out->data[mask_at + 1] = (uint8_t)(mask >> 8);
+}
+
+static void read_sparse(struct reader *in, struct history_record *row)
+{
+    row->has_available = true;
+    row->op = (enum history_op)read_enum(in, HISTORY_SET, HISTORY_KINDS - 1);
+    uint8_t flags = read_enum(in, 0, ROW_FLAGS);
+    row->retired = (flags & ROW_RETIRED) != 0;
+    row->warehouse_disabled = (flags & ROW_WAREHOUSE_DISABLED) != 0;
+    row->crossed_zero = (flags & ROW_CROSSED_ZERO) != 0;
+    sparse_read(in, row, numbers, SPARSE_COUNT(numbers));
+    unsigned mask = read_u16(in);
+    in->failed = in->failed || mask >> SPARSE_COUNT(texts) != 0;
+    for (; mask != 0 && !in->failed; mask &= mask - 1) {
+        struct bytes *text = (void *)((char *)row + texts[__builtin_ctz(mask)]);
+        *text = read_bytes16(in);
+        in->failed = in->failed || text->len == 0;
+    }
+}
+
+/* ---- any format ---- */
+
+void history_record_encode(struct buffer *out, const struct history_record *row)
+{
+    if (row->has_available) {
+        write_sparse(out, row);
+    } else {
+        write_fixed(out, row);
+    }
+}
+
+bool history_record_decode(struct bytes value, struct history_record *row, struct error *error)
+{
+    struct reader in = reader_of(value);
+    *row = (struct history_record){0};
+    uint8_t format = read_format_to(&in, "history", SPARSE_FORMAT, error);
+    if (format == 0) {
+        return false;
+    }
+    if (format == SPARSE_FORMAT) {
+        read_sparse(&in, row);
+    } else {
+        read_fixed(&in, format, row);
+    }
+    return read_end(&in, "history", error);
+}

@@ -1,0 +1,83 @@
+/*
+ * sparse.h - a table of int64_t members of a record, of which only the nonzero ones are stored.
+ *
+ *   mask u32 (bit i: row i of the table is present), then each present value as a LEB128 varint
+ *
+ * A new row at the end of a table leaves the bytes of existing records unchanged. Each record has
+ * exactly one encoding: the reader fails on a stored 0, a padded varint or an unknown bit.
+ */
+#ifndef LEDGER_SPARSE_H
+#define LEDGER_SPARSE_H
+
+#include <stddef.h>
+
+#include "base/codec.h"
+
+struct sparse_number {
+    size_t offset;
+    int64_t minimum;
+    int64_t maximum;
+};
+
+#define SPARSE_COUNT(table) (sizeof(table) / sizeof((table)[0]))
+
+enum { SPARSE_MAX_NUMBERS = 32, VARINT_MAX_BYTES = 10 };
+
+/* Inline and unrolled, because every history row pays for it. */
+static inline void sparse_write(struct buffer *out, const void *record,
+                                const struct sparse_number *table, size_t count)
+{
+    assert(count <= SPARSE_MAX_NUMBERS);
+    uint32_t mask = 0;
+    uint8_t *start = buffer_reserve(out, sizeof mask + count * VARINT_MAX_BYTES);
+    uint8_t *next = start + sizeof mask;
+#pragma GCC unroll 32
+    for (size_t i = 0; i < count; i++) {
+        uint64_t value;
+        memcpy(&value, (const char *)record + table[i].offset, sizeof value);
+        if (value != 0) {
+            mask |= UINT32_C(1) << i;
+            for (; value >= 0x80; value >>= 7) {
+                *next++ = (uint8_t)(value | 0x80);
+            }
+            *next++ = (uint8_t)value;
+        }
+    }
+    mask = htole32(mask);
+    memcpy(start, &mask, sizeof mask);
+    out->len += (size_t)(next - start);
+}
+
+static inline uint64_t read_nonzero_varint(struct reader *in)
+{
+    uint64_t value = 0;
+    for (unsigned shift = 0; shift < 64; shift += 7) {
+        uint8_t byte = read_u8(in);
+        value |= (uint64_t)(byte & 0x7f) << shift;
+        if (byte < 0x80) {
+            in->failed = in->failed || byte == 0 || (shift == 63 && byte > 1);
+            return value;
+        }
+    }
+    in->failed = true;
+    return 0;
+}
+
+/* Members that are absent are left as they are. */
+static inline void sparse_read(struct reader *in, void *record, const struct sparse_number *table,
+                               size_t count)
+{
+    uint64_t mask = read_u32(in);
+    in->failed = in->failed || mask >> count != 0;
+    for (; mask != 0 && !in->failed; mask &= mask - 1) {
+        const struct sparse_number *number = &table[__builtin_ctzll(mask)];
+        int64_t value = (int64_t)read_nonzero_varint(in);
+        if (value < number->minimum || value > number->maximum) {
+            in->failed = true;
+            return;
+        }
+        memcpy((char *)record + number->offset, &value, sizeof value);
+    }
+}
+
+#endif

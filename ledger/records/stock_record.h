@@ -1,0 +1,19 @@
+/*
+ * stock_record.h - the fields of a stock record without its format byte, for records that embed
+ * one.
+ */
+#ifndef LEDGER_STOCK_RECORD_H
+#define LEDGER_STOCK_RECORD_H
+
+#include "base/codec.h"
+#include "ledger/record.h"
+
+#define STOCK_FORMAT       2
+#define STOCK_FORMAT_SHELF 3
+
+/* The oldest format that can hold the record. */
+uint8_t stock_fields_format(const struct stock_record *stock);
+void stock_fields_write(struct buffer *out, uint8_t format, const struct stock_record *stock);
+void stock_fields_read(struct reader *in, uint8_t format, struct stock_record *stock);
+
+#endif
