@@ -38,15 +38,12 @@ static void print_overview(FILE *out, const char *noun)
 {
     fprintf(out, "usage: holdfast %s%sCOMMAND [argument]... [option]...\n\n",
             noun != NULL ? noun : "", noun != NULL ? " " : "");
-    for (const struct verb_entry *entry = verbs; entry->name != NULL; entry++) {
-        bool shown = noun == NULL || (entry->noun != NULL && strcmp(noun, entry->noun) == 0);
-        const char *topic = noun == NULL ? verb_starts_topic(entry) : NULL;
-        char name[VERB_NAME_BYTES];
-        if (topic != NULL) {
-            fprintf(out, "%s%s:\n", entry != verbs ? "\n" : "", topic);
+    for (const struct verb_entry *entry = verbs; entry->subcommand != NULL; entry++) {
+        if (noun == NULL && entry->topic != NULL) {
+            fprintf(out, "%s%s:\n", entry != verbs ? "\n" : "", entry->topic);
         }
-        if (shown) {
-            fprintf(out, "  %-24s  %s\n", verb_name(entry, name), entry->summary);
+        if (noun == NULL || verb_has_noun(entry->subcommand, noun)) {
+            fprintf(out, "  %-24s  %s\n", entry->subcommand->name, entry->subcommand->title);
             stdout_flush(); /* all is more than the buffer holds: a full disk is noticed here */
         }
     }
@@ -91,11 +88,11 @@ static int refuse(int argc, char **argv)
 static int help(int argc, char **argv)
 {
     int words;
-    const struct verb_entry *entry = verbs_find(argc, argv, &words);
+    const struct subcommand *entry = verbs_find(argc, argv, &words);
     if (entry != NULL) {
         char option[] = "--help";
         char *const arguments[] = {option, NULL};
-        return entry->run(1, (char **)arguments);
+        return subcommand_run(entry, 1, (char **)arguments, NULL);
     }
     if (argc > 0 && !(argc == 1 && verbs_have_noun(argv[0])) && !asks_for_help(argv[0])) {
         return refuse(argc, argv);
@@ -130,7 +127,7 @@ int main(int argc, char **argv)
     /* Whatever the user's is: ids are UTF-8. Only how wide characters are is asked of it. */
     setlocale(LC_CTYPE, "C.UTF-8");
     int words;
-    const struct verb_entry *entry = verbs_find(argc - 1, argv + 1, &words);
-    return entry != NULL ? entry->run(argc - 1 - words, argv + 1 + words)
+    const struct subcommand *entry = verbs_find(argc - 1, argv + 1, &words);
+    return entry != NULL ? (int)subcommand_run(entry, argc - 1 - words, argv + 1 + words, NULL)
                          : run_without_verb(argc - 1, argv + 1);
 }

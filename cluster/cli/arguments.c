@@ -18,6 +18,7 @@
 
 #include "base/amount.h"
 #include "base/limits.h"
+#include "moment.h"
 #include "spelling.h"
 
 static bool is_digit(char c)
@@ -240,6 +241,17 @@ static bool option_set(const struct command_option *option, const char *value, s
         return parse_duration_ms(what, value, option->min, option->max, option->target, error);
     case OPTION_CHOICE:
         return option_choose(option, what, value, error);
+    case OPTION_PAST:
+    case OPTION_AHEAD:
+        return moment_parse_option(what, value,
+                                   option->kind == OPTION_PAST ? MOMENT_PAST : MOMENT_AHEAD,
+                                   clock_wall_ms(), option->target, error);
+    case OPTION_WAREHOUSE: {
+        int64_t number = 0;
+        bool valid = parse_number(what, value, option->min, UINT32_MAX, &number, error);
+        *(uint32_t *)option->target = (uint32_t)number;
+        return valid;
+    }
     case OPTION_END:
         break;
     }
@@ -325,4 +337,62 @@ bool arguments_parse(const struct command_syntax *syntax, int argc, char **argv,
         }
     }
     return check_operand_count(syntax, out->operand_count, out->operands, error);
+}
+
+size_t option_size(const struct command_option *option)
+{
+    switch (option->kind) {
+    case OPTION_FLAG:
+        return sizeof(bool);
+    case OPTION_TEXT:
+    case OPTION_ANY_TEXT:
+        return sizeof(const char *);
+    case OPTION_CHOICE:
+        return sizeof(int);
+    case OPTION_WAREHOUSE:
+        return sizeof(uint32_t);
+    default:
+        return sizeof(int64_t);
+    }
+}
+
+static bool is_set(const struct command_syntax *syntax, const char *name)
+{
+    static const int64_t zero;
+    const struct command_option *option = option_find(syntax, name, strlen(name), '\0');
+    assert(option != NULL);
+    return option->given != NULL ? *option->given
+                                 : memcmp(option->target, &zero, option_size(option)) != 0;
+}
+
+bool arguments_check_rules(const struct command_syntax *syntax, struct error *error)
+{
+    for (const struct command_option *option = syntax->options; option->kind != OPTION_END;
+         option++) {
+        bool set = is_set(syntax, option->name);
+        if (!set && option->required) {
+            return error_set(error, "--%s is required", option->name);
+        }
+        if (set && option->requires != NULL && !is_set(syntax, option->requires)) {
+            return error_set(error, "--%s requires --%s", option->name, option->requires);
+        }
+        if (set && option->excludes != NULL && is_set(syntax, option->excludes)) {
+            return error_set(error, "--%s and --%s cannot be used together", option->name,
+                             option->excludes);
+        }
+    }
+    return true;
+}
+
+void syntax_count_operands(struct command_syntax *syntax)
+{
+    syntax->operands_min = syntax->operands_max = 0;
+    for (const char *word = syntax->operands; *word != '\0'; word += strspn(word, " ")) {
+        syntax->operands_min += *word != '[';
+        syntax->operands_max++;
+        word += strcspn(word, " ");
+    }
+    if (strstr(syntax->operands, "...") != NULL) {
+        syntax->operands_max = -1;
+    }
 }

@@ -11,15 +11,19 @@
 #include "base/address.h"
 #include "base/bytes.h"
 #include "base/error.h"
+#include "base/limits.h"
 
 enum option_kind {
-    OPTION_END = 0,  /* closes a table */
-    OPTION_FLAG,     /* bool *: --final */
-    OPTION_TEXT,     /* const char **: 1 to `max` bytes of UTF-8 */
-    OPTION_ANY_TEXT, /* the same, or empty */
-    OPTION_NUMBER,   /* int64_t *: min to max */
-    OPTION_TIME,     /* int64_t *, milliseconds: min to max */
-    OPTION_CHOICE,   /* int *: the position in `choices` */
+    OPTION_END = 0,   /* closes a table */
+    OPTION_FLAG,      /* bool *: --final */
+    OPTION_TEXT,      /* const char **: 1 to `max` bytes of UTF-8 */
+    OPTION_ANY_TEXT,  /* the same, or empty */
+    OPTION_NUMBER,    /* int64_t *: min to max */
+    OPTION_TIME,      /* int64_t *, milliseconds: min to max */
+    OPTION_CHOICE,    /* int *: the position in `choices` */
+    OPTION_PAST,      /* int64_t *: a point in time that has passed (moment.h) */
+    OPTION_AHEAD,     /* int64_t *: a point in time that is to come */
+    OPTION_WAREHOUSE, /* uint32_t *: at least min */
 };
 
 /* One option. `target` is left alone when the option isn't given, so it holds the default. */
@@ -34,7 +38,47 @@ struct command_option {
     int64_t max;                /* NUMBER, TIME; TEXT: bytes */
     const char *const *choices; /* CHOICE: NULL-terminated */
     bool *given;                /* set when it stood on the command line; may be NULL */
+    /* Rules between options. An option counts as set if *given is, or else if its value is not 0.
+     */
+    bool required;
+    const char *
+        requires; /* the name of another option */
+    const char *excludes;
 };
+
+/* Rows of an option table. The last argument is the help, which further members may follow:
+ * FLAG_OPTION("split", &split, "Split the order", .requires = "sources"). A target of the wrong
+ * type does not compile. */
+#define OPTIONS(...) ((const struct command_option[]){__VA_ARGS__, {.kind = OPTION_END}})
+/* NOLINTBEGIN(bugprone-macro-parentheses): `type` is a type */
+#define OPTION_ROW(kind_, type, name_, target_, ...)                                               \
+    {.kind = (kind_), .name = (name_), .target = _Generic((target_), type: (target_)), __VA_ARGS__}
+/* NOLINTEND(bugprone-macro-parentheses) */
+#define FLAG_OPTION(name, target, ...)                                                             \
+    OPTION_ROW(OPTION_FLAG, bool *, name, target, .help = __VA_ARGS__)
+#define TEXT_OPTION(name, target, value, bytes, ...)                                               \
+    OPTION_ROW(OPTION_TEXT, const char **, name, target, .value_name = (value), .max = (bytes),    \
+               .help = __VA_ARGS__)
+#define ID_OPTION(name, target, value, ...)                                                        \
+    TEXT_OPTION(name, target, value, LIMIT_ID_BYTES, __VA_ARGS__)
+#define NUMBER_OPTION(name, target, value, min_, max_, ...)                                        \
+    OPTION_ROW(OPTION_NUMBER, int64_t *, name, target, .value_name = (value), .min = (min_),       \
+               .max = (max_), .help = __VA_ARGS__)
+#define DURATION_OPTION(name, target, min_ms, max_ms, ...)                                         \
+    OPTION_ROW(OPTION_TIME, int64_t *, name, target, .value_name = "TIME", .min = (min_ms),        \
+               .max = (max_ms), .help = __VA_ARGS__)
+#define CHOICE_OPTION(name, target, value, choices_, ...)                                          \
+    OPTION_ROW(OPTION_CHOICE, int *, name, target, .value_name = (value), .choices = (choices_),   \
+               .help = __VA_ARGS__)
+#define PAST_OPTION(name, target, ...)                                                             \
+    OPTION_ROW(OPTION_PAST, int64_t *, name, target, .value_name = "TIME", .help = __VA_ARGS__)
+#define AHEAD_OPTION(name, target, ...)                                                            \
+    OPTION_ROW(OPTION_AHEAD, int64_t *, name, target, .value_name = "WHEN", .help = __VA_ARGS__)
+#define WAREHOUSE_OPTION(name, target, ...)                                                        \
+    OPTION_ROW(OPTION_WAREHOUSE, uint32_t *, name, target, .value_name = "W", .help = __VA_ARGS__)
+
+/* The size of the option's target in bytes; at most that of an int64_t. */
+size_t option_size(const struct command_option *option);
 
 /* A verb's syntax, as the parser and the help need it. */
 struct command_syntax {
@@ -64,6 +108,12 @@ struct arguments {
  * options counts. With --help or --version nothing else is checked. */
 bool arguments_parse(const struct command_syntax *syntax, int argc, char **argv,
                      struct arguments *out, struct error *error);
+
+/* Checks the options' `required`, `requires` and `excludes`. */
+bool arguments_check_rules(const struct command_syntax *syntax, struct error *error);
+
+/* Sets operands_min and operands_max from the usage text: "A [B]" is 1 to 2, "A B..." 2 or more. */
+void syntax_count_operands(struct command_syntax *syntax);
 
 /* Decimal, with an optional sign, nothing around it; `what` names it in the error. */
 bool parse_number(const char *what, const char *text, int64_t min, int64_t max, int64_t *out,

@@ -17,28 +17,6 @@
 #include "output/render.h"
 #include "output/tabulate.h"
 
-hf_line *lines_of_operands(struct verb *verb, int first, int64_t warehouse, size_t *count)
-{
-    int operand_count = verb->arguments.operand_count;
-    *count = 0;
-    if (operand_count <= first) {
-        return NULL;
-    }
-    hf_line *lines = memory_alloc((size_t)(operand_count - first) * sizeof *lines);
-    for (int i = first; i < operand_count; i++) {
-        struct error error;
-        struct line_argument line;
-        if (!parse_line(verb->arguments.operands[i], &line, &error)) {
-            verb_misused(verb, error.text);
-            free(lines);
-            return NULL;
-        }
-        lines[(*count)++] = (hf_line){
-            line.sku, line.warehouse != 0 ? line.warehouse : (uint32_t)warehouse, line.quantity};
-    }
-    return lines;
-}
-
 static struct result_parts parts_of(const hf_result *result)
 {
     struct result_parts parts = {.count = hf_result_count(result),
@@ -46,16 +24,6 @@ static struct result_parts parts_of(const hf_result *result)
     parts.placed = hf_placed_lines(result, &parts.placed_count);
     parts.backordered = hf_backordered_lines(result, &parts.backordered_count);
     return parts;
-}
-
-static void print_json(const hf_result *result)
-{
-    struct buffer line = {0};
-    struct json json = json_into(&line);
-    struct result_parts parts = parts_of(result);
-    render_result(&json, result, &parts);
-    verb_print_line(&line);
-    buffer_free(&line);
 }
 
 /* A slip in a SKU makes a stock that nobody wanted: so it is said that there was none. */
@@ -77,9 +45,8 @@ static void print_new_stocks(struct verb *verb, const hf_request *request, const
     for (size_t i = 0; i < command->line_count; i++) {
         keys[i] = (hf_stock_key){command->lines[i].sku, request->to_warehouse};
     }
-    verb_wait(verb);
     hf_verdict verdict =
-        verb_waited(verb, hf_get_stocks(verb->client, keys, command->line_count, NULL, &list));
+        VERB_CALL(verb, hf_get_stocks(verb->client, keys, command->line_count, NULL, &list));
     struct buffer line = {0};
     for (size_t i = 0; verdict == HF_OK && i < list->count; i++) {
         const hf_stock_item *item = &list->items[i];
@@ -408,7 +375,8 @@ void change_show(struct verb *verb, const hf_request *request, const hf_result *
         request->command.kind == HF_TRANSFER || request->command.kind == HF_SHIP_TRANSFER;
     verb->exit_code = exit_code_of(result->verdict);
     if (verb->output == OUTPUT_JSON) {
-        print_json(result);
+        struct result_parts parts = parts_of(result);
+        PRINT_JSON(render_result, result, &parts);
         return;
     }
     print_table(verb, request, result);
@@ -417,22 +385,18 @@ void change_show(struct verb *verb, const hf_request *request, const hf_result *
     }
 }
 
-void change_run(struct verb *verb, const hf_command *command)
-{
-    hf_request request = HF_REQUEST(command->kind);
-    request.command = *command;
-    change_run_request(verb, &request);
-}
-
 bool change_run_request(struct verb *verb, hf_request *request)
 {
-    if (verb_collected(request) || !verb_connect(verb)) {
+    if (verb->collector != NULL) {
+        verb->collector->take(verb->collector->user, request);
+        return false;
+    }
+    if (!verb_connect(verb)) {
         return false;
     }
     request->command.request_id = verb->request_id;
     hf_result *result; /* the library always sets it */
-    verb_wait(verb);
-    hf_verdict verdict = verb_waited(verb, hf_call_request(verb->client, request, NULL, &result));
+    hf_verdict verdict = VERB_CALL(verb, hf_call_request(verb->client, request, NULL, &result));
     if (verdict < 0) {
         verb_fail_unanswered(verb, verdict, result->message, result);
     } else {

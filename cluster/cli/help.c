@@ -46,8 +46,7 @@ void help_default(const struct command_option *option, struct buffer *out)
     case OPTION_CHOICE:
         buffer_printf(out, "%s", option->choices[*(int *)option->target]);
         return;
-    case OPTION_FLAG:
-    case OPTION_END:
+    default:
         return;
     }
 }

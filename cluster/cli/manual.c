@@ -140,9 +140,9 @@ static bool print_mark(const char *line)
 {
     for (size_t i = 0; i < MARK_COUNT; i++) {
         if (strcmp(line, marks[i].line) == 0) {
-            for (const struct verb_entry *entry = verbs; entry->name != NULL; entry++) {
+            for (const struct verb_entry *entry = verbs; entry->subcommand != NULL; entry++) {
                 if (marks[i].each_verb || entry == verbs) {
-                    verb_describe(entry->run, marks[i].print, NULL);
+                    subcommand_describe(entry->subcommand, marks[i].print, NULL);
                 }
             }
             return true;

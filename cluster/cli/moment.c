@@ -107,7 +107,7 @@ bool moment_parse(const char *text, enum moment_sense sense, int64_t now_ms, int
            error_set(error, "is in the future");
 }
 
-static bool parse_option(const char *option, const char *text, enum moment_sense sense,
+bool moment_parse_option(const char *option, const char *text, enum moment_sense sense,
                          int64_t now_ms, int64_t *time_ms, struct error *error)
 {
     struct error why;
@@ -120,7 +120,7 @@ bool take_moment(struct verb *verb, const char *option, const char *text, enum m
                  int64_t *time_ms)
 {
     struct error error;
-    return parse_option(option, text, sense, clock_wall_ms(), time_ms, &error) ||
+    return moment_parse_option(option, text, sense, clock_wall_ms(), time_ms, &error) ||
            verb_misused(verb, error.text);
 }
 
@@ -128,8 +128,8 @@ bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms
                   struct error *error)
 {
     int64_t before_ms;
-    if (!parse_option("--since", period->since, MOMENT_PAST, now_ms, since_ms, error) ||
-        !parse_option("--until", period->until, MOMENT_END, now_ms, until_ms, error)) {
+    if (!moment_parse_option("--since", period->since, MOMENT_PAST, now_ms, since_ms, error) ||
+        !moment_parse_option("--until", period->until, MOMENT_END, now_ms, until_ms, error)) {
         return false;
     }
     if (period->since == NULL || period->until == NULL) {

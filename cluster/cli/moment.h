@@ -24,6 +24,9 @@ enum moment_sense {
 
 bool moment_parse(const char *text, enum moment_sense sense, int64_t now_ms, int64_t *time_ms,
                   struct error *error);
+/* The same with the option's name in the error. If text is NULL, *time_ms becomes 0. */
+bool moment_parse_option(const char *option, const char *text, enum moment_sense sense,
+                         int64_t now_ms, int64_t *time_ms, struct error *error);
 /* Of an option; NULL: it was not given, and *time_ms becomes 0. False: it has been said. */
 bool take_moment(struct verb *verb, const char *option, const char *text, enum moment_sense sense,
                  int64_t *time_ms);
@@ -36,18 +39,10 @@ struct period {
 };
 
 #define PERIOD_OPTION_TABLE(period)                                                                \
-    {.kind = OPTION_TEXT,                                                                          \
-     .name = "since",                                                                              \
-     .target = &(period).since,                                                                    \
-     .value_name = "TIME",                                                                         \
-     .max = LIMIT_TEXT_BYTES,                                                                      \
-     .help = "Start of the period, " MOMENT_HELP},                                                 \
-        {.kind = OPTION_TEXT,                                                                      \
-         .name = "until",                                                                          \
-         .target = &(period).until,                                                                \
-         .value_name = "TIME",                                                                     \
-         .max = LIMIT_TEXT_BYTES,                                                                  \
-         .help = "End of the period, exclusive, in the same formats (default: now)"}
+    TEXT_OPTION("since", &(period).since, "TIME", LIMIT_TEXT_BYTES,                                \
+                "Start of the period, " MOMENT_HELP),                                              \
+        TEXT_OPTION("until", &(period).until, "TIME", LIMIT_TEXT_BYTES,                            \
+                    "End of the period, exclusive, in the same formats (default: now)")
 
 /* 0 for what was not given. Two times of day are the ends of the latest such time, as 17:00 and
  * 18:00 at noon: those of yesterday. */

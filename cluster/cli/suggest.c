@@ -33,9 +33,9 @@ static char *rest_of_name(char *name, int count, char *const *words)
 static void offer_verbs(int count, char *const *before, const char *typed)
 {
     char last[VERB_NAME_BYTES] = ""; /* those with the same words stand together */
-    for (const struct verb_entry *entry = verbs; entry->name != NULL; entry++) {
+    for (const struct verb_entry *entry = verbs; entry->subcommand != NULL; entry++) {
         char name[VERB_NAME_BYTES];
-        verb_name(entry, name);
+        snprintf(name, sizeof name, "%s", entry->subcommand->name);
         char *word = rest_of_name(name, count, before);
         if (word == NULL) {
             continue;
@@ -44,7 +44,7 @@ static void offer_verbs(int count, char *const *before, const char *typed)
         bool is_whole = word[length] == '\0';
         word[length] = '\0';
         if (strcmp(last, word) != 0) {
-            offer(typed, word, is_whole ? entry->summary : "");
+            offer(typed, word, is_whole ? entry->subcommand->title : "");
             snprintf(last, sizeof last, "%s", word);
         }
     }
@@ -131,10 +131,10 @@ int suggest(int argc, char **argv)
     bool helps = argc > 1 && strcmp(argv[0], "help") == 0;
     argc -= helps;
     argv += helps;
-    const struct verb_entry *entry = argc > 1 ? verbs_find(argc - 1, argv, &words) : NULL;
+    const struct subcommand *entry = argc > 1 ? verbs_find(argc - 1, argv, &words) : NULL;
     if (entry != NULL && !helps) {
         struct cursor cursor = {argc - words, argv + words};
-        verb_describe(entry->run, offer_arguments, &cursor);
+        subcommand_describe(entry, offer_arguments, &cursor);
     } else if (argc > 0 && entry == NULL) {
         offer_verbs(argc - 1, argv, argv[argc - 1]);
         if (argc == 1 && !helps) {

@@ -1,18 +1,8 @@
 /*
- * verb.h - what every verb of `holdfast` has in common: the options --endpoints, --tls-ca,
- * --tls-cert, --tls-key, --timeout, --request-id, -o, --wide, --help and --version, a client that
- * is opened when it is needed, and the way from a verdict to an exit code.
+ * verb.h - a running subcommand: its global options, a client that is opened when it is needed, its
+ * messages and its exit code. subcommand.h describes how one is declared.
  *
- * A verb is a function that takes argv after its name and returns an exit code:
- *
- *     struct verb verb = {0};
- *     if (!verb_begin(&verb, &syntax, argc, argv)) {
- *         return verb.exit_code;
- *     }
- *     ...
- *     return verb_end(&verb);
- *
- * Answers go to stdout, everything else to stderr.
+ * Results go to stdout, everything else to stderr.
  */
 #ifndef CLUSTER_VERB_H
 #define CLUSTER_VERB_H
@@ -23,11 +13,10 @@
 #include "base/limits.h"
 #include "base/srv.h"
 #include "exit_code.h"
+#include "output/json.h"
 #include "output/progress.h"
 
 enum output_form { OUTPUT_TABLE, OUTPUT_JSON };
-
-#define COMMON_OPTIONS 11
 
 /* "host:port,host:port", each for itself. */
 struct endpoints {
@@ -37,13 +26,30 @@ struct endpoints {
 };
 void endpoints_free(struct endpoints *endpoints);
 
+/* How fresh a subcommand's reads must be, and how old the replies were. */
+struct reading {
+    hf_call_options options; /* for the next read */
+    bool stale;
+    uint64_t log_index; /* of the last reply */
+    int64_t age_ms;     /* of the oldest */
+};
+
+/* Receives the request of a line of `holdfast batch`, which is not sent. The request's arrays are
+ * valid only during the call; its strings are those of argv. */
+struct collector {
+    void (*take)(void *user, const hf_request *request);
+    void *user;
+    const char *where; /* the prefix of messages */
+};
+
 struct verb {
     const struct command_syntax *syntax;
-    struct command_option common[COMMON_OPTIONS];
+    const struct collector *collector; /* NULL unless this is a line of a batch */
+    struct reading reading;
     struct arguments arguments;
     const char *endpoints;
     struct srv_endpoints found; /* `endpoints` once the DNS was asked for them */
-    int64_t timeout_ms;         /* set before verb_begin: the verb's default; 0: 10 s */
+    int64_t timeout_ms;
     bool timeout_given;
     bool endpoints_given;
     int leader_hints; /* 0: on, 1: off */
@@ -60,26 +66,6 @@ struct verb {
     enum exit_code exit_code;
 };
 
-/* Parses the command line; syntax->common need not be set. False: the verb is over (help was
- * printed, or the usage is wrong and has been said), return verb->exit_code. */
-bool verb_begin(struct verb *verb, struct command_syntax *syntax, int argc, char **argv);
-
-/* Has a verb tell its syntax instead of doing anything: `tell` is called once, and what it is given
- * is gone when this returns. */
-typedef void (*syntax_teller)(void *user, const struct command_syntax *syntax);
-void verb_describe(int (*run)(int argc, char **argv), syntax_teller tell, void *user);
-
-/* Has a verb hand over the command that it would send, and do nothing else; a verb that is none of
- * one command is refused. The request's arrays end with the call, its strings are those of argv.
- * What the verb has to say begins with `where`. EXIT_CODE_DONE: the command was taken. */
-typedef void (*request_taker)(void *user, const hf_request *request);
-enum exit_code verb_collect(int (*run)(int argc, char **argv), int argc, char **argv,
-                            const char *where, request_taker take, void *user);
-/* True: it was handed over, and is not to be sent. */
-bool verb_collected(const hf_request *request);
-/* It is to be handed over, and the cluster can't be asked about it. */
-bool verb_is_collecting(void);
-
 /* Somebody sits at a terminal and reads the answer: what looks like a slip may be refused, with the
  * words that do it all the same. A program or a script gets what it asked for. */
 bool verb_is_watched(const struct verb *verb);
@@ -93,14 +79,13 @@ bool verb_connect(struct verb *verb);
 /* The endpoints, each for itself, of a verb that asks every one. False: said, exit code set. */
 bool verb_split_endpoints(struct verb *verb, struct endpoints *endpoints);
 
-/* Around each call that waits for the cluster: a terminal shows for how long, and for whom; a log
- * is told once where nobody listens.
- *
- *     verb_wait(verb);
- *     hf_verdict verdict = verb_waited(verb, hf_...(verb->client, ...));
- */
+/* Makes a call that waits for the cluster, and returns its verdict. Meanwhile a terminal shows the
+ * elapsed time, and a log is told once if no node is listening. */
+#define VERB_CALL(verb, call) (verb_wait(verb), verb_waited((verb), (call)))
 void verb_wait(struct verb *verb);
 hf_verdict verb_waited(struct verb *verb, hf_verdict verdict);
+/* Records a reply, so that the next read is not older and --stale can report the age. */
+void verb_note_reply(struct verb *verb, uint64_t log_index, int64_t age_ms);
 /* At the very end: where Ctrl-C cut a wait short, the program ends by that signal. */
 void verb_end_if_interrupted(void);
 
@@ -135,6 +120,13 @@ enum exit_code exit_code_of(hf_verdict verdict);
 /* Writes one line to stdout and empties the buffer. */
 void verb_print_line(struct buffer *line);
 
+/* Prints one line of JSON, which render(json, ...) writes. */
+#define PRINT_JSON(render, ...) (render(json_line_begin(), __VA_ARGS__), json_line_end())
+struct json *json_line_begin(void);
+void json_line_end(void);
+
+/* Closes the client, which ends its thread and its callbacks. */
+void verb_disconnect(struct verb *verb);
 /* Closes the client, sees that stdout took everything, returns the exit code. */
 int verb_end(struct verb *verb);
 /* Before something is said on stderr about the answer, where both may be one terminal. */
@@ -147,75 +139,5 @@ enum exit_code stdout_end(const char *name, enum exit_code code);
 uint64_t clock_now_ns(void);
 /* This machine's wall clock, as points in time are told. */
 int64_t clock_wall_ms(void);
-
-/* The verbs, each in the file of its noun. */
-int verb_stock_set(int argc, char **argv);
-int verb_stock_adjust(int argc, char **argv);
-int verb_stock_policy(int argc, char **argv);
-int verb_stock_transfer(int argc, char **argv);
-int verb_stock_waiting(int argc, char **argv);
-int verb_stock_approve(int argc, char **argv);
-int verb_stock_reject(int argc, char **argv);
-int verb_stock_retire(int argc, char **argv);
-int verb_stock_get(int argc, char **argv);
-int verb_stock_list(int argc, char **argv);
-int verb_stock_promise(int argc, char **argv);
-int verb_stock_check(int argc, char **argv);
-int verb_stock_history(int argc, char **argv);
-int verb_stock_movements(int argc, char **argv);
-int verb_order_reserve(int argc, char **argv);
-int verb_order_deduct(int argc, char **argv);
-int verb_order_release(int argc, char **argv);
-int verb_order_sell(int argc, char **argv);
-int verb_order_cancel(int argc, char **argv);
-int verb_order_extend(int argc, char **argv);
-int verb_order_return(int argc, char **argv);
-int verb_order_list(int argc, char **argv);
-int verb_order_get(int argc, char **argv);
-int verb_order_history(int argc, char **argv);
-int verb_transfer_ship(int argc, char **argv);
-int verb_transfer_receive(int argc, char **argv);
-int verb_transfer_cancel(int argc, char **argv);
-int verb_transfer_list(int argc, char **argv);
-int verb_count_open(int argc, char **argv);
-int verb_count_submit(int argc, char **argv);
-int verb_count_show(int argc, char **argv);
-int verb_count_post(int argc, char **argv);
-int verb_count_cancel(int argc, char **argv);
-int verb_count_list(int argc, char **argv);
-int verb_warehouse_put(int argc, char **argv);
-int verb_warehouse_list(int argc, char **argv);
-int verb_cluster_prepare(int argc, char **argv);
-int verb_cluster_init(int argc, char **argv);
-int verb_cluster_replace(int argc, char **argv);
-int verb_cluster_status(int argc, char **argv);
-int verb_cluster_verify(int argc, char **argv);
-int verb_cluster_add(int argc, char **argv);
-int verb_cluster_promote(int argc, char **argv);
-int verb_cluster_remove(int argc, char **argv);
-int verb_cluster_transfer_leader(int argc, char **argv);
-int verb_cluster_snapshot(int argc, char **argv);
-int verb_cluster_upgrade(int argc, char **argv);
-int verb_cert_ca(int argc, char **argv);
-int verb_cert_node(int argc, char **argv);
-int verb_cert_gateway(int argc, char **argv);
-int verb_cert_client(int argc, char **argv);
-int verb_user_set(int argc, char **argv);
-int verb_user_remove(int argc, char **argv);
-int verb_user_list(int argc, char **argv);
-int verb_user_token_add(int argc, char **argv);
-int verb_user_token_remove(int argc, char **argv);
-int verb_settings(int argc, char **argv);
-int verb_watch(int argc, char **argv);
-int verb_backup(int argc, char **argv);
-int verb_playground(int argc, char **argv);
-int verb_batch(int argc, char **argv);
-int verb_import(int argc, char **argv);
-int verb_export_stock(int argc, char **argv);
-int verb_export_orders(int argc, char **argv);
-int verb_export_history(int argc, char **argv);
-int verb_export_warehouses(int argc, char **argv);
-int verb_replay(int argc, char **argv);
-int verb_bench(int argc, char **argv);
 
 #endif

@@ -22,7 +22,7 @@
 
 #include "base/limits.h"
 #include "cli/completion.h"
-#include "cli/verb.h"
+#include "cli/subcommand.h"
 #include "distribution.h"
 #include "histogram.h"
 #include "output/readable.h"
@@ -245,9 +245,8 @@ static bool set_stocks_call(struct bench *bench, size_t first, size_t count)
         commands[i].quantity = STOCK_UNITS;
     }
     hf_results *results;
-    verb_wait(bench->verb);
     hf_verdict verdict =
-        verb_waited(bench->verb, hf_execute(bench->verb->client, commands, count, NULL, &results));
+        VERB_CALL(bench->verb, hf_execute(bench->verb->client, commands, count, NULL, &results));
     if (verdict < 0) {
         verb_fail_unanswered(bench->verb, verdict, results->items[0].message, &results->items[0]);
     } else if (verdict != HF_OK) {
@@ -401,102 +400,46 @@ static bool check_load(const struct bench *bench, struct error *error)
                       LIMIT_LOAD_COMMANDS));
 }
 
-int verb_bench(int argc, char **argv)
+static struct bench bench = {
+    .batch = 1, .clients = 64, .inflight = 1, .sku_count = 1000, .duration_ms = 10000};
+
+static void run_bench(struct verb *verb)
 {
     struct error error;
-    struct verb verb = {0};
-    struct bench *bench = memory_zalloc(sizeof *bench);
-    *bench = (struct bench){
-        .verb = &verb,
-        .batch = 1,
-        .clients = 64,
-        .inflight = 1,
-        .sku_count = 1000,
-        .duration_ms = 10000,
-    };
-    const struct command_option options[] = {
-        {.kind = OPTION_NUMBER,
-         .name = "batch",
-         .target = &bench->batch,
-         .value_name = "B",
-         .min = 1,
-         .max = LIMIT_BATCH_COMMANDS,
-         .help = "Commands per call"},
-        {.kind = OPTION_NUMBER,
-         .name = "clients",
-         .target = &bench->clients,
-         .value_name = "C",
-         .min = 1,
-         .max = LIMIT_LOAD_CALLERS,
-         .help = "Number of independent clients"},
-        {.kind = OPTION_NUMBER,
-         .name = "inflight",
-         .target = &bench->inflight,
-         .value_name = "I",
-         .min = 1,
-         .max = LIMIT_LOAD_CALLERS,
-         .help = "Concurrent calls per client"},
-        {.kind = OPTION_NUMBER,
-         .name = "skus",
-         .target = &bench->sku_count,
-         .value_name = "N",
-         .min = 1,
-         .max = LIMIT_LOAD_SKUS,
-         .help = "Number of SKUs to order from"},
-        {.kind = OPTION_CHOICE,
-         .name = "distribution",
-         .target = &bench->distribution_kind,
-         .value_name = "D",
-         .choices = distribution_names,
-         .help = "SKU distribution: uniform, zipf (exponent 0.99) or hot (one SKU)"},
-        {.kind = OPTION_TIME,
-         .name = "duration",
-         .target = &bench->duration_ms,
-         .value_name = "TIME",
-         .min = 100,
-         .max = INT64_C(24) * 3600 * 1000,
-         .help = "Length of the run, such as 30s or 5m"},
-        {.kind = OPTION_NUMBER,
-         .name = "rate",
-         .target = &bench->rate,
-         .value_name = "R",
-         .min = 0,
-         .max = LIMIT_LOAD_RATE,
-         .help = "Commands per second; 0 means unlimited"},
-        {.kind = OPTION_NUMBER,
-         .name = "reads",
-         .target = &bench->reads_percent,
-         .value_name = "PCT",
-         .min = 0,
-         .max = 100,
-         .help = "Percentage of calls that read a stock level"},
-        {.kind = OPTION_FLAG,
-         .name = "stale",
-         .target = &bench->reads_stale,
-         .help = "Use stale reads, spread over all nodes"},
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "bench",
-        .operands = "",
-        .summary = "Measure throughput and latency by reserving one unit per command. Sets the "
-                   "stock of the SKUs bench-0000001, ... and leaves its orders to expire.",
-        .details = "--inflight sets the number of concurrent calls per client, and --batch the "
-                   "number of commands per call. A refused command counts as an error.",
-        .examples = "holdfast bench --clients 16 --duration 30s\n",
-        .options = options,
-    };
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        free(bench);
-        return verb.exit_code;
-    }
-    if (!check_load(bench, &error)) {
-        verb_misused(&verb, error.text);
+    bench.verb = verb;
+    if (!check_load(&bench, &error)) {
+        verb_misused(verb, error.text);
     } else {
-        run(bench);
+        run(&bench);
     }
-    int code = verb_end(&verb); /* ends the library's thread before what it uses is freed */
-    free(bench->skus);
-    free(bench);
-    return code;
+    verb_disconnect(verb); /* ends the library's thread before what it uses is freed */
+    free(bench.skus);
 }
+
+const struct subcommand bench_subcommand = {
+    .name = "bench",
+    .title = "Measure throughput and latency",
+    .summary = "Measure throughput and latency by reserving one unit per command. Sets the "
+               "stock of the SKUs bench-0000001, ... and leaves its orders to expire.",
+    .details = "--inflight sets the number of concurrent calls per client, and --batch the "
+               "number of commands per call. A refused command counts as an error.",
+    .examples = "holdfast bench --clients 16 --duration 30s\n",
+    .options = OPTIONS(
+        NUMBER_OPTION("batch", &bench.batch, "B", 1, LIMIT_BATCH_COMMANDS, "Commands per call"),
+        NUMBER_OPTION("clients", &bench.clients, "C", 1, LIMIT_LOAD_CALLERS,
+                      "Number of independent clients"),
+        NUMBER_OPTION("inflight", &bench.inflight, "I", 1, LIMIT_LOAD_CALLERS,
+                      "Concurrent calls per client"),
+        NUMBER_OPTION("skus", &bench.sku_count, "N", 1, LIMIT_LOAD_SKUS,
+                      "Number of SKUs to order from"),
+        CHOICE_OPTION("distribution", &bench.distribution_kind, "D", distribution_names,
+                      "SKU distribution: uniform, zipf (exponent 0.99) or hot (one SKU)"),
+        DURATION_OPTION("duration", &bench.duration_ms, 100, INT64_C(24) * 3600 * 1000,
+                        "Length of the run, such as 30s or 5m"),
+        NUMBER_OPTION("rate", &bench.rate, "R", 0, LIMIT_LOAD_RATE,
+                      "Commands per second; 0 means unlimited"),
+        NUMBER_OPTION("reads", &bench.reads_percent, "PCT", 0, 100,
+                      "Percentage of calls that read a stock level"),
+        FLAG_OPTION("stale", &bench.reads_stale, "Use stale reads, spread over all nodes")),
+    .run = run_bench,
+};

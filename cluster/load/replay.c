@@ -12,6 +12,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "cli/subcommand.h"
 #include "output/readable.h"
 #include "output/summary.h"
 
@@ -166,90 +167,61 @@ static void run(const struct replay *replay, bool dry_run)
     free(outcome);
 }
 
-int verb_replay(int argc, char **argv)
+static struct replay replay = {.clients = 1, .batch = 1};
+static struct table_form form = {.encoding = NULL};
+static bool stock_given;
+static bool dry_run;
+
+static void run_replay(struct verb *verb)
 {
-    /* Long enough for a cluster to lose its leader and find another. */
-    struct verb verb = {.timeout_ms = 30000};
-    struct replay replay = {.verb = &verb, .clients = 1, .batch = 1};
-    struct table_form form = {.encoding = NULL};
-    bool stock_given = false;
-    bool dry_run = false;
-    const struct command_option options[] = {
-        {.kind = OPTION_NUMBER,
-         .name = "stock",
-         .target = &replay.stock,
-         .given = &stock_given,
-         .value_name = "N",
-         .min = 0,
-         .max = LIMIT_QUANTITY,
-         .help = "Initial units on hand for every SKU (required)"},
-        {.kind = OPTION_FLAG,
-         .name = "overwrite",
-         .target = &replay.overwrite,
-         .help = "Overwrite existing stock levels"},
-        {.kind = OPTION_FLAG,
-         .name = "dry-run",
-         .target = &dry_run,
-         .help = "Show what would be done without changing anything"},
-        {.kind = OPTION_NUMBER,
-         .name = "clients",
-         .target = &replay.clients,
-         .value_name = "C",
-         .min = 1,
-         .max = LIMIT_LOAD_CALLERS,
-         .help = "Number of invoices processed concurrently"},
-        {.kind = OPTION_NUMBER,
-         .name = "batch",
-         .target = &replay.batch,
-         .value_name = "B",
-         .min = 1,
-         .max = LIMIT_BATCH_COMMANDS,
-         .help = "Invoices per call"},
-        FORM_OPTION_TABLE(form),
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "replay",
-        .operands = "FILE.csv[.gz]",
-        .summary = "Replay a file of orders against the cluster.",
-        .details =
-            "The file has one row per invoice line, with the columns invoice, stock_code and "
-            "quantity. Aliases such as InvoiceNo, order_id, SKU and qty are accepted (see Files in "
-            "holdfast(1)).\n\n"
-            "Each invoice is an order: its positive quantities are summed per SKU, reserved under "
-            "the invoice number, and deducted if the reservation succeeds. An invoice whose number "
-            "starts with an uppercase C is a return: its negative quantities are summed per SKU "
-            "and added to stock. A lowercase c marks a return only if the invoice has no positive "
-            "quantity. Invoices without a usable row are skipped. Invoices run in order of first "
-            "appearance; timestamps are ignored.\n\n"
-            "The whole file is validated before anything is sent. If one of its orders already "
-            "exists, the replay changes nothing and exits with status 1, so a file can be replayed "
-            "only once per cluster. It also stops if one of its SKUs has a stock level, unless you "
-            "use --overwrite. Otherwise every SKU is set to --stock and the orders run.\n\n"
-            "With one client, the result depends only on the file and --stock. Orders refused for "
-            "insufficient stock are counted. Any other refusal stops the replay with exit status "
-            "1.\n\n"
-            "--dry-run runs these checks and prints the plan. It exits with status 1 if the replay "
-            "would be refused.\n\n"
-            "To replay several files with the same SKUs, use --overwrite from the second file on.",
-        .examples = "holdfast replay orders.csv --stock 1000 --dry-run\n",
-        .options = options,
-        .operands_min = 1,
-        .operands_max = 1,
-    };
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
-    }
-    if (!stock_given) {
-        verb_misused(&verb, "--stock is required");
-    } else if (replay.clients * replay.batch > LIMIT_LOAD_COMMANDS) {
+    replay.verb = verb;
+    if (replay.clients * replay.batch > LIMIT_LOAD_COMMANDS) {
         struct error error;
         error_set(&error, "--clients times --batch must not exceed %d", LIMIT_LOAD_COMMANDS);
-        verb_misused(&verb, error.text);
-    } else if (load(&replay, verb.arguments.operands[0], &form)) {
+        verb_misused(verb, error.text);
+    } else if (load(&replay, verb->arguments.operands[0], &form)) {
         run(&replay, dry_run);
     }
-    int code = verb_end(&verb); /* ends the library's thread before what it uses is freed */
+    verb_disconnect(verb); /* ends the library's thread before what it uses is freed */
     unload(&replay);
-    return code;
 }
+
+const struct subcommand replay_subcommand = {
+    .name = "replay",
+    .title = "Replay a file of orders against the cluster",
+    .operands = "FILE.csv[.gz]",
+    .summary = "Replay a file of orders against the cluster.",
+    .details =
+        "The file has one row per invoice line, with the columns invoice, stock_code and "
+        "quantity. Aliases such as InvoiceNo, order_id, SKU and qty are accepted (see Files in "
+        "holdfast(1)).\n\n"
+        "Each invoice is an order: its positive quantities are summed per SKU, reserved under "
+        "the invoice number, and deducted if the reservation succeeds. An invoice whose number "
+        "starts with an uppercase C is a return: its negative quantities are summed per SKU "
+        "and added to stock. A lowercase c marks a return only if the invoice has no positive "
+        "quantity. Invoices without a usable row are skipped. Invoices run in order of first "
+        "appearance; timestamps are ignored.\n\n"
+        "The whole file is validated before anything is sent. If one of its orders already "
+        "exists, the replay changes nothing and exits with status 1, so a file can be replayed "
+        "only once per cluster. It also stops if one of its SKUs has a stock level, unless you "
+        "use --overwrite. Otherwise every SKU is set to --stock and the orders run.\n\n"
+        "With one client, the result depends only on the file and --stock. Orders refused for "
+        "insufficient stock are counted. Any other refusal stops the replay with exit status "
+        "1.\n\n"
+        "--dry-run runs these checks and prints the plan. It exits with status 1 if the replay "
+        "would be refused.\n\n"
+        "To replay several files with the same SKUs, use --overwrite from the second file on.",
+    .examples = "holdfast replay orders.csv --stock 1000 --dry-run\n",
+    .options = OPTIONS(
+        NUMBER_OPTION("stock", &replay.stock, "N", 0, LIMIT_QUANTITY,
+                      "Initial units on hand for every SKU (required)", .given = &stock_given,
+                      .required = true),
+        FLAG_OPTION("overwrite", &replay.overwrite, "Overwrite existing stock levels"),
+        FLAG_OPTION("dry-run", &dry_run, "Show what would be done without changing anything"),
+        NUMBER_OPTION("clients", &replay.clients, "C", 1, LIMIT_LOAD_CALLERS,
+                      "Number of invoices processed concurrently"),
+        NUMBER_OPTION("batch", &replay.batch, "B", 1, LIMIT_BATCH_COMMANDS, "Invoices per call"),
+        FORM_OPTION_TABLE(form)),
+    .timeout_ms = 30000, /* Long enough for a cluster to lose its leader and find another. */
+    .run = run_replay,
+};

@@ -64,9 +64,8 @@ static bool look_for_stocks(const struct replay *replay, struct replay_present *
         hf_stock_list *list;
         progress_show(first, total,
                       readable_words(total, "stock level checked", "stock levels checked"));
-        verb_wait(replay->verb);
-        verdict = verb_waited(replay->verb,
-                              hf_get_stocks(replay->verb->client, keys, count, NULL, &list));
+        verdict =
+            VERB_CALL(replay->verb, hf_get_stocks(replay->verb->client, keys, count, NULL, &list));
         if (verdict == HF_OK) {
             note_stocks(replay, first, list, present);
             *log_index = list->log_index;

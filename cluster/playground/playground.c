@@ -15,7 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "cli/verb.h"
+#include "cli/subcommand.h"
 #include "output/readable.h"
 #include "playground_directory.h"
 #include "playground_gateway.h"
@@ -314,95 +314,20 @@ static void run(struct playground *playground, const char *given_directory,
     playground_directory_leave(&playground->directory);
 }
 
-int verb_playground(int argc, char **argv)
+static struct playground playground;
+static const char *directory;
+static struct programs_given programs;
+static int64_t port = DEFAULT_PORT;
+static int64_t gateway_port;
+static bool has_gateway;
+static bool nodes_given;
+static bool port_given;
+static const char *const counts[] = {"1", "3", NULL};
+static int count_choice = 1;
+
+static void run_playground(struct verb *verb)
 {
-    struct verb verb = {.timeout_ms = START_TIMEOUT_MS};
-    struct playground playground = {.verb = &verb};
-    const char *directory = NULL;
-    struct programs_given programs = {NULL, NULL};
-    int64_t port = DEFAULT_PORT;
-    int64_t gateway_port = 0;
-    bool has_gateway = false;
-    bool nodes_given = false;
-    bool port_given = false;
-    static const char *const counts[] = {"1", "3", NULL};
-    int count_choice = 1;
-    const struct command_option options[] = {
-        {.kind = OPTION_CHOICE,
-         .name = "nodes",
-         .target = &count_choice,
-         .given = &nodes_given,
-         .value_name = "1|3",
-         .choices = counts,
-         .help = "Number of nodes"},
-        {.kind = OPTION_TEXT,
-         .name = "dir",
-         .target = &directory,
-         .value_name = "DIR",
-         .max = PATH_MAX,
-         .help = "Directory for data and logs (default: a temporary directory, removed on exit)"},
-        {.kind = OPTION_NUMBER,
-         .name = "port",
-         .target = &port,
-         .given = &port_given,
-         .value_name = "BASE",
-         .min = 1,
-         .max = UINT16_MAX,
-         .help = "First port to use; each node needs two"},
-        {.kind = OPTION_FLAG,
-         .name = "tls",
-         .target = &playground.has_tls,
-         .help = "Require TLS, with certificates generated in DIR/certs"},
-        {.kind = OPTION_FLAG,
-         .name = "gateway",
-         .target = &has_gateway,
-         .help = "Also run holdfast-gateway, which serves existing inventory APIs"},
-        {.kind = OPTION_NUMBER,
-         .name = "gateway-port",
-         .target = &gateway_port,
-         .value_name = "PORT",
-         .min = 1,
-         .max = UINT16_MAX,
-         .help = "Gateway port; implies --gateway (default: --port minus 10)"},
-        {.kind = OPTION_TEXT,
-         .name = "holdfastd",
-         .target = &programs.holdfastd,
-         .value_name = "PROGRAM",
-         .max = PATH_MAX,
-         .help = "Path to holdfastd (default: next to this program, then $PATH)"},
-        {.kind = OPTION_TEXT,
-         .name = "holdfast-gateway",
-         .target = &programs.gateway,
-         .value_name = "PROGRAM",
-         .max = PATH_MAX,
-         .help = "Path to holdfast-gateway (default: next to this program, then $PATH)"},
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "playground",
-        .operands = "",
-        .summary = "Run a local cluster in the foreground until Ctrl-C. Prints \"ready: "
-                   "ENDPOINTS\" when the cluster accepts requests.",
-        .details =
-            "The nodes use consecutive client ports starting at --port, followed by the same "
-            "number of peer ports. Data, logs and process ids are stored in a temporary directory. "
-            "To keep them and resume later, use --dir.\n\n"
-            "You can kill nodes to test failover: the playground reports it and keeps running. "
-            "\"sh DIR/node-1.command\" restarts node 1 with the same options. Its process id is in "
-            "DIR/node-1.pid and its log in DIR/node-1.log.\n\n"
-            "With --gateway, the line \"gateway: HOST:PORT\" is printed before the ready line. The "
-            "gateway's files are gateway.command, gateway.pid and gateway.log. At startup it reads "
-            "additional options from DIR/gateway.conf.\n\n"
-            "SIGINT, SIGTERM or SIGHUP stops all processes, including nodes that you restarted, "
-            "and exits with status 0. Processes still running after ten seconds, or at a second "
-            "signal, are killed. Killing the playground also kills its nodes.",
-        .examples = "holdfast playground\n"
-                    "holdfast playground --nodes 3 --dir ./playground --gateway\n",
-        .options = options,
-    };
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
-    }
+    playground.verb = verb;
     playground.layout = (struct playground_layout){
         .nodes = !nodes_given        ? 0
                  : count_choice == 0 ? 1
@@ -412,7 +337,48 @@ int verb_playground(int argc, char **argv)
         .gateway_port = (int)gateway_port,
     };
     run(&playground, directory, &programs);
-    int code = verb_end(&verb);
+    verb_disconnect(verb);
     buffer_free(&playground.endpoints);
-    return code;
 }
+
+const struct subcommand playground_subcommand = {
+    .name = "playground",
+    .title = "Run a local cluster for development",
+    .summary = "Run a local cluster in the foreground until Ctrl-C. Prints \"ready: "
+               "ENDPOINTS\" when the cluster accepts requests.",
+    .details =
+        "The nodes use consecutive client ports starting at --port, followed by the same "
+        "number of peer ports. Data, logs and process ids are stored in a temporary directory. "
+        "To keep them and resume later, use --dir.\n\n"
+        "You can kill nodes to test failover: the playground reports it and keeps running. "
+        "\"sh DIR/node-1.command\" restarts node 1 with the same options. Its process id is in "
+        "DIR/node-1.pid and its log in DIR/node-1.log.\n\n"
+        "With --gateway, the line \"gateway: HOST:PORT\" is printed before the ready line. The "
+        "gateway's files are gateway.command, gateway.pid and gateway.log. At startup it reads "
+        "additional options from DIR/gateway.conf.\n\n"
+        "SIGINT, SIGTERM or SIGHUP stops all processes, including nodes that you restarted, "
+        "and exits with status 0. Processes still running after ten seconds, or at a second "
+        "signal, are killed. Killing the playground also kills its nodes.",
+    .examples = "holdfast playground\n"
+                "holdfast playground --nodes 3 --dir ./playground --gateway\n",
+    .options = OPTIONS(
+        CHOICE_OPTION("nodes", &count_choice, "1|3", counts, "Number of nodes",
+                      .given = &nodes_given),
+        TEXT_OPTION(
+            "dir", &directory, "DIR", PATH_MAX,
+            "Directory for data and logs (default: a temporary directory, removed on exit)"),
+        NUMBER_OPTION("port", &port, "BASE", 1, UINT16_MAX,
+                      "First port to use; each node needs two", .given = &port_given),
+        FLAG_OPTION("tls", &playground.has_tls,
+                    "Require TLS, with certificates generated in DIR/certs"),
+        FLAG_OPTION("gateway", &has_gateway,
+                    "Also run holdfast-gateway, which serves existing inventory APIs"),
+        NUMBER_OPTION("gateway-port", &gateway_port, "PORT", 1, UINT16_MAX,
+                      "Gateway port; implies --gateway (default: --port minus 10)"),
+        TEXT_OPTION("holdfastd", &programs.holdfastd, "PROGRAM", PATH_MAX,
+                    "Path to holdfastd (default: next to this program, then $PATH)"),
+        TEXT_OPTION("holdfast-gateway", &programs.gateway, "PROGRAM", PATH_MAX,
+                    "Path to holdfast-gateway (default: next to this program, then $PATH)")),
+    .timeout_ms = START_TIMEOUT_MS,
+    .run = run_playground,
+};

@@ -30,7 +30,7 @@
 
 #include "base/bytes.h"
 #include "cli/completion.h"
-#include "cli/verb.h"
+#include "cli/subcommand.h"
 #include "load/histogram.h"
 #include "numbered_orders.h"
 #include "output/summary.h"
@@ -436,104 +436,52 @@ static void run(struct load *load)
     summary_print(verb, figures, sizeof figures / sizeof *figures);
 }
 
+static struct load load = {.orders = {"load", 1000}, .batch = 1, .callers = 64};
+
+static void run_load(struct verb *verb)
+{
+    load.verb = verb;
+    if (load.order_count == 0 && (load.is_check || load.duration_ms == 0)) {
+        verb_misused(verb, "give --orders, or --duration for a load");
+    } else if (load.rate != 0 && (load.duration_ms == 0 || load.order_count != 0)) {
+        verb_misused(verb, "--rate goes with --duration alone");
+    } else if (load.is_check && load.first != 0) {
+        verb_misused(verb, "--check begins with order 0");
+    } else {
+        run(&load);
+    }
+}
+
+static const struct subcommand order_load = {
+    .name = "order-load",
+    .summary = "Makes numbered orders whose end is known beforehand, or checks them.",
+    .options = OPTIONS(
+        TEXT_OPTION("prefix", &load.orders.prefix, "P", 40,
+                    "what the ids of orders and SKUs begin with (default: load)"),
+        TEXT_OPTION("pauses", &load.pauses_path, "FILE", 4000,
+                    "each time without an answer, from 0.2 s on"),
+        TEXT_OPTION("answers", &load.answers_path, "FILE", 4000,
+                    "each answer, and how long it took"),
+        NUMBER_OPTION("skus", &load.orders.sku_count, "N", 1, LIMIT_LOAD_SKUS,
+                      "SKUs (default: 1000)"),
+        NUMBER_OPTION("batch", &load.batch, "B", 1, LIMIT_BATCH_COMMANDS,
+                      "orders in one call (default: 1)"),
+        NUMBER_OPTION("callers", &load.callers, "C", 1, LIMIT_LOAD_CALLERS,
+                      "calls under way (default: 64)"),
+        NUMBER_OPTION("first", &load.first, "N", 0, INT64_C(1) << 40,
+                      "the first order's number; 0, the default, sets the stocks as well"),
+        NUMBER_OPTION("orders", &load.order_count, "N", 1, INT64_C(1) << 40, "so many orders"),
+        DURATION_OPTION("duration", &load.duration_ms, 100, INT64_C(24) * 3600 * 1000,
+                        "as many orders as there is time for"),
+        NUMBER_OPTION("rate", &load.rate, "N", 1, 1000000,
+                      "with --duration: begin N calls a second, each at its time"),
+        FLAG_OPTION("check", &load.is_check,
+                    "--orders N from 0 on were acknowledged: are they all there, once?")),
+    .timeout_ms = CALL_TIMEOUT_MS,
+    .run = run_load,
+};
+
 int main(int argc, char **argv)
 {
-    struct verb verb = {.timeout_ms = CALL_TIMEOUT_MS};
-    struct load *load = memory_zalloc(sizeof *load);
-    *load = (struct load){.verb = &verb, .orders = {"load", 1000}, .batch = 1, .callers = 64};
-    const struct command_option options[] = {
-        {.kind = OPTION_TEXT,
-         .name = "prefix",
-         .target = &load->orders.prefix,
-         .value_name = "P",
-         .max = 40,
-         .help = "what the ids of orders and SKUs begin with (default: load)"},
-        {.kind = OPTION_TEXT,
-         .name = "pauses",
-         .target = &load->pauses_path,
-         .value_name = "FILE",
-         .max = 4000,
-         .help = "each time without an answer, from 0.2 s on"},
-        {.kind = OPTION_TEXT,
-         .name = "answers",
-         .target = &load->answers_path,
-         .value_name = "FILE",
-         .max = 4000,
-         .help = "each answer, and how long it took"},
-        {.kind = OPTION_NUMBER,
-         .name = "skus",
-         .target = &load->orders.sku_count,
-         .value_name = "N",
-         .min = 1,
-         .max = LIMIT_LOAD_SKUS,
-         .help = "SKUs (default: 1000)"},
-        {.kind = OPTION_NUMBER,
-         .name = "batch",
-         .target = &load->batch,
-         .value_name = "B",
-         .min = 1,
-         .max = LIMIT_BATCH_COMMANDS,
-         .help = "orders in one call (default: 1)"},
-        {.kind = OPTION_NUMBER,
-         .name = "callers",
-         .target = &load->callers,
-         .value_name = "C",
-         .min = 1,
-         .max = LIMIT_LOAD_CALLERS,
-         .help = "calls under way (default: 64)"},
-        {.kind = OPTION_NUMBER,
-         .name = "first",
-         .target = &load->first,
-         .value_name = "N",
-         .min = 0,
-         .max = INT64_C(1) << 40,
-         .help = "the first order's number; 0, the default, sets the stocks as well"},
-        {.kind = OPTION_NUMBER,
-         .name = "orders",
-         .target = &load->order_count,
-         .value_name = "N",
-         .min = 1,
-         .max = INT64_C(1) << 40,
-         .help = "so many orders"},
-        {.kind = OPTION_TIME,
-         .name = "duration",
-         .target = &load->duration_ms,
-         .value_name = "TIME",
-         .min = 100,
-         .max = INT64_C(24) * 3600 * 1000,
-         .help = "as many orders as there is time for"},
-        {.kind = OPTION_NUMBER,
-         .name = "rate",
-         .target = &load->rate,
-         .value_name = "N",
-         .min = 1,
-         .max = 1000000,
-         .help = "with --duration: begin N calls a second, each at its time"},
-        {.kind = OPTION_FLAG,
-         .name = "check",
-         .target = &load->is_check,
-         .help = "--orders N from 0 on were acknowledged: are they all there, once?"},
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "order-load",
-        .operands = "",
-        .summary = "Makes numbered orders whose end is known beforehand, or checks them.",
-        .options = options,
-    };
-    if (verb_begin(&verb, &syntax, argc - 1, argv + 1)) {
-        if (load->order_count == 0 && (load->is_check || load->duration_ms == 0)) {
-            verb_misused(&verb, "give --orders, or --duration for a load");
-        } else if (load->rate != 0 && (load->duration_ms == 0 || load->order_count != 0)) {
-            verb_misused(&verb, "--rate goes with --duration alone");
-        } else if (load->is_check && load->first != 0) {
-            verb_misused(&verb, "--check begins with order 0");
-        } else {
-            run(load);
-        }
-        verb_end(&verb);
-    }
-    int code = verb.exit_code;
-    free(load);
-    return code;
+    return (int)subcommand_run(&order_load, argc - 1, argv + 1, NULL);
 }

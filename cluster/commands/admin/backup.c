@@ -20,6 +20,7 @@
 
 #include "backup_check.h"
 #include "backup_directory.h"
+#include "cli/subcommand.h"
 #include "every_node.h"
 #include "output/json.h"
 #include "output/readable.h"
@@ -171,8 +172,7 @@ static enum copy_end copy_from(struct backup_run *run, const struct node_answer 
 {
     struct error error;
     hf_free(run->backup);
-    verb_wait(run->verb);
-    hf_verdict verdict = verb_waited(
+    hf_verdict verdict = VERB_CALL(
         run->verb, hf_begin_backup(run->verb->client, node->endpoint, NULL, &run->backup));
     if (verdict == HF_CLOSED) {
         verb_fail_unanswered(run->verb, verdict, run->backup->message, NULL);
@@ -376,54 +376,40 @@ static void run_backup(struct backup_run *run)
     backup_directory_close(&run->directory);
 }
 
-int verb_backup(int argc, char **argv)
+static struct backup_run run; /* large */
+static const char *program;
+
+static void start_backup(struct verb *verb)
 {
-    /* For the node to write what it has in memory. */
-    struct verb verb = {.timeout_ms = 60000};
-    static struct backup_run run; /* large */
-    const char *program = NULL;
-    const struct command_option options[] = {
-        {.kind = OPTION_NUMBER,
-         .name = "node",
-         .target = &run.node_id,
-         .value_name = "ID",
-         .min = 1,
-         .max = UINT32_MAX,
-         .help = "Node to copy from (default: a follower)"},
-        {.kind = OPTION_TEXT,
-         .name = "holdfastd",
-         .target = &program,
-         .value_name = "PROGRAM",
-         .max = PATH_MAX,
-         .help = "Path to holdfastd, which verifies the backup (default: next to this program, "
-                 "then $PATH)"},
-        {.kind = OPTION_END}};
-    struct command_syntax syntax = {
-        .verb = "backup",
-        .operands = "DIR",
-        .summary = "Write a consistent backup of the ledger to a new directory and verify it. The "
-                   "cluster stays online.",
-        .details = "The backup contains every change acknowledged before it started. It is written "
-                   "to DIR.part and renamed to DIR once it is complete and verified. If "
-                   "verification fails, the next node is tried. The exit status is 1 if no copy is "
-                   "valid, 2 after a local error, and 3 if no node could provide a copy.\n\n"
-                   "Any endpoint is enough to find the other nodes. To verify a backup again, run "
-                   "`holdfastd --check-backup DIR`. To start a new cluster from it, see --restore "
-                   "in holdfastd(8).",
-        .examples = "holdfast backup /var/backups/holdfast/monday\n",
-        .options = options,
-        .operands_min = 1,
-        .operands_max = 1,
-    };
     struct error error;
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
-    }
-    run.verb = &verb;
+    run.verb = verb;
     if (playground_find_program(PLAYGROUND_HOLDFASTD, program, run.program, &error)) {
         run_backup(&run);
     } else {
-        verb_fail(&verb, EXIT_CODE_USAGE, "cannot verify backups: %s", error.text);
+        verb_fail(verb, EXIT_CODE_USAGE, "cannot verify backups: %s", error.text);
     }
-    return verb_end(&verb);
 }
+
+const struct subcommand backup_subcommand = {
+    .name = "backup",
+    .title = "Write and verify a backup of the ledger",
+    .operands = "DIR",
+    .summary = "Write a consistent backup of the ledger to a new directory and verify it. The "
+               "cluster stays online.",
+    .details = "The backup contains every change acknowledged before it started. It is written "
+               "to DIR.part and renamed to DIR once it is complete and verified. If "
+               "verification fails, the next node is tried. The exit status is 1 if no copy is "
+               "valid, 2 after a local error, and 3 if no node could provide a copy.\n\n"
+               "Any endpoint is enough to find the other nodes. To verify a backup again, run "
+               "`holdfastd --check-backup DIR`. To start a new cluster from it, see --restore "
+               "in holdfastd(8).",
+    .examples = "holdfast backup /var/backups/holdfast/monday\n",
+    .options = OPTIONS(
+        NUMBER_OPTION("node", &run.node_id, "ID", 1, UINT32_MAX,
+                      "Node to copy from (default: a follower)"),
+        TEXT_OPTION("holdfastd", &program, "PROGRAM", PATH_MAX,
+                    "Path to holdfastd, which verifies the backup (default: next to this program, "
+                    "then $PATH)")),
+    .timeout_ms = 60000, /* For the node to write what it has in memory. */
+    .run = start_backup,
+};

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/subcommand.h"
 #include "cluster_members.h"
 #include "enroll.h"
 #include "output/json.h"
@@ -238,34 +239,30 @@ static void print_created(const struct verb *verb, const struct survey *founders
     buffer_free(&line);
 }
 
-int verb_cluster_init(int argc, char **argv)
+static void run_init(struct verb *verb)
 {
-    struct verb verb = {.timeout_ms = DEFAULT_TIMEOUT_MS};
-    const struct command_option options[] = {{.kind = OPTION_END}};
-    struct command_syntax syntax = {
-        .verb = "cluster init",
-        .operands = "",
-        .summary = "Initialize a new cluster from empty nodes that were started with --join, and "
-                   "wait until it is ready.",
-        .details =
-            "Run it once for each cluster. The nodes are those in the join list of the first "
-            "endpoint that answers, and get the ids 1, 2, ... in that order. The command changes "
-            "nothing if one of them does not answer (exit 3) or already belongs to a cluster (exit "
-            "1). If it is interrupted, run it again: it completes the same cluster.\n\nIf access "
-            "control is on, use the token in the nodes' admin-token file.",
-        .examples = "holdfast cluster init --endpoints db1.example.com:7070\n",
-        .options = options,
-    };
     struct survey founders = {0};
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
-    }
-    if (verb_open(&verb) && find_founders(&verb, &founders) && check_all_answer(&verb, &founders)) {
-        const char *cluster_id = create_cluster(&verb, &founders);
-        if (cluster_id != NULL && wait_until_ready(&verb, &founders, cluster_id)) {
-            print_created(&verb, &founders, cluster_id);
+    if (verb_open(verb) && find_founders(verb, &founders) && check_all_answer(verb, &founders)) {
+        const char *cluster_id = create_cluster(verb, &founders);
+        if (cluster_id != NULL && wait_until_ready(verb, &founders, cluster_id)) {
+            print_created(verb, &founders, cluster_id);
         }
     }
     survey_free(&founders);
-    return verb_end(&verb);
 }
+
+const struct subcommand cluster_init_subcommand = {
+    .name = "cluster init",
+    .title = "Initialize a new cluster from empty nodes",
+    .summary = "Initialize a new cluster from empty nodes that were started with --join, and "
+               "wait until it is ready.",
+    .details =
+        "Run it once for each cluster. The nodes are those in the join list of the first "
+        "endpoint that answers, and get the ids 1, 2, ... in that order. The command changes "
+        "nothing if one of them does not answer (exit 3) or already belongs to a cluster (exit "
+        "1). If it is interrupted, run it again: it completes the same cluster.\n\nIf access "
+        "control is on, use the token in the nodes' admin-token file.",
+    .examples = "holdfast cluster init --endpoints db1.example.com:7070\n",
+    .timeout_ms = DEFAULT_TIMEOUT_MS,
+    .run = run_init,
+};

@@ -17,6 +17,7 @@
 #include <time.h>
 
 #include "base/limits.h"
+#include "cli/subcommand.h"
 #include "every_node.h"
 #include "output/readable.h"
 #include "output/render.h"
@@ -87,11 +88,7 @@ static size_t voters_of(const hf_membership *membership)
 
 void members_print_json(const hf_membership *membership)
 {
-    struct buffer line = {0};
-    struct json json = json_into(&line);
-    render_membership(&json, membership);
-    verb_print_line(&line);
-    buffer_free(&line);
+    PRINT_JSON(render_membership, membership);
 }
 
 /* ---- add ---- */
@@ -115,56 +112,45 @@ static void print_added(const hf_membership *membership, uint64_t id, const char
            membership->shared_options[0] != '\0' ? " " : "", membership->shared_options, id);
 }
 
-int verb_cluster_add(int argc, char **argv)
+static const char *empty_node;
+
+static void run_add(struct verb *verb)
 {
-    struct verb verb = {0};
-    const char *empty_node = NULL;
-    const struct command_option options[] = {
-        {.kind = OPTION_TEXT,
-         .name = "node",
-         .target = &empty_node,
-         .value_name = "HOST:PORT",
-         .max = LIMIT_ADDRESS_BYTES,
-         .help = "Client address of the new node, if it is already running with --join"},
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "cluster add",
-        .operands = "ID PEER_ADDRESS",
-        .summary =
-            "Add a node as a standby (non-voting member). Without --node, prints the command that "
-            "starts the node. PEER_ADDRESS is the address at which the other nodes reach it.",
-        .examples = "holdfast cluster add 4 db4.example.com:7071\n",
-        .options = options,
-        .operands_min = 2,
-        .operands_max = 2,
-    };
     uint64_t id = 0;
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
+    if (!members_read_id(verb, &id) || !verb_connect(verb)) {
+        return;
     }
-    if (!members_read_id(&verb, &id) || !verb_connect(&verb)) {
-        return verb_end(&verb);
-    }
-    const char *peer_address = verb.arguments.operands[1];
+    const char *peer_address = verb->arguments.operands[1];
     if (empty_node != NULL) {
-        members_add_empty(&verb, id, peer_address, empty_node);
+        members_add_empty(verb, id, peer_address, empty_node);
     } else {
         hf_membership *membership;
-        verb_wait(&verb);
         hf_verdict verdict =
-            verb_waited(&verb, hf_add_server(verb.client, id, peer_address, NULL, &membership));
+            VERB_CALL(verb, hf_add_server(verb->client, id, peer_address, NULL, &membership));
         if (verdict != HF_OK) {
-            members_fail(&verb, verdict, membership->message);
-        } else if (verb.output == OUTPUT_JSON) {
+            members_fail(verb, verdict, membership->message);
+        } else if (verb->output == OUTPUT_JSON) {
             members_print_json(membership);
         } else {
             print_added(membership, id, peer_address);
         }
         hf_free(membership);
     }
-    return verb_end(&verb);
 }
+
+const struct subcommand cluster_add_subcommand = {
+    .name = "cluster add",
+    .title = "Add a node as a standby",
+    .operands = "ID PEER_ADDRESS",
+    .summary =
+        "Add a node as a standby (non-voting member). Without --node, prints the command that "
+        "starts the node. PEER_ADDRESS is the address at which the other nodes reach it.",
+    .examples = "holdfast cluster add 4 db4.example.com:7071\n",
+    .options = OPTIONS(
+        TEXT_OPTION("node", &empty_node, "HOST:PORT", LIMIT_ADDRESS_BYTES,
+                    "Client address of the new node, if it is already running with --join")),
+    .run = run_add,
+};
 
 /* ---- promote ---- */
 
@@ -276,8 +262,7 @@ static bool wait_until_close(struct verb *verb, uint64_t id, uint64_t end_ms, bo
 static bool promote(struct verb *verb, uint64_t id, bool may_ask_again)
 {
     hf_membership *membership;
-    verb_wait(verb);
-    hf_verdict verdict = verb_waited(verb, hf_promote_server(verb->client, id, NULL, &membership));
+    hf_verdict verdict = VERB_CALL(verb, hf_promote_server(verb->client, id, NULL, &membership));
     if (verdict == HF_REFUSED && may_ask_again) {
         hf_free(membership);
         return false;
@@ -308,54 +293,42 @@ void members_promote(struct verb *verb, uint64_t id)
     }
 }
 
-int verb_cluster_promote(int argc, char **argv)
+static bool no_wait;
+
+static void run_promote(struct verb *verb)
 {
-    /* Catching up may mean a whole state: as long as a call may last. */
-    struct verb verb = {.timeout_ms = LIMIT_DEADLINE_MS};
-    bool no_wait = false;
-    const struct command_option options[] = {
-        {.kind = OPTION_FLAG,
-         .name = "no-wait",
-         .target = &no_wait,
-         .help = "Try once, without waiting for the node to catch up"},
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "cluster promote",
-        .operands = "ID",
-        .summary = "Promote a standby to a voter once it has caught up.",
-        .details = "Waits up to --timeout until the node is within a few hundred log entries of "
-                   "the leader. It then retries for about five seconds if the node is not "
-                   "registered yet or another membership change is in progress.",
-        .examples = "holdfast cluster promote 4\n",
-        .options = options,
-        .operands_min = 1,
-        .operands_max = 1,
-    };
     uint64_t id = 0;
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
-    }
-    if (members_read_id(&verb, &id) && verb_connect(&verb)) {
+    if (members_read_id(verb, &id) && verb_connect(verb)) {
         if (no_wait) {
-            promote(&verb, id, false);
+            promote(verb, id, false);
         } else {
-            members_promote(&verb, id);
+            members_promote(verb, id);
         }
     }
-    return verb_end(&verb);
 }
+
+const struct subcommand cluster_promote_subcommand = {
+    .name = "cluster promote",
+    .title = "Promote a standby to a voter",
+    .operands = "ID",
+    .summary = "Promote a standby to a voter once it has caught up.",
+    .details = "Waits up to --timeout until the node is within a few hundred log entries of "
+               "the leader. It then retries for about five seconds if the node is not "
+               "registered yet or another membership change is in progress.",
+    .examples = "holdfast cluster promote 4\n",
+    .options = OPTIONS(
+        FLAG_OPTION("no-wait", &no_wait, "Try once, without waiting for the node to catch up")),
+    .timeout_ms =
+        LIMIT_DEADLINE_MS, /* Catching up may mean a whole state: as long as a call may last. */
+    .run = run_promote,
+};
 
 /* ---- transfer-leader ---- */
 
 static void print_leader(struct verb *verb, const hf_leadership *leadership)
 {
     if (verb->output == OUTPUT_JSON) {
-        struct buffer line = {0};
-        struct json json = json_into(&line);
-        render_leadership(&json, leadership);
-        verb_print_line(&line);
-        buffer_free(&line);
+        PRINT_JSON(render_leadership, leadership);
     } else {
         printf("node %" PRIu64 " is%s the leader (term %" PRIu64 ")\n", leadership->leader_id,
                leadership->unchanged ? " already" : "", leadership->term);
@@ -376,39 +349,32 @@ static bool choose_leader(struct verb *verb, uint64_t *to)
     return true;
 }
 
-int verb_cluster_transfer_leader(int argc, char **argv)
+static void run_transfer_leader(struct verb *verb)
 {
-    struct verb verb = {0};
-    const struct command_option options[] = {{.kind = OPTION_END}};
-    struct command_syntax syntax = {
-        .verb = "cluster transfer-leader",
-        .operands = "[ID]",
-        .summary = "Transfer leadership to voter ID, or to the most up-to-date voter.",
-        .examples = "holdfast cluster transfer-leader 2\n",
-        .options = options,
-        .operands_min = 0,
-        .operands_max = 1,
-    };
     uint64_t to = 0;
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
-    }
-    bool is_named = verb.arguments.operand_count > 0;
-    if ((!is_named || members_read_id(&verb, &to)) && verb_connect(&verb) &&
-        (is_named || choose_leader(&verb, &to))) {
+    bool is_named = verb->arguments.operand_count > 0;
+    if ((!is_named || members_read_id(verb, &to)) && verb_connect(verb) &&
+        (is_named || choose_leader(verb, &to))) {
         hf_leadership *leadership;
-        verb_wait(&verb);
         hf_verdict verdict =
-            verb_waited(&verb, hf_transfer_leadership(verb.client, to, NULL, &leadership));
+            VERB_CALL(verb, hf_transfer_leadership(verb->client, to, NULL, &leadership));
         if (verdict != HF_OK) {
-            members_fail(&verb, verdict, leadership->message);
+            members_fail(verb, verdict, leadership->message);
         } else {
-            print_leader(&verb, leadership);
+            print_leader(verb, leadership);
         }
         hf_free(leadership);
     }
-    return verb_end(&verb);
 }
+
+const struct subcommand cluster_transfer_leader_subcommand = {
+    .name = "cluster transfer-leader",
+    .title = "Transfer leadership to another node",
+    .operands = "[ID]",
+    .summary = "Transfer leadership to voter ID, or to the most up-to-date voter.",
+    .examples = "holdfast cluster transfer-leader 2\n",
+    .run = run_transfer_leader,
+};
 
 /* ---- remove ---- */
 
@@ -427,9 +393,8 @@ static bool hand_over_from(struct verb *verb, uint64_t id)
         return true;
     }
     hf_leadership *leadership;
-    verb_wait(verb);
     hf_verdict verdict =
-        verb_waited(verb, hf_transfer_leadership(verb->client, to, NULL, &leadership));
+        VERB_CALL(verb, hf_transfer_leadership(verb->client, to, NULL, &leadership));
     if (verdict != HF_OK) {
         members_fail(verb, verdict, leadership->message);
     } else {
@@ -459,9 +424,7 @@ static void remove_node(struct verb *verb, uint64_t id)
 {
     for (int attempt = 1; hand_over_from(verb, id); attempt++) {
         hf_membership *membership;
-        verb_wait(verb);
-        hf_verdict verdict =
-            verb_waited(verb, hf_remove_server(verb->client, id, NULL, &membership));
+        hf_verdict verdict = VERB_CALL(verb, hf_remove_server(verb->client, id, NULL, &membership));
         struct nodes nodes = {0};
         bool leads = verdict == HF_REFUSED && attempt < REMOVAL_ATTEMPTS && look(verb, &nodes) &&
                      nodes_leader(&nodes) != NULL && nodes_leader(&nodes)->node_id == id;
@@ -478,26 +441,20 @@ static void remove_node(struct verb *verb, uint64_t id)
     }
 }
 
-int verb_cluster_remove(int argc, char **argv)
+static void run_remove(struct verb *verb)
 {
-    struct verb verb = {0};
-    const struct command_option options[] = {{.kind = OPTION_END}};
-    struct command_syntax syntax = {
-        .verb = "cluster remove",
-        .operands = "ID",
-        .summary =
-            "Remove a node from the cluster. If it is the leader, leadership is transferred first.",
-        .examples = "holdfast cluster remove 3\n",
-        .options = options,
-        .operands_min = 1,
-        .operands_max = 1,
-    };
     uint64_t id = 0;
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
+    if (members_read_id(verb, &id) && verb_connect(verb)) {
+        remove_node(verb, id);
     }
-    if (members_read_id(&verb, &id) && verb_connect(&verb)) {
-        remove_node(&verb, id);
-    }
-    return verb_end(&verb);
 }
+
+const struct subcommand cluster_remove_subcommand = {
+    .name = "cluster remove",
+    .title = "Remove a node from the cluster",
+    .operands = "ID",
+    .summary =
+        "Remove a node from the cluster. If it is the leader, leadership is transferred first.",
+    .examples = "holdfast cluster remove 3\n",
+    .run = run_remove,
+};

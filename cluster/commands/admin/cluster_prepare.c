@@ -5,7 +5,7 @@
 #include <limits.h>
 #include <stdio.h>
 
-#include "cli/verb.h"
+#include "cli/subcommand.h"
 #include "founding.h"
 #include "output/json.h"
 #include "playground/playground_process.h"
@@ -95,61 +95,41 @@ static void print_commands(const struct founding *founding)
     buffer_free(&text);
 }
 
-int verb_cluster_prepare(int argc, char **argv)
+static struct ports ports = {.client = DEFAULT_CLIENT_PORT, .peer = DEFAULT_PEER_PORT};
+static struct founding founding = {.directory = DEFAULT_DIRECTORY};
+
+static void run_prepare(struct verb *verb)
 {
-    struct verb verb = {0};
-    struct ports ports = {.client = DEFAULT_CLIENT_PORT, .peer = DEFAULT_PEER_PORT};
-    struct founding founding = {.directory = DEFAULT_DIRECTORY};
     struct error error;
-    const struct command_option options[] = {
-        {.kind = OPTION_TEXT,
-         .name = "dir",
-         .target = &founding.directory,
-         .value_name = "DIR",
-         .max = PATH_MAX / 2,
-         .help = "Output directory, which must not exist"},
-        {.kind = OPTION_NUMBER,
-         .name = "client-port",
-         .target = &ports.client,
-         .value_name = "N",
-         .min = 1,
-         .max = UINT16_MAX,
-         .help = "Port for client connections"},
-        {.kind = OPTION_NUMBER,
-         .name = "peer-port",
-         .target = &ports.peer,
-         .value_name = "N",
-         .min = 1,
-         .max = UINT16_MAX,
-         .help = "Port for connections between nodes"},
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "cluster prepare",
-        .operands = "HOST...",
-        .summary = "Generate the configuration, TLS certificates and admin token for a new "
-                   "cluster, and print the commands that deploy them.",
-        .details = "Each HOST is the name or IP address at which clients and peers reach a node. "
-                   "Three nodes are typical and tolerate one failure.\n\n"
-                   "The directory also contains the CA key and the admin token, so keep it secret. "
-                   "To issue more certificates, run `holdfast cert node` or `holdfast cert client` "
-                   "with --dir.",
-        .examples = "holdfast cluster prepare db1.example.com db2.example.com db3.example.com\n",
-        .options = options,
-        .operands_min = 1,
-        .operands_max = LIMIT_NODES,
-    };
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
-    }
-    if (take_hosts(&verb, &ports, &founding)) {
+    if (take_hosts(verb, &ports, &founding)) {
         if (!founding_write(&founding, &error)) {
-            verb_fail(&verb, EXIT_CODE_USAGE, "%s", error.text);
-        } else if (verb.output == OUTPUT_JSON) {
+            verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);
+        } else if (verb->output == OUTPUT_JSON) {
             print_nodes(&founding);
         } else {
             print_commands(&founding);
         }
     }
-    return verb_end(&verb);
 }
+
+const struct subcommand cluster_prepare_subcommand = {
+    .name = "cluster prepare",
+    .title = "Generate the configuration for a new cluster",
+    .operands = "HOST...",
+    .operands_max = LIMIT_NODES,
+    .summary = "Generate the configuration, TLS certificates and admin token for a new "
+               "cluster, and print the commands that deploy them.",
+    .details = "Each HOST is the name or IP address at which clients and peers reach a node. "
+               "Three nodes are typical and tolerate one failure.\n\n"
+               "The directory also contains the CA key and the admin token, so keep it secret. "
+               "To issue more certificates, run `holdfast cert node` or `holdfast cert client` "
+               "with --dir.",
+    .examples = "holdfast cluster prepare db1.example.com db2.example.com db3.example.com\n",
+    .options = OPTIONS(TEXT_OPTION("dir", &founding.directory, "DIR", PATH_MAX / 2,
+                                   "Output directory, which must not exist"),
+                       NUMBER_OPTION("client-port", &ports.client, "N", 1, UINT16_MAX,
+                                     "Port for client connections"),
+                       NUMBER_OPTION("peer-port", &ports.peer, "N", 1, UINT16_MAX,
+                                     "Port for connections between nodes")),
+    .run = run_prepare,
+};

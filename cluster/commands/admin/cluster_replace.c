@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/subcommand.h"
 #include "cluster_members.h"
 #include "enroll.h"
 
@@ -53,8 +54,7 @@ static const hf_status *find_leader(struct verb *verb, const struct endpoints *e
 static bool remove_member(struct verb *verb, uint64_t id)
 {
     hf_membership *membership;
-    verb_wait(verb);
-    hf_verdict verdict = verb_waited(verb, hf_remove_server(verb->client, id, NULL, &membership));
+    hf_verdict verdict = VERB_CALL(verb, hf_remove_server(verb->client, id, NULL, &membership));
     if (verdict != HF_OK) {
         members_fail(verb, verdict, membership->message);
     }
@@ -67,8 +67,7 @@ static bool add_prepared(struct verb *verb, const struct surveyed *node, bool is
 {
     const hf_enrollment *plan = node->answer;
     hf_membership *membership;
-    verb_wait(verb);
-    hf_verdict verdict = verb_waited(
+    hf_verdict verdict = VERB_CALL(
         verb, hf_add_server(verb->client, plan->node_id, plan->peer_address, NULL, &membership));
     if (verdict != HF_OK) {
         members_fail(verb, verdict, membership->message);
@@ -314,50 +313,40 @@ static void replace(struct verb *verb, struct replacement *replacement,
     survey_free(&leader);
 }
 
-int verb_cluster_replace(int argc, char **argv)
+static struct replacement replacement;
+
+static void run_replace(struct verb *verb)
 {
-    /* Catching up may take a whole snapshot. */
-    struct verb verb = {.timeout_ms = LIMIT_DEADLINE_MS};
-    struct replacement replacement = {0};
-    const struct command_option options[] = {
-        {.kind = OPTION_TEXT,
-         .name = "node",
-         .target = &replacement.endpoint,
-         .value_name = "HOST:PORT",
-         .max = LIMIT_ADDRESS_BYTES,
-         .help = "Client address of the empty node, if it is not at the old node's address"},
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "cluster replace",
-        .operands = "ID",
-        .summary = "Replace a member that has lost its data with the empty node that waits at its "
-                   "address.",
-        .details =
-            "The empty node must run with --join. The command removes member ID, adds the empty "
-            "node under a new id, waits until it has caught up, and promotes it if ID was a voter. "
-            "The old data directory cannot be used afterwards, so first check that the disk is "
-            "lost and has not merely failed to mount. If the command is interrupted, run it "
-            "again.\n\nIf access control is on, use the token in the nodes' admin-token file.",
-        .examples = "holdfast cluster replace 3\n"
-                    "holdfast cluster replace 3 --node db4.example.com:7070\n",
-        .options = options,
-        .operands_min = 1,
-        .operands_max = 1,
-    };
     struct endpoints endpoints;
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
-    }
-    if (members_read_id(&verb, &replacement.id) && verb_connect(&verb) &&
-        verb_split_endpoints(&verb, &endpoints)) {
+    if (members_read_id(verb, &replacement.id) && verb_connect(verb) &&
+        verb_split_endpoints(verb, &endpoints)) {
         struct nodes nodes;
-        replacement.leader = find_leader(&verb, &endpoints, &nodes);
+        replacement.leader = find_leader(verb, &endpoints, &nodes);
         if (replacement.leader != NULL) {
-            replace(&verb, &replacement, &endpoints, &nodes);
+            replace(verb, &replacement, &endpoints, &nodes);
         }
         nodes_free(&nodes);
         endpoints_free(&endpoints);
     }
-    return verb_end(&verb);
 }
+
+const struct subcommand cluster_replace_subcommand = {
+    .name = "cluster replace",
+    .title = "Replace a node that has lost its data",
+    .operands = "ID",
+    .summary = "Replace a member that has lost its data with the empty node that waits at its "
+               "address.",
+    .details =
+        "The empty node must run with --join. The command removes member ID, adds the empty "
+        "node under a new id, waits until it has caught up, and promotes it if ID was a voter. "
+        "The old data directory cannot be used afterwards, so first check that the disk is "
+        "lost and has not merely failed to mount. If the command is interrupted, run it "
+        "again.\n\nIf access control is on, use the token in the nodes' admin-token file.",
+    .examples = "holdfast cluster replace 3\n"
+                "holdfast cluster replace 3 --node db4.example.com:7070\n",
+    .options = OPTIONS(
+        TEXT_OPTION("node", &replacement.endpoint, "HOST:PORT", LIMIT_ADDRESS_BYTES,
+                    "Client address of the empty node, if it is not at the old node's address")),
+    .timeout_ms = LIMIT_DEADLINE_MS, /* Catching up may take a whole snapshot. */
+    .run = run_replace,
+};

@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 #include "base/limits.h"
-#include "cli/verb.h"
+#include "cli/subcommand.h"
 #include "output/render.h"
 #include "output/table.h"
 
@@ -17,11 +17,7 @@ static void print_snapshot(const struct verb *verb, const char *endpoint,
                            const hf_snapshot *snapshot, struct table *table)
 {
     if (verb->output == OUTPUT_JSON) {
-        struct buffer line = {0};
-        struct json json = json_into(&line);
-        render_snapshot(&json, endpoint, snapshot);
-        verb_print_line(&line);
-        buffer_free(&line);
+        PRINT_JSON(render_snapshot, endpoint, snapshot);
     } else if (snapshot->verdict == HF_OK) {
         table_text(table, endpoint);
         table_uint(table, snapshot->node_id);
@@ -36,9 +32,8 @@ static void take_all(struct verb *verb, const struct endpoints *endpoints)
     table_begin(&table, stdout, snapshot_headings);
     for (size_t i = 0; i < endpoints->count; i++) {
         hf_snapshot *snapshot;
-        verb_wait(verb);
         hf_verdict verdict =
-            verb_waited(verb, hf_take_snapshot(verb->client, endpoints->each[i], NULL, &snapshot));
+            VERB_CALL(verb, hf_take_snapshot(verb->client, endpoints->each[i], NULL, &snapshot));
         print_snapshot(verb, endpoints->each[i], snapshot, &table);
         if (verdict == HF_OK) {
             taken++;
@@ -53,31 +48,26 @@ static void take_all(struct verb *verb, const struct endpoints *endpoints)
     table_free(&table);
 }
 
-int verb_cluster_snapshot(int argc, char **argv)
+static void run_snapshot(struct verb *verb)
 {
-    /* A node says itself when it has waited for too long. */
-    struct verb verb = {.timeout_ms = 60000};
-    const struct command_option options[] = {{.kind = OPTION_END}};
-    struct command_syntax syntax = {
-        .verb = "cluster snapshot",
-        .operands = "",
-        .summary = "Take a snapshot on each endpoint now and truncate its log. Exits with status 3 "
-                   "if any endpoint fails.",
-        .details =
-            "Nodes take snapshots automatically. Use this command to shorten the log immediately.",
-        .examples = "holdfast cluster snapshot --endpoints db1.example.com:7070\n",
-        .options = options,
-    };
     struct endpoints endpoints;
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
+    if (!verb_split_endpoints(verb, &endpoints)) {
+        return;
     }
-    if (!verb_split_endpoints(&verb, &endpoints)) {
-        return verb_end(&verb);
-    }
-    if (verb_open(&verb)) {
-        take_all(&verb, &endpoints);
+    if (verb_open(verb)) {
+        take_all(verb, &endpoints);
     }
     endpoints_free(&endpoints);
-    return verb_end(&verb);
 }
+
+const struct subcommand cluster_snapshot_subcommand = {
+    .name = "cluster snapshot",
+    .title = "Take a snapshot on each endpoint",
+    .summary = "Take a snapshot on each endpoint now and truncate its log. Exits with status 3 "
+               "if any endpoint fails.",
+    .details =
+        "Nodes take snapshots automatically. Use this command to shorten the log immediately.",
+    .examples = "holdfast cluster snapshot --endpoints db1.example.com:7070\n",
+    .timeout_ms = 60000, /* A node says itself when it has waited for too long. */
+    .run = run_snapshot,
+};

@@ -9,7 +9,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "cli/verb.h"
+#include "cli/subcommand.h"
 #include "every_node.h"
 #include "leadership.h"
 #include "output/render.h"
@@ -243,40 +243,34 @@ static void print_status(struct verb *verb, const struct endpoints *endpoints,
     }
 }
 
-int verb_cluster_status(int argc, char **argv)
+static void run_status(struct verb *verb)
 {
-    struct verb verb = {.timeout_ms = STATUS_TIMEOUT_MS};
-    const struct command_option options[] = {
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "cluster status",
-        .operands = "",
-        .summary = "Show the status of every endpoint and cluster member. Exits with status 3 only "
-                   "if no node responds.",
-        .details = "The first line shows the leader, whether writes are accepted, and the software "
-                   "version. Warnings go to standard error: unreachable nodes, nodes that refuse "
-                   "commands, clock skew, diverged state and damaged files.\n\n"
-                   "LAG is the number of committed entries that a node has not applied yet. DISK "
-                   "FREE is the free space on its file system. --wide adds LOG (entries in the "
-                   "log), LOG SIZE (their size on disk), LAST CONTACT (time since the last contact "
-                   "with the leader) and CLUSTER (the cluster id, which a new node needs to join).",
-        .examples = "holdfast cluster status --wide\n",
-        .options = options,
-    };
     struct endpoints endpoints;
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
+    if (!verb_split_endpoints(verb, &endpoints)) {
+        return;
     }
-    if (!verb_split_endpoints(&verb, &endpoints)) {
-        return verb_end(&verb);
-    }
-    if (verb_open(&verb)) {
+    if (verb_open(verb)) {
         struct nodes nodes;
-        nodes_ask(&nodes, verb.client, &endpoints, (uint32_t)verb.timeout_ms);
-        print_status(&verb, &endpoints, &nodes);
+        nodes_ask(&nodes, verb->client, &endpoints, (uint32_t)verb->timeout_ms);
+        print_status(verb, &endpoints, &nodes);
         nodes_free(&nodes);
     }
     endpoints_free(&endpoints);
-    return verb_end(&verb);
 }
+
+const struct subcommand cluster_status_subcommand = {
+    .name = "cluster status",
+    .title = "Show the status of every node",
+    .summary = "Show the status of every endpoint and cluster member. Exits with status 3 only "
+               "if no node responds.",
+    .details = "The first line shows the leader, whether writes are accepted, and the software "
+               "version. Warnings go to standard error: unreachable nodes, nodes that refuse "
+               "commands, clock skew, diverged state and damaged files.\n\n"
+               "LAG is the number of committed entries that a node has not applied yet. DISK "
+               "FREE is the free space on its file system. --wide adds LOG (entries in the "
+               "log), LOG SIZE (their size on disk), LAST CONTACT (time since the last contact "
+               "with the leader) and CLUSTER (the cluster id, which a new node needs to join).",
+    .examples = "holdfast cluster status --wide\n",
+    .timeout_ms = STATUS_TIMEOUT_MS,
+    .run = run_status,
+};

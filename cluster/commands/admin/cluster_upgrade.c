@@ -6,7 +6,7 @@
  */
 #include <stdio.h>
 
-#include "cli/verb.h"
+#include "cli/subcommand.h"
 #include "output/render.h"
 #include "output/table.h"
 
@@ -15,11 +15,7 @@ static const char *const upgrade_headings[] = {">LEDGER VERSION", "CHANGED", ">I
 static void print_upgrade(const struct verb *verb, const hf_upgrade *upgrade)
 {
     if (verb->output == OUTPUT_JSON) {
-        struct buffer line = {0};
-        struct json json = json_into(&line);
-        render_upgrade(&json, upgrade);
-        verb_print_line(&line);
-        buffer_free(&line);
+        PRINT_JSON(render_upgrade, upgrade);
         return;
     }
     struct table table;
@@ -30,48 +26,38 @@ static void print_upgrade(const struct verb *verb, const hf_upgrade *upgrade)
     table_end(&table);
 }
 
-int verb_cluster_upgrade(int argc, char **argv)
+static int64_t to;
+
+static void run_upgrade(struct verb *verb)
 {
-    struct verb verb = {0};
-    int64_t to = 0;
-    const struct command_option options[] = {
-        {.kind = OPTION_NUMBER,
-         .name = "to",
-         .target = &to,
-         .value_name = "N",
-         .min = 1,
-         .max = UINT16_MAX,
-         .help = "Upgrade to this version instead of the newest supported one"},
-        {.kind = OPTION_END}};
-    struct command_syntax syntax = {
-        .verb = "cluster upgrade",
-        .operands = "",
-        .summary = "Upgrade the ledger to the newest version that every node supports. Older "
-                   "releases cannot run afterwards. Exits with status 1 if a node is not ready.",
-        .details =
-            "The ledger version determines how commands are applied. If any member does not "
-            "support the new version or has not reported its version, the upgrade is refused and "
-            "those members are listed. A new cluster starts at the newest version automatically.",
-        .examples = "holdfast cluster upgrade\n",
-        .options = options,
-    };
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
-    }
-    if (verb_connect(&verb)) {
+    if (verb_connect(verb)) {
         hf_upgrade *upgrade;
-        verb_wait(&verb);
         hf_verdict verdict =
-            verb_waited(&verb, hf_raise_ledger_version(verb.client, (uint32_t)to, NULL, &upgrade));
+            VERB_CALL(verb, hf_raise_ledger_version(verb->client, (uint32_t)to, NULL, &upgrade));
         if (verdict == HF_OK) {
-            print_upgrade(&verb, upgrade);
+            print_upgrade(verb, upgrade);
         } else if (verdict == HF_OUTCOME_UNKNOWN) {
-            verb_fail(&verb, EXIT_CODE_OUTCOME_UNKNOWN, "%s; run the same command again",
+            verb_fail(verb, EXIT_CODE_OUTCOME_UNKNOWN, "%s; run the same command again",
                       upgrade->message);
         } else {
-            verb_fail_unanswered(&verb, verdict, upgrade->message, NULL);
+            verb_fail_unanswered(verb, verdict, upgrade->message, NULL);
         }
         hf_free(upgrade);
     }
-    return verb_end(&verb);
 }
+
+const struct subcommand cluster_upgrade_subcommand = {
+    .name = "cluster upgrade",
+    .title = "Upgrade the ledger version",
+    .summary = "Upgrade the ledger to the newest version that every node supports. Older "
+               "releases cannot run afterwards. Exits with status 1 if a node is not ready.",
+    .details =
+        "The ledger version determines how commands are applied. If any member does not "
+        "support the new version or has not reported its version, the upgrade is refused and "
+        "those members are listed. A new cluster starts at the newest version automatically.",
+    .examples = "holdfast cluster upgrade\n",
+    .options =
+        OPTIONS(NUMBER_OPTION("to", &to, "N", 1, UINT16_MAX,
+                              "Upgrade to this version instead of the newest supported one")),
+    .run = run_upgrade,
+};

@@ -20,7 +20,7 @@
 #include <time.h>
 
 #include "base/limits.h"
-#include "cli/verb.h"
+#include "cli/subcommand.h"
 #include "every_node.h"
 #include "leadership.h"
 #include "output/readable.h"
@@ -324,12 +324,8 @@ static void print_rows(struct verify_run *run)
     for (size_t i = 0; i < run->count; i++) {
         const struct asked_node *node = &run->nodes[i];
         if (run->verb->output == OUTPUT_JSON) {
-            struct buffer line = {0};
-            struct json json = json_into(&line);
-            render_verification(&json, node->id, node->endpoint, node->answer,
-                                has_answered(node) ? NULL : reason_of(node));
-            verb_print_line(&line);
-            buffer_free(&line);
+            PRINT_JSON(render_verification, node->id, node->endpoint, node->answer,
+                       has_answered(node) ? NULL : reason_of(node));
         } else if (has_read_records(node)) {
             table_uint(&table, node->id);
             table_text(&table, node->endpoint);
@@ -460,38 +456,33 @@ static void verify_all(struct verb *verb, const struct endpoints *endpoints)
     free(run);
 }
 
-int verb_cluster_verify(int argc, char **argv)
+static void run_verify(struct verb *verb)
 {
-    /* The whole state is read: as long as a call may last. */
-    struct verb verb = {.timeout_ms = LIMIT_DEADLINE_MS};
-    const struct command_option options[] = {{.kind = OPTION_END}};
-    struct command_syntax syntax = {
-        .verb = "cluster verify",
-        .operands = "",
-        .summary =
-            "Verify the full state of every member at the same log index and compare the results. "
-            "Exits with status 1 if a problem is found, or 3 if a node could not be checked.",
-        .details =
-            "Any endpoint is enough to find the members. Each member stays online while it "
-            "recomputes its state digest, checks the ledger's invariants and verifies its file "
-            "checksums. Nodes that fail are listed with the reason. The last line reports EQUAL, "
-            "INCOMPLETE (no problem found, but some nodes were not checked) or WRONG.\n\n"
-            "On an idle cluster, the leader writes a few empty entries to reach the target index. "
-            "Without a leader, each node is checked at its current index, and only nodes at the "
-            "same index are compared.",
-        .examples = "holdfast cluster verify\n",
-        .options = options,
-    };
     struct endpoints endpoints;
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
+    if (!verb_split_endpoints(verb, &endpoints)) {
+        return;
     }
-    if (!verb_split_endpoints(&verb, &endpoints)) {
-        return verb_end(&verb);
-    }
-    if (verb_open(&verb)) {
-        verify_all(&verb, &endpoints);
+    if (verb_open(verb)) {
+        verify_all(verb, &endpoints);
     }
     endpoints_free(&endpoints);
-    return verb_end(&verb);
 }
+
+const struct subcommand cluster_verify_subcommand = {
+    .name = "cluster verify",
+    .title = "Verify and compare the state of all nodes",
+    .summary =
+        "Verify the full state of every member at the same log index and compare the results. "
+        "Exits with status 1 if a problem is found, or 3 if a node could not be checked.",
+    .details =
+        "Any endpoint is enough to find the members. Each member stays online while it "
+        "recomputes its state digest, checks the ledger's invariants and verifies its file "
+        "checksums. Nodes that fail are listed with the reason. The last line reports EQUAL, "
+        "INCOMPLETE (no problem found, but some nodes were not checked) or WRONG.\n\n"
+        "On an idle cluster, the leader writes a few empty entries to reach the target index. "
+        "Without a leader, each node is checked at its current index, and only nodes at the "
+        "same index are compared.",
+    .examples = "holdfast cluster verify\n",
+    .timeout_ms = LIMIT_DEADLINE_MS, /* The whole state is read: as long as a call may last. */
+    .run = run_verify,
+};

@@ -10,8 +10,8 @@
 
 #include "base/amount.h"
 #include "cli/change.h"
-#include "cli/reading.h"
 #include "cli/spelling.h"
+#include "cli/subcommand.h"
 #include "output/json.h"
 #include "output/readable.h"
 #include "output/table.h"
@@ -207,8 +207,7 @@ static void tell_changes(struct verb *verb, const hf_settings *before,
 {
     hf_settings *after;
     struct buffer line = {0};
-    verb_wait(verb);
-    hf_verdict verdict = verb_waited(verb, hf_get_settings(verb->client, NULL, &after));
+    hf_verdict verdict = VERB_CALL(verb, hf_get_settings(verb->client, NULL, &after));
     for (size_t i = 0; verdict == HF_OK && i < count; i++) {
         char was[READABLE_BYTES];
         char is[READABLE_BYTES];
@@ -229,8 +228,7 @@ static void tell_changes(struct verb *verb, const hf_settings *before,
     hf_free(after);
 }
 
-static void change_settings(struct verb *verb, const hf_settings *settings, hf_request *request,
-                            bool may_remove)
+static void change_settings(struct verb *verb, const hf_settings *settings, bool may_remove)
 {
     size_t count = (size_t)verb->arguments.operand_count;
     hf_setting_value *changes = memory_zalloc(count * sizeof *changes);
@@ -244,9 +242,9 @@ static void change_settings(struct verb *verb, const hf_settings *settings, hf_r
         is_meant = keeps_history(verb, settings, &changes[i]);
     }
     if (good && is_meant) {
-        request->settings = changes;
-        request->setting_count = count;
-        change_run_request(verb, request);
+        request.settings = changes;
+        request.setting_count = count;
+        change_run_request(verb, &request);
         if (verb->exit_code == EXIT_CODE_DONE && verb->output == OUTPUT_TABLE) {
             tell_changes(verb, settings, changes, count);
         }
@@ -258,67 +256,47 @@ static void change_settings(struct verb *verb, const hf_settings *settings, hf_r
 
 /* ---- the verb ---- */
 
-int verb_settings(int argc, char **argv)
+static bool may_remove;
+
+static void run_settings(struct verb *verb)
 {
-    struct verb verb = {0};
-    struct reading reading = {0};
-    hf_request request = HF_REQUEST(HF_CHANGE_SETTINGS);
-    bool may_remove = false;
-    const struct command_option options[] = {
-        READING_OPTION_TABLE(reading),
-        {.kind = OPTION_FLAG,
-         .name = "remove-history",
-         .target = &may_remove,
-         .help = "Confirm that a shorter history_retention deletes older history (scripts do not "
-                 "need this option)"},
-        {.kind = OPTION_TEXT,
-         .name = "actor",
-         .target = &request.command.actor,
-         .value_name = "NAME",
-         .max = LIMIT_TEXT_BYTES,
-         .help = "Actor to record (default: $HOLDFAST_ACTOR, then $USER)"},
-        {.kind = OPTION_TEXT,
-         .name = "reason",
-         .target = &request.command.reason,
-         .value_name = "REASON",
-         .max = LIMIT_TEXT_BYTES,
-         .help = "With read_only=yes, the reason returned to refused clients"},
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "settings",
-        .operands = "[NAME=VALUE]...",
-        .summary = "Show the ledger settings, or change the given ones.",
-        .details =
-            "--wide adds the minimum and maximum of each setting.\n\n"
-            "Values look like default_ttl=1h, order_retention=365d, largest_adjustment=10000 or "
-            "history_retention=forever. Durations need a unit. A change takes effect on all nodes "
-            "at the same log index. Existing holds keep their expiry. Shortening history_retention "
-            "permanently deletes older history.",
-        .examples = "holdfast settings\n"
-                    "holdfast settings default_ttl=15m\n",
-        .options = options,
-        .operands_max = -1,
-    };
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
+    hf_settings *settings;
+    hf_verdict verdict =
+        VERB_CALL(verb, hf_get_settings(verb->client, &verb->reading.options, &settings));
+    if (verdict != HF_OK) {
+        verb_fail_unanswered(verb, verdict, settings->message, NULL);
+    } else if (verb->arguments.operand_count > 0) {
+        request.command.kind = HF_CHANGE_SETTINGS;
+        change_settings(verb, settings, may_remove);
+    } else {
+        (verb->output == OUTPUT_JSON ? print_json : print_table)(settings);
+        verb_note_reply(verb, settings->log_index, settings->age_ms);
     }
-    if (verb_connect(&verb)) {
-        hf_settings *settings;
-        reading_begin(&reading);
-        verb_wait(&verb);
-        hf_verdict verdict =
-            verb_waited(&verb, hf_get_settings(verb.client, &reading.options, &settings));
-        if (verdict != HF_OK) {
-            verb_fail_unanswered(&verb, verdict, settings->message, NULL);
-        } else if (verb.arguments.operand_count > 0) {
-            change_settings(&verb, settings, &request, may_remove);
-        } else {
-            (verb.output == OUTPUT_JSON ? print_json : print_table)(settings);
-            reading_note(&reading, settings->log_index, settings->age_ms);
-            reading_end(&verb, &reading);
-        }
-        hf_free(settings);
-    }
-    return verb_end(&verb);
+    hf_free(settings);
 }
+
+const struct subcommand settings_subcommand = {
+    .name = "settings",
+    .title = "Show or change ledger settings",
+    .operands = "[NAME=VALUE]...",
+    .summary = "Show the ledger settings, or change the given ones.",
+    .details =
+        "--wide adds the minimum and maximum of each setting.\n\n"
+        "Values look like default_ttl=1h, order_retention=365d, largest_adjustment=10000 or "
+        "history_retention=forever. Durations need a unit. A change takes effect on all nodes "
+        "at the same log index. Existing holds keep their expiry. Shortening history_retention "
+        "permanently deletes older history.",
+    .examples = "holdfast settings\n"
+                "holdfast settings default_ttl=15m\n",
+    .options = OPTIONS(
+        FLAG_OPTION(
+            "remove-history", &may_remove,
+            "Confirm that a shorter history_retention deletes older history (scripts do not "
+            "need this option)"),
+        TEXT_OPTION("actor", &request.command.actor, "NAME", LIMIT_TEXT_BYTES,
+                    "Actor to record (default: $HOLDFAST_ACTOR, then $USER)"),
+        TEXT_OPTION("reason", &request.command.reason, "REASON", LIMIT_TEXT_BYTES,
+                    "With read_only=yes, the reason returned to refused clients")),
+    .reads = true,
+    .run = run_settings,
+};

@@ -3,7 +3,7 @@
  */
 #include <stdio.h>
 
-#include "cli/pages.h"
+#include "cli/subcommand.h"
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/table.h"
@@ -103,46 +103,23 @@ static void render_user(struct json *json, const hf_user *user)
     json_object_end(json);
 }
 
-static void show_users(struct verb *verb, struct reading *reading)
+static hf_verdict fetch_users(struct verb *verb, const char *token, void *page)
 {
-    struct pages pages = pages_of(verb, reading, stdout);
-    struct table table;
-    hf_user_list *page;
-    table_begin(&table, stdout, headings);
-    while (pages_next(&pages)) {
-        verb_wait(verb);
-        hf_verdict verdict =
-            verb_waited(verb, hf_list_users(verb->client, LIMIT_PAGE_ROWS, pages.token,
-                                            &reading->options, &page));
-        if (PAGES_TAKE(&pages, verdict, page)) {
-            PAGES_PRINT(&pages, &table, page, tabulate_user, render_user);
-        }
-    }
-    table_free(&table);
+    return hf_list_users(verb->client, LIMIT_PAGE_ROWS, token, &verb->reading.options, page);
 }
 
-int verb_user_list(int argc, char **argv)
+static void print_user(struct table *table, const void *page, size_t at)
 {
-    struct verb verb = {0};
-    struct reading reading = {0};
-    const struct command_option options[] = {
-        READING_OPTION_TABLE(reading),
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "user list",
-        .operands = "",
-        .summary = "List users with their roles, limits and token ids.",
-        .examples = "holdfast user list\n",
-        .options = options,
-    };
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
-    }
-    if (verb_connect(&verb)) {
-        reading_begin(&reading);
-        show_users(&verb, &reading);
-        reading_end(&verb, &reading);
-    }
-    return verb_end(&verb);
+    const hf_user_list *list = page;
+    table != NULL ? tabulate_user(table, &list->items[at])
+                  : PRINT_JSON(render_user, &list->items[at]);
 }
+
+const struct subcommand user_list_subcommand = {
+    .name = "user list",
+    .title = "List users, roles and token ids",
+    .summary = "List users with their roles, limits and token ids.",
+    .examples = "holdfast user list\n",
+    .reads = true,
+    .list = &(const struct listing){fetch_users, headings, print_user, NULL},
+};

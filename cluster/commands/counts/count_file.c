@@ -165,9 +165,8 @@ static bool check_count(struct run *run)
 {
     struct verb *verb = run->file->verb;
     hf_count_list *list;
-    verb_wait(verb);
     hf_verdict verdict =
-        verb_waited(verb, hf_get_count(verb->client, run->file->count_id, NULL, &list));
+        VERB_CALL(verb, hf_get_count(verb->client, run->file->count_id, NULL, &list));
     bool good = false;
     if (verdict < 0) {
         verb_fail_unanswered(verb, verdict, list->message, NULL);

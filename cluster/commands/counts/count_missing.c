@@ -13,15 +13,14 @@
 hf_verdict count_missing(struct verb *verb, const char *count_id, bool must_know,
                          struct missing_skus *missing, struct error *message)
 {
-    struct pages pages = pages_of(NULL, NULL, NULL);
+    struct pages pages = pages_of(NULL, NULL);
     hf_verdict verdict = HF_OK;
     *missing = (struct missing_skus){0};
     for (int asked = 1; pages_next(&pages); asked++) {
         hf_counted_list *page;
-        verb_wait(verb);
-        verdict = verb_waited(verb, hf_list_count_lines(verb->client, count_id, HF_LINES_TO_COUNT,
-                                                        LIMIT_PAGE_ROWS, pages.token, NULL, &page));
-        PAGES_TAKE(&pages, verdict, page);
+        verdict = VERB_CALL(verb, hf_list_count_lines(verb->client, count_id, HF_LINES_TO_COUNT,
+                                                      LIMIT_PAGE_ROWS, pages.token, NULL, &page));
+        pages_take(&pages, verdict, page);
         missing->count += (int64_t)page->count;
         missing->more = pages.more;
         pages.more = pages.more && (asked < MOST_PAGES || (must_know && missing->count == 0));

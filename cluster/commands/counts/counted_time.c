@@ -47,8 +47,7 @@ static bool compare_times(struct verb *verb, int64_t from_ms, int64_t to_ms,
     hf_past_stock_list *lists[2] = {NULL, NULL};
     hf_verdict verdict = HF_OK;
     for (int i = 0; i < 2 && verdict == HF_OK; i++) {
-        verb_wait(verb);
-        verdict = verb_waited(
+        verdict = VERB_CALL(
             verb, hf_list_past_stock(verb->client, times[i], keys, count, 0, "", NULL, &lists[i]));
         if (verdict != HF_OK && verdict != HF_INVALID_ARGUMENT) {
             verb_fail_unanswered(verb, verdict, lists[i]->message, NULL);

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "cli/pages.h"
+#include "cli/subcommand.h"
 #include "export.h"
 #include "output/readable.h"
 
@@ -37,8 +37,8 @@ bool export_can_write(const struct export *export)
 /* A node of an older release does not know of retired stocks, and has none. */
 static hf_verdict list_stocks(struct export *export, const char *page_token, hf_stock_list **page)
 {
-    hf_client *client = export->verb.client;
-    const hf_call_options *options = &export->reading.options;
+    hf_client *client = export->verb->client;
+    const hf_call_options *options = &export->verb->reading.options;
     if (export->with_retired) {
         hf_verdict verdict = hf_list_all_stock(client, LIMIT_PAGE_ROWS, page_token, options, page);
         if (verdict != HF_INVALID_ARGUMENT) {
@@ -52,15 +52,14 @@ static hf_verdict list_stocks(struct export *export, const char *page_token, hf_
 void export_read_stocks(struct export *export,
                         bool (*take)(struct export *export, const hf_stock_list *page))
 {
-    struct verb *verb = &export->verb;
-    struct pages pages = pages_of(verb, &export->reading, export->sheet.out);
+    struct verb *verb = export->verb;
+    struct pages pages = pages_of(verb, export->sheet.out);
     hf_stock_list *page;
     while (pages_next(&pages)) {
         bool is_first = *pages.token == '\0';
         export_show_progress(export);
-        verb_wait(verb);
-        hf_verdict verdict = verb_waited(verb, list_stocks(export, pages.token, &page));
-        if (PAGES_TAKE(&pages, verdict, page)) {
+        hf_verdict verdict = VERB_CALL(verb, list_stocks(export, pages.token, &page));
+        if (pages_take(&pages, verdict, page)) {
             export->first_index = is_first ? page->log_index : export->first_index;
             pages.more = take(export, page) && pages.more;
         }
@@ -101,7 +100,9 @@ static bool write_stocks(struct export *export, const hf_stock_list *page)
 
 /* ---- the verbs ---- */
 
-static bool names_file(const struct verb *verb)
+bool export_as_json;
+
+bool export_names_file(const struct verb *verb)
 {
     return verb->arguments.operand_count > 0 && strcmp(verb->arguments.operands[0], "-") != 0;
 }
@@ -110,11 +111,11 @@ static bool names_file(const struct verb *verb)
 static bool open_output(struct export *export)
 {
     struct error error;
-    if (!names_file(&export->verb)) {
+    if (!export_names_file(export->verb)) {
         return true;
     }
-    if (!output_file_open(&export->file, export->verb.arguments.operands[0], &error)) {
-        return verb_fail(&export->verb, EXIT_CODE_USAGE, "%s", error.text);
+    if (!output_file_open(&export->file, export->verb->arguments.operands[0], &error)) {
+        return verb_fail(export->verb, EXIT_CODE_USAGE, "%s", error.text);
     }
     if (!export->as_json) {
         fputs(BYTE_ORDER_MARK, export->file.file);
@@ -129,52 +130,29 @@ static void close_output(struct export *export)
     if (export->file.file == NULL) {
         return;
     }
-    if (export->verb.exit_code != EXIT_CODE_DONE || export->is_unneeded) {
+    if (export->verb->exit_code != EXIT_CODE_DONE || export->is_unneeded) {
         output_file_abandon(&export->file);
     } else if (!output_file_finish(&export->file, &error)) {
-        verb_fail(&export->verb, EXIT_CODE_USAGE, "%s", error.text);
+        verb_fail(export->verb, EXIT_CODE_USAGE, "%s", error.text);
     }
 }
 
-int export_run(struct command_syntax *syntax, const struct command_option *own, void *user,
-               const bool *needs_file, const char *const *columns,
-               void (*write)(struct export *export), int argc, char **argv)
+void export_run(struct verb *verb, void *user, const char *const *columns,
+                void (*write)(struct export *export))
 {
-    struct export export = {.user = user};
-    const struct command_option none = {.kind = OPTION_END};
-    const struct command_option options[] = {
-        {.kind = OPTION_FLAG,
-         .name = "json",
-         .target = &export.as_json,
-         .help = "Write JSON lines instead of CSV (same as -o json)"},
-        READING_OPTION_TABLE(export.reading),
-        own != NULL ? own[0] : none,
-        own != NULL ? own[1] : none,
-        none,
-    };
-    syntax->operands = "[FILE]";
-    syntax->operands_max = 1;
-    syntax->options = options;
-    if (!verb_begin(&export.verb, syntax, argc, argv)) {
-        return export.verb.exit_code;
+    struct export export = {
+        .verb = verb, .user = user, .as_json = export_as_json || verb->output == OUTPUT_JSON};
+    if (!open_output(&export)) {
+        return;
     }
-    export.as_json = export.as_json || export.verb.output == OUTPUT_JSON;
-    if (needs_file != NULL && *needs_file && !names_file(&export.verb)) {
-        verb_misused(&export.verb,
-                     "--done requires a FILE, so that the export is known to be on disk");
-    } else if (verb_connect(&export.verb) && open_output(&export)) {
-        reading_begin(&export.reading);
-        sheet_begin(&export.sheet, export.file.file != NULL ? export.file.file : stdout,
-                    export.as_json, columns);
-        write(&export);
-        sheet_end(&export.sheet);
-        close_output(&export);
-        if (export.finished != NULL && export.verb.exit_code == EXIT_CODE_DONE) {
-            export.finished(&export);
-        }
-        reading_end(&export.verb, &export.reading);
+    sheet_begin(&export.sheet, export.file.file != NULL ? export.file.file : stdout, export.as_json,
+                columns);
+    write(&export);
+    sheet_end(&export.sheet);
+    close_output(&export);
+    if (export.finished != NULL && verb->exit_code == EXIT_CODE_DONE) {
+        export.finished(&export);
     }
-    return verb_end(&export.verb);
 }
 
 static void write_all(struct export *export)
@@ -182,17 +160,22 @@ static void write_all(struct export *export)
     export_read_stocks(export, write_stocks);
 }
 
-int verb_export_stock(int argc, char **argv)
+static void run_export(struct verb *verb)
 {
-    struct command_syntax syntax = {
-        .verb = "export stock",
-        .summary =
-            "Export all stock levels, sorted by SKU and warehouse, to FILE or standard output.",
-        .details =
-            "The CSV can be opened in a spreadsheet and read by import (see Files in holdfast(1)). "
-            "The log_index column is the index at which a row was read; it is the same within each "
-            "page of 1,000 rows. FILE is replaced only when the export is complete.",
-        .examples = "holdfast export stock stock.csv\n",
-    };
-    return export_run(&syntax, NULL, NULL, NULL, stock_columns, write_all, argc, argv);
+    export_run(verb, NULL, stock_columns, write_all);
 }
+
+const struct subcommand export_stock_subcommand = {
+    .name = "export stock",
+    .title = "Export stock levels",
+    .operands = "[FILE]",
+    .summary = "Export all stock levels, sorted by SKU and warehouse, to FILE or standard output.",
+    .details =
+        "The CSV can be opened in a spreadsheet and read by import (see Files in holdfast(1)). "
+        "The log_index column is the index at which a row was read; it is the same within each "
+        "page of 1,000 rows. FILE is replaced only when the export is complete.",
+    .examples = "holdfast export stock stock.csv\n",
+    .options = OPTIONS(EXPORT_JSON_OPTION),
+    .reads = true,
+    .run = run_export,
+};

@@ -5,14 +5,13 @@
 #ifndef CLUSTER_EXPORT_H
 #define CLUSTER_EXPORT_H
 
-#include "cli/reading.h"
+#include "cli/verb.h"
 #include "files/output_file.h"
 #include "files/sheet.h"
 
 struct export
 {
-    struct verb verb;
-    struct reading reading;
+    struct verb *verb;
     bool as_json;
     struct output_file file; /* .file is NULL: standard output */
     struct sheet sheet;
@@ -25,12 +24,17 @@ struct export
     void *user; /* the verb's own */
 };
 
-/* Runs the verb: `write` reads all there is and writes it to export->sheet. `own` are two options
- * of its own, for `user`, of which the second may be OPTION_END; with *needs_file the output must
- * be a file. All three may be NULL. */
-int export_run(struct command_syntax *syntax, const struct command_option *own, void *user,
-               const bool *needs_file, const char *const *columns,
-               void (*write)(struct export *export), int argc, char **argv);
+/* The option that every export has. */
+extern bool export_as_json;
+#define EXPORT_JSON_OPTION                                                                         \
+    FLAG_OPTION("json", &export_as_json, "Write JSON lines instead of CSV (same as -o json)")
+
+/* Is the output a file, rather than standard output? */
+bool export_names_file(const struct verb *verb);
+
+/* Opens the output, has `write` write all rows to export->sheet, and completes the file. */
+void export_run(struct verb *verb, void *user, const char *const *columns,
+                void (*write)(struct export *export));
 
 /* Has `take` look at each page of stocks, until it returns false. */
 void export_read_stocks(struct export *export,

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "base/limits.h"
+#include "cli/subcommand.h"
 #include "commands/admin/every_node.h"
 #include "export.h"
 #include "history_place.h"
@@ -66,7 +67,7 @@ static void read_history(struct export *export, struct history_page *history, ui
 {
     /* What the page of stocks shows is in any node's state as of that index. */
     const hf_call_options options = {.consistency = HF_STALE,
-                                     .min_log_index = export->reading.options.min_log_index};
+                                     .min_log_index = export->verb->reading.options.min_log_index};
     const struct history_export *wanted = export->user;
     hf_history_filter filter = HF_HISTORY_FILTER;
     hf_history *before = history->page;
@@ -74,7 +75,7 @@ static void read_history(struct export *export, struct history_page *history, ui
     filter.warehouse = history->stock->warehouse;
     filter.since_ms = wanted->place.time_ms;
     history->verdict =
-        hf_find_history(export->verb.client, &filter, rows,
+        hf_find_history(export->verb->client, &filter, rows,
                         before != NULL ? before->next_page_token : "", &options, &history->page);
     hf_free(before);
 }
@@ -155,7 +156,7 @@ static bool write_history(struct export *export, struct history_page *history)
 {
     for (;;) {
         if (history->verdict < 0) {
-            verb_fail_unanswered(&export->verb, history->verdict, history->page->message, NULL);
+            verb_fail_unanswered(export->verb, history->verdict, history->page->message, NULL);
             return false;
         }
         write_history_page(export, history);
@@ -198,17 +199,16 @@ static bool write_histories(struct export *export, const hf_stock_list *page)
 static void tell_done(struct export *export)
 {
     const hf_setting_value exported = {"history_exported", (int64_t)export->first_index};
-    hf_request request = HF_REQUEST(HF_CHANGE_SETTINGS);
+    hf_request change = HF_REQUEST(HF_CHANGE_SETTINGS);
     hf_result *result;
-    request.settings = &exported;
-    request.setting_count = 1;
-    verb_wait(&export->verb);
+    change.settings = &exported;
+    change.setting_count = 1;
     hf_verdict verdict =
-        verb_waited(&export->verb, hf_call_request(export->verb.client, &request, NULL, &result));
+        VERB_CALL(export->verb, hf_call_request(export->verb->client, &change, NULL, &result));
     if (verdict < 0) {
-        verb_fail_unanswered(&export->verb, verdict, result->message, result);
+        verb_fail_unanswered(export->verb, verdict, result->message, result);
     } else if (verdict != HF_OK) {
-        verb_fail(&export->verb, EXIT_CODE_REFUSED,
+        verb_fail(export->verb, EXIT_CODE_REFUSED,
                   "the file was written, but the export was not recorded in the ledger: %s: %s",
                   hf_verdict_name(verdict), result->message);
     }
@@ -220,7 +220,7 @@ static bool is_same_file(const struct export *export, const char *path)
 {
     struct stat after;
     struct stat file;
-    const struct verb *verb = &export->verb;
+    const struct verb *verb = export->verb;
     return verb->arguments.operand_count > 0 && stat(path, &after) == 0 &&
            stat(verb->arguments.operands[0], &file) == 0 && after.st_dev == file.st_dev &&
            after.st_ino == file.st_ino;
@@ -234,12 +234,12 @@ static bool read_place(struct export *export)
         return true;
     }
     if (is_same_file(export, wanted->after)) {
-        return verb_fail(&export->verb, EXIT_CODE_USAGE,
+        return verb_fail(export->verb, EXIT_CODE_USAGE,
                          "the output would overwrite the --after file %s; choose another FILE",
                          wanted->after);
     }
     return history_place_read(wanted->after, &wanted->place, &error) ||
-           verb_fail(&export->verb, EXIT_CODE_USAGE, "%s", error.text);
+           verb_fail(export->verb, EXIT_CODE_USAGE, "%s", error.text);
 }
 
 static void write_all(struct export *export)
@@ -254,44 +254,53 @@ static void write_all(struct export *export)
     progress_clear();
     if (wanted->after != NULL && wanted->gone_until_ms != 0) {
         char time[READABLE_BYTES];
-        verb_note(&export->verb, "changes after %s and up to %s may be missing: they were purged",
+        verb_note(export->verb, "changes after %s and up to %s may be missing: they were purged",
                   wanted->after, readable_time(wanted->gone_until_ms, time));
     }
     /* The next one could not go on from a file without changes. */
     export->is_unneeded = wanted->after != NULL && export->rows == 0;
     if (export->is_unneeded && export->file.file != NULL &&
-        export->verb.exit_code == EXIT_CODE_DONE) {
-        verb_note(&export->verb, "no changes since %s; no file was written", wanted->after);
+        export->verb->exit_code == EXIT_CODE_DONE) {
+        verb_note(export->verb, "no changes since %s; no file was written", wanted->after);
     }
 }
 
-int verb_export_history(int argc, char **argv)
+static struct history_export wanted;
+
+static bool check_done(struct verb *verb)
 {
-    struct history_export wanted = {.done = false};
-    const struct command_option own[] = {
-        {.kind = OPTION_FLAG,
-         .name = "done",
-         .target = &wanted.done,
-         .help = "Record the export in the ledger once FILE is on disk, so that history awaiting "
-                 "export can be purged"},
-        {.kind = OPTION_TEXT,
-         .name = "after",
-         .target = &wanted.after,
-         .value_name = "LAST",
-         .max = 4096,
-         .help = "Continue from this earlier export file (default: export all retained history)"},
-    };
-    struct command_syntax syntax = {
-        .verb = "export history",
-        .summary = "Export the history of all stock levels to FILE or standard output.",
-        .details = "Rows are sorted by SKU and warehouse, then oldest first. The log_index and sub "
-                   "columns give the global order of changes. FILE is replaced only when the "
-                   "export is complete.\n\n"
-                   "An export contains all retained changes up to the time it started. With "
-                   "--after, it contains exactly the changes made since that earlier export. If "
-                   "there are none, no FILE is written; use the same --after file next time.",
-        .examples = "holdfast export history monday.csv\n"
-                    "holdfast export history tuesday.csv --after monday.csv\n",
-    };
-    return export_run(&syntax, own, &wanted, &wanted.done, history_columns, write_all, argc, argv);
+    return !wanted.done || export_names_file(verb) ||
+           verb_misused(verb, "--done requires a FILE, so that the export is known to be on disk");
 }
+
+static void run_export(struct verb *verb)
+{
+    export_run(verb, &wanted, history_columns, write_all);
+}
+
+const struct subcommand export_history_subcommand = {
+    .name = "export history",
+    .title = "Export the history of stock changes",
+    .operands = "[FILE]",
+    .summary = "Export the history of all stock levels to FILE or standard output.",
+    .details = "Rows are sorted by SKU and warehouse, then oldest first. The log_index and sub "
+               "columns give the global order of changes. FILE is replaced only when the "
+               "export is complete.\n\n"
+               "An export contains all retained changes up to the time it started. With "
+               "--after, it contains exactly the changes made since that earlier export. If "
+               "there are none, no FILE is written; use the same --after file next time.",
+    .examples = "holdfast export history monday.csv\n"
+                "holdfast export history tuesday.csv --after monday.csv\n",
+    .options = OPTIONS(
+        EXPORT_JSON_OPTION,
+        FLAG_OPTION(
+            "done", &wanted.done,
+            "Record the export in the ledger once FILE is on disk, so that history awaiting "
+            "export can be purged"),
+        TEXT_OPTION(
+            "after", &wanted.after, "LAST", 4096,
+            "Continue from this earlier export file (default: export all retained history)")),
+    .check = check_done,
+    .reads = true,
+    .run = run_export,
+};

@@ -7,7 +7,7 @@
  * What can fail: no answer (exit status 3).
  */
 #include "base/limits.h"
-#include "cli/pages.h"
+#include "cli/subcommand.h"
 #include "export.h"
 
 /* `quantity`, `created_at` and `expires_at` are what an import of open holds looks for. */
@@ -55,39 +55,40 @@ static void write_page(struct export *export, const hf_order_list *page)
 
 static void write_all(struct export *export)
 {
-    struct verb *verb = &export->verb;
-    struct pages pages = pages_of(verb, &export->reading, export->sheet.out);
+    struct verb *verb = export->verb;
+    struct pages pages = pages_of(verb, export->sheet.out);
     hf_order_list *page;
     while (pages_next(&pages)) {
         export_show_progress(export);
-        verb_wait(verb);
         hf_verdict verdict =
-            verb_waited(verb, hf_list_orders(verb->client, NULL, LIMIT_PAGE_ROWS, pages.token,
-                                             &export->reading.options, &page));
-        if (PAGES_TAKE(&pages, verdict, page)) {
+            VERB_CALL(verb, hf_list_orders(verb->client, NULL, LIMIT_PAGE_ROWS, pages.token,
+                                           &export->verb->reading.options, &page));
+        if (pages_take(&pages, verdict, page)) {
             write_page(export, page);
         }
     }
 }
 
-int verb_export_orders(int argc, char **argv)
+static bool closed_too;
+
+static void run_export(struct verb *verb)
 {
-    bool closed_too = false;
-    const struct command_option own[] = {
-        {.kind = OPTION_FLAG,
-         .name = "all",
-         .target = &closed_too,
-         .help = "Include closed orders and lines that hold no units"},
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "export orders",
-        .summary = "Export the lines that orders hold, sorted by order, SKU and warehouse, to FILE "
-                   "or standard output.",
-        .details = "The quantity column has the units still held, and the reserved column has the "
-                   "units originally reserved. `holdfast import` can load the file as open holds. "
-                   "FILE is replaced only when the export is complete.",
-        .examples = "holdfast export orders holds.csv\n",
-    };
-    return export_run(&syntax, own, &closed_too, NULL, columns, write_all, argc, argv);
+    export_run(verb, &closed_too, columns, write_all);
 }
+
+const struct subcommand export_orders_subcommand = {
+    .name = "export orders",
+    .title = "Export order lines",
+    .operands = "[FILE]",
+    .summary = "Export the lines that orders hold, sorted by order, SKU and warehouse, to FILE "
+               "or standard output.",
+    .details = "The quantity column has the units still held, and the reserved column has the "
+               "units originally reserved. `holdfast import` can load the file as open holds. "
+               "FILE is replaced only when the export is complete.",
+    .examples = "holdfast export orders holds.csv\n",
+    .options = OPTIONS(
+        EXPORT_JSON_OPTION,
+        FLAG_OPTION("all", &closed_too, "Include closed orders and lines that hold no units")),
+    .reads = true,
+    .run = run_export,
+};

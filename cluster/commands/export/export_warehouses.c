@@ -4,7 +4,7 @@
  * What can fail: no answer (exit status 3).
  */
 #include "base/limits.h"
-#include "cli/pages.h"
+#include "cli/subcommand.h"
 #include "export.h"
 
 static const char *const columns[] = {"warehouse",  "name",      "address",    "contact",
@@ -32,29 +32,32 @@ static void write_page(struct export *export, const hf_warehouse_list *page)
 
 static void write_all(struct export *export)
 {
-    struct verb *verb = &export->verb;
-    struct pages pages = pages_of(verb, &export->reading, export->sheet.out);
+    struct verb *verb = export->verb;
+    struct pages pages = pages_of(verb, export->sheet.out);
     hf_warehouse_list *page;
     while (pages_next(&pages)) {
-        verb_wait(verb);
         hf_verdict verdict =
-            verb_waited(verb, hf_list_warehouses(verb->client, LIMIT_PAGE_ROWS, pages.token,
-                                                 &export->reading.options, &page));
-        if (PAGES_TAKE(&pages, verdict, page)) {
+            VERB_CALL(verb, hf_list_warehouses(verb->client, LIMIT_PAGE_ROWS, pages.token,
+                                               &export->verb->reading.options, &page));
+        if (pages_take(&pages, verdict, page)) {
             write_page(export, page);
         }
     }
 }
 
-int verb_export_warehouses(int argc, char **argv)
+static void run_export(struct verb *verb)
 {
-    struct command_syntax syntax = {
-        .verb = "export warehouses",
-        .summary =
-            "Export the registered warehouses, sorted by number, to FILE or standard output.",
-        .details =
-            "The file can be read by import. FILE is replaced only when the export is complete.",
-        .examples = "holdfast export warehouses warehouses.csv\n",
-    };
-    return export_run(&syntax, NULL, NULL, NULL, columns, write_all, argc, argv);
+    export_run(verb, NULL, columns, write_all);
 }
+
+const struct subcommand export_warehouses_subcommand = {
+    .name = "export warehouses",
+    .title = "Export warehouses",
+    .operands = "[FILE]",
+    .summary = "Export the registered warehouses, sorted by number, to FILE or standard output.",
+    .details = "The file can be read by import. FILE is replaced only when the export is complete.",
+    .examples = "holdfast export warehouses warehouses.csv\n",
+    .options = OPTIONS(EXPORT_JSON_OPTION),
+    .reads = true,
+    .run = run_export,
+};

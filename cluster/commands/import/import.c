@@ -15,6 +15,7 @@
 #include <stdio.h>
 
 #include "base/limits.h"
+#include "cli/subcommand.h"
 #include "files/cell_time.h"
 #include "output/readable.h"
 
@@ -162,97 +163,73 @@ static void run(struct import *import, const char *path, const struct table_form
     table_file_close(file);
 }
 
-int verb_import(int argc, char **argv)
+static struct import import = {.ttl_ms = DEFAULT_TTL_MINUTES * INT64_C(60000)};
+static struct table_form form = {.guarded_ids = true};
+static const char *zone;
+
+static void run_import(struct verb *verb)
 {
-    /* Long enough for a cluster to lose its leader and find another. */
-    struct verb verb = {.timeout_ms = 30000};
-    struct import import = {.verb = &verb, .ttl_ms = DEFAULT_TTL_MINUTES * INT64_C(60000)};
-    struct table_form form = {.guarded_ids = true};
-    const char *zone = NULL;
     struct error error;
-    const struct command_option options[] = {
-        {.kind = OPTION_FLAG,
-         .name = "dry-run",
-         .target = &import.dry_run,
-         .help = "Show what would be done without changing anything"},
-        {.kind = OPTION_FLAG,
-         .name = "overwrite",
-         .target = &import.overwrite,
-         .help = "Overwrite existing stock levels or warehouses"},
-        {.kind = OPTION_TIME,
-         .name = "ttl",
-         .target = &import.ttl_ms,
-         .value_name = "TIME",
-         .min = 1,
-         .max = LIMIT_TTL_DAYS * INT64_C(86400000),
-         .help = "Duration of holds that have no expiry in the file"},
-        {.kind = OPTION_TEXT,
-         .name = "held",
-         .target = &import.held,
-         .value_name = "FILE",
-         .max = PATH_MAX,
-         .help = "File of open holds whose units are added, if the stock list has only available "
-                 "quantities"},
-        {.kind = OPTION_TEXT,
-         .name = "columns",
-         .target = &form.columns,
-         .value_name = "NAME,...",
-         .max = 4096,
-         .help = "Column names for a file without a header"},
-        {.kind = OPTION_TEXT,
-         .name = "zone",
-         .target = &zone,
-         .value_name = "ZONE",
-         .max = 64,
-         .help = "Time zone for times without one, such as UTC, +08:00 or Asia/Shanghai (default: "
-                 "local)"},
-        FORM_OPTION_TABLE(form),
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "import",
-        .operands = "FILE",
-        .summary = "Import stock levels, open holds or warehouses from a file.",
-        .details =
-            "The file is CSV or JSON lines (see Files in holdfast(1)). Its columns determine what "
-            "is imported.\n\n"
-            "A file of stock levels needs the columns sku and on_hand. Optional columns are "
-            "warehouse, low_stock_threshold, safety_stock and backorder_limit (see stock policy). "
-            "Each row creates a stock level. An existing stock level is reported if it differs, "
-            "and is changed only with --overwrite. If the file has a version column, as exports "
-            "do, --overwrite skips stock levels that have changed since, so no sales are lost.\n\n"
-            "A file of open holds needs the columns order, sku and quantity. Optional columns are "
-            "warehouse, since (the start time), and either until (the expiry time) or ttl (the "
-            "duration). The rows of an order need not be adjacent. If their expiry times differ, "
-            "the latest applies. Expired holds are skipped and reported. A hold without an expiry "
-            "time or duration lasts for --ttl, from its start time if it has one, otherwise from "
-            "now.\n\n"
-            "Common column names from shop databases, such as product_id and available_stock, are "
-            "recognized, and the mapping is printed first (see docs/guides/migrating.md). If a "
-            "stock list has only available quantities, use --held to add the units of open holds. "
-            "Confirmed, cancelled and deleted holds are skipped.\n\n"
-            "A file of warehouses needs the columns warehouse (a number) and enabled. Optional "
-            "columns are name, address, contact and kind. An existing warehouse is reported if it "
-            "differs, and is changed only with --overwrite.\n\n"
-            "The whole file is validated before anything changes. To resume an interrupted import, "
-            "run it again. Repeating a completed import changes nothing, even if orders have "
-            "changed the stock since. With --overwrite, the same file is applied again after 24 "
-            "hours, or if you give a different --request-id.\n\n"
-            "Refused rows are listed at the end and the exit status is 1. Fix them and import the "
-            "same file again.",
-        .examples = "holdfast import stock.csv --dry-run\n"
-                    "holdfast import holds.csv --ttl 30m\n",
-        .options = options,
-        .operands_min = 1,
-        .operands_max = 1,
-    };
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
-    }
+    import.verb = verb;
     if (zone == NULL || cell_time_set_zone(zone, &error)) {
-        run(&import, verb.arguments.operands[0], &form);
+        run(&import, verb->arguments.operands[0], &form);
     } else {
-        verb_fail(&verb, EXIT_CODE_USAGE, "--zone: %s", error.text);
+        verb_fail(verb, EXIT_CODE_USAGE, "--zone: %s", error.text);
     }
-    return verb_end(&verb);
 }
+
+const struct subcommand import_subcommand = {
+    .name = "import",
+    .title = "Import stock levels, holds or warehouses",
+    .operands = "FILE",
+    .summary = "Import stock levels, open holds or warehouses from a file.",
+    .details =
+        "The file is CSV or JSON lines (see Files in holdfast(1)). Its columns determine what "
+        "is imported.\n\n"
+        "A file of stock levels needs the columns sku and on_hand. Optional columns are "
+        "warehouse, low_stock_threshold, safety_stock and backorder_limit (see stock policy). "
+        "Each row creates a stock level. An existing stock level is reported if it differs, "
+        "and is changed only with --overwrite. If the file has a version column, as exports "
+        "do, --overwrite skips stock levels that have changed since, so no sales are lost.\n\n"
+        "A file of open holds needs the columns order, sku and quantity. Optional columns are "
+        "warehouse, since (the start time), and either until (the expiry time) or ttl (the "
+        "duration). The rows of an order need not be adjacent. If their expiry times differ, "
+        "the latest applies. Expired holds are skipped and reported. A hold without an expiry "
+        "time or duration lasts for --ttl, from its start time if it has one, otherwise from "
+        "now.\n\n"
+        "Common column names from shop databases, such as product_id and available_stock, are "
+        "recognized, and the mapping is printed first (see docs/guides/migrating.md). If a "
+        "stock list has only available quantities, use --held to add the units of open holds. "
+        "Confirmed, cancelled and deleted holds are skipped.\n\n"
+        "A file of warehouses needs the columns warehouse (a number) and enabled. Optional "
+        "columns are name, address, contact and kind. An existing warehouse is reported if it "
+        "differs, and is changed only with --overwrite.\n\n"
+        "The whole file is validated before anything changes. To resume an interrupted import, "
+        "run it again. Repeating a completed import changes nothing, even if orders have "
+        "changed the stock since. With --overwrite, the same file is applied again after 24 "
+        "hours, or if you give a different --request-id.\n\n"
+        "Refused rows are listed at the end and the exit status is 1. Fix them and import the "
+        "same file again.",
+    .examples = "holdfast import stock.csv --dry-run\n"
+                "holdfast import holds.csv --ttl 30m\n",
+    .options = OPTIONS(
+        FLAG_OPTION("dry-run", &import.dry_run,
+                    "Show what would be done without changing anything"),
+        FLAG_OPTION("overwrite", &import.overwrite,
+                    "Overwrite existing stock levels or warehouses"),
+        DURATION_OPTION("ttl", &import.ttl_ms, 1, LIMIT_TTL_DAYS *INT64_C(86400000),
+                        "Duration of holds that have no expiry in the file"),
+        TEXT_OPTION(
+            "held", &import.held, "FILE", PATH_MAX,
+            "File of open holds whose units are added, if the stock list has only available "
+            "quantities"),
+        TEXT_OPTION("columns", &form.columns, "NAME,...", 4096,
+                    "Column names for a file without a header"),
+        TEXT_OPTION(
+            "zone", &zone, "ZONE", 64,
+            "Time zone for times without one, such as UTC, +08:00 or Asia/Shanghai (default: "
+            "local)"),
+        FORM_OPTION_TABLE(form)),
+    .timeout_ms = 30000, /* Long enough for a cluster to lose its leader and find another. */
+    .run = run_import,
+};

@@ -13,6 +13,7 @@
 
 #include "base/limits.h"
 #include "cli/change.h"
+#include "cli/subcommand.h"
 #include "cli/verbs.h"
 #include "cli/words.h"
 #include "files/input_file.h"
@@ -42,6 +43,7 @@ static void free_batch(struct batch *batch)
         free((void *)batch->requests[i].command.lines);
         free((void *)batch->requests[i].sources);
         free((void *)batch->requests[i].grants);
+        free((void *)batch->requests[i].limits);
     }
     free(batch->requests);
     free(batch->lines);
@@ -51,7 +53,7 @@ static void free_batch(struct batch *batch)
 
 /* ---- lines to commands ---- */
 
-static void take_request(void *user, const hf_request *request)
+static void take_request(void *user, const hf_request *given)
 {
     struct batch *batch = user;
     if (batch->count == batch->capacity) {
@@ -61,18 +63,19 @@ static void take_request(void *user, const hf_request *request)
         batch->lines = memory_realloc(batch->lines, batch->capacity * sizeof *batch->lines);
     }
     hf_request *taken = &batch->requests[batch->count];
-    *taken = *request;
-    if (request->command.line_count > 0) {
-        taken->command.lines = memory_copy(
-            request->command.lines, request->command.line_count * sizeof *request->command.lines);
+    *taken = *given;
+    if (given->command.line_count > 0) {
+        taken->command.lines = memory_copy(given->command.lines, given->command.line_count *
+                                                                     sizeof *given->command.lines);
     }
-    if (request->source_count > 0) {
-        taken->sources =
-            memory_copy(request->sources, request->source_count * sizeof *request->sources);
+    if (given->source_count > 0) {
+        taken->sources = memory_copy(given->sources, given->source_count * sizeof *given->sources);
     }
-    if (request->grant_count > 0) {
-        taken->grants =
-            memory_copy(request->grants, request->grant_count * sizeof *request->grants);
+    if (given->grant_count > 0) {
+        taken->grants = memory_copy(given->grants, given->grant_count * sizeof *given->grants);
+    }
+    if (given->limit_count > 0) {
+        taken->limits = memory_copy(given->limits, given->limit_count * sizeof *given->limits);
     }
     batch->lines[batch->count++] = batch->line;
 }
@@ -98,14 +101,14 @@ static bool read_command(struct batch *batch, char *line)
         words++;
         count--;
     }
-    const struct verb_entry *entry = verbs_find(count, words, &verb_words);
+    const struct subcommand *entry = verbs_find(count, words, &verb_words);
     if (entry == NULL) {
         return refuse_line(batch,
                            "unknown command; expected a line such as: stock adjust apple +5");
     }
     snprintf(where, sizeof where, "holdfast batch: %s:%" PRIu32, batch->file, batch->line);
-    enum exit_code code = verb_collect(entry->run, count - verb_words, words + verb_words, where,
-                                       take_request, batch);
+    const struct collector collector = {take_request, batch, where};
+    enum exit_code code = subcommand_run(entry, count - verb_words, words + verb_words, &collector);
     batch->verb->exit_code = code != EXIT_CODE_DONE ? code : batch->verb->exit_code;
     return code == EXIT_CODE_DONE;
 }
@@ -185,14 +188,10 @@ static struct result_parts parts_at(const hf_results *results, size_t at)
 
 static void print_json(const hf_results *results)
 {
-    struct buffer line = {0};
     for (size_t i = 0; i < results->count; i++) {
-        struct json json = json_into(&line);
         struct result_parts parts = parts_at(results, i);
-        render_result(&json, &results->items[i], &parts);
-        verb_print_line(&line);
+        PRINT_JSON(render_result, &results->items[i], &parts);
     }
-    buffer_free(&line);
 }
 
 /* A line for each change; if one was refused, that one alone. */
@@ -244,10 +243,9 @@ static void send(struct batch *batch)
     if (!verb_connect(verb)) {
         return;
     }
-    verb_wait(verb);
     hf_verdict verdict =
-        verb_waited(verb, hf_execute_atomic(verb->client, batch->requests, batch->count,
-                                            verb->request_id, 0, NULL, &results));
+        VERB_CALL(verb, hf_execute_atomic(verb->client, batch->requests, batch->count,
+                                          verb->request_id, 0, NULL, &results));
     if (verdict < 0) {
         fail_unanswered(batch, results);
     } else {
@@ -257,37 +255,31 @@ static void send(struct batch *batch)
     hf_free(results);
 }
 
-int verb_batch(int argc, char **argv)
+static void run_batch(struct verb *verb)
 {
-    struct verb verb = {0};
-    struct batch batch = {.verb = &verb};
-    const struct command_option options[] = {{.kind = OPTION_END}};
-    struct command_syntax syntax = {
-        .verb = "batch",
-        .operands = "FILE",
-        .summary = "Apply the commands in a file atomically: all succeed or none does. If a "
-                   "command is refused, reports it and exits with status 1.",
-        .details =
-            "Each line is a command that makes one change, written without the word holdfast, such "
-            "as `stock adjust \"TEA SET\" +2 --reason BUNDLE`. Quoting follows shell rules, but "
-            "nothing is expanded. A line can also be a JSON array: [\"stock\", \"adjust\", \"TEA "
-            "SET\", \"+2\", \"--reason\", \"BUNDLE\"]. Empty lines and lines that start with # are "
-            "ignored. If FILE is -, standard input is read.\n\n"
-            "Commands are evaluated in order, and each sees the effects of the previous ones. The "
-            "same file with the same --request-id is applied only once.",
-        .examples = "holdfast batch changes.txt --request-id bundle-42\n",
-        .options = options,
-        .operands_min = 1,
-        .operands_max = 1,
-    };
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
-    }
-    const char *path = verb.arguments.operands[0];
+    struct batch batch = {.verb = verb};
+    const char *path = verb->arguments.operands[0];
     batch.file = strcmp(path, "-") == 0 ? "standard input" : path;
     if (read_text(&batch, path) && read_commands(&batch)) {
         send(&batch);
     }
     free_batch(&batch);
-    return verb_end(&verb);
 }
+
+const struct subcommand batch_subcommand = {
+    .name = "batch",
+    .title = "Apply a file of commands atomically",
+    .operands = "FILE",
+    .summary = "Apply the commands in a file atomically: all succeed or none does. If a "
+               "command is refused, reports it and exits with status 1.",
+    .details =
+        "Each line is a command that makes one change, written without the word holdfast, such "
+        "as `stock adjust \"TEA SET\" +2 --reason BUNDLE`. Quoting follows shell rules, but "
+        "nothing is expanded. A line can also be a JSON array: [\"stock\", \"adjust\", \"TEA "
+        "SET\", \"+2\", \"--reason\", \"BUNDLE\"]. Empty lines and lines that start with # are "
+        "ignored. If FILE is -, standard input is read.\n\n"
+        "Commands are evaluated in order, and each sees the effects of the previous ones. The "
+        "same file with the same --request-id is applied only once.",
+    .examples = "holdfast batch changes.txt --request-id bundle-42\n",
+    .run = run_batch,
+};

@@ -9,15 +9,14 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "cli/pages.h"
-#include "cli/reading.h"
+#include "cli/subcommand.h"
 #include "commands/stock/history_rows.h"
 #include "output/table.h"
 
 struct order_run {
     struct verb *verb;
     const char *order_id;
-    struct reading reading;
+
     hf_history **pages;
     size_t page_count;
     int64_t incomplete_until_ms; /* in its SKUs' own histories, too */
@@ -26,18 +25,17 @@ struct order_run {
 /* Keeps every page of the answer. False: there was none, which has been said. */
 static bool read_pages(struct order_run *run, const hf_history_filter *filter)
 {
-    struct pages pages = pages_of(run->verb, &run->reading, NULL);
+    struct pages pages = pages_of(run->verb, NULL);
     hf_verdict verdict = HF_OK;
     pages.are_kept = true;
     while (pages_next(&pages)) {
         hf_history *page;
-        verb_wait(run->verb);
         verdict =
-            verb_waited(run->verb, hf_find_history(run->verb->client, filter, LIMIT_PAGE_ROWS,
-                                                   pages.token, &run->reading.options, &page));
+            VERB_CALL(run->verb, hf_find_history(run->verb->client, filter, LIMIT_PAGE_ROWS,
+                                                 pages.token, &run->verb->reading.options, &page));
         run->pages = memory_realloc(run->pages, (run->page_count + 1) * sizeof(hf_history *));
         run->pages[run->page_count++] = page;
-        if (!PAGES_TAKE(&pages, verdict, page) && verdict > 0) {
+        if (!pages_take(&pages, verdict, page) && verdict > 0) {
             verb_fail(run->verb, EXIT_CODE_REFUSED, "%s: %s", hf_verdict_name(verdict),
                       hf_verdict_text(verdict));
         }
@@ -49,9 +47,8 @@ static bool read_pages(struct order_run *run, const hf_history_filter *filter)
 static bool read_first_version(struct order_run *run, int64_t until_ms)
 {
     hf_order *order;
-    verb_wait(run->verb);
-    hf_verdict verdict = verb_waited(
-        run->verb, hf_get_order(run->verb->client, run->order_id, &run->reading.options, &order));
+    hf_verdict verdict = VERB_CALL(run->verb, hf_get_order(run->verb->client, run->order_id,
+                                                           &run->verb->reading.options, &order));
     if (verdict < 0) {
         verb_fail_unanswered(run->verb, verdict, order->message, NULL);
     }
@@ -115,45 +112,30 @@ static void show_rows(struct order_run *run)
     free(found);
 }
 
-int verb_order_history(int argc, char **argv)
+static void run_history(struct verb *verb)
 {
-    struct verb verb = {0};
-    struct order_run run = {.verb = &verb};
-    struct error error;
-    const struct command_option options[] = {
-        READING_OPTION_TABLE(run.reading),
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "order history",
-        .operands = "ORDER",
-        .summary = "Show all changes of an order, across its SKUs, oldest first.",
-        .examples = "holdfast order history order-1\n",
-        .options = options,
-        .operands_min = 1,
-        .operands_max = 1,
-    };
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
-    }
-    run.order_id = verb.arguments.operands[0];
-    if (!check_id("the order id", bytes_of_string(run.order_id), &error)) {
-        verb_misused(&verb, error.text);
-    } else if (verb_connect(&verb)) {
-        hf_history_filter filter = HF_HISTORY_FILTER;
-        filter.order_id = run.order_id;
-        reading_begin(&run.reading);
-        if (read_pages(&run, &filter)) {
-            int64_t until_ms = run.pages[0]->incomplete_until_ms;
-            if (until_ms == 0 || read_first_version(&run, until_ms)) {
-                show_rows(&run);
-                reading_end(&verb, &run.reading);
-            }
+    struct order_run run = {.verb = verb, .order_id = request.command.order_id};
+    hf_history_filter filter = HF_HISTORY_FILTER;
+    filter.order_id = run.order_id;
+    if (read_pages(&run, &filter)) {
+        int64_t until_ms = run.pages[0]->incomplete_until_ms;
+        if (until_ms == 0 || read_first_version(&run, until_ms)) {
+            show_rows(&run);
         }
-        for (size_t i = 0; i < run.page_count; i++) {
-            hf_free(run.pages[i]);
-        }
-        free((void *)run.pages);
     }
-    return verb_end(&verb);
+    for (size_t i = 0; i < run.page_count; i++) {
+        hf_free(run.pages[i]);
+    }
+    free((void *)run.pages);
 }
+
+const struct subcommand order_history_subcommand = {
+    .name = "order history",
+    .title = "Show the history of an order",
+    .operands = "ORDER",
+    .summary = "Show all changes of an order, across its SKUs, oldest first.",
+    .examples = "holdfast order history order-1\n",
+    .id = {"the order id", &request.command.order_id},
+    .reads = true,
+    .run = run_history,
+};

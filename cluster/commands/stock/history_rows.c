@@ -20,11 +20,7 @@ void history_rows_add(struct history_rows *rows, const hf_stock_key *stock,
         tabulate_history_row(&rows->table, rows->of_many ? stock : NULL, row, details);
         return;
     }
-    struct buffer line = {0};
-    struct json json = json_into(&line);
-    render_history_row(&json, stock, row, details);
-    verb_print_line(&line);
-    buffer_free(&line);
+    PRINT_JSON(render_history_row, stock, row, details);
 }
 
 void history_rows_add_page(struct history_rows *rows, const hf_history *page, bool backwards)

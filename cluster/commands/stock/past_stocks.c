@@ -37,7 +37,6 @@ static bool is_asked_for(const hf_past_stock *stock, const hf_stock_filter *filt
 static void print_page(struct verb *verb, const hf_past_stock_list *page,
                        const hf_stock_filter *filter, struct table *table)
 {
-    struct buffer line = {0};
     for (size_t i = 0; i < page->count; i++) {
         const hf_past_stock *stock = &page->items[i];
         if (filter != NULL && !is_asked_for(stock, filter)) {
@@ -47,9 +46,7 @@ static void print_page(struct verb *verb, const hf_past_stock_list *page,
             verb->exit_code = exit_code_of(stock->verdict);
         }
         if (verb->output == OUTPUT_JSON) {
-            struct json json = json_into(&line);
-            render_past_stock(&json, stock);
-            verb_print_line(&line);
+            PRINT_JSON(render_past_stock, stock);
         } else if (stock->verdict == HF_OK) {
             tabulate_past_stock(table, stock);
         } else {
@@ -59,26 +56,23 @@ static void print_page(struct verb *verb, const hf_past_stock_list *page,
     if (table->cell_count > 0) {
         table_flush(table);
     }
-    buffer_free(&line);
 }
 
 void show_past_stocks(struct verb *verb, int64_t at_ms, const hf_stock_key *keys, size_t count,
-                      const hf_stock_filter *filter, struct reading *reading)
+                      const hf_stock_filter *filter)
 {
-    struct pages pages = pages_of(verb, reading, stdout);
+    struct pages pages = pages_of(verb, stdout);
     struct table table;
     hf_past_stock_list *page;
     size_t asked = 0;
     table_begin(&table, stdout, past_stock_headings);
-    reading_begin(reading);
     while (pages_next(&pages)) {
         size_t part = count - asked < LIMIT_PAGE_ROWS ? count - asked : LIMIT_PAGE_ROWS;
-        verb_wait(verb);
-        hf_verdict verdict = verb_waited(
+        hf_verdict verdict = VERB_CALL(
             verb, hf_list_past_stock(verb->client, at_ms, keys != NULL ? keys + asked : NULL, part,
-                                     LIMIT_PAGE_ROWS, pages.token, &reading->options, &page));
+                                     LIMIT_PAGE_ROWS, pages.token, &verb->reading.options, &page));
         asked += part;
-        if (PAGES_TAKE(&pages, verdict, page)) {
+        if (pages_take(&pages, verdict, page)) {
             print_page(verb, page, filter, &table);
             pages.more = pages.more || asked < count;
         }
@@ -86,6 +80,5 @@ void show_past_stocks(struct verb *verb, int64_t at_ms, const hf_stock_key *keys
     if (verb->output == OUTPUT_TABLE && verb->exit_code == EXIT_CODE_DONE && !table.headed) {
         table_flush(&table);
     }
-    reading_end(verb, reading);
     table_free(&table);
 }

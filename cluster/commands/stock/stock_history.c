@@ -6,8 +6,7 @@
 
 #include "base/limits.h"
 #include "cli/moment.h"
-#include "cli/pages.h"
-#include "cli/reading.h"
+#include "cli/subcommand.h"
 #include "history_rows.h"
 #include "stock_verbs.h"
 #include "warehouse.h"
@@ -15,7 +14,7 @@
 struct history_run {
     struct verb *verb;
     hf_history_filter filter;
-    struct reading reading;
+
     struct history_rows rows;
     int64_t last; /* so many rows; 0: all */
     bool newest_first;
@@ -24,11 +23,10 @@ struct history_run {
 /* False: there is no answer, or no such stock, which has been said. */
 static bool read_page(struct history_run *run, struct pages *pages, size_t size, hf_history **page)
 {
-    verb_wait(run->verb);
     hf_verdict verdict =
-        verb_waited(run->verb, hf_find_history(run->verb->client, &run->filter, (uint32_t)size,
-                                               pages->token, &run->reading.options, page));
-    bool good = PAGES_TAKE(pages, verdict, *page);
+        VERB_CALL(run->verb, hf_find_history(run->verb->client, &run->filter, (uint32_t)size,
+                                             pages->token, &run->verb->reading.options, page));
+    bool good = pages_take(pages, verdict, *page);
     if (!good && verdict > 0) {
         fail_missing_stock(run->verb, run->filter.sku, verdict);
     }
@@ -37,7 +35,7 @@ static bool read_page(struct history_run *run, struct pages *pages, size_t size,
 
 static void show_all(struct history_run *run)
 {
-    struct pages pages = pages_of(run->verb, &run->reading, stdout);
+    struct pages pages = pages_of(run->verb, stdout);
     hf_history *page;
     while (pages_next(&pages)) {
         if (read_page(run, &pages, LIMIT_PAGE_ROWS, &page)) {
@@ -50,7 +48,7 @@ static void show_all(struct history_run *run)
 /* They come newest first, and are kept until the first of them is there. */
 static void show_last(struct history_run *run)
 {
-    struct pages pages = pages_of(run->verb, &run->reading, NULL);
+    struct pages pages = pages_of(run->verb, NULL);
     size_t left = (size_t)run->last;
     hf_history **kept = NULL;
     size_t count = 0;
@@ -72,71 +70,50 @@ static void show_last(struct history_run *run)
     free((void *)kept);
 }
 
-static void show_history(struct history_run *run)
+static struct history_run run = {.filter = HF_HISTORY_FILTER};
+static struct period period;
+
+static bool check_period(struct verb *verb)
 {
-    run->filter.newest_first = run->newest_first || run->last > 0;
-    history_rows_begin(&run->rows, run->verb, run->filter.sku == NULL);
-    reading_begin(&run->reading);
-    if (run->last > 0) {
-        show_last(run);
-    } else {
-        show_all(run);
-    }
-    history_rows_end(&run->rows);
-    reading_end(run->verb, &run->reading); /* the rows say nothing of it, as JSON either */
+    return take_period(verb, &period, &run.filter.since_ms, &run.filter.until_ms);
 }
 
-int verb_stock_history(int argc, char **argv)
+static void show_history(struct verb *verb)
 {
-    struct verb verb = {0};
-    struct history_run run = {.verb = &verb, .filter = HF_HISTORY_FILTER};
-    struct period period = {0};
-    int64_t warehouse = 0;
-    const struct command_option options[] = {
-        {.kind = OPTION_NUMBER,
-         .name = "last",
-         .target = &run.last,
-         .value_name = "N",
-         .min = 1,
-         .max = LIMIT_QUERY_ITEMS,
-         .help = "Show only the newest N changes"},
-        PERIOD_OPTION_TABLE(period),
-        {.kind = OPTION_TEXT,
-         .name = "actor",
-         .target = &run.filter.actor,
-         .value_name = "NAME",
-         .max = LIMIT_TEXT_BYTES,
-         .help = "Include only changes made by this actor"},
-        {.kind = OPTION_FLAG,
-         .name = "newest-first",
-         .target = &run.newest_first,
-         .help = "Show the newest change first"},
-        WAREHOUSE_OPTION(warehouse, "Warehouse (default: 1 with a SKU, otherwise all)"),
-        READING_OPTION_TABLE(run.reading),
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "stock history",
-        .operands = "[SKU]",
-        .summary = "Show the changes of one stock level, or of all, oldest first.",
-        .details =
-            "CHANGE shows the units added to or removed from ON HAND, and HELD shows the same for "
-            "RESERVED. ON HAND and RESERVED are the resulting quantities. WH is the "
-            "warehouse, if it is not 1. Times are local. --wide adds ACTOR. If you give no "
-            "SKU, ON HAND and RESERVED appear only with --wide.",
-        .examples = "holdfast stock history apple --last 20\n"
-                    "holdfast stock history --since 9:00\n",
-        .options = options,
-        .operands_max = 1,
-    };
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
+    run.verb = verb;
+    run.filter.newest_first = run.newest_first || run.last > 0;
+    history_rows_begin(&run.rows, verb, run.filter.sku == NULL);
+    if (run.last > 0) {
+        show_last(&run);
+    } else {
+        show_all(&run);
     }
-    run.filter.warehouse = (uint32_t)warehouse;
-    if ((verb.arguments.operand_count == 0 || take_sku(&verb, 0, &run.filter.sku)) &&
-        take_period(&verb, &period, &run.filter.since_ms, &run.filter.until_ms) &&
-        verb_connect(&verb)) {
-        show_history(&run);
-    }
-    return verb_end(&verb);
+    history_rows_end(&run.rows);
 }
+
+const struct subcommand stock_history_subcommand = {
+    .name = "stock history",
+    .title = "Show the history of stock changes",
+    .operands = "[SKU]",
+    .summary = "Show the changes of one stock level, or of all, oldest first.",
+    .details =
+        "CHANGE shows the units added to or removed from ON HAND, and HELD shows the same for "
+        "RESERVED. ON HAND and RESERVED are the resulting quantities. WH is the "
+        "warehouse, if it is not 1. Times are local. --wide adds ACTOR. If you give no "
+        "SKU, ON HAND and RESERVED appear only with --wide.",
+    .examples = "holdfast stock history apple --last 20\n"
+                "holdfast stock history --since 9:00\n",
+    .options =
+        OPTIONS(NUMBER_OPTION("last", &run.last, "N", 1, LIMIT_QUERY_ITEMS,
+                              "Show only the newest N changes"),
+                PERIOD_OPTION_TABLE(period),
+                TEXT_OPTION("actor", &run.filter.actor, "NAME", LIMIT_TEXT_BYTES,
+                            "Include only changes made by this actor"),
+                FLAG_OPTION("newest-first", &run.newest_first, "Show the newest change first"),
+                WAREHOUSE_OPTION("warehouse", &run.filter.warehouse,
+                                 "Warehouse (default: 1 with a SKU, otherwise all)")),
+    .id = {"the SKU", &run.filter.sku},
+    .check = check_period,
+    .reads = true,
+    .run = show_history,
+};

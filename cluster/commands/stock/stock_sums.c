@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "cli/moment.h"
+#include "cli/subcommand.h"
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/table.h"
@@ -188,15 +189,12 @@ static void print_arrivals(const hf_stock_sums *sums)
 static void print_sums(struct verb *verb, const hf_stock_sums *sums, bool promises, bool with_age)
 {
     struct table table;
-    struct buffer line = {0};
     bool found = false;
     table_begin(&table, stdout, promises ? promise_headings : sum_headings);
     for (size_t i = 0; i < sums->count; i++) {
         const hf_stock_sum *sum = sums->items[i];
         if (verb->output == OUTPUT_JSON) {
-            struct json json = json_into(&line);
-            render_sum(&json, sum, sums, promises, with_age);
-            verb_print_line(&line);
+            PRINT_JSON(render_sum, sum, sums, promises, with_age);
             verb->exit_code = sum->verdict != HF_OK ? exit_code_of(sum->verdict) : verb->exit_code;
         } else if (sum->verdict == HF_OK) {
             tabulate_sum(&table, sum, promises);
@@ -211,74 +209,45 @@ static void print_sums(struct verb *verb, const hf_stock_sums *sums, bool promis
         print_arrivals(sums);
     }
     table_free(&table);
-    buffer_free(&line);
 }
 
-void show_stock_sums(struct verb *verb, const char *const *skus, size_t count,
-                     int64_t promise_by_ms, struct reading *reading)
+void show_stock_sums(struct verb *verb, int64_t promise_by_ms)
 {
     hf_stock_sums *sums;
-    reading_begin(reading);
-    verb_wait(verb);
-    hf_verdict verdict = verb_waited(
-        verb, hf_sum_stock(verb->client, skus, count, promise_by_ms, &reading->options, &sums));
-    if (verdict == HF_OK) {
-        print_sums(verb, sums, promise_by_ms != 0, reading->stale);
-    } else {
-        verb_fail_unanswered(verb, verdict, sums->message, NULL);
-    }
-    if (verdict == HF_OK && verb->output == OUTPUT_TABLE) {
-        reading_note(reading, sums->log_index, sums->age_ms);
-        reading_end(verb, reading);
+    hf_verdict verdict =
+        VERB_CALL(verb, hf_sum_stock(verb->client, (const char *const *)verb->arguments.operands,
+                                     (size_t)verb->arguments.operand_count, promise_by_ms,
+                                     &verb->reading.options, &sums));
+    if (reply_take(verb, verdict, sums)) {
+        print_sums(verb, sums, promise_by_ms != 0, verb->reading.stale);
     }
     hf_free(sums);
 }
 
 /* ---- promise ---- */
 
-int verb_stock_promise(int argc, char **argv)
+static int64_t by_ms;
+
+static void run_promise(struct verb *verb)
 {
-    struct verb verb = {0};
-    struct reading reading = {0};
-    const char *by = NULL;
-    int64_t by_ms = 0;
-    const struct command_option options[] = {
-        {.kind = OPTION_TEXT,
-         .name = "by",
-         .target = &by,
-         .value_name = "WHEN",
-         .max = LIMIT_TEXT_BYTES,
-         .help = "Time by which the units are needed, " MOMENT_AHEAD_HELP " (required)"},
-        READING_OPTION_TABLE(reading),
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "stock promise",
-        .operands = "SKU...",
-        .summary = "Show how many units are available to promise by a future time, per warehouse "
-                   "and in total. Exits with status 1 if a SKU is not found.",
-        .details = "PROMISABLE is the units available now, plus transfers and deliveries due by "
-                   "that time, minus backorders (PROMISED). Overdue and undated arrivals are shown "
-                   "but not counted. Nothing is reserved.",
-        .examples = "holdfast stock promise apple --by tomorrow\n",
-        .options = options,
-        .operands_min = 1,
-        .operands_max = LIMIT_SUMMED_SKUS,
-    };
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
-    }
-    size_t count = (size_t)verb.arguments.operand_count;
-    const char **skus = memory_alloc(count * sizeof *skus);
-    bool good = by != NULL
-                    ? take_moment(&verb, "--by", by, MOMENT_AHEAD, &by_ms)
-                    : verb_misused(&verb, "--by is required, such as --by 2d or --by tomorrow");
-    for (size_t i = 0; good && i < count; i++) {
-        good = take_sku(&verb, (int)i, &skus[i]);
-    }
-    if (good && verb_connect(&verb)) {
-        show_stock_sums(&verb, skus, count, by_ms, &reading);
-    }
-    free(skus);
-    return verb_end(&verb);
+    show_stock_sums(verb, by_ms);
 }
+
+const struct subcommand stock_promise_subcommand = {
+    .name = "stock promise",
+    .title = "Show units available to promise by a future time",
+    .operands = "SKU...",
+    .operands_max = LIMIT_SUMMED_SKUS,
+    .summary = "Show how many units are available to promise by a future time, per warehouse "
+               "and in total. Exits with status 1 if a SKU is not found.",
+    .details = "PROMISABLE is the units available now, plus transfers and deliveries due by "
+               "that time, minus backorders (PROMISED). Overdue and undated arrivals are shown "
+               "but not counted. Nothing is reserved.",
+    .examples = "holdfast stock promise apple --by tomorrow\n",
+    .options = OPTIONS(AHEAD_OPTION(
+        "by", &by_ms, "Time by which the units are needed, " MOMENT_AHEAD_HELP " (required)",
+        .required = true)),
+    .check = check_skus,
+    .reads = true,
+    .run = run_promise,
+};

@@ -9,19 +9,22 @@
 
 #include "base/limits.h"
 #include "cli/change.h"
-#include "cli/pages.h"
-#include "cli/reading.h"
+#include "cli/subcommand.h"
 #include "output/render.h"
 #include "output/tabulate.h"
 #include "past_stocks.h"
 #include "stock_verbs.h"
 #include "warehouse.h"
 
-bool take_sku(struct verb *verb, int operand, const char **sku)
+bool check_skus(struct verb *verb)
 {
     struct error error;
-    *sku = verb->arguments.operands[operand];
-    return check_id("the SKU", bytes_of_string(*sku), &error) || verb_misused(verb, error.text);
+    for (int i = 0; i < verb->arguments.operand_count; i++) {
+        if (!check_id("the SKU", bytes_of_string(verb->arguments.operands[i]), &error)) {
+            return verb_misused(verb, error.text);
+        }
+    }
+    return true;
 }
 
 static bool take_quantity(struct verb *verb, int operand, int64_t min, int64_t *quantity)
@@ -58,9 +61,7 @@ static bool means_its_name(struct verb *verb, const hf_command *command)
     if (!verb_connect(verb)) {
         return false;
     }
-    verb_wait(verb);
-    hf_verdict verdict =
-        verb_waited(verb, hf_get_stock(verb->client, command->sku, 0, NULL, &list));
+    hf_verdict verdict = VERB_CALL(verb, hf_get_stock(verb->client, command->sku, 0, NULL, &list));
     if (verdict == HF_SKU_NOT_FOUND) {
         struct buffer hint = {0};
         warehouse_append_hint(&hint, command->sku);
@@ -75,98 +76,62 @@ static bool means_its_name(struct verb *verb, const hf_command *command)
     return verdict == HF_OK;
 }
 
-/* The two differ in their least quantity, and in what else they check of it. */
-static int run_stock_change(struct command_syntax *syntax, hf_command_kind kind, int argc,
-                            char **argv)
+static int64_t expected_version;
+
+#define LEVEL_OPTIONS                                                                              \
+    WAREHOUSE_OPTION("warehouse", &request.command.warehouse, "Warehouse (default: 1)"),           \
+        NUMBER_OPTION(                                                                             \
+            "expected-version", &expected_version, "V", 0, INT64_MAX,                              \
+            "Fail unless the stock level has this version; 0 means that it must not exist",        \
+            .given = &request.command.has_expected_version)
+
+static bool check_set(struct verb *verb)
 {
-    struct verb verb = {0};
-    hf_request request = HF_REQUEST(kind);
     hf_command *command = &request.command;
-    int64_t warehouse = 0;
-    int64_t version = 0;
-    struct command_option options[CHANGE_OPTIONS + 4] = {
-        WAREHOUSE_OPTION(warehouse, "Warehouse (default: 1)"),
-        {.kind = OPTION_NUMBER,
-         .name = "expected-version",
-         .target = &version,
-         .given = &command->has_expected_version,
-         .value_name = "V",
-         .min = 0,
-         .max = INT64_MAX,
-         .help = "Fail unless the stock level has this version; 0 means that it must not exist"},
-        CHANGE_OPTION_TABLE(*command),
-        {.kind = OPTION_END},
-        {.kind = OPTION_END},
-    };
-    bool adjusts = kind == HF_ADJUST_STOCK;
-    if (!adjusts) {
-        options[CHANGE_OPTIONS + 2] = (struct command_option){
-            .kind = OPTION_FLAG,
-            .name = "force",
-            .target = &request.force,
-            .help = "Allow a quantity below the reserved units, leaving the stock overcommitted"};
-    }
-    syntax->options = options;
-    if (!verb_begin(&verb, syntax, argc, argv)) {
-        return verb.exit_code;
-    }
-    if (!take_sku(&verb, 0, &command->sku) ||
-        !(adjusts ? take_quantity(&verb, 1, -LIMIT_QUANTITY, &command->quantity)
-                  : take_count(&verb, command->sku, &command->quantity))) {
-        return verb_end(&verb);
-    }
-    command->warehouse = (uint32_t)warehouse;
-    command->expected_version = (uint64_t)version;
-    if (adjusts && command->quantity == 0) {
-        verb_misused(&verb, "the adjustment must not be 0");
-    } else if (adjusts && command->reason == NULL) {
-        verb_misused(&verb, "--reason is required, such as RECEIVE, ADJUST, DAMAGE or RETURN");
-    } else if (adjusts || means_its_name(&verb, command)) {
-        change_run_request(&verb, &request);
-    }
-    return verb_end(&verb);
+    command->expected_version = (uint64_t)expected_version;
+    return take_count(verb, command->sku, &command->quantity) && means_its_name(verb, command);
 }
 
-int verb_stock_set(int argc, char **argv)
+const struct subcommand stock_set_subcommand = {
+    .name = "stock set",
+    .title = "Set the units on hand of a SKU",
+    .operands = "SKU N",
+    .summary = "Set the number of units on hand. Creates the stock level if it does not exist.",
+    .examples = "holdfast stock set apple 100\n"
+                "holdfast stock set apple 40 --warehouse 2\n",
+    .options = OPTIONS(
+        LEVEL_OPTIONS,
+        FLAG_OPTION("force", &request.force,
+                    "Allow a quantity below the reserved units, leaving the stock overcommitted")),
+    .id = {"the SKU", &request.command.sku},
+    .check = check_set,
+    .sends = HF_SET_STOCK,
+};
+
+static bool check_adjust(struct verb *verb)
 {
-    struct command_syntax syntax = {
-        .verb = "stock set",
-        .operands = "SKU N",
-        .summary = "Set the number of units on hand. Creates the stock level if it does not exist.",
-        .examples = "holdfast stock set apple 100\n"
-                    "holdfast stock set apple 40 --warehouse 2\n",
-        .operands_min = 2,
-        .operands_max = 2,
-    };
-    return run_stock_change(&syntax, HF_SET_STOCK, argc, argv);
+    hf_command *command = &request.command;
+    command->expected_version = (uint64_t)expected_version;
+    return take_quantity(verb, 1, -LIMIT_QUANTITY, &command->quantity) &&
+           (command->quantity != 0 || verb_misused(verb, "the adjustment must not be 0")) &&
+           (command->reason != NULL ||
+            verb_misused(verb, "--reason is required, such as RECEIVE, ADJUST, DAMAGE or RETURN"));
 }
 
-int verb_stock_adjust(int argc, char **argv)
-{
-    struct command_syntax syntax = {
-        .verb = "stock adjust",
-        .operands = "SKU +N|-N",
-        .summary = "Add units to a stock level, or remove units from it. Requires --reason.",
-        .examples = "holdfast stock adjust apple +20 --reason RECEIVE\n"
-                    "holdfast stock adjust apple -2 --reason DAMAGE --remark \"dropped crate\"\n",
-        .operands_min = 2,
-        .operands_max = 2,
-    };
-    return run_stock_change(&syntax, HF_ADJUST_STOCK, argc, argv);
-}
+const struct subcommand stock_adjust_subcommand = {
+    .name = "stock adjust",
+    .title = "Add or remove units, with a reason",
+    .operands = "SKU +N|-N",
+    .summary = "Add units to a stock level, or remove units from it. Requires --reason.",
+    .examples = "holdfast stock adjust apple +20 --reason RECEIVE\n"
+                "holdfast stock adjust apple -2 --reason DAMAGE --remark \"dropped crate\"\n",
+    .options = OPTIONS(LEVEL_OPTIONS),
+    .id = {"the SKU", &request.command.sku},
+    .check = check_adjust,
+    .sends = HF_ADJUST_STOCK,
+};
 
 /* ---- get ---- */
-
-static void print_stocks_json(const hf_stock_list *list, bool with_age)
-{
-    struct buffer line = {0};
-    for (size_t i = 0; i < list->count; i++) {
-        struct json json = json_into(&line);
-        render_stock_item(&json, &list->items[i], list, with_age);
-        verb_print_line(&line);
-    }
-    buffer_free(&line);
-}
 
 void fail_missing_stock(struct verb *verb, const char *sku, hf_verdict verdict)
 {
@@ -202,210 +167,139 @@ static void print_stocks_table(struct verb *verb, const hf_stock_list *list)
     table_free(&table);
 }
 
-static void get_stocks(struct verb *verb, const hf_stock_key *keys, size_t count,
-                       struct reading *reading)
+static void get_stocks(struct verb *verb, const hf_stock_key *keys, size_t count)
 {
     hf_stock_list *list;
-    verb_wait(verb);
     hf_verdict verdict =
-        verb_waited(verb, hf_get_stocks(verb->client, keys, count, &reading->options, &list));
-    if (verdict < 0) {
-        verb_fail_unanswered(verb, verdict, list->message, NULL);
-        hf_free(list);
-        return;
-    }
-    verb->exit_code = exit_code_of(verdict);
-    for (size_t i = 0; i < list->count && verb->exit_code == EXIT_CODE_DONE; i++) {
-        verb->exit_code = exit_code_of(list->items[i].verdict);
-    }
-    if (verb->output == OUTPUT_JSON) {
-        print_stocks_json(list, reading->stale);
-    } else {
-        print_stocks_table(verb, list);
-        reading_note(reading, list->log_index, list->age_ms);
-        reading_end(verb, reading);
+        VERB_CALL(verb, hf_get_stocks(verb->client, keys, count, &verb->reading.options, &list));
+    if (reply_take(verb, verdict, list)) {
+        for (size_t i = 0; i < list->count && verb->exit_code == EXIT_CODE_DONE; i++) {
+            verb->exit_code = exit_code_of(list->items[i].verdict);
+        }
+        for (size_t i = 0; i < list->count && verb->output == OUTPUT_JSON; i++) {
+            PRINT_JSON(render_stock_item, &list->items[i], list, verb->reading.stale);
+        }
+        if (verb->output == OUTPUT_TABLE) {
+            print_stocks_table(verb, list);
+        }
     }
     hf_free(list);
 }
 
-static void get_sums(struct verb *verb, const hf_stock_key *keys, size_t count,
-                     struct reading *reading)
+static hf_stock_filter filter = HF_STOCK_FILTER;
+static bool all_warehouses;
+static int64_t at_ms;
+
+#define AT_OPTION                                                                                  \
+    PAST_OPTION("at", &at_ms,                                                                      \
+                "Show stock as of this time, " MOMENT_HELP "; a date means the start of that day")
+
+static bool check_get(struct verb *verb)
 {
-    const char **skus = memory_alloc(count * sizeof *skus);
-    for (size_t i = 0; i < count; i++) {
-        skus[i] = keys[i].sku;
-    }
-    show_stock_sums(verb, skus, count, 0, reading);
-    free(skus);
+    return check_skus(verb) &&
+           (!all_warehouses || at_ms == 0 ||
+            verb_misused(verb, "--all-warehouses cannot be used with --at; use --warehouse"));
 }
 
-int verb_stock_get(int argc, char **argv)
+static void run_get(struct verb *verb)
 {
-    struct verb verb = {0};
-    int64_t warehouse = 0;
-    bool all_warehouses = false;
-    struct reading reading = {0};
-    const char *at = NULL;
-    int64_t at_ms;
-    const struct command_option options[] = {
-        WAREHOUSE_OPTION(warehouse, "Warehouse (default: 1)"),
-        {.kind = OPTION_FLAG,
-         .name = "all-warehouses",
-         .target = &all_warehouses,
-         .help = "Show every warehouse that has the SKU, and the total"},
-        AT_OPTION(at),
-        READING_OPTION_TABLE(reading),
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "stock get",
-        .operands = "SKU...",
-        .summary = "Show stock levels, all read at the same log index. Exits with status 1 if one "
-                   "is not found.",
-        .examples = "holdfast stock get apple pear\n"
-                    "holdfast stock get apple --all-warehouses\n",
-        .options = options,
-        .operands_min = 1,
-        .operands_max = -1,
-    };
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
-    }
-    size_t count = (size_t)verb.arguments.operand_count;
+    size_t count = (size_t)verb->arguments.operand_count;
     hf_stock_key *keys = memory_alloc(count * sizeof *keys);
-    bool good = take_moment(&verb, "--at", at, MOMENT_PAST, &at_ms);
-    for (size_t i = 0; good && i < count; i++) {
-        keys[i].warehouse = (uint32_t)warehouse;
-        good = take_sku(&verb, (int)i, &keys[i].sku);
+    for (size_t i = 0; i < count; i++) {
+        keys[i] = (hf_stock_key){verb->arguments.operands[i], filter.warehouse};
     }
-    if (good && all_warehouses && warehouse != 0) {
-        good = verb_misused(&verb, "--warehouse and --all-warehouses cannot be used together");
-    }
-    if (good && all_warehouses && at != NULL) {
-        good = verb_misused(&verb, "--all-warehouses cannot be used with --at; use --warehouse");
-    }
-    if (good && verb_connect(&verb)) {
-        if (at != NULL) {
-            show_past_stocks(&verb, at_ms, keys, count, NULL, &reading);
-        } else {
-            reading_begin(&reading);
-            (all_warehouses ? get_sums : get_stocks)(&verb, keys, count, &reading);
-        }
+    if (at_ms != 0) {
+        show_past_stocks(verb, at_ms, keys, count, NULL);
+    } else if (all_warehouses) {
+        show_stock_sums(verb, 0);
+    } else {
+        get_stocks(verb, keys, count);
     }
     free(keys);
-    return verb_end(&verb);
 }
+
+const struct subcommand stock_get_subcommand = {
+    .name = "stock get",
+    .title = "Show the stock levels of SKUs",
+    .operands = "SKU...",
+    .summary = "Show stock levels, all read at the same log index. Exits with status 1 if one "
+               "is not found.",
+    .examples = "holdfast stock get apple pear\n"
+                "holdfast stock get apple --all-warehouses\n",
+    .options = OPTIONS(WAREHOUSE_OPTION("warehouse", &filter.warehouse, "Warehouse (default: 1)",
+                                        .excludes = "all-warehouses"),
+                       FLAG_OPTION("all-warehouses", &all_warehouses,
+                                   "Show every warehouse that has the SKU, and the total"),
+                       AT_OPTION),
+    .check = check_get,
+    .reads = true,
+    .run = run_get,
+};
 
 /* ---- list ---- */
 
-static void print_stocks(struct verb *verb, const hf_stock_list *list, struct table *table)
+static hf_verdict fetch_stocks(struct verb *verb, const char *token, void *page)
 {
-    struct buffer line = {0};
-    for (size_t i = 0; i < list->count; i++) {
-        if (verb->output == OUTPUT_TABLE) {
-            tabulate_stock(table, &list->items[i].stock, hf_stock_list_details(list, i));
-            continue;
-        }
-        struct json json = json_into(&line);
-        render_stock(&json, &list->items[i].stock, hf_stock_list_details(list, i));
-        verb_print_line(&line);
-    }
-    if (verb->output == OUTPUT_TABLE) {
-        table_flush(table);
-    }
-    buffer_free(&line);
+    return hf_find_stock(verb->client, &filter, LIMIT_PAGE_ROWS, token, &verb->reading.options,
+                         page);
 }
 
-static void list_stocks(struct verb *verb, const hf_stock_filter *filter, struct reading *reading)
+static void print_stock(struct table *table, const void *page, size_t at)
 {
-    struct pages pages = pages_of(verb, reading, stdout);
-    struct table table;
-    hf_stock_list *page;
-    table_begin(&table, stdout, stock_headings);
-    reading_begin(reading);
-    while (pages_next(&pages)) {
-        verb_wait(verb);
-        hf_verdict verdict =
-            verb_waited(verb, hf_find_stock(verb->client, filter, LIMIT_PAGE_ROWS, pages.token,
-                                            &reading->options, &page));
-        if (PAGES_TAKE(&pages, verdict, page)) {
-            print_stocks(verb, page, &table);
-        }
-    }
-    reading_end(verb, reading); /* the rows say nothing of it, as JSON either */
-    table_free(&table);
+    const hf_stock_list *list = page;
+    table != NULL
+        ? tabulate_stock(table, &list->items[at].stock, hf_stock_list_details(list, at))
+        : PRINT_JSON(render_stock, &list->items[at].stock, hf_stock_list_details(list, at));
 }
 
-int verb_stock_list(int argc, char **argv)
+static bool check_list(struct verb *verb)
 {
-    struct verb verb = {0};
-    struct reading reading = {0};
-    hf_stock_filter filter = HF_STOCK_FILTER;
-    int64_t warehouse = 0;
-    const char *at = NULL;
-    int64_t at_ms;
-    const struct command_option options[] = {
-        {.kind = OPTION_FLAG,
-         .name = "low",
-         .target = &filter.low_only,
-         .help = "Show only stock that is at or below its low-stock threshold, or sold out"},
-        {.kind = OPTION_FLAG,
-         .name = "overcommitted",
-         .target = &filter.overcommitted_only,
-         .help = "Show only stock with more units reserved than on hand"},
-        {.kind = OPTION_TEXT,
-         .name = "sku-prefix",
-         .target = &filter.sku_prefix,
-         .value_name = "TEXT",
-         .max = LIMIT_ID_BYTES,
-         .help = "Show only SKUs with this prefix"},
-        WAREHOUSE_OPTION(warehouse, "Show only this warehouse (default: all)"),
-        AT_OPTION(at),
-        READING_OPTION_TABLE(reading),
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "stock list",
-        .operands = "",
-        .summary = "List stock levels, sorted by SKU and warehouse.",
-        .examples = "holdfast stock list --low\n"
-                    "holdfast stock list --warehouse 2 --at yesterday\n",
-        .options = options,
-    };
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
-    }
-    filter.warehouse = (uint32_t)warehouse;
-    if (filter.low_only && filter.overcommitted_only) {
-        verb_misused(&verb, "--low and --overcommitted cannot be used together");
-    } else if ((filter.low_only || filter.overcommitted_only) && at != NULL) {
-        verb_misused(&verb, "--low and --overcommitted cannot be used with --at");
-    } else if (take_moment(&verb, "--at", at, MOMENT_PAST, &at_ms) && verb_connect(&verb)) {
-        if (at != NULL) {
-            show_past_stocks(&verb, at_ms, NULL, 0, &filter, &reading);
-        } else {
-            list_stocks(&verb, &filter, &reading);
-        }
-    }
-    return verb_end(&verb);
+    return !(filter.low_only || filter.overcommitted_only) || at_ms == 0 ||
+           verb_misused(verb, "--low and --overcommitted cannot be used with --at");
 }
+
+static void run_list(struct verb *verb)
+{
+    if (at_ms != 0) {
+        show_past_stocks(verb, at_ms, NULL, 0, &filter);
+    } else {
+        listing_print(verb, &(struct listing){fetch_stocks, stock_headings, print_stock, NULL});
+    }
+}
+
+const struct subcommand stock_list_subcommand = {
+    .name = "stock list",
+    .title = "List stock levels",
+    .summary = "List stock levels, sorted by SKU and warehouse.",
+    .examples = "holdfast stock list --low\n"
+                "holdfast stock list --warehouse 2 --at yesterday\n",
+    .options = OPTIONS(
+        FLAG_OPTION("low", &filter.low_only,
+                    "Show only stock that is at or below its low-stock threshold, or sold out",
+                    .excludes = "overcommitted"),
+        FLAG_OPTION("overcommitted", &filter.overcommitted_only,
+                    "Show only stock with more units reserved than on hand"),
+        ID_OPTION("sku-prefix", &filter.sku_prefix, "TEXT", "Show only SKUs with this prefix"),
+        WAREHOUSE_OPTION("warehouse", &filter.warehouse, "Show only this warehouse (default: all)"),
+        AT_OPTION),
+    .check = check_list,
+    .reads = true,
+    .run = run_list,
+};
 
 /* ---- check ---- */
 
-static void print_availability(const struct verb *verb, const hf_order_check *check,
-                               const hf_availability *availability, bool with_age)
+static hf_order_check check = HF_ORDER_CHECK;
+
+static void print_availability(const struct verb *verb, const hf_availability *availability)
 {
     if (verb->output == OUTPUT_JSON) {
-        struct buffer line = {0};
-        struct json json = json_into(&line);
-        render_availability(&json, availability, with_age);
-        verb_print_line(&line);
-        buffer_free(&line);
+        PRINT_JSON(render_availability, availability, verb->reading.stale);
         return;
     }
     if (availability->failed_line_count == 0) {
-        puts(check->allow_backorder ? "all lines are available or can be backordered"
-                                    : "all lines are available");
+        puts(check.allow_backorder ? "all lines are available or can be backordered"
+                                   : "all lines are available");
         return;
     }
     struct table table;
@@ -416,60 +310,33 @@ static void print_availability(const struct verb *verb, const hf_order_check *ch
     table_end(&table);
 }
 
-int verb_stock_check(int argc, char **argv)
+static void run_check(struct verb *verb)
 {
-    struct verb verb = {0};
-    int64_t warehouse = 0;
-    hf_order_check check = HF_ORDER_CHECK;
-    struct reading reading = {0};
-    const struct command_option options[] = {
-        WAREHOUSE_OPTION(warehouse, "Warehouse for lines that do not name one (default: 1)"),
-        {.kind = OPTION_TEXT,
-         .name = "replaces",
-         .target = &check.replaces,
-         .value_name = "ORDER",
-         .max = LIMIT_ID_BYTES,
-         .help = "Count the units held by this order, such as a cart, as available"},
-        {.kind = OPTION_FLAG,
-         .name = "allow-backorder",
-         .target = &check.allow_backorder,
-         .help = "Count units that can be backordered as available"},
-        READING_OPTION_TABLE(reading),
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "stock check",
-        .operands = "SKU=QTY[@WAREHOUSE]...",
-        .summary = "Check whether all lines are available, at one log index, without reserving "
-                   "them. Exits with status 1 if any line is not.",
-        .examples = "holdfast stock check apple=3 pear=1@2\n",
-        .options = options,
-        .operands_min = 1,
-        .operands_max = -1,
-    };
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
+    hf_availability *availability;
+    check.lines = request.command.lines;
+    check.line_count = request.command.line_count;
+    hf_verdict verdict = VERB_CALL(
+        verb, hf_check_order(verb->client, &check, &verb->reading.options, &availability));
+    if (reply_take(verb, verdict, availability)) {
+        print_availability(verb, availability);
     }
-    hf_line *lines = lines_of_operands(&verb, 0, warehouse, &check.line_count);
-    check.lines = lines;
-    if (lines != NULL && verb_connect(&verb)) {
-        hf_availability *availability;
-        reading_begin(&reading);
-        verb_wait(&verb);
-        hf_verdict verdict = verb_waited(
-            &verb, hf_check_order(verb.client, &check, &reading.options, &availability));
-        if (verdict < 0) {
-            verb_fail_unanswered(&verb, verdict, availability->message, NULL);
-        } else {
-            verb.exit_code = exit_code_of(verdict);
-            print_availability(&verb, &check, availability, reading.stale);
-            if (verb.output == OUTPUT_TABLE) {
-                reading_note(&reading, availability->log_index, availability->age_ms);
-                reading_end(&verb, &reading);
-            }
-        }
-        hf_free(availability);
-    }
-    free(lines);
-    return verb_end(&verb);
+    hf_free(availability);
 }
+
+const struct subcommand stock_check_subcommand = {
+    .name = "stock check",
+    .title = "Check whether quantities are available",
+    .operands = "SKU=QTY[@WAREHOUSE]...",
+    .summary = "Check whether all lines are available, at one log index, without reserving "
+               "them. Exits with status 1 if any line is not.",
+    .examples = "holdfast stock check apple=3 pear=1@2\n",
+    .options =
+        OPTIONS(LINES_WAREHOUSE_OPTION("Warehouse"),
+                ID_OPTION("replaces", &check.replaces, "ORDER",
+                          "Count the units held by this order, such as a cart, as available"),
+                FLAG_OPTION("allow-backorder", &check.allow_backorder,
+                            "Count units that can be backordered as available")),
+    .lines = true,
+    .reads = true,
+    .run = run_check,
+};

@@ -4,17 +4,16 @@
 #ifndef CLUSTER_STOCK_VERBS_H
 #define CLUSTER_STOCK_VERBS_H
 
-#include "cli/reading.h"
+#include "cli/verb.h"
 
-/* This operand. False: it is none, which has been said. */
-bool take_sku(struct verb *verb, int operand, const char **sku);
+/* Validates all operands as SKUs. */
+bool check_skus(struct verb *verb);
 
 /* There is no such stock: says so, and what else may have been meant. */
 void fail_missing_stock(struct verb *verb, const char *sku, hf_verdict verdict);
 
-/* These SKUs, each in all warehouses, and in all of them together. promise_by_ms 0: as they are
- * now; else how many can be promised for then. */
-void show_stock_sums(struct verb *verb, const char *const *skus, size_t count,
-                     int64_t promise_by_ms, struct reading *reading);
+/* The SKUs of the operands, each in all warehouses, and in all of them together. promise_by_ms 0:
+ * as they are now; else how many can be promised for then. */
+void show_stock_sums(struct verb *verb, int64_t promise_by_ms);
 
 #endif

@@ -11,16 +11,6 @@
 #include "base/limits.h"
 #include "cli/arguments.h"
 
-/* The target is an int64_t: 0, not said, is the first one. */
-#define WAREHOUSE_OPTION(variable, text)                                                           \
-    {.kind = OPTION_NUMBER,                                                                        \
-     .name = "warehouse",                                                                          \
-     .target = &(variable),                                                                        \
-     .value_name = "W",                                                                            \
-     .min = 0,                                                                                     \
-     .max = UINT32_MAX,                                                                            \
-     .help = (text)}
-
 /* Warehouses to choose from, the best one first: "2,1". */
 struct source_list {
     uint32_t warehouses[LIMIT_SOURCES];

@@ -12,7 +12,7 @@
 #include <strings.h>
 
 #include "base/limits.h"
-#include "cli/verb.h"
+#include "cli/subcommand.h"
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/tabulate.h"
@@ -255,85 +255,49 @@ static bool take_expiring(struct watch_run *run)
     return true;
 }
 
-int verb_watch(int argc, char **argv)
+static struct watch_run run = {.options = HF_WATCH_OPTIONS};
+static const char *ops;
+static uint32_t warehouse;
+
+static void run_watch(struct verb *verb)
 {
-    struct verb verb = {0};
-    struct watch_run run = {.verb = &verb, .options = HF_WATCH_OPTIONS};
-    const char *ops = NULL;
-    int64_t warehouse = 0;
-    const struct command_option options[] = {
-        {.kind = OPTION_TEXT,
-         .name = "from",
-         .target = &run.options.position,
-         .value_name = "POSITION",
-         .max = INT64_C(2) * LIMIT_PAGE_TOKEN_BYTES,
-         .help = "Resume after the event at this position"},
-        {.kind = OPTION_FLAG,
-         .name = "from-oldest",
-         .target = &run.options.from_oldest,
-         .help = "Start at the oldest retained change instead of now"},
-        {.kind = OPTION_TEXT,
-         .name = "sku-prefix",
-         .target = &run.options.sku_prefix,
-         .value_name = "TEXT",
-         .max = LIMIT_ID_BYTES,
-         .help = "Also watch SKUs with this prefix"},
-        WAREHOUSE_OPTION(warehouse, "Show only this warehouse"),
-        {.kind = OPTION_TEXT,
-         .name = "op",
-         .target = &ops,
-         .value_name = "OP,...",
-         .max = LIMIT_ID_BYTES,
-         .help = "Show only these operations, such as low_stock,recovered"},
-        {.kind = OPTION_TEXT,
-         .name = "order",
-         .target = &run.options.order_id,
-         .value_name = "ORDER",
-         .max = LIMIT_ID_BYTES,
-         .help = "Show only events of this order"},
-        {.kind = OPTION_TIME,
-         .name = "expiring",
-         .target = &run.options.expiring_ahead_ms,
-         .value_name = "TIME",
-         .min = 1,
-         .max = INT64_C(24) * 3600 * 1000 * LIMIT_TTL_DAYS,
-         .help = "Also report holds that expire within this time"},
-        {.kind = OPTION_NUMBER,
-         .name = "exit-after",
-         .target = &run.exit_after,
-         .value_name = "N",
-         .min = 1,
-         .max = INT64_MAX,
-         .help = "Exit after N events (default: run until Ctrl-C)"},
-        {.kind = OPTION_END},
-    };
-    struct command_syntax syntax = {
-        .verb = "watch",
-        .operands = "[SKU]...",
-        .summary = "Stream changes as they happen, for all SKUs or the given ones.",
-        .details =
-            "On exit, the position to resume from with --from is printed to standard error. In "
-            "JSON output, every line has a position. A consumer that stores it with each event "
-            "receives every event exactly once, even if nodes or this program fail.\n\n"
-            "A JSON line with only a position means that no matching event occurred up to that "
-            "position.",
-        .examples = "holdfast watch apple pear\n"
-                    "holdfast watch --op low_stock,recovered -o json\n",
-        .options = options,
-        .operands_max = LIMIT_WATCHED,
-    };
-    if (!verb_begin(&verb, &syntax, argc, argv)) {
-        return verb.exit_code;
-    }
-    uint32_t warehouses[] = {(uint32_t)warehouse};
-    run.options.skus = (const char *const *)verb.arguments.operands;
-    run.options.sku_count = (size_t)verb.arguments.operand_count;
-    run.options.warehouses = warehouses;
+    run.verb = verb;
+    run.options.skus = (const char *const *)verb->arguments.operands;
+    run.options.sku_count = (size_t)verb->arguments.operand_count;
+    run.options.warehouses = &warehouse;
     run.options.warehouse_count = warehouse != 0;
-    if (run.options.from_oldest && run.options.position != NULL) {
-        verb_misused(&verb, "--from and --from-oldest cannot be used together");
-    } else if (take_ops(&run, ops) && take_expiring(&run) && verb_connect(&verb)) {
+    if (take_ops(&run, ops) && take_expiring(&run) && verb_connect(verb)) {
         follow(&run);
     }
-    return verb_end(&verb);
 }
+
+const struct subcommand watch_subcommand = {
+    .name = "watch",
+    .title = "Stream changes as they happen",
+    .operands = "[SKU]...",
+    .operands_max = LIMIT_WATCHED,
+    .summary = "Stream changes as they happen, for all SKUs or the given ones.",
+    .details = "On exit, the position to resume from with --from is printed to standard error. In "
+               "JSON output, every line has a position. A consumer that stores it with each event "
+               "receives every event exactly once, even if nodes or this program fail.\n\n"
+               "A JSON line with only a position means that no matching event occurred up to that "
+               "position.",
+    .examples = "holdfast watch apple pear\n"
+                "holdfast watch --op low_stock,recovered -o json\n",
+    .options = OPTIONS(
+        TEXT_OPTION("from", &run.options.position, "POSITION", INT64_C(2) * LIMIT_PAGE_TOKEN_BYTES,
+                    "Resume after the event at this position", .excludes = "from-oldest"),
+        FLAG_OPTION("from-oldest", &run.options.from_oldest,
+                    "Start at the oldest retained change instead of now"),
+        ID_OPTION("sku-prefix", &run.options.sku_prefix, "TEXT",
+                  "Also watch SKUs with this prefix"),
+        WAREHOUSE_OPTION("warehouse", &warehouse, "Show only this warehouse"),
+        ID_OPTION("op", &ops, "OP,...", "Show only these operations, such as low_stock,recovered"),
+        ID_OPTION("order", &run.options.order_id, "ORDER", "Show only events of this order"),
+        DURATION_OPTION("expiring", &run.options.expiring_ahead_ms, 1,
+                        INT64_C(24) * 3600 * 1000 * LIMIT_TTL_DAYS,
+                        "Also report holds that expire within this time"),
+        NUMBER_OPTION("exit-after", &run.exit_after, "N", 1, INT64_MAX,
+                      "Exit after N events (default: run until Ctrl-C)")),
+    .run = run_watch,
+};

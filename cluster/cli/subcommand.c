@@ -1,0 +1,328 @@
+/*
+ * subcommand.c - the frame around every subcommand: see subcommand.h.
+ */
+#include "subcommand.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "change.h"
+#include "help.h"
+
+#define MAX_ENDPOINTS_BYTES 16384
+#define MAX_OPTIONS         48
+
+hf_request request;
+uint32_t lines_warehouse;
+
+struct frame {
+    struct verb verb;
+    struct command_syntax syntax;
+    struct command_option options[MAX_OPTIONS + 1];
+    struct command_option common[MAX_OPTIONS + 1];
+    int64_t min_index;
+};
+
+/* ---- the syntax ---- */
+
+static void append_options(struct command_option *table, const struct command_option *more)
+{
+    size_t count = 0;
+    while (table[count].kind != OPTION_END) {
+        count++;
+    }
+    for (; more != NULL && more->kind != OPTION_END; more++) {
+        assert(count < MAX_OPTIONS);
+        table[count++] = *more;
+    }
+}
+
+static void append_common_options(struct command_option *table, struct verb *verb)
+{
+    static const char *const output_names[] = {"table", "json", NULL};
+    static const char *const on_off[] = {"on", "off", NULL};
+    append_options(
+        table,
+        OPTIONS(
+            TEXT_OPTION("endpoints", &verb->endpoints, "HOST:PORT,...", MAX_ENDPOINTS_BYTES,
+                        "Addresses of one or more nodes; also set by $HOLDFAST_ENDPOINTS",
+                        .given = &verb->endpoints_given),
+            CHOICE_OPTION("leader-hints", &verb->leader_hints, "on|off", on_off,
+                          "Follow a node's hint to the leader's address; also set by "
+                          "$HOLDFAST_LEADER_HINTS",
+                          .given = &verb->leader_hints_given),
+            TEXT_OPTION(
+                "tls-ca", &verb->tls.ca_file, "FILE", PATH_MAX,
+                "Use TLS and verify nodes against this CA certificate, or \"system\" for the "
+                "system trust store; also set by $HOLDFAST_TLS_CA"),
+            TEXT_OPTION("tls-cert", &verb->tls.certificate_file, "FILE", PATH_MAX,
+                        "Client certificate for mutual TLS; also set by $HOLDFAST_TLS_CERT"),
+            TEXT_OPTION("tls-key", &verb->tls.key_file, "FILE", PATH_MAX,
+                        "Private key of the client certificate; also set by $HOLDFAST_TLS_KEY"),
+            TEXT_OPTION(
+                "token-file", &verb->token_file, "FILE", PATH_MAX,
+                "File containing the access token (default: the token in $HOLDFAST_TOKEN if set, "
+                "otherwise the file $HOLDFAST_TOKEN_FILE)",
+                .given = &verb->token_given),
+            DURATION_OPTION("timeout", &verb->timeout_ms, 1, LIMIT_DEADLINE_MS,
+                            "Time limit including retries, such as 500ms, 10s, 2m",
+                            .given = &verb->timeout_given),
+            ID_OPTION("request-id", &verb->request_id, "ID",
+                      "Idempotency key: a retry with the same id is applied only once"),
+            CHOICE_OPTION("output", &verb->output, "table|json", output_names, "Output format",
+                          .letter = 'o'),
+            FLAG_OPTION("wide", &verb->wide, "Show all table columns and do not wrap rows")));
+}
+
+static const struct command_option *const change_options =
+    OPTIONS(TEXT_OPTION("actor", &request.command.actor, "NAME", LIMIT_TEXT_BYTES,
+                        "Actor to record in the history (default: $HOLDFAST_ACTOR, then $USER)"),
+            TEXT_OPTION("reason", &request.command.reason, "REASON", LIMIT_TEXT_BYTES,
+                        "Reason to record, such as RECEIVE, ADJUST, DAMAGE or RETURN"),
+            TEXT_OPTION("remark", &request.command.remark, "TEXT", LIMIT_TEXT_BYTES,
+                        "Free-text note to record"),
+            TEXT_OPTION("trace-id", &request.command.trace_id, "ID", LIMIT_TEXT_BYTES,
+                        "Trace id to record"));
+
+static void frame_init(struct frame *frame, const struct subcommand *subcommand)
+{
+    struct verb *verb = &frame->verb;
+    *frame = (struct frame){
+        .verb = {.syntax = &frame->syntax,
+                 .endpoints = DEFAULT_CLIENT_ADDRESS,
+                 .timeout_ms =
+                     subcommand->timeout_ms != 0 ? subcommand->timeout_ms : DEFAULT_DEADLINE_MS},
+        .syntax = {.verb = subcommand->name,
+                   .operands = subcommand->operands != NULL ? subcommand->operands : "",
+                   .summary = subcommand->summary,
+                   .details = subcommand->details,
+                   .examples = subcommand->examples,
+                   .options = frame->options,
+                   .common = frame->common},
+    };
+    syntax_count_operands(&frame->syntax);
+    if (subcommand->operands_max != 0) {
+        frame->syntax.operands_max = subcommand->operands_max;
+    }
+    append_common_options(frame->common, verb);
+    append_options(frame->options, subcommand->options);
+    if (subcommand->sends != 0) {
+        append_options(frame->options, change_options);
+    }
+    if (subcommand->reads) {
+        append_options(
+            frame->options,
+            OPTIONS(
+                FLAG_OPTION(
+                    "stale", &verb->reading.stale,
+                    "Read from any node, even without a leader, and report the data's maximum age"),
+                NUMBER_OPTION("min-index", &frame->min_index, "N", 0, INT64_MAX,
+                              "Wait until the responding node has applied log index N")));
+    }
+}
+
+void subcommand_describe(const struct subcommand *subcommand, syntax_teller tell, void *user)
+{
+    struct frame frame;
+    frame_init(&frame, subcommand);
+    tell(user, &frame.syntax);
+}
+
+/* ---- the command line and the environment ---- */
+
+/* An option takes precedence over its environment variable. */
+static void read_files(struct verb *verb)
+{
+    const struct {
+        const char **file;
+        const char *variable;
+    } files[] = {
+        {&verb->tls.ca_file, "HOLDFAST_TLS_CA"},
+        {&verb->tls.certificate_file, "HOLDFAST_TLS_CERT"},
+        {&verb->tls.key_file, "HOLDFAST_TLS_KEY"},
+        {&verb->token_file, "HOLDFAST_TOKEN_FILE"},
+    };
+    for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
+        const char *value = getenv(files[i].variable);
+        if (*files[i].file == NULL && value != NULL && *value != '\0') {
+            *files[i].file = value;
+        }
+    }
+}
+
+static bool read_leader_hints(struct verb *verb)
+{
+    const char *value = getenv("HOLDFAST_LEADER_HINTS");
+    if (verb->leader_hints_given || value == NULL || *value == '\0') {
+        return true;
+    }
+    verb->leader_hints = strcmp(value, "off") == 0;
+    return verb->leader_hints != 0 || strcmp(value, "on") == 0 ||
+           verb_misused(verb, "HOLDFAST_LEADER_HINTS must be on or off");
+}
+
+static bool read_environment(struct verb *verb)
+{
+    const char *endpoints = getenv("HOLDFAST_ENDPOINTS");
+    read_files(verb);
+    if (!read_leader_hints(verb)) {
+        return false;
+    }
+    if (verb->endpoints_given || endpoints == NULL || *endpoints == '\0') {
+        return true;
+    }
+    size_t len = strlen(endpoints);
+    if (len > MAX_ENDPOINTS_BYTES || !bytes_is_utf8(bytes_of(endpoints, len))) {
+        return verb_misused(verb, "HOLDFAST_ENDPOINTS is too long, or not valid UTF-8");
+    }
+    verb->endpoints = endpoints;
+    return true;
+}
+
+/* The global options apply to the whole batch. */
+static bool check_batch_line(struct verb *verb)
+{
+    if (verb->arguments.help || verb->arguments.version || verb->endpoints_given ||
+        verb->timeout_given || verb->tls.ca_file != NULL || verb->tls.certificate_file != NULL ||
+        verb->tls.key_file != NULL || verb->token_file != NULL || verb->request_id != NULL ||
+        verb->output != OUTPUT_TABLE || verb->wide || verb->leader_hints_given) {
+        return verb_fail(verb, EXIT_CODE_USAGE,
+                         "--endpoints, --leader-hints, --tls-ca, --tls-cert, --tls-key, "
+                         "--token-file, --timeout, --request-id, --output, --wide, --help and "
+                         "--version are not allowed in a batch file; pass them to holdfast batch");
+    }
+    return true;
+}
+
+/* Returns false if there is nothing more to do: help was printed, or a problem was reported. */
+static bool parse(struct verb *verb, int argc, char **argv)
+{
+    struct error error;
+    if (!arguments_parse(verb->syntax, argc, argv, &verb->arguments, &error)) {
+        return verb_misused(verb, error.text);
+    }
+    if (verb->collector != NULL) {
+        return check_batch_line(verb);
+    }
+    if (verb->wide) {
+        table_widen();
+    }
+    if (verb->arguments.help) {
+        struct buffer text = {0};
+        help_verb(verb->syntax, &text);
+        fwrite(text.data, 1, text.len, stdout);
+        buffer_free(&text);
+        return false;
+    }
+    if (verb->arguments.version) {
+        printf("holdfast %s\n", HOLDFAST_VERSION);
+        return false;
+    }
+    return read_environment(verb);
+}
+
+static bool take_lines(struct verb *verb, int first)
+{
+    int count = verb->arguments.operand_count - first;
+    hf_line *lines = count > 0 ? memory_alloc((size_t)count * sizeof *lines) : NULL;
+    request.command.lines = lines;
+    for (int i = 0; i < count; i++) {
+        struct error error;
+        struct line_argument line;
+        if (!parse_line(verb->arguments.operands[first + i], &line, &error)) {
+            return verb_misused(verb, error.text);
+        }
+        lines[request.command.line_count++] = (hf_line){
+            line.sku, line.warehouse != 0 ? line.warehouse : lines_warehouse, line.quantity};
+    }
+    return true;
+}
+
+static bool validate(struct verb *verb, const struct subcommand *subcommand)
+{
+    struct error error;
+    bool has_id = subcommand->id.target != NULL && verb->arguments.operand_count > 0;
+    if (!arguments_check_rules(verb->syntax, &error)) {
+        return verb_misused(verb, error.text);
+    }
+    if (has_id) {
+        *subcommand->id.target = verb->arguments.operands[0];
+        if (!check_id(subcommand->id.what, bytes_of_string(*subcommand->id.target), &error)) {
+            return verb_misused(verb, error.text);
+        }
+    }
+    return (!subcommand->lines || take_lines(verb, has_id)) &&
+           (subcommand->check == NULL || subcommand->check(verb));
+}
+
+/* ---- running ---- */
+
+static void report_age(const struct verb *verb)
+{
+    const struct reading *reading = &verb->reading;
+    if (reading->stale && reading->log_index != 0) {
+        stdout_flush();
+        verb_note(verb, "as of log index %" PRIu64 ", at most %" PRId64 ".%03d s old",
+                  reading->log_index, reading->age_ms / 1000, (int)(reading->age_ms % 1000));
+    }
+}
+
+static void run(struct frame *frame, const struct subcommand *subcommand, int argc, char **argv)
+{
+    struct verb *verb = &frame->verb;
+    request = (hf_request)HF_REQUEST(subcommand->sends);
+    if (parse(verb, argc, argv) && validate(verb, subcommand) &&
+        (!subcommand->reads || verb_connect(verb))) {
+        verb->reading.options.consistency = verb->reading.stale ? HF_STALE : HF_LINEARIZABLE;
+        verb->reading.options.min_log_index = (uint64_t)frame->min_index;
+        if (subcommand->run != NULL) {
+            subcommand->run(verb);
+        } else if (subcommand->list != NULL) {
+            listing_print(verb, subcommand->list);
+        } else {
+            change_run_request(verb, &request);
+        }
+        report_age(verb);
+    }
+    free((void *)request.command.lines);
+}
+
+/* The options get their defaults back afterwards, because the next line may use them again. */
+static void run_batch_line(struct frame *frame, const struct subcommand *subcommand, int argc,
+                           char **argv)
+{
+    int64_t defaults[MAX_OPTIONS];
+    const struct command_option *options = frame->options;
+    size_t count = 0;
+    for (; options[count].kind != OPTION_END; count++) {
+        memcpy(&defaults[count], options[count].target, option_size(&options[count]));
+    }
+    run(frame, subcommand, argc, argv);
+    for (size_t i = 0; i < count; i++) {
+        memcpy(options[i].target, &defaults[i], option_size(&options[i]));
+        if (options[i].given != NULL) {
+            *options[i].given = false;
+        }
+    }
+}
+
+enum exit_code subcommand_run(const struct subcommand *subcommand, int argc, char **argv,
+                              const struct collector *collector)
+{
+    struct frame frame;
+    frame_init(&frame, subcommand);
+    frame.verb.collector = collector;
+    if (collector == NULL) {
+        run(&frame, subcommand, argc, argv);
+        return verb_end(&frame.verb);
+    }
+    if (subcommand->sends != 0) {
+        run_batch_line(&frame, subcommand, argc, argv);
+    } else {
+        verb_fail(&frame.verb, EXIT_CODE_USAGE, "%s cannot be used in a batch", subcommand->name);
+    }
+    return frame.verb.exit_code;
+}
