@@ -113,6 +113,15 @@ void line_set_sort_by_appearance(struct line_set *set)
     }
 }
 
+int64_t line_check_room(struct summed_line *line, int64_t room)
+{
+    if (line->reason == LEDGER_VERDICT_UNSPECIFIED && line->quantity > room) {
+        line->reason = LEDGER_OVERFLOW;
+        line->available = room > 0 ? room : 0;
+    }
+    return line->reason == LEDGER_VERDICT_UNSPECIFIED ? room - line->quantity : room;
+}
+
 void line_set_free(struct line_set *set)
 {
     free(set->items);

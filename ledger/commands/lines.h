@@ -43,6 +43,16 @@ void line_set_add(struct line_set *set, struct bytes sku, uint32_t warehouse, in
 void line_set_sort_by_appearance(struct line_set *set);
 void line_set_free(struct line_set *set);
 
+/* Whether line `i` is the first of its SKU. The lines of a SKU are adjacent. */
+static inline bool line_set_begins_sku(const struct line_set *set, uint32_t i)
+{
+    return i == 0 || !bytes_equal(set->items[i].sku, set->items[i - 1].sku);
+}
+
+/* Refuses a line with OVERFLOW if it adds more than `room` units to a stock level. Returns the room
+ * that is left. A line that was refused already takes none. */
+int64_t line_check_room(struct summed_line *line, int64_t room);
+
 /* The order of stock: by SKU, then warehouse. <0, 0, >0. */
 int stock_compare(struct bytes sku_a, uint32_t warehouse_a, struct bytes sku_b,
                   uint32_t warehouse_b);

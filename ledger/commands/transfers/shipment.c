@@ -1,47 +1,49 @@
 /*
- * shipment.c - transfers that take some time: ShipTransfer, ReceiveTransfer, CancelTransfer.
+ * shipment.c - transfers that take time: ShipTransfer, ReceiveTransfer, CancelTransfer.
  *
- * The happy path: units leave where the lines name them and are on their way, counted as `incoming`
- * by the stock that they go to; they are received, all at once or bit by bit, and are on hand
- * there. A delivery from outside leaves no stock of ours: it is expected, and then received the
- * same way. What does not come is cancelled: it is back where it was, or expected no more.
+ * Shipped units leave their source and count as `incoming` at the destination until they are
+ * received, at once or in parts. A delivery from outside has no source. Cancelling returns the
+ * units that are still in transit to their source.
  *
- * A transfer has a record while something of it is on its way, and none before or after; rows of
- * the history name it. Refusals: a transfer of this id is on its way, or none is; then by line, as
- * transfer.c, or because more is received than is on its way.
+ * A transfer has a record while any of it is in transit. History rows carry its id.
  */
-#include "machine.h"
-
 #include <assert.h>
 
-#include "base/limits.h"
 #include "base/planted.h"
+#include "commands/command.h"
+#include "commands/command_lines.h"
+#include "commands/stock/stock.h"
+#include "commands/transfers/transfer.h"
+#include "records/store_access.h"
 
-static bool load_transfer(struct ledger *ledger, struct bytes id, struct error *error)
+struct shipment {
+    struct ledger *ledger;
+    const struct ledger_command *command;
+    struct ledger_result *result;
+    struct transfer_slot *transfer;
+    struct line_set *lines;
+    struct stock_slot *sources; /* parallel to lines */
+};
+
+static void load_transfer(struct ledger *ledger, struct bytes id, struct transfer_slot *transfer)
 {
-    struct transfer_slot *transfer = &ledger->transfer;
     struct ledger_key key;
-    ledger_key_transfer(&key, id);
     struct bytes value;
     transfer->record = (struct transfer_record){0};
-    if (!ledger_load(ledger, &key, &value, &transfer->found, error)) {
-        return false;
+    transfer->found = ledger_get(ledger, ledger_key_transfer(&key, id), &value);
+    if (transfer->found) {
+        buffer_clear(&transfer->bytes);
+        buffer_append_bytes(&transfer->bytes, value);
+        transfer->hash = ledger_record_hash(&key, value);
+        transfer->found = transfer_record_decode(buffer_bytes(&transfer->bytes), &transfer->record,
+                                                 &transfer->lines, &ledger->error);
+        ledger_touch(ledger, transfer->record.line_count);
     }
-    if (!transfer->found) {
-        return true;
-    }
-    buffer_clear(&transfer->bytes); /* the view ends at the next call of the store */
-    buffer_append_bytes(&transfer->bytes, value);
-    value = buffer_bytes(&transfer->bytes);
-    transfer->hash = ledger_record_hash(&key, value);
-    return transfer_record_decode(value, &transfer->record, &transfer->lines, error) &&
-           ledger_touch(ledger, transfer->record.line_count, error);
 }
 
-/* Without the lines that have nothing left; without any of them it is over. */
-static bool save_transfer(struct ledger *ledger, struct bytes id, struct error *error)
+/* Drops the lines that have nothing in transit, and the record with the last of them. */
+static void save_transfer(struct ledger *ledger, struct bytes id, struct transfer_slot *transfer)
 {
-    struct transfer_slot *transfer = &ledger->transfer;
     struct ledger_key key;
     ledger_key_transfer(&key, id);
     uint32_t kept = 0;
@@ -53,126 +55,125 @@ static bool save_transfer(struct ledger *ledger, struct bytes id, struct error *
     transfer->record.lines = transfer->lines.items;
     transfer->record.line_count = kept;
     if (kept == 0) {
-        return ledger_remove(ledger, &key, transfer->hash, error);
+        ledger_remove(ledger, &key, transfer->hash);
+        return;
     }
     struct buffer *value = ledger_value(ledger);
     transfer_record_encode(value, &transfer->record);
-    return ledger_put(ledger, &key, transfer->found ? &transfer->hash : NULL, buffer_bytes(value),
-                      NULL, error);
+    ledger_put(ledger, &key, transfer->found ? &transfer->hash : NULL, buffer_bytes(value), NULL);
 }
 
-/* The stock that it goes to, with so many more on their way. To be saved. */
-static bool load_target(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                        int64_t incoming, struct stock_slot *stock, struct error *error)
+/* The lines are those of the command or, if it has none, everything in transit. */
+static struct shipment begin(struct ledger *ledger, const struct ledger_command *command,
+                             struct ledger_result *result)
 {
-    if (!ledger_load_stock(ledger, sku, warehouse, stock, error)) {
-        return false;
+    struct transfer_slot *transfer = &ledger->transfer;
+    struct line_set *lines = ledger_command_lines(ledger, command);
+    load_transfer(ledger, command->transfer_id, transfer);
+    if (lines->count == 0 && transfer->found) {
+        line_set_start(lines, transfer->record.line_count);
+        for (uint32_t i = 0; i < transfer->record.line_count; i++) {
+            const struct transfer_line *line = &transfer->record.lines[i];
+            line_set_add(lines, line->sku, line->warehouse, line->quantity);
+        }
     }
-    stock->record.incoming += incoming;
-    return ledger_expect(ledger, sku, warehouse, ledger->transfer.record.expected_ms, incoming,
-                         error);
+    return (struct shipment){ledger,   command, result,
+                             transfer, lines,   ledger_stock_slots(ledger, lines)};
 }
 
-/* Units are on their way to the stock, or not any more. It comes into being with the first. */
-static bool expect(struct ledger *ledger, const struct ledger_command *command, struct bytes sku,
-                   uint32_t warehouse, int64_t change, struct error *error)
+static enum ledger_verdict refuse_unknown(struct shipment *shipment)
 {
-    struct stock_slot stock;
-    struct stock_change none = {
-        .op = HISTORY_TRANSFER_IN, .order_id = command->transfer_id, .command = command};
-    if (!load_target(ledger, sku, warehouse, change, &stock, error)) {
-        return false;
-    }
-    return stock.found ? ledger_save_stock(ledger, sku, warehouse, &stock, error)
-                       : ledger_change_stock(ledger, sku, warehouse, &stock, &none, error);
+    shipment->result->words = "no transfer with this id is in transit";
+    return LEDGER_TRANSFER_STATE;
 }
 
-static bool is_on_its_way(const struct ledger *ledger, struct ledger_result *result)
+static struct stock_change movement(const struct shipment *shipment, enum history_op op,
+                                    int64_t on_hand)
 {
-    if (!ledger->transfer.found) {
-        result->verdict = LEDGER_TRANSFER_STATE;
-        result->words = "no transfer with this id is in transit";
+    return (struct stock_change){.op = op,
+                                 .on_hand = on_hand,
+                                 .order_id = shipment->command->transfer_id,
+                                 .command = shipment->command};
+}
+
+static void change_source(struct shipment *shipment, uint32_t i, enum history_op op, int64_t units)
+{
+    const struct summed_line *line = &shipment->lines->items[i];
+    const struct stock_change change = movement(shipment, op, units);
+    if (!shipment->transfer->record.from_outside) {
+        ledger_change_stock(shipment->ledger, line->sku, line->warehouse, &shipment->sources[i],
+                            &change);
     }
-    return ledger->transfer.found;
+}
+
+/* The first incoming units create the destination's stock level, with a history row. */
+static void change_target(struct shipment *shipment, struct bytes sku, int64_t incoming,
+                          int64_t received)
+{
+    struct ledger *ledger = shipment->ledger;
+    const struct transfer_record *transfer = &shipment->transfer->record;
+    const struct stock_change change = movement(shipment, HISTORY_TRANSFER_IN, received);
+    struct stock_slot target;
+    ledger_load_stock(ledger, sku, transfer->to_warehouse, &target);
+    target.record.incoming += incoming;
+    ledger_expect(ledger, sku, transfer->to_warehouse, transfer->expected_ms, incoming);
+    if (target.found && received == 0) {
+        ledger_save_stock(ledger, sku, transfer->to_warehouse, &target);
+    } else {
+        ledger_change_stock(ledger, sku, transfer->to_warehouse, &target, &change);
+    }
 }
 
 /* ---- ShipTransfer ---- */
 
-static bool ship_line(struct ledger *ledger, const struct ledger_command *command, uint32_t i,
-                      struct error *error)
+static enum ledger_verdict check_ship(struct shipment *shipment)
 {
-    const struct summed_line *line = &ledger->lines.items[i];
-    struct stock_change leaves = {.op = HISTORY_TRANSFER_OUT,
-                                  .on_hand = -line->quantity,
-                                  .order_id = command->transfer_id,
-                                  .command = command};
-    ledger->transfer.lines.items[i] =
-        (struct transfer_line){line->sku, line->warehouse, line->quantity};
-    return (command->from_outside ||
-            ledger_change_stock(ledger, line->sku, line->warehouse, &ledger->stocks.items[i],
-                                &leaves, error)) &&
-           expect(ledger, command, line->sku, ledger_warehouse(command->to_warehouse),
-                  line->quantity, error);
+    if (shipment->transfer->found) {
+        shipment->result->words = "a transfer with this id is already in transit";
+        return LEDGER_ALREADY_EXISTS;
+    }
+    return ledger_check_departure(shipment->ledger, shipment->command, shipment->lines,
+                                  shipment->sources, shipment->result);
 }
 
-bool ledger_ship_transfer(struct ledger *ledger, const struct ledger_command *command,
-                          struct ledger_result *result, struct error *error)
+static void apply_ship(struct shipment *shipment)
 {
-    struct transfer_slot *transfer = &ledger->transfer;
-    uint32_t to = ledger_warehouse(command->to_warehouse);
-    if (!load_transfer(ledger, command->transfer_id, error)) {
-        return false;
-    }
-    if (transfer->found) {
-        result->verdict = LEDGER_ALREADY_EXISTS;
-        result->words = "a transfer with this id is already in transit";
-        return true;
-    }
-    line_set_sum(&ledger->lines, command->lines, command->line_count);
-    if (!ledger_touch(ledger, ledger->lines.count, error) ||
-        !ledger_check_way(ledger, to, command->from_outside, error)) {
-        return false;
-    }
-    if (ledger_refuse_lines(ledger, result)) {
-        return true;
-    }
-    uint32_t count = ledger->lines.count;
+    const struct ledger_command *command = shipment->command;
+    struct transfer_slot *transfer = shipment->transfer;
+    uint32_t count = shipment->lines->count;
+    assert(!transfer->found && count > 0);
     transfer->lines.items = array_grow(transfer->lines.items, &transfer->lines.capacity, count,
                                        sizeof *transfer->lines.items);
     transfer->record = (struct transfer_record){
-        .to_warehouse = to,
+        .to_warehouse = ledger_warehouse(command->to_warehouse),
         .from_outside = command->from_outside,
-        .created_ms = ledger_now_ms(ledger),
+        .created_ms = ledger_now_ms(shipment->ledger),
         .expected_ms = command->expected_at_ms,
         .actor = command->actor,
         .reason = command->reason,
         .line_count = count,
     };
     for (uint32_t i = 0; i < count; i++) {
-        if (!ship_line(ledger, command, i, error)) {
-            return false;
-        }
+        const struct summed_line *line = &shipment->lines->items[i];
+        transfer->lines.items[i] =
+            (struct transfer_line){line->sku, line->warehouse, line->quantity};
+        change_source(shipment, i, HISTORY_TRANSFER_OUT, -line->quantity);
+        change_target(shipment, line->sku, line->quantity, 0);
     }
-    result->verdict = LEDGER_OK;
-    return save_transfer(ledger, command->transfer_id, error);
+    save_transfer(shipment->ledger, command->transfer_id, transfer);
+}
+
+void ledger_execute_ship_transfer(struct ledger *ledger, const struct ledger_command *command,
+                                  struct ledger_result *result)
+{
+    struct shipment shipment = begin(ledger, command, result);
+    result->verdict = check_ship(&shipment);
+    if (ledger_should_apply(ledger, result)) {
+        apply_ship(&shipment);
+    }
 }
 
 /* ---- ReceiveTransfer ---- */
-
-/* What the command names, or all that is on its way, into ledger->lines. */
-static void sum_lines(struct ledger *ledger, const struct ledger_command *command)
-{
-    const struct transfer_record *transfer = &ledger->transfer.record;
-    if (command->line_count > 0) {
-        line_set_sum(&ledger->lines, command->lines, command->line_count);
-        return;
-    }
-    line_set_start(&ledger->lines, transfer->line_count);
-    for (uint32_t i = 0; i < transfer->line_count; i++) {
-        const struct transfer_line *line = &transfer->lines[i];
-        line_set_add(&ledger->lines, line->sku, line->warehouse, line->quantity);
-    }
-}
 
 /* The transfer's line, or NULL. Both lists are sorted and are walked together. */
 static struct transfer_line *find_line(struct transfer_slot *transfer, uint32_t *at,
@@ -188,137 +189,96 @@ static struct transfer_line *find_line(struct transfer_slot *transfer, uint32_t 
     return NULL;
 }
 
-static bool check_receipt(struct ledger *ledger, struct error *error)
+static enum ledger_verdict check_receive(struct shipment *shipment)
 {
-    int64_t arriving = 0;
+    struct line_set *lines = shipment->lines;
+    int64_t room = 0;
     uint32_t at = 0;
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        struct summed_line *line = &ledger->lines.items[i];
-        const struct transfer_line *of = find_line(&ledger->transfer, &at, line);
-        int64_t most = of != NULL ? of->quantity : 0;
-        struct stock_slot stock;
-        arriving = i > 0 && bytes_equal(line->sku, line[-1].sku) ? arriving : 0;
-        if (line->quantity > most) {
+    if (!shipment->transfer->found) {
+        return refuse_unknown(shipment);
+    }
+    for (uint32_t i = 0; i < lines->count; i++) {
+        struct summed_line *line = &lines->items[i];
+        const struct transfer_line *shipped = find_line(shipment->transfer, &at, line);
+        if (line_set_begins_sku(lines, i)) {
+            struct stock_slot target;
+            ledger_load_stock(shipment->ledger, line->sku, shipment->transfer->record.to_warehouse,
+                              &target);
+            room = LIMIT_QUANTITY - target.record.on_hand;
+        }
+        line->available = shipped != NULL ? shipped->quantity : 0;
+        if (line->quantity > line->available) {
             line->reason = LEDGER_QUANTITY_EXCEEDS_OPEN;
-            line->available = most;
-            continue;
         }
-        if (!ledger_load_stock(ledger, line->sku, ledger->transfer.record.to_warehouse, &stock,
-                               error)) {
-            return false;
-        }
-        ledger_check_room(line, &stock, &arriving);
+        room = line_check_room(line, room);
     }
-    return true;
+    enum ledger_verdict verdict = ledger_lines_verdict(shipment->ledger, lines, shipment->result);
+    if (verdict == LEDGER_QUANTITY_EXCEEDS_OPEN) {
+        shipment->result->words = "a line receives more units than are in transit";
+    }
+    return verdict;
 }
 
-static bool receive_line(struct ledger *ledger, const struct ledger_command *command,
-                         const struct summed_line *line, struct transfer_line *of,
-                         struct error *error)
-{
-    int64_t arrived = PLANTED(TRANSFER_STAYS_ON_ITS_WAY) ? 0 : line->quantity;
-    uint32_t to = ledger->transfer.record.to_warehouse;
-    struct stock_change arrives = {.op = HISTORY_TRANSFER_IN,
-                                   .on_hand = line->quantity,
-                                   .order_id = command->transfer_id,
-                                   .command = command};
-    struct stock_slot stock;
-    of->quantity -= arrived;
-    return load_target(ledger, line->sku, to, -arrived, &stock, error) &&
-           ledger_change_stock(ledger, line->sku, to, &stock, &arrives, error);
-}
-
-bool ledger_receive_transfer(struct ledger *ledger, const struct ledger_command *command,
-                             struct ledger_result *result, struct error *error)
+static void apply_receive(struct shipment *shipment)
 {
     uint32_t at = 0;
-    if (!load_transfer(ledger, command->transfer_id, error)) {
-        return false;
+    for (uint32_t i = 0; i < shipment->lines->count; i++) {
+        const struct summed_line *line = &shipment->lines->items[i];
+        struct transfer_line *shipped = find_line(shipment->transfer, &at, line);
+        int64_t arrived = PLANTED(TRANSFER_STAYS_ON_ITS_WAY) ? 0 : line->quantity;
+        assert(shipped != NULL && shipped->quantity >= line->quantity);
+        shipped->quantity -= arrived;
+        change_target(shipment, line->sku, -arrived, line->quantity);
     }
-    if (!is_on_its_way(ledger, result)) {
-        return true;
+    save_transfer(shipment->ledger, shipment->command->transfer_id, shipment->transfer);
+}
+
+void ledger_execute_receive_transfer(struct ledger *ledger, const struct ledger_command *command,
+                                     struct ledger_result *result)
+{
+    struct shipment shipment = begin(ledger, command, result);
+    result->verdict = check_receive(&shipment);
+    if (ledger_should_apply(ledger, result)) {
+        apply_receive(&shipment);
     }
-    sum_lines(ledger, command);
-    if (!check_receipt(ledger, error)) {
-        return false;
-    }
-    if (ledger_refuse_lines(ledger, result)) {
-        if (result->verdict == LEDGER_QUANTITY_EXCEEDS_OPEN) {
-            result->words = "a line receives more units than are in transit";
-        }
-        return true;
-    }
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        const struct summed_line *line = &ledger->lines.items[i];
-        struct transfer_line *of = find_line(&ledger->transfer, &at, line);
-        assert(of != NULL);
-        if (!receive_line(ledger, command, line, of, error)) {
-            return false;
-        }
-    }
-    result->verdict = LEDGER_OK;
-    return save_transfer(ledger, command->transfer_id, error);
 }
 
 /* ---- CancelTransfer ---- */
 
-/* Is there still room where it came from? */
-static bool check_return(struct ledger *ledger, struct error *error)
+static enum ledger_verdict check_cancel(struct shipment *shipment)
 {
-    ledger_prepare_stocks(ledger);
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        struct summed_line *line = &ledger->lines.items[i];
-        struct stock_slot *stock = &ledger->stocks.items[i];
-        int64_t arriving = 0;
-        if (!ledger_load_stock(ledger, line->sku, line->warehouse, stock, error)) {
-            return false;
-        }
-        ledger_check_room(line, stock, &arriving);
+    if (!shipment->transfer->found) {
+        return refuse_unknown(shipment);
     }
-    return true;
+    if (shipment->transfer->record.from_outside) {
+        return LEDGER_OK;
+    }
+    shipment->sources = ledger_load_stocks(shipment->ledger, shipment->lines);
+    for (uint32_t i = 0; i < shipment->lines->count; i++) {
+        line_check_room(&shipment->lines->items[i],
+                        LIMIT_QUANTITY - shipment->sources[i].record.on_hand);
+    }
+    return ledger_lines_verdict(shipment->ledger, shipment->lines, shipment->result);
 }
 
-static bool return_line(struct ledger *ledger, const struct ledger_command *command, uint32_t i,
-                        struct error *error)
+static void apply_cancel(struct shipment *shipment)
 {
-    const struct summed_line *line = &ledger->lines.items[i];
-    struct stock_change back = {.op = HISTORY_TRANSFER_IN,
-                                .on_hand = line->quantity,
-                                .order_id = command->transfer_id,
-                                .command = command};
-    ledger->transfer.lines.items[i].quantity = 0;
-    return (ledger->transfer.record.from_outside ||
-            ledger_change_stock(ledger, line->sku, line->warehouse, &ledger->stocks.items[i], &back,
-                                error)) &&
-           expect(ledger, command, line->sku, ledger->transfer.record.to_warehouse, -line->quantity,
-                  error);
+    assert(shipment->lines->count == shipment->transfer->record.line_count);
+    for (uint32_t i = 0; i < shipment->lines->count; i++) {
+        const struct summed_line *line = &shipment->lines->items[i];
+        shipment->transfer->lines.items[i].quantity = 0;
+        change_source(shipment, i, HISTORY_TRANSFER_IN, line->quantity);
+        change_target(shipment, line->sku, -line->quantity, 0);
+    }
+    save_transfer(shipment->ledger, shipment->command->transfer_id, shipment->transfer);
 }
 
-bool ledger_cancel_transfer(struct ledger *ledger, const struct ledger_command *command,
-                            struct ledger_result *result, struct error *error)
+void ledger_execute_cancel_transfer(struct ledger *ledger, const struct ledger_command *command,
+                                    struct ledger_result *result)
 {
-    if (!load_transfer(ledger, command->transfer_id, error)) {
-        return false;
+    struct shipment shipment = begin(ledger, command, result);
+    result->verdict = check_cancel(&shipment);
+    if (ledger_should_apply(ledger, result)) {
+        apply_cancel(&shipment);
     }
-    if (!is_on_its_way(ledger, result)) {
-        return true;
-    }
-    sum_lines(ledger, command);
-    if (!ledger->transfer.record.from_outside && !check_return(ledger, error)) {
-        return false;
-    }
-    if (ledger_refuse_lines(ledger, result)) {
-        return true;
-    }
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        if (!return_line(ledger, command, i, error)) {
-            return false;
-        }
-    }
-    result->verdict = LEDGER_OK;
-    return save_transfer(ledger, command->transfer_id, error);
 }
-
-OLD_STYLE_COMMAND(ship_transfer)
-OLD_STYLE_COMMAND(receive_transfer)
-OLD_STYLE_COMMAND(cancel_transfer)

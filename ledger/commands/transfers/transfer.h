@@ -6,15 +6,15 @@
 
 #include "state.h"
 
-/* Can ledger->lines go there? Their stocks are in ledger->stocks then, unless they come from
- * outside. Else the lines get their reasons. */
-bool ledger_check_way(struct ledger *ledger, uint32_t to, bool from_outside, struct error *error);
-/* Is there room for the line in the stock that it comes to? Lines of one SKU stand together, from
- * wherever they come: *arriving has what those before it bring, 0 at the first of a SKU. */
-bool ledger_check_room(struct summed_line *line, const struct stock_slot *to, int64_t *arriving);
+/* Checks that the lines of a Transfer or ShipTransfer are available and fit at the destination.
+ * Loads their source stock levels into `sources`, unless they come from outside. */
+enum ledger_verdict ledger_check_departure(struct ledger *ledger,
+                                           const struct ledger_command *command,
+                                           struct line_set *lines, struct stock_slot *sources,
+                                           struct ledger_result *result);
 
-/* So many units more, or fewer, are expected in the stock at that time. */
-bool ledger_expect(struct ledger *ledger, struct bytes sku, uint32_t warehouse, int64_t expected_ms,
-                   int64_t change, struct error *error);
+/* Changes the number of units that a stock level expects at a time (arrivals.c). */
+void ledger_expect(struct ledger *ledger, struct bytes sku, uint32_t warehouse, int64_t expected_ms,
+                   int64_t change);
 
 #endif
