@@ -44,7 +44,8 @@ static inline bool ledger_old_ok(struct ledger *ledger, struct error *error)
 #define ledger_undo(l, error)            (ledger_undo(l), ledger_old_ok(l, error))
 #define ledger_execute(l, a, b, error)   (ledger_execute(l, a, b), ledger_old_ok(l, error))
 #define ledger_store_digest(l, error)    (ledger_store_digest(l), ledger_old_ok(l, error))
-#define ledger_place_change(l, a, error) (ledger_place_change(l, a), ledger_old_ok(l, error))
+#define ledger_trim_history(l, a, error) (ledger_trim_history(l, a), ledger_old_ok(l, error))
+#define ledger_place_old_changes(l, e)   (ledger_place_old_changes(l), ledger_old_ok(l, e))
 #define ledger_load_stock(l, a, b, c, error)                                                       \
     (ledger_load_stock(l, a, b, c), ledger_old_ok(l, error))
 #define ledger_judge_hold(l, a, b, c, error)                                                       \

@@ -9,12 +9,10 @@
 static bool show(struct ledger *ledger, struct bytes name, struct user_record *user, bool *found,
                  struct error *error)
 {
-    if (!ledger_load_user(ledger, name, error)) {
-        return false;
-    }
-    *found = ledger->user.found;
-    *user = ledger->user.record;
-    return true;
+    const struct user_slot *slot = ledger_load_user(ledger, name);
+    *found = slot->found;
+    *user = slot->record;
+    return ledger_take_error(ledger, error);
 }
 
 bool ledger_get_user(struct ledger *ledger, struct bytes name, struct user_record *user,

@@ -49,6 +49,21 @@ bool ledger_load(struct ledger *ledger, const struct ledger_key *key, struct byt
     return result != STORE_ERROR;
 }
 
+static bool find_any(void *context, struct bytes key, struct bytes value)
+{
+    (void)key;
+    (void)value;
+    *(bool *)context = true;
+    return false;
+}
+
+bool ledger_has_any(struct ledger *ledger, enum ledger_kind kind)
+{
+    bool found = false;
+    ledger_scan(ledger, kind, bytes_of(NULL, 0), bytes_of(NULL, 0), find_any, &found);
+    return found;
+}
+
 struct hash128 ledger_record_hash(const struct ledger_key *key, struct bytes value)
 {
     return hash128_of_pair(bytes_of(key->data, key->len), value);
@@ -154,6 +169,14 @@ void ledger_put(struct ledger *ledger, const struct ledger_key *key, const struc
     if (after != NULL) {
         *after = hash;
     }
+}
+
+void ledger_overwrite(struct ledger *ledger, const struct ledger_key *key, struct bytes value)
+{
+    struct bytes old;
+    bool found = ledger_get(ledger, key, &old);
+    struct hash128 before = found ? ledger_record_hash(key, old) : (struct hash128){0};
+    ledger_put(ledger, key, found ? &before : NULL, value, NULL);
 }
 
 void ledger_remove(struct ledger *ledger, const struct ledger_key *key, struct hash128 before)

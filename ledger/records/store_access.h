@@ -15,11 +15,14 @@ bool ledger_load(struct ledger *ledger, const struct ledger_key *key, struct byt
 /* Visits the records with from <= key < to; an empty `to` is the end. */
 void ledger_scan(struct ledger *ledger, enum ledger_kind kind, struct bytes from, struct bytes to,
                  store_visit visit, void *context);
+bool ledger_has_any(struct ledger *ledger, enum ledger_kind kind);
 
 /* `before` is the hash of the record that is replaced, NULL if there is none. `after` may be NULL.
  */
 void ledger_put(struct ledger *ledger, const struct ledger_key *key, const struct hash128 *before,
                 struct bytes value, struct hash128 *after);
+/* The same for a record that was not loaded: reads it first, to learn its hash. */
+void ledger_overwrite(struct ledger *ledger, const struct ledger_key *key, struct bytes value);
 void ledger_remove(struct ledger *ledger, const struct ledger_key *key, struct hash128 before);
 /* Index rows: records that consist of their key. */
 void ledger_put_row(struct ledger *ledger, const struct ledger_key *key);

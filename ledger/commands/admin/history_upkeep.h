@@ -8,16 +8,16 @@
 #include "state.h"
 
 /* Version 2 begins: what rows there are have no place in the order of changes yet. */
-bool ledger_note_old_changes(struct ledger *ledger, struct error *error);
+void ledger_note_old_changes(struct ledger *ledger);
 /* Some of them get theirs, if it is time. */
-bool ledger_place_old_changes(struct ledger *ledger, struct error *error);
+void ledger_place_old_changes(struct ledger *ledger);
 
 void trimmed_record_encode(struct buffer *out, const struct trimmed_record *trimmed);
 bool trimmed_record_decode(struct bytes value, struct trimmed_record *trimmed, struct error *error);
 /* Reads ledger->trimmed; the settings must be there. */
 bool ledger_load_trimmed(struct ledger *ledger, struct error *error);
-bool ledger_save_trimmed(struct ledger *ledger, struct error *error);
+void ledger_save_trimmed(struct ledger *ledger);
 /* Removes rows that are too old: so many, or some more if a record of changes names more. */
-bool ledger_trim_history(struct ledger *ledger, uint32_t most_rows, struct error *error);
+void ledger_trim_history(struct ledger *ledger, uint32_t most_rows);
 
 #endif

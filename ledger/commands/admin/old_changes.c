@@ -9,32 +9,22 @@
  *
  * What can fail: the store; a row that is damaged.
  */
-#include "machine.h"
+#include "commands/admin/history_upkeep.h"
+#include "commands/orders/order.h"
+#include "queries/changes.h"
+#include "records/store_access.h"
 
-static bool find_any(void *context, struct bytes key, struct bytes value)
-{
-    (void)key;
-    (void)value;
-    *(bool *)context = true;
-    return false;
-}
-
-bool ledger_note_old_changes(struct ledger *ledger, struct error *error)
+void ledger_note_old_changes(struct ledger *ledger)
 {
     struct trimmed_record *history = &ledger->trimmed;
-    bool has_rows = false;
-    if (!ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_HISTORY, bytes_of(NULL, 0),
-                                 bytes_of(NULL, 0), find_any, &has_rows, error)) {
-        return false;
-    }
-    if (!has_rows) {
-        return true;
+    if (!ledger_has_any(ledger, LEDGER_KIND_HISTORY)) {
+        return;
     }
     history->old_end = (struct ledger_position){ledger->index, ledger->sub};
     history->old_end_ms = ledger_now_ms(ledger);
     history->old_step_ms = ledger_now_ms(ledger);
     ledger->history_due_ms = 0;
-    return ledger_save_trimmed(ledger, error);
+    ledger_save_trimmed(ledger);
 }
 
 bool ledger_has_unplaced_changes(const struct ledger *ledger)
@@ -50,7 +40,6 @@ struct old_rows {
     bool has_more;
     struct ledger_key next;
     struct error *error;
-    bool failed;
 };
 
 static bool take_row(void *context, struct bytes key, struct bytes value)
@@ -67,7 +56,6 @@ static bool take_row(void *context, struct bytes key, struct bytes value)
     }
     rows->left--;
     if (!ledger_key_read_history(key, &sku, &warehouse, &at.index, &at.sub)) {
-        rows->failed = true;
         return ledger_contradiction(rows->error, "invalid history key");
     }
     if (!ledger_position_is_before(at, rows->end)) { /* the rest of this stock's are newer still */
@@ -75,7 +63,6 @@ static bool take_row(void *context, struct bytes key, struct bytes value)
         return false;
     }
     if (!history_record_decode(value, &row, rows->error)) {
-        rows->failed = true;
         return false;
     }
     write_bytes16(rows->found, key);
@@ -85,26 +72,25 @@ static bool take_row(void *context, struct bytes key, struct bytes value)
     return true;
 }
 
-static bool place_rows(struct ledger *ledger, struct bytes found, struct error *error)
+static void place_rows(struct ledger *ledger, struct bytes found)
 {
     struct reader in = reader_of(found);
-    while (reader_left(&in) > 0) {
+    while (reader_left(&in) > 0 && !ledger_failed(ledger)) {
         struct bytes key = read_bytes16(&in);
         int64_t time_ms = read_i64(&in);
         struct bytes order_id = read_bytes16(&in);
         struct change change;
         ledger_key_read_history(key, &change.sku, &change.warehouse, &change.at.index,
                                 &change.at.sub);
-        if (!ledger_place_change(ledger, &change, error) ||
-            (order_id.len != 0 && !ledger_note_order_time(ledger, order_id, time_ms, error))) {
-            return false;
+        ledger_place_change(ledger, &change);
+        if (order_id.len != 0) {
+            ledger_note_order_time(ledger, order_id, time_ms, &ledger->error);
         }
     }
-    return true;
 }
 
 /* So many rows from ledger->old_from on. */
-static bool place_some(struct ledger *ledger, struct old_rows *rows, struct error *error)
+static void place_some(struct ledger *ledger, struct old_rows *rows)
 {
     rows->next = ledger->old_from;
     rows->has_more = true;
@@ -112,30 +98,24 @@ static bool place_some(struct ledger *ledger, struct old_rows *rows, struct erro
         struct ledger_key from = rows->next;
         buffer_clear(rows->found);
         rows->has_more = false;
-        if (!ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_HISTORY,
-                                     ledger_key_bytes(&from), bytes_of(NULL, 0), take_row, rows,
-                                     error) ||
-            rows->failed || !place_rows(ledger, buffer_bytes(rows->found), error)) {
-            return false;
-        }
+        ledger_scan(ledger, LEDGER_KIND_HISTORY, ledger_key_bytes(&from), bytes_of(NULL, 0),
+                    take_row, rows);
+        place_rows(ledger, buffer_bytes(rows->found));
     }
-    return true;
 }
 
-bool ledger_place_old_changes(struct ledger *ledger, struct error *error)
+void ledger_place_old_changes(struct ledger *ledger)
 {
     struct trimmed_record *history = &ledger->trimmed;
     struct old_rows rows = {.found = &ledger->due,
                             .end = history->old_end,
                             .left = LIMIT_OLD_CHANGES_PER_STEP,
-                            .error = error};
+                            .error = &ledger->error};
     ledger->history_due_ms = history->old_step_ms + OLD_CHANGES_PAUSE_MS;
     if (ledger->history_due_ms > ledger_now_ms(ledger)) {
-        return true;
+        return;
     }
-    if (!place_some(ledger, &rows, error)) {
-        return false;
-    }
+    place_some(ledger, &rows);
     if (rows.has_more) {
         ledger->old_from = rows.next;
         history->old_step_ms = ledger_now_ms(ledger);
@@ -147,6 +127,6 @@ bool ledger_place_old_changes(struct ledger *ledger, struct error *error)
         history->old_step_ms = 0;
         ledger->history_due_ms = 0; /* some may be too old */
     }
-    return ledger_touch(ledger, LIMIT_OLD_CHANGES_PER_STEP - rows.left, error) &&
-           ledger_save_trimmed(ledger, error);
+    ledger_touch(ledger, LIMIT_OLD_CHANGES_PER_STEP - rows.left);
+    ledger_save_trimmed(ledger);
 }

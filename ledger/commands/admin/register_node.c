@@ -5,42 +5,46 @@
  */
 #include <stdlib.h>
 
-#include "machine.h"
+#include "commands/command.h"
+#include "records/store_access.h"
 
-static bool load_node(struct ledger *ledger, uint64_t node_id, struct node_record *node,
-                      bool *found, struct error *error)
+static bool load_node(struct ledger *ledger, uint64_t node_id, struct node_record *node)
 {
     struct ledger_key key;
-    ledger_key_node(&key, node_id);
     struct bytes value;
-    if (!ledger_load(ledger, &key, &value, found, error)) {
-        return false;
-    }
-    return !*found || node_record_decode(value, node, error);
+    return ledger_get(ledger, ledger_key_node(&key, node_id), &value) &&
+           node_record_decode(value, node, &ledger->error);
 }
 
-bool ledger_register_node(struct ledger *ledger, const struct ledger_command *command,
-                          struct ledger_result *result, struct error *error)
+static enum ledger_verdict check(struct ledger *ledger, const struct ledger_command *command,
+                                 struct ledger_result *result)
 {
-    struct node_record node = {0};
-    bool found;
-    if (!load_node(ledger, command->node_id, &node, &found, error)) {
-        return false;
+    struct node_record node;
+    bool found = load_node(ledger, command->node_id, &node);
+    if (found && node.incarnation != command->incarnation) {
+        return LEDGER_ALREADY_EXISTS;
     }
-    if (found) {
-        bool same = node.incarnation == command->incarnation;
-        result->verdict = same ? LEDGER_OK : LEDGER_ALREADY_EXISTS;
-        result->replayed = same;
-        return true;
-    }
-    result->verdict = LEDGER_OK;
-    ledger->nodes_registered++;
-    node = (struct node_record){command->incarnation, ledger_now_ms(ledger)};
+    result->replayed = found;
+    return LEDGER_OK;
+}
+
+static void apply(struct ledger *ledger, const struct ledger_command *command)
+{
+    const struct node_record node = {command->incarnation, ledger_now_ms(ledger)};
     struct ledger_key key;
-    ledger_key_node(&key, command->node_id);
     struct buffer *value = ledger_value(ledger);
     node_record_encode(value, &node);
-    return ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL, error);
+    ledger_put(ledger, ledger_key_node(&key, command->node_id), NULL, buffer_bytes(value), NULL);
+    ledger->nodes_registered++;
+}
+
+void ledger_execute_register_node(struct ledger *ledger, const struct ledger_command *command,
+                                  struct ledger_result *result)
+{
+    result->verdict = check(ledger, command, result);
+    if (ledger_should_apply(ledger, result)) {
+        apply(ledger, command);
+    }
 }
 
 struct node_scan {
@@ -82,11 +86,9 @@ bool ledger_node_incarnation(struct ledger *ledger, uint64_t node_id, uint64_t *
                              bool *found, struct error *error)
 {
     struct node_record node = {0};
-    if (!load_node(ledger, node_id, &node, found, error)) {
-        return false;
-    }
+    *found = load_node(ledger, node_id, &node);
     *incarnation = node.incarnation;
-    return true;
+    return ledger_take_error(ledger, error);
 }
 
 /* ---- another cluster ---- */
@@ -115,17 +117,15 @@ static bool note_node(void *context, struct bytes key, struct bytes value)
 bool ledger_forget_nodes(struct ledger *ledger, struct error *error)
 {
     struct node_hashes nodes = {0};
-    bool forgotten =
-        ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_NODE, bytes_of(NULL, 0),
-                                bytes_of(NULL, 0), note_node, &nodes, error);
-    for (size_t i = 0; forgotten && i < nodes.count; i++) {
+    ledger_scan(ledger, LEDGER_KIND_NODE, bytes_of(NULL, 0), bytes_of(NULL, 0), note_node, &nodes);
+    for (size_t i = 0; i < nodes.count; i++) {
         struct ledger_key key;
-        ledger_key_node(&key, nodes.ids[i]);
-        forgotten = ledger_remove(ledger, &key, nodes.hashes[i], error);
+        ledger_remove(ledger, ledger_key_node(&key, nodes.ids[i]), nodes.hashes[i]);
     }
     free(nodes.ids);
     free(nodes.hashes);
-    return forgotten && (nodes.count == 0 || ledger_store_digest(ledger, error));
+    if (nodes.count > 0) {
+        ledger_store_digest(ledger);
+    }
+    return ledger_take_error(ledger, error);
 }
-
-OLD_STYLE_COMMAND(register_node)

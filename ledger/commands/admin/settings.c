@@ -20,14 +20,16 @@
  *
  * The older format is written where it can hold all.
  */
-#include "machine.h"
+#include "commands/admin/settings.h"
 
 #include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 
 #include "base/amount.h"
+#include "commands/command.h"
 #include "records/record_parts.h"
+#include "records/store_access.h"
 
 const struct ledger_setting ledger_setting_table[LEDGER_SETTING_COUNT] = {
 #define X(name, kind, normal, least, most, zero, about)                                            \
@@ -256,60 +258,41 @@ static const char *contradiction(const struct ledger *ledger, const struct ledge
                : NULL;
 }
 
-/* Who has made the ledger read-only stays named, whoever changes something else meanwhile. */
-static bool name_who_stops(const struct ledger *ledger, const struct ledger_command *command,
-                           struct bytes before, struct settings_record *record, struct error *error)
+static void apply(struct ledger *ledger, const struct ledger_command *command,
+                  const struct ledger_settings *wanted)
 {
-    struct settings_record old;
-    if (record->settings.read_only != 0 && ledger->settings.read_only != 0) {
-        if (!settings_record_decode(before, &old, error)) {
-            return false;
-        }
-        record->read_only = old.read_only;
-    } else if (record->settings.read_only != 0) {
-        record->read_only.since_ms = ledger_now_ms(ledger);
-        record->read_only.actor = command->actor;
-        record->read_only.reason = command->reason;
-    }
-    return true;
-}
-
-bool ledger_change_settings(struct ledger *ledger, const struct ledger_command *command,
-                            struct ledger_result *result, struct error *error)
-{
+    struct settings_record record;
     struct ledger_key key;
-    ledger_key_meta(&key, LEDGER_META_SETTINGS);
-    struct settings_record record = {
-        .settings = ledger->settings,
-        .floor = ledger->request_floor,
-        .changed_ms = ledger_now_ms(ledger),
-        .actor = command->actor,
-    };
-    struct bytes value;
-    bool found;
-    result->verdict = LEDGER_OK;
-    if (!take_named(command, &record.settings)) {
-        return true;
+    if (!ledger_get_settings(ledger, &record, &ledger->error)) {
+        return;
     }
-    result->words = contradiction(ledger, &record.settings);
-    if (result->words != NULL) {
-        result->verdict = LEDGER_LIMIT_EXCEEDED;
-        return true;
+    if (record.settings.read_only == 0) { /* otherwise keep the actor who turned it on */
+        record.read_only.since_ms = ledger_now_ms(ledger);
+        record.read_only.actor = command->actor;
+        record.read_only.reason = command->reason;
     }
-    if (!ledger_load(ledger, &key, &value, &found, error) ||
-        !name_who_stops(ledger, command, value, &record, error)) {
-        return false;
-    }
-    struct hash128 before = found ? ledger_record_hash(&key, value) : (struct hash128){0};
-    if (record.settings.request_retention != ledger->settings.request_retention) {
+    if (wanted->request_retention != record.settings.request_retention) {
         record.floor = ledger_next_floor(ledger);
     }
-    ledger->settings = record.settings;
-    ledger->request_floor = record.floor;
-    ledger->history_due_ms = 0; /* perhaps */
+    record.settings = *wanted;
+    record.changed_ms = ledger_now_ms(ledger);
+    record.actor = command->actor;
     struct buffer *encoded = ledger_value(ledger);
     settings_record_encode(encoded, &record);
-    return ledger_put(ledger, &key, found ? &before : NULL, buffer_bytes(encoded), NULL, error);
+    ledger_overwrite(ledger, ledger_key_meta(&key, LEDGER_META_SETTINGS), buffer_bytes(encoded));
+    ledger->settings = record.settings;
+    ledger->request_floor = record.floor;
+    ledger->history_due_ms = 0; /* the retention may have changed */
 }
 
-OLD_STYLE_COMMAND(change_settings)
+void ledger_execute_change_settings(struct ledger *ledger, const struct ledger_command *command,
+                                    struct ledger_result *result)
+{
+    struct ledger_settings wanted = ledger->settings;
+    bool changes = take_named(command, &wanted);
+    result->words = changes ? contradiction(ledger, &wanted) : NULL;
+    result->verdict = result->words != NULL ? LEDGER_LIMIT_EXCEEDED : LEDGER_OK;
+    if (changes && ledger_should_apply(ledger, result)) {
+        apply(ledger, command, &wanted);
+    }
+}

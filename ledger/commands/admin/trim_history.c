@@ -19,9 +19,10 @@
  *            nothing), time i64; when rows of it got their places last: i64; the key of the first
  *            that has none
  */
-#include "machine.h"
-
+#include "commands/admin/history_upkeep.h"
+#include "queries/changes.h"
 #include "records/record_parts.h"
+#include "records/store_access.h"
 
 /* ---- the record ---- */
 
@@ -80,20 +81,13 @@ bool ledger_load_trimmed(struct ledger *ledger, struct error *error)
     return true;
 }
 
-bool ledger_save_trimmed(struct ledger *ledger, struct error *error)
+void ledger_save_trimmed(struct ledger *ledger)
 {
     struct ledger_key key;
-    ledger_key_meta(&key, LEDGER_META_HISTORY);
-    struct bytes value;
-    bool found;
-    if (!ledger_load(ledger, &key, &value, &found, error)) {
-        return false;
-    }
-    struct hash128 before = found ? ledger_record_hash(&key, value) : (struct hash128){0};
     struct buffer *encoded = ledger_value(ledger);
     ledger->trimmed.old_from = ledger_key_bytes(&ledger->old_from);
     trimmed_record_encode(encoded, &ledger->trimmed);
-    return ledger_put(ledger, &key, found ? &before : NULL, buffer_bytes(encoded), NULL, error);
+    ledger_overwrite(ledger, ledger_key_meta(&key, LEDGER_META_HISTORY), buffer_bytes(encoded));
 }
 
 /* ---- when ---- */
@@ -156,17 +150,18 @@ static bool visit_oldest(void *context, struct bytes key, struct bytes value)
     return !oldest->damaged;
 }
 
-static bool find_oldest(struct ledger *ledger, struct oldest *oldest, struct error *error)
+static void find_oldest(struct ledger *ledger, struct oldest *oldest)
 {
     struct ledger_position last = ledger->trimmed.last;
     struct ledger_key from;
     ledger_key_changes(&from, last.index, last.sub + 1);
     *oldest = (struct oldest){.record = &ledger->due, .is_only = true};
     buffer_clear(oldest->record);
-    return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_CHANGES,
-                                   ledger_key_bytes(&from), bytes_of(NULL, 0), visit_oldest, oldest,
-                                   error) &&
-           (!oldest->damaged || ledger_contradiction(error, "invalid change feed key"));
+    ledger_scan(ledger, LEDGER_KIND_CHANGES, ledger_key_bytes(&from), bytes_of(NULL, 0),
+                visit_oldest, oldest);
+    if (oldest->damaged) {
+        ledger_inconsistent(ledger, "invalid change feed key");
+    }
 }
 
 /* How many rows it names, one more for itself, and when the last one was written. */
@@ -190,73 +185,56 @@ static bool weigh(struct ledger *ledger, const struct oldest *oldest, uint32_t *
     return true;
 }
 
-static bool remove_row(struct ledger *ledger, const struct ledger_key *key, struct error *error)
+static void remove_oldest(struct ledger *ledger, const struct oldest *oldest)
 {
-    struct bytes value;
-    bool found;
-    return ledger_load(ledger, key, &value, &found, error) &&
-           (found || ledger_contradiction(error, "a change to be purged has no history row")) &&
-           ledger_remove(ledger, key, ledger_record_hash(key, value), error);
-}
-
-static bool remove_oldest(struct ledger *ledger, const struct oldest *oldest, struct error *error)
-{
-    struct ledger_key key;
-    ledger_key_changes(&key, oldest->last.index, oldest->last.sub);
     struct change_reader reader = change_reader_of(buffer_bytes(oldest->record));
     struct change change;
+    struct ledger_key key;
+    struct bytes row;
     while (ledger_read_change(&reader, &change)) {
-        struct ledger_key row;
-        ledger_key_history(&row, change.sku, change.warehouse, change.at.index, change.at.sub);
-        if (!remove_row(ledger, &row, error)) {
-            return false;
+        ledger_key_history(&key, change.sku, change.warehouse, change.at.index, change.at.sub);
+        if (!ledger_get(ledger, &key, &row)) {
+            ledger_inconsistent(ledger, "a change to be purged has no history row");
+            return;
         }
+        ledger_remove(ledger, &key, ledger_record_hash(&key, row));
     }
-    return ledger_remove(ledger, &key, ledger_record_hash(&key, buffer_bytes(oldest->record)),
-                         error);
+    ledger_key_changes(&key, oldest->last.index, oldest->last.sub);
+    ledger_remove(ledger, &key, ledger_record_hash(&key, buffer_bytes(oldest->record)));
 }
 
-/* One record at least, if one is due: *left is what else may go. */
-static bool trim_ordered(struct ledger *ledger, uint32_t *left, bool *has_trimmed,
-                         struct error *error)
+/* Purges at least one record if one is due, and more while `left` rows allow. Returns whether it
+ * has purged any. */
+static bool trim_ordered(struct ledger *ledger, uint32_t left)
 {
     struct oldest oldest;
     uint32_t count = 0;
     int64_t time_ms = 0;
-    for (;;) {
-        if (!find_oldest(ledger, &oldest, error)) {
-            return false;
-        }
+    for (bool has_trimmed = false;; has_trimmed = true) {
+        find_oldest(ledger, &oldest);
         ledger->awaits_changes = oldest.is_only;
-        if (oldest.is_only) {
-            return true;
+        if (oldest.is_only || ledger_failed(ledger) ||
+            !weigh(ledger, &oldest, &count, &time_ms, &ledger->error) ||
+            !is_due(ledger, time_ms, oldest.last.index)) {
+            return has_trimmed;
         }
-        if (!weigh(ledger, &oldest, &count, &time_ms, error)) {
-            return false;
-        }
-        if (!is_due(ledger, time_ms, oldest.last.index)) {
-            return true;
-        }
-        if (*has_trimmed && count > *left) {
+        if (has_trimmed && count > left) {
             ledger->history_due_ms = 0;
             return true;
         }
-        if (!ledger_touch(ledger, count, error) || !remove_oldest(ledger, &oldest, error)) {
-            return false;
-        }
-        *left -= count < *left ? count : *left;
-        *has_trimmed = true;
+        ledger_touch(ledger, count);
+        remove_oldest(ledger, &oldest);
+        left -= count < left ? count : left;
         ledger->trimmed.last = oldest.last;
         ledger->trimmed.last_ms = time_ms;
     }
 }
 
-bool ledger_trim_history(struct ledger *ledger, uint32_t most_rows, struct error *error)
+void ledger_trim_history(struct ledger *ledger, uint32_t most_rows)
 {
-    bool has_trimmed = false;
     ledger->history_due_ms = INT64_MAX; /* unless something turns up */
     ledger->history_waits = false;
-    return ledger->settings.history_retention == 0 ||
-           (trim_ordered(ledger, &most_rows, &has_trimmed, error) &&
-            (!has_trimmed || ledger_save_trimmed(ledger, error)));
+    if (ledger->settings.history_retention != 0 && trim_ordered(ledger, most_rows)) {
+        ledger_save_trimmed(ledger);
+    }
 }

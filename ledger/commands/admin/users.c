@@ -9,9 +9,12 @@
  * Refusals: USER_NOT_FOUND, for a token that the user does not have, too; ALREADY_EXISTS, a token
  * that somebody has; LIMIT_EXCEEDED, too many users or tokens.
  */
-#include "machine.h"
+#include "commands/admin/users.h"
 
 #include <assert.h>
+
+#include "commands/command.h"
+#include "records/store_access.h"
 
 #define DAY_MS INT64_C(86400000)
 
@@ -20,151 +23,120 @@
 bool ledger_load_users(struct ledger *ledger, struct error *error)
 {
     struct ledger_key key;
-    ledger_key_meta(&key, LEDGER_META_USERS);
     struct bytes value;
-    bool found;
-    ledger->users = (struct users_record){0};
-    return ledger_load(ledger, &key, &value, &found, error) &&
-           (!found || users_record_decode(value, &ledger->users, error));
+    if (ledger_get(ledger, ledger_key_meta(&key, LEDGER_META_USERS), &value)) {
+        users_record_decode(value, &ledger->users, &ledger->error);
+    }
+    return ledger_take_error(ledger, error);
 }
 
-bool ledger_load_user(struct ledger *ledger, struct bytes name, struct error *error)
+struct user_slot *ledger_load_user(struct ledger *ledger, struct bytes name)
 {
     struct user_slot *user = &ledger->user;
     struct bytes value;
-    ledger_key_of(&user->key, LEDGER_KIND_USER, name);
     user->record = (struct user_record){.created_ms = ledger_now_ms(ledger)};
-    if (!ledger_load(ledger, &user->key, &value, &user->found, error)) {
-        return false;
-    }
+    user->found = ledger_get(ledger, ledger_key_of(&user->key, LEDGER_KIND_USER, name), &value);
     if (user->found) {
         user->hash = ledger_record_hash(&user->key, value);
         buffer_clear(&user->bytes);
         buffer_append_bytes(&user->bytes, value);
-        if (!user_record_decode(buffer_bytes(&user->bytes), &user->record, error)) {
-            return false;
-        }
+        user->found = user_record_decode(buffer_bytes(&user->bytes), &user->record, &ledger->error);
     }
     user->record.name = ledger_key_bytes(&user->key);
-    return true;
+    return user;
 }
 
-/* So many users more, and nodes hear that something has changed. */
-static bool note_change(struct ledger *ledger, int more, struct error *error)
+/* Counts users, and records the index of the change so that nodes refresh their caches. */
+static void note_change(struct ledger *ledger, int added)
 {
     struct ledger_key key;
-    ledger_key_meta(&key, LEDGER_META_USERS);
     struct buffer *encoded = ledger_value(ledger);
-    users_record_encode(encoded, &ledger->users);
-    struct hash128 before = ledger_record_hash(&key, buffer_bytes(encoded));
-    bool is_first = ledger->users.changed_index == 0;
-    ledger->users.count += (uint32_t)more;
+    ledger->users.count += (uint32_t)added;
     ledger->users.changed_index = ledger->index;
-    buffer_clear(encoded);
     users_record_encode(encoded, &ledger->users);
-    return ledger_put(ledger, &key, is_first ? NULL : &before, buffer_bytes(encoded), NULL, error);
+    ledger_overwrite(ledger, ledger_key_meta(&key, LEDGER_META_USERS), buffer_bytes(encoded));
 }
 
-/* ledger->user, as the command has changed it. */
-static bool save_user(struct ledger *ledger, const struct ledger_command *command,
-                      struct error *error)
+static void save_user(struct ledger *ledger, const struct ledger_command *command,
+                      struct user_slot *user)
 {
-    struct user_slot *user = &ledger->user;
+    struct buffer *encoded = ledger_value(ledger);
     user->record.updated_ms = ledger_now_ms(ledger);
     user->record.actor = command->actor;
-    struct buffer *encoded = ledger_value(ledger);
     user_record_encode(encoded, &user->record);
-    return ledger_put(ledger, &user->key, user->found ? &user->hash : NULL, buffer_bytes(encoded),
-                      NULL, error) &&
-           note_change(ledger, !user->found, error);
+    ledger_put(ledger, &user->key, user->found ? &user->hash : NULL, buffer_bytes(encoded), NULL);
+    note_change(ledger, !user->found);
 }
 
-/* The row that says whose the token is. */
-static bool put_token(struct ledger *ledger, struct bytes hash, struct error *error)
+static struct bytes token_row(struct ledger *ledger, const struct user_record *user)
 {
-    struct ledger_key key;
-    ledger_key_of(&key, LEDGER_KIND_TOKEN, hash);
-    struct buffer *encoded = ledger_value(ledger);
-    token_record_encode(encoded, ledger->user.record.name);
-    return ledger_put(ledger, &key, NULL, buffer_bytes(encoded), NULL, error);
-}
-
-/* The row, and the token of ledger->user, which is to be saved. */
-static bool drop_token(struct ledger *ledger, uint32_t at, struct error *error)
-{
-    struct user_record *user = &ledger->user.record;
-    struct ledger_key key;
-    ledger_key_of(&key, LEDGER_KIND_TOKEN, user->tokens[at].hash);
     struct buffer *encoded = ledger_value(ledger);
     token_record_encode(encoded, user->name);
-    struct hash128 before = ledger_record_hash(&key, buffer_bytes(encoded));
+    return buffer_bytes(encoded);
+}
+
+/* The caller saves the user. */
+static void drop_token(struct ledger *ledger, struct user_record *user, uint32_t at)
+{
+    struct ledger_key key;
+    assert(at < user->token_count);
+    ledger_key_of(&key, LEDGER_KIND_TOKEN, user->tokens[at].hash);
+    ledger_remove(ledger, &key, ledger_record_hash(&key, token_row(ledger, user)));
     user->token_count--;
     for (; at < user->token_count; at++) {
         user->tokens[at] = user->tokens[at + 1];
     }
-    return ledger_remove(ledger, &key, before, error);
-}
-
-/* Into ledger->user; the result says whether it is there. */
-static bool load_known(struct ledger *ledger, const struct ledger_command *command,
-                       struct ledger_result *result, struct error *error)
-{
-    if (!ledger_load_user(ledger, command->user, error)) {
-        return false;
-    }
-    result->verdict = ledger->user.found ? LEDGER_OK : LEDGER_USER_NOT_FOUND;
-    return true;
 }
 
 /* ---- users ---- */
 
-bool ledger_set_user(struct ledger *ledger, const struct ledger_command *command,
-                     struct ledger_result *result, struct error *error)
+static enum ledger_verdict check_set_user(const struct ledger *ledger, const struct user_slot *user,
+                                          struct ledger_result *result)
 {
-    if (!ledger_load_user(ledger, command->user, error)) {
-        return false;
-    }
-    if (!ledger->user.found && ledger->users.count >= LIMIT_USERS) {
-        result->verdict = LEDGER_LIMIT_EXCEEDED;
+    if (!user->found && ledger->users.count >= LIMIT_USERS) {
         result->words = "the maximum number of users is reached; remove a user first";
-        return true;
+        return LEDGER_LIMIT_EXCEEDED;
     }
-    result->verdict = LEDGER_OK;
-    ledger->user.record.grants = command->grants;
-    ledger->user.record.limits = command->limits;
-    ledger->user.record.remark = command->remark;
-    return save_user(ledger, command, error);
+    return LEDGER_OK;
 }
 
-bool ledger_remove_user(struct ledger *ledger, const struct ledger_command *command,
-                        struct ledger_result *result, struct error *error)
+void ledger_execute_set_user(struct ledger *ledger, const struct ledger_command *command,
+                             struct ledger_result *result)
 {
-    if (!load_known(ledger, command, result, error)) {
-        return false;
+    struct user_slot *user = ledger_load_user(ledger, command->user);
+    result->verdict = check_set_user(ledger, user, result);
+    if (ledger_should_apply(ledger, result)) {
+        user->record.grants = command->grants;
+        user->record.limits = command->limits;
+        user->record.remark = command->remark;
+        save_user(ledger, command, user);
     }
-    if (result->verdict != LEDGER_OK) {
-        return true;
-    }
-    struct user_slot *user = &ledger->user;
-    while (user->record.token_count > 0) {
-        if (!drop_token(ledger, user->record.token_count - 1, error)) {
-            return false;
+}
+
+void ledger_execute_remove_user(struct ledger *ledger, const struct ledger_command *command,
+                                struct ledger_result *result)
+{
+    struct user_slot *user = ledger_load_user(ledger, command->user);
+    result->verdict = user->found ? LEDGER_OK : LEDGER_USER_NOT_FOUND;
+    if (ledger_should_apply(ledger, result)) {
+        while (user->record.token_count > 0) {
+            drop_token(ledger, &user->record, user->record.token_count - 1);
         }
+        ledger_remove(ledger, &user->key, user->hash);
+        note_change(ledger, -1);
     }
-    return ledger_remove(ledger, &user->key, user->hash, error) && note_change(ledger, -1, error);
 }
 
 /* ---- tokens ---- */
 
-static bool is_over(const struct ledger *ledger, const struct user_token *token)
+static bool is_expired(const struct ledger *ledger, const struct user_token *token)
 {
     return token->expires_ms != 0 && token->expires_ms <= ledger_now_ms(ledger);
 }
 
-/* The token of ledger->user whose hash begins so; token_count: there is none. */
-static uint32_t find_token(const struct ledger *ledger, struct bytes digits)
+/* The token whose hash begins with these digits; token_count if there is none. */
+static uint32_t find_token(const struct user_record *user, struct bytes digits)
 {
-    const struct user_record *user = &ledger->user.record;
     uint32_t at = 0;
     while (at < user->token_count && !bytes_begin_with(user->tokens[at].hash, digits)) {
         at++;
@@ -172,53 +144,50 @@ static uint32_t find_token(const struct ledger *ledger, struct bytes digits)
     return at;
 }
 
-/* Can ledger->user have the token that the command brings? Else the result tells. */
-static bool judge_token(struct ledger *ledger, const struct ledger_command *command,
-                        struct ledger_result *result, struct error *error)
+static enum ledger_verdict check_add_token(struct ledger *ledger,
+                                           const struct ledger_command *command,
+                                           const struct user_slot *slot,
+                                           struct ledger_result *result)
 {
-    const struct user_record *user = &ledger->user.record;
+    const struct user_record *user = &slot->record;
     struct ledger_key key;
-    ledger_key_of(&key, LEDGER_KIND_TOKEN, command->token_hash);
-    struct bytes id = bytes_of(command->token_hash.data, TOKEN_ID_DIGITS);
     struct bytes value;
-    bool is_known;
-    uint32_t kept = 0;
-    if (!ledger_load(ledger, &key, &value, &is_known, error)) {
-        return false;
+    uint32_t valid = 0;
+    if (!slot->found) {
+        return LEDGER_USER_NOT_FOUND;
+    }
+    if (ledger_get(ledger, ledger_key_of(&key, LEDGER_KIND_TOKEN, command->token_hash), &value)) {
+        result->words = "the token is already in use; generate a new one";
+        return LEDGER_ALREADY_EXISTS;
+    }
+    if (find_token(user, bytes_of(command->token_hash.data, TOKEN_ID_DIGITS)) < user->token_count) {
+        result->words = "the user already has a token with this id; generate a new one";
+        return LEDGER_ALREADY_EXISTS;
     }
     for (uint32_t i = 0; i < user->token_count; i++) {
-        kept += !is_over(ledger, &user->tokens[i]);
+        valid += !is_expired(ledger, &user->tokens[i]);
     }
-    if (is_known || find_token(ledger, id) < user->token_count) {
-        result->verdict = LEDGER_ALREADY_EXISTS;
-        result->words = is_known ? "the token is already in use; generate a new one"
-                                 : "the user already has a token with this id; generate a new one";
-    } else if (kept == LIMIT_USER_TOKENS) {
-        result->verdict = LEDGER_LIMIT_EXCEEDED;
+    if (valid == LIMIT_USER_TOKENS) {
         result->words = "the user has the maximum number of tokens; revoke one first";
-    } else if (command->has_ttl && command->ttl_ms > LIMIT_TOKEN_DAYS * DAY_MS) {
-        result->verdict = LEDGER_LIMIT_EXCEEDED;
+        return LEDGER_LIMIT_EXCEEDED;
+    }
+    if (command->has_ttl && command->ttl_ms > LIMIT_TOKEN_DAYS * DAY_MS) {
         result->words =
             "a token's ttl must not exceed 10 years; omit ttl for a token that never expires";
+        return LEDGER_LIMIT_EXCEEDED;
     }
-    return true;
+    return LEDGER_OK;
 }
 
-bool ledger_add_token(struct ledger *ledger, const struct ledger_command *command,
-                      struct ledger_result *result, struct error *error)
+static void apply_add_token(struct ledger *ledger, const struct ledger_command *command,
+                            struct user_slot *slot)
 {
-    struct user_record *user = &ledger->user.record;
+    struct user_record *user = &slot->record;
+    struct ledger_key key;
     int64_t now_ms = ledger_now_ms(ledger);
-    if (!load_known(ledger, command, result, error) ||
-        (result->verdict == LEDGER_OK && !judge_token(ledger, command, result, error))) {
-        return false;
-    }
-    if (result->verdict != LEDGER_OK) {
-        return true;
-    }
     for (uint32_t i = user->token_count; i > 0; i--) {
-        if (is_over(ledger, &user->tokens[i - 1]) && !drop_token(ledger, i - 1, error)) {
-            return false;
+        if (is_expired(ledger, &user->tokens[i - 1])) {
+            drop_token(ledger, user, i - 1);
         }
     }
     assert(user->token_count < LIMIT_USER_TOKENS);
@@ -226,28 +195,42 @@ bool ledger_add_token(struct ledger *ledger, const struct ledger_command *comman
         (struct user_token){.hash = command->token_hash,
                             .added_ms = now_ms,
                             .expires_ms = command->has_ttl ? now_ms + command->ttl_ms : 0};
-    return put_token(ledger, command->token_hash, error) && save_user(ledger, command, error);
+    ledger_key_of(&key, LEDGER_KIND_TOKEN, command->token_hash);
+    ledger_put(ledger, &key, NULL, token_row(ledger, user), NULL);
+    save_user(ledger, command, slot);
 }
 
-bool ledger_remove_token(struct ledger *ledger, const struct ledger_command *command,
-                         struct ledger_result *result, struct error *error)
+void ledger_execute_add_token(struct ledger *ledger, const struct ledger_command *command,
+                              struct ledger_result *result)
 {
-    if (!load_known(ledger, command, result, error)) {
-        return false;
+    struct user_slot *user = ledger_load_user(ledger, command->user);
+    result->verdict = check_add_token(ledger, command, user, result);
+    if (ledger_should_apply(ledger, result)) {
+        apply_add_token(ledger, command, user);
     }
-    if (result->verdict != LEDGER_OK) {
-        return true;
-    }
-    uint32_t at = find_token(ledger, command->token_hash);
-    if (at == ledger->user.record.token_count) {
-        result->verdict = LEDGER_USER_NOT_FOUND;
-        result->words = "the user has no such token";
-        return true;
-    }
-    return drop_token(ledger, at, error) && save_user(ledger, command, error);
 }
 
-OLD_STYLE_COMMAND(set_user)
-OLD_STYLE_COMMAND(remove_user)
-OLD_STYLE_COMMAND(add_token)
-OLD_STYLE_COMMAND(remove_token)
+static enum ledger_verdict check_remove_token(const struct ledger_command *command,
+                                              const struct user_slot *user,
+                                              struct ledger_result *result)
+{
+    if (!user->found) {
+        return LEDGER_USER_NOT_FOUND;
+    }
+    if (find_token(&user->record, command->token_hash) == user->record.token_count) {
+        result->words = "the user has no such token";
+        return LEDGER_USER_NOT_FOUND;
+    }
+    return LEDGER_OK;
+}
+
+void ledger_execute_remove_token(struct ledger *ledger, const struct ledger_command *command,
+                                 struct ledger_result *result)
+{
+    struct user_slot *user = ledger_load_user(ledger, command->user);
+    result->verdict = check_remove_token(command, user, result);
+    if (ledger_should_apply(ledger, result)) {
+        drop_token(ledger, &user->record, find_token(&user->record, command->token_hash));
+        save_user(ledger, command, user);
+    }
+}

@@ -8,7 +8,7 @@
 
 /* Reads ledger->users from the store. */
 bool ledger_load_users(struct ledger *ledger, struct error *error);
-/* Into ledger->user. */
-bool ledger_load_user(struct ledger *ledger, struct bytes name, struct error *error);
+/* The slot is reused by the next call. */
+struct user_slot *ledger_load_user(struct ledger *ledger, struct bytes name);
 
 #endif

@@ -10,12 +10,14 @@
  * What can fail: a program that does not know a version can't apply what comes after it. It must
  * stop then, and can't refuse with a verdict, for others do know it and go on.
  */
-#include "machine.h"
+#include "commands/admin/version.h"
 
 #include <inttypes.h>
 
 #include "base/limits.h"
 #include "base/planted.h"
+#include "commands/admin/history_upkeep.h"
+#include "commands/command.h"
 
 bool ledger_version_is_known(const struct ledger *ledger, const char *what, unsigned version,
                              struct error *error)
@@ -41,27 +43,36 @@ bool ledger_begin_version(struct ledger *ledger, const struct ledger_entry_heade
                      header->ledger_version, ledger->clock.ledger_version);
 }
 
-bool ledger_raise_version(struct ledger *ledger, const struct ledger_command *command,
-                          struct ledger_result *result, struct error *error)
+static enum ledger_verdict check(const struct ledger *ledger, uint16_t version,
+                                 struct ledger_result *result)
 {
-    uint16_t before = ledger->clock.ledger_version;
-    if (!ledger_version_is_known(ledger, "the entry raises the ledger to", command->version,
-                                 error)) {
-        return false;
+    if (version < ledger->clock.ledger_version && !PLANTED(VERSION_LOWERED)) {
+        return LEDGER_VERSION_MISMATCH;
     }
-    if (command->version < before && !PLANTED(VERSION_LOWERED)) {
-        result->verdict = LEDGER_VERSION_MISMATCH;
-        return true;
+    result->replayed = version == ledger->clock.ledger_version;
+    return LEDGER_OK;
+}
+
+static void apply(struct ledger *ledger, uint16_t version)
+{
+    if (ledger->clock.ledger_version < 2 && version >= 2) {
+        ledger_note_old_changes(ledger);
     }
-    result->verdict = LEDGER_OK;
-    result->replayed = command->version == before;
-    ledger->clock.ledger_version = command->version;
-    return before >= 2 || command->version < 2 || ledger_note_old_changes(ledger, error);
+    ledger->clock.ledger_version = version;
+}
+
+void ledger_execute_raise_version(struct ledger *ledger, const struct ledger_command *command,
+                                  struct ledger_result *result)
+{
+    ledger_version_is_known(ledger, "the entry raises the ledger to", command->version,
+                            &ledger->error);
+    result->verdict = check(ledger, command->version, result);
+    if (ledger_should_apply(ledger, result)) {
+        apply(ledger, command->version);
+    }
 }
 
 unsigned ledger_version(const struct ledger *ledger)
 {
     return ledger->clock.ledger_version != 0 ? ledger->clock.ledger_version : LEDGER_VERSION_FIRST;
 }
-
-OLD_STYLE_COMMAND(raise_version)

@@ -7,8 +7,11 @@
  *
  *   warehouse  enabled u8, created, updated i64, last_index u64, name, address, contact, kind
  */
-#include "machine.h"
+#include "commands/admin/warehouse.h"
+
+#include "commands/command.h"
 #include "records/record_parts.h"
+#include "records/store_access.h"
 
 /* ---- its record ---- */
 
@@ -45,20 +48,10 @@ bool warehouse_record_decode(struct bytes value, struct warehouse_record *wareho
 
 /* ---- does it take new holds? ---- */
 
-static bool find_any(void *context, struct bytes key, struct bytes value)
-{
-    (void)key;
-    (void)value;
-    *(bool *)context = true;
-    return false;
-}
-
 bool ledger_load_disabled(struct ledger *ledger, struct error *error)
 {
-    ledger->has_disabled_warehouse = false;
-    return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_DISABLED, bytes_of(NULL, 0),
-                                   bytes_of(NULL, 0), find_any, &ledger->has_disabled_warehouse,
-                                   error);
+    ledger->has_disabled_warehouse = ledger_has_any(ledger, LEDGER_KIND_DISABLED);
+    return ledger_take_error(ledger, error);
 }
 
 bool ledger_is_disabled(struct ledger *ledger, uint32_t warehouse, bool *disabled,
@@ -70,16 +63,12 @@ bool ledger_is_disabled(struct ledger *ledger, uint32_t warehouse, bool *disable
     return ledger_load(ledger, &row, &value, disabled, error);
 }
 
-static bool switch_holds(struct ledger *ledger, uint32_t warehouse, bool enabled,
-                         struct error *error)
+static void set_enabled(struct ledger *ledger, uint32_t warehouse, bool enabled)
 {
     struct ledger_key row;
     ledger_key_warehouse(&row, LEDGER_KIND_DISABLED, warehouse);
-    if (enabled) {
-        return ledger_remove_row(ledger, &row, error) && ledger_load_disabled(ledger, error);
-    }
-    ledger->has_disabled_warehouse = true;
-    return ledger_put_row(ledger, &row, error);
+    (enabled ? ledger_remove_row : ledger_put_row)(ledger, &row);
+    ledger->has_disabled_warehouse = !enabled || ledger_has_any(ledger, LEDGER_KIND_DISABLED);
 }
 
 /* ---- the command ---- */
@@ -94,43 +83,38 @@ static bool take(bool named, struct bytes value, struct bytes *field)
     return changes;
 }
 
-bool ledger_put_warehouse(struct ledger *ledger, const struct ledger_command *command,
-                          struct ledger_result *result, struct error *error)
+static void apply(struct ledger *ledger, const struct ledger_command *command)
 {
     uint32_t number = ledger_warehouse(command->warehouse);
-    struct ledger_key key;
-    ledger_key_warehouse(&key, LEDGER_KIND_WAREHOUSE, number);
     struct warehouse_record warehouse = {.enabled = true, .created_ms = ledger_now_ms(ledger)};
-    struct hash128 before = {0};
+    struct ledger_key key;
     struct bytes value;
-    bool found;
-    if (!ledger_load(ledger, &key, &value, &found, error)) {
-        return false;
-    }
-    if (found) {
-        before = ledger_record_hash(&key, value);
-        if (!warehouse_record_decode(value, &warehouse, error)) {
-            return false;
-        }
-    }
+    ledger_key_warehouse(&key, LEDGER_KIND_WAREHOUSE, number);
+    bool found = ledger_get(ledger, &key, &value) &&
+                 warehouse_record_decode(value, &warehouse, &ledger->error);
     bool switched = command->has_enabled && command->enabled != warehouse.enabled;
     bool changes = !found || switched;
     changes |= take(command->has_name, command->name, &warehouse.name);
     changes |= take(command->has_address, command->address, &warehouse.address);
     changes |= take(command->has_contact, command->contact, &warehouse.contact);
     changes |= take(command->has_kind, command->warehouse_kind, &warehouse.kind);
-    result->verdict = LEDGER_OK;
     if (!changes) {
-        return true;
+        return;
     }
     warehouse.enabled ^= switched;
     warehouse.updated_ms = ledger_now_ms(ledger);
     warehouse.last_index = ledger->index;
-    /* Encoded while what was read still stands. */
     struct buffer *encoded = ledger_value(ledger);
-    warehouse_record_encode(encoded, &warehouse);
-    return ledger_put(ledger, &key, found ? &before : NULL, buffer_bytes(encoded), NULL, error) &&
-           (!switched || switch_holds(ledger, number, warehouse.enabled, error));
+    warehouse_record_encode(encoded, &warehouse); /* before the next read ends the views */
+    ledger_overwrite(ledger, &key, buffer_bytes(encoded));
+    if (switched) {
+        set_enabled(ledger, number, warehouse.enabled);
+    }
 }
 
-OLD_STYLE_COMMAND(put_warehouse)
+void ledger_execute_put_warehouse(struct ledger *ledger, const struct ledger_command *command,
+                                  struct ledger_result *result)
+{
+    result->verdict = LEDGER_OK;
+    apply(ledger, command);
+}
