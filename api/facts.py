@@ -4,7 +4,6 @@ import pathlib
 import re
 from dataclasses import dataclass
 
-BATCH = 22  # among the commands: no member of Command, but an ExecuteRequest
 
 def _macro_rows(header: pathlib.Path, macro: str) -> str:
     """The rows of a table, as one line without comments."""
@@ -29,23 +28,6 @@ def answers(header: pathlib.Path, macro: str) -> list[Answer]:
     """The rows of VERDICTS or RPC_STATUSES."""
     rows = re.findall(r'X\((\w+), (\d+), (\d+), "([^"]*)"\)', _macro_rows(header, macro))
     return [Answer(name, int(number), int(http), words) for name, number, http, words in rows]
-
-
-@dataclass(frozen=True)
-class CommandRow:
-    """What a command can't do without, by the names of ledger.proto."""
-
-    needed: frozenset[str]
-    needs_request_id: bool
-
-
-def commands(header: pathlib.Path) -> dict[int, CommandRow]:
-    """The rows of LEDGER_COMMANDS, by their numbers in Command."""
-    rows = re.findall(r"X\((\d+), \w+, \w+, (BY_\w+), ([^{]*), \{", _macro_rows(header, "LEDGER_COMMANDS"))
-    return {
-        int(number): CommandRow(frozenset(re.findall(r"F\((\w+)\)", needed)), identity == "BY_REQUEST")
-        for number, identity, needed in rows
-    }
 
 
 def verdicts_by_command(page: pathlib.Path) -> dict[str, set[str]]:

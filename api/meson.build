@@ -1,18 +1,11 @@
 # What a node tells of its own API: the OpenAPI document, a page to try it, and the .proto files (reflection). Made when it is built, of what the
 # sources say: comments of the .proto files, tables of verdicts, statuses and commands.
-described = files('../proto/holdfast/v1/ledger.proto', '../proto/holdfast/v1/cluster.proto', '../proto/grpc/health/v1/health.proto',
-  '../proto/grpc/reflection/v1/reflection.proto', '../proto/grpc/reflection/v1alpha/reflection.proto')
-descriptors = custom_target('descriptors',
-  input: described,
-  output: 'descriptors.binpb',
-  command: [protoc, '-I@CURRENT_SOURCE_DIR@/../proto', '-I' + well_known, '--include_imports', '--include_source_info', '--descriptor_set_out=@OUTPUT@', '@INPUT@'])
-
 openapi = custom_target('openapi',
   input: descriptors,
   output: 'openapi.json',
   command: [find_program('/usr/bin/python3'), '-B', files('openapi.py'), meson.project_source_root(), meson.project_version(), '@INPUT@', '@OUTPUT@'],
-  depend_files: files('descriptors.py', 'examples.json', 'facts.py', 'schemas.py', '../support/base/include/base/verdicts.h', '../ledger/verdict_cases.md',
-    '../ledger/include/ledger/command_table.h', '../rpc/include/rpc/status.h'))
+  depend_files: method_table + files('facts.py', 'schemas.py', '../support/base/include/base/verdicts.h', '../ledger/verdict_cases.md',
+    '../rpc/include/rpc/status.h'))
 
 api_types = custom_target('api_types',
   input: descriptors,

@@ -3,7 +3,7 @@
 
 usage: openapi.py SOURCE_ROOT VERSION DESCRIPTOR_SET OUT
 
-A method that lacks a comment or an example ends the build.
+A method that lacks a comment ends the build.
 """
 
 import itertools
@@ -17,11 +17,9 @@ from typing import Any
 
 import descriptors
 import facts
+import methods
 from google.protobuf.descriptor_pb2 import MethodDescriptorProto, MethodOptions
 from schemas import Schema, Schemas, Side, short
-
-SERVICES = ("holdfast.v1.Ledger", "holdfast.v1.Cluster", "grpc.health.v1.Health")
-LEFT_OUT = {"grpc.health.v1.Health.Watch"}  # for balancers, which speak gRPC
 
 ABOUT = """\
 Every gRPC method accepts JSON. `POST` the request as `application/json`. Reads also accept `GET` with query parameters.
@@ -35,34 +33,8 @@ Every gRPC method accepts JSON. `POST` the request as `application/json`. Reads 
 - **Connect**: `Connect-Protocol-Version: 1` selects the Connect protocol, which returns every verdict with status 200.
 """
 
-# What requests can't do without, beside what the ledger's table of commands says: by message, or by the field that a message stands in.
-NEEDED = {
-    "SetStockRequest": {"on_hand"},
-    "Line": {"sku"},
-    "StockKey": {"sku"},
-    "Grant": {"role"},
-    "GetStockRequest": {"sku"},
-    "BatchGetStockRequest": {"keys"},
-    "SumStockRequest": {"skus"},
-    "CheckStockRequest": {"lines"},
-    "GetTransferRequest": {"transfer_id"},
-    "GetCountRequest": {"count_id"},
-    "ListCountLinesRequest": {"count_id"},
-    "GetOrderRequest": {"order_id"},
-    "ListPastStockRequest": {"at"},
-    "AddServerRequest": {"node_id", "peer_address"},
-    "PromoteServerRequest": {"node_id"},
-    "RemoveServerRequest": {"node_id"},
-}
-# Lists whose absence means all that there is: an empty one could mean that or nothing, and is refused.
-ALL_IF_ABSENT = {
-    "ReleaseRequest": {"lines"},
-    "DeductRequest": {"lines"},
-    "ReturnOrderRequest": {"lines"},
-    "ReceiveTransferRequest": {"lines"},
-    "OpenCountRequest": {"lines"},
-    "PostCountRequest": {"lines"},
-}
+# The required fields of messages within requests.
+NEEDED = {"Line": {"sku"}, "StockKey": {"sku"}, "Grant": {"role"}}
 # Lines say how many, but for those that only name what is to be counted or posted.
 LINES_WITHOUT_QUANTITY = {"OpenCountRequest", "PostCountRequest"}
 
@@ -80,33 +52,28 @@ class Document:
     def __init__(self, root: pathlib.Path, version: str, api: descriptors.Api) -> None:
         self.api = api
         self.version = version
-        self.examples = json.loads((root / "api/examples.json").read_text(encoding="utf-8"))
+        self.methods = {each.path: each for each in methods.load(api)}
         self.verdicts = facts.answers(root / "support/base/include/base/verdicts.h", "VERDICTS")
         api.words |= {f"holdfast.v1.Verdict.{verdict.name}": f"{verdict.words} ({verdict.http})" for verdict in self.verdicts}
         self.statuses = facts.answers(root / "rpc/include/rpc/status.h", "RPC_STATUSES")
         self.cases = facts.verdicts_by_command(root / "ledger/verdict_cases.md")
-        commands = facts.commands(root / "ledger/include/ledger/command_table.h")
-        members = {member.number: short(member.type_name) for member in api.messages["holdfast.v1.Command"].field}
-        members[facts.BATCH] = "ExecuteRequest"
-        self.rows = {name: commands[number] for number, name in members.items()}
-        self.schemas = Schemas(api, self._needed(), ALL_IF_ABSENT)
+        self.schemas = Schemas(api, self._needed(), {each.request.name: set(each.not_empty) for each in self.methods.values()})
 
     def _needed(self) -> dict[str, set[str]]:
         needed = {name: set(fields) for name, fields in NEEDED.items()}
-        for name, row in self.rows.items():
-            needed.setdefault(name, set()).update(row.needed)
+        needed |= {each.request.name: {*each.required, *each.explicit} for each in self.methods.values()}
         for name, message in self.api.messages.items():
             if short(name).endswith("Request") and short(name) not in LINES_WITHOUT_QUANTITY:
                 needed |= {f"{short(name)}.{field.name}": {"quantity"} for field in message.field if field.type_name == ".holdfast.v1.Line"}
         return needed
 
     def make(self) -> Schema:
-        paths = {path: item for service in SERVICES for path, item in self._paths(service)}
+        paths = {path: item for service in methods.SERVICES.values() for path, item in self._paths(service)}
         return {
             "openapi": "3.1.0",
             "info": {"title": "Holdfast", "version": self.version, "summary": "A replicated stock ledger", "description": ABOUT},
             "servers": [{"url": "/", "description": "The node that serves this document"}],
-            "tags": [{"name": short(service), "description": self.api.words[service]} for service in SERVICES],
+            "tags": [{"name": short(service), "description": self.api.words[service]} for service in methods.SERVICES.values()],
             "paths": paths,
             "components": {"schemas": dict(sorted(self.schemas.components.items())) | {"Error": self._error()}, "responses": {"Error": self._failure()}},
         }
@@ -116,13 +83,12 @@ class Document:
     def _paths(self, service: str) -> Iterator[tuple[str, Schema]]:
         for method in self.api.services[service].method:
             name = f"{service}.{method.name}"
-            if name in LEFT_OUT:
+            entry = self.methods.get(f"/{service}/{method.name}")
+            if entry is None:
                 continue
             if name not in self.api.words:
                 raise SystemExit(f"openapi.py: {name} has no comment in its .proto file")
-            if method.name not in self.examples:
-                raise SystemExit(f"openapi.py: {name} has no example in api/examples.json")
-            item = {"post": self._operation(service, method) | {"requestBody": self._body(method)}}
+            item = {"post": self._operation(service, method) | {"requestBody": self._body(entry)}}
             if method.options.idempotency_level == MethodOptions.NO_SIDE_EFFECTS:
                 query = self._operation(service, method) | {"parameters": list(self._parameters(method))}
                 item = {"get": query | {"operationId": f"{method.name}ByQuery"}, **item}
@@ -133,12 +99,11 @@ class Document:
         summary = text.replace("...", "\0").split(". ")[0].replace("\0", "...").rstrip(".")
         return {"tags": [short(service)], "operationId": method.name, "summary": summary, "description": text, "responses": self._responses(method)}
 
-    def _body(self, method: MethodDescriptorProto) -> Schema:
-        name = method.input_type.removeprefix(".")
+    def _body(self, method: methods.Method) -> Schema:
+        name = method.descriptor.input_type.removeprefix(".")
         schema = self.schemas.reference(name, Side.REQUEST)
-        example = self.examples[method.name]
-        row = self.rows.get(short(name))
-        if row is not None and row.needs_request_id and name != "holdfast.v1.ExecuteRequest":
+        example = method.example
+        if method.command and method.identity == "request":
             # Of the call, not of the message: within an atomic Execute the commands have none.
             schema["required"] = ["requestId"]
             example = example | {"requestId": str(uuid.uuid5(uuid.NAMESPACE_URL, name))}

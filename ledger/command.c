@@ -232,15 +232,14 @@ static bool check_fields(const struct ledger_command *command, unsigned *since, 
     if (ledger_command_needs_request_id(command)) {
         needed |= LEDGER_FIELD_SET(request_id);
     }
-    ledger_field_set set =
-        ledger_command_fields(command, ledger_row_fields(row) | LEDGER_COMMON_FIELDS);
+    ledger_field_set set = ledger_command_fields(command, row->fields | LEDGER_COMMON_FIELDS);
     *since = ledger_command_since(command, set);
     ledger_field_set missing = needed & ~set;
     if (missing != 0) {
-        return refuse_missing((unsigned)__builtin_ctzll(missing), error);
+        return refuse_missing(ledger_first_field(missing), error);
     }
     for (; set != 0; set &= set - 1) {
-        if (!check_field(command, (unsigned)__builtin_ctzll(set), error)) {
+        if (!check_field(command, ledger_first_field(set), error)) {
             return false;
         }
     }

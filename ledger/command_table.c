@@ -4,8 +4,6 @@
  */
 #include "ledger/command.h"
 
-#define F(name) LEDGER_FIELD_SET(name)
-
 const struct ledger_field ledger_fields[LEDGER_FIELD_COUNT] = {
 #define X(number, name, type, member)                                                              \
     [number] = {#name, FIELD_##type, offsetof(struct ledger_command, member), 0},
@@ -18,8 +16,8 @@ const struct ledger_field ledger_fields[LEDGER_FIELD_COUNT] = {
 };
 
 static const struct ledger_command_row rows[] = {
-#define X(number, NAME, name, identity, needed, ...)                                               \
-    [number] = {#name, identity, needed, {__VA_ARGS__}},
+#define X(number, NAME, name, identity, needed, fields, ...)                                       \
+    [number] = {#name, identity, needed, fields, {__VA_ARGS__}},
     LEDGER_COMMANDS(X)
 #undef X
 };
@@ -27,15 +25,6 @@ static const struct ledger_command_row rows[] = {
 const struct ledger_command_row *ledger_command_row(unsigned kind)
 {
     return kind < sizeof rows / sizeof rows[0] && rows[kind].name != NULL ? &rows[kind] : NULL;
-}
-
-ledger_field_set ledger_row_fields(const struct ledger_command_row *row)
-{
-    ledger_field_set fields = 0;
-    for (size_t i = 0; i < LEDGER_ROW_VERSIONS; i++) {
-        fields |= row->versions[i].fields;
-    }
-    return fields;
 }
 
 /* ---- what a command says ---- */
@@ -57,8 +46,11 @@ ledger_field_set ledger_row_fields(const struct ledger_command_row *row)
 #define HAS_GRANTS(value)    ((value).count != 0)
 #define HAS_LIMITS(value)    ((value).count != 0)
 
-/* From this number on fields are those of commands that come seldom; but for one of Reserve's. */
-#define IS_RARE(number) ((number) >= 26 && (number) != LEDGER_FIELD_allow_backorder)
+/* The fields of the commands that a shop sends most. */
+#define FREQUENT_FIELDS                                                                            \
+    (LEDGER_COMMON_FIELDS | LEDGER_FIELDS_OF_RESERVE | LEDGER_FIELDS_OF_DEDUCT |                   \
+     LEDGER_FIELDS_OF_RELEASE | LEDGER_FIELDS_OF_DEDUCT_NOW)
+#define IS_RARE(number) ((FREQUENT_FIELDS & LEDGER_FIELD_BIT(number)) == 0)
 
 /* All fields of a part at once, for that is a few instructions for each. The compiler knows which
  * numbers belong to it. */
@@ -76,17 +68,11 @@ fields_of_part(const struct ledger_command *command, bool rare)
     return set;
 }
 
-static const ledger_field_set rare_fields = 0
-#define X(number, name, type, member) | (ledger_field_set)IS_RARE(number) << (number)
-    LEDGER_FIELDS(X, X)
-#undef X
-    ;
-
 /* Nodes ask it several times of every command, and seldom for the rare ones. */
 ledger_field_set ledger_command_fields(const struct ledger_command *command, ledger_field_set among)
 {
     ledger_field_set set = fields_of_part(command, false);
-    if ((among & rare_fields) != 0) {
+    if ((among & ~FREQUENT_FIELDS) != 0) {
         set |= fields_of_part(command, true);
     }
     return set & among;
@@ -122,7 +108,7 @@ static unsigned choices_since(const struct ledger_command *command, ledger_field
 {
     unsigned since = 0;
     for (fields &= choice_fields; fields != 0; fields &= fields - 1) {
-        unsigned number = (unsigned)__builtin_ctzll(fields);
+        unsigned number = ledger_first_field(fields);
         const char *value = (const char *)command + ledger_fields[number].offset;
         unsigned one = ledger_choice_since(number, *(const unsigned *)(const void *)value);
         since = one > since ? one : since;
@@ -140,7 +126,7 @@ static unsigned batch_since(const struct ledger_commands *commands)
     unsigned since = 0;
     while (ledger_entry_next(&reader, &command, &room, &damage)) {
         unsigned one =
-            ledger_command_since(&command, ledger_command_fields(&command, ~UINT64_C(0)));
+            ledger_command_since(&command, ledger_command_fields(&command, LEDGER_ALL_FIELDS));
         since = one > since ? one : since;
     }
     ledger_command_lines_free(&room);

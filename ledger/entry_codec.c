@@ -193,7 +193,7 @@ static void write_value(struct buffer *out, const struct ledger_command *command
         write_u8(out, *(const bool *)value);
         return;
     case FIELD_CHOICE:
-        write_u8(out, (uint8_t)*(const unsigned *)value);
+        write_u8(out, (uint8_t) * (const unsigned *)value);
         return;
     case FIELD_LINES:
         write_lines(out, command);
@@ -220,7 +220,7 @@ void ledger_command_write_fields(struct buffer *out, const struct ledger_command
                                  ledger_field_set fields)
 {
     for (; fields != 0; fields &= fields - 1) {
-        int number = __builtin_ctzll(fields);
+        unsigned number = ledger_first_field(fields);
         write_u8(out, (uint8_t)number);
         write_value(out, command, &ledger_fields[number]);
     }
@@ -230,7 +230,7 @@ ledger_field_set ledger_command_later_fields(const struct ledger_command *comman
 {
     const struct ledger_command_row *row = ledger_command_row(command->kind);
     assert(row != NULL);
-    ledger_field_set fields = ledger_row_fields(row);
+    ledger_field_set fields = row->fields;
     if (has_places(command->kind)) {
         fields &= ~row->versions[0].fields;
     }
@@ -467,14 +467,14 @@ static void read_fields(struct reader *in, struct ledger_command *command,
 {
     struct reader fields = reader_of(read_bytes32(in));
     const struct ledger_command_row *row = ledger_command_row(command->kind);
-    ledger_field_set expected = row != NULL ? ledger_row_fields(row) : 0;
+    ledger_field_set expected = row != NULL ? row->fields : 0;
     while (command->kind != LEDGER_OF_LATER_VERSION && reader_left(&fields) > 0) {
         unsigned number = read_u8(&fields);
-        if (number >= LEDGER_FIELD_COUNT || (expected & (UINT64_C(1) << number)) == 0) {
+        if (number >= LEDGER_FIELD_COUNT || (expected & LEDGER_FIELD_BIT(number)) == 0) {
             command->kind = LEDGER_OF_LATER_VERSION; /* or out of turn, which no writer does */
             return;
         }
-        expected &= -(UINT64_C(2) << number);
+        expected &= -(LEDGER_FIELD_BIT(number) << 1);
         read_value(&fields, command, number, room);
     }
     in->failed = in->failed || fields.failed;

@@ -1,4 +1,5 @@
 # The rules: a deterministic state machine over a store interface. No I/O, clock, thread or randomness.
+subdir('include/ledger')
 ledger_sources = files(
   'command.c',
   'command_table.c',
@@ -71,6 +72,6 @@ ledger_sources = files(
   'records/store_access.c',
   'records/transfer_record.c',
   'records/user_record.c')
-ledger_lib = static_library('ledger', ledger_sources,
+ledger_lib = static_library('ledger', ledger_sources, ledger_command_list,
   include_directories: 'include', dependencies: base_dep)
-ledger_dep = declare_dependency(link_with: ledger_lib, include_directories: 'include', dependencies: base_dep)
+ledger_dep = declare_dependency(link_with: ledger_lib, sources: ledger_command_list, include_directories: 'include', dependencies: base_dep)

@@ -56,7 +56,6 @@ node_sources = files(
   'requests/command_reader.c',
   'requests/decode_arena.c',
   'requests/forwarder.c',
-  'requests/json_needs.c',
   'requests/message_check.c',
   'requests/pending_call.c',
   'requests/proto_time.c',
@@ -88,10 +87,13 @@ node_sources = files(
   'watch/watch_position.c',
   'watch/watch_service.c',
   'watch/watches.c')
-node_lib = static_library('node', node_sources, console_files,
+node_method_list = custom_target('method_list', output: 'method_list.h',
+  command: [generate_tables, 'node', descriptors, '@OUTPUT@'], depend_files: method_table)
+generated += node_method_list
+node_lib = static_library('node', node_sources, node_method_list, console_files,
   include_directories: '.',
   dependencies: [node_core_dep, base_dep, daemon_dep, proto_dep, ledger_dep, storage_dep, raft_dep, raft_transport_dep, rpc_server_dep, rpc_json_dep, trace_dep, api_dep, tls_dep, tls_token_dep, jwt_dep, uv])
-node_dep = declare_dependency(link_with: node_lib, include_directories: '.',
+node_dep = declare_dependency(link_with: node_lib, sources: node_method_list, include_directories: '.',
   dependencies: [node_core_dep, base_dep, daemon_dep, proto_dep, ledger_dep, storage_dep, raft_dep, raft_transport_dep, rpc_server_dep, rpc_json_dep, trace_dep, api_dep, tls_dep, tls_token_dep, jwt_dep, uv, threads])
 node_main = files('main.c')
 holdfastd = executable('holdfastd', node_main, dependencies: node_dep, install: true)

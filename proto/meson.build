@@ -53,5 +53,16 @@ reflection_proto_lib = static_library('reflection_proto', reflection_sources, re
   c_args: generated_args)
 reflection_proto_dep = declare_dependency(link_with: reflection_proto_lib, sources: reflection_headers, dependencies: proto_dep)
 
+described = files('holdfast/v1/ledger.proto', 'holdfast/v1/cluster.proto', 'grpc/health/v1/health.proto',
+  'grpc/reflection/v1/reflection.proto', 'grpc/reflection/v1alpha/reflection.proto')
+descriptors = custom_target('descriptors',
+  input: described,
+  output: 'descriptors.binpb',
+  command: [protoc, '-I@CURRENT_SOURCE_DIR@', '-I' + well_known, '--include_imports', '--include_source_info', '--descriptor_set_out=@OUTPUT@', '@INPUT@'])
+
+# The method table, the programs that read it, and the command that turns it into C tables.
+method_table = files('methods.toml', '../api/descriptors.py', '../api/methods.py', '../api/tables.py')
+generate_tables = [find_program('/usr/bin/python3'), '-B', files('../api/tables.py')]
+
 # For clients in other languages.
 install_data('holdfast/v1/ledger.proto', 'holdfast/v1/cluster.proto', install_dir: get_option('datadir') / 'holdfast/proto/holdfast/v1')

@@ -21,7 +21,7 @@ struct caller *caller_new(struct bytes name)
 static unsigned needs_of(enum access_need role)
 {
     unsigned all = BIT(NEED_READ) | BIT(NEED_SELL) | BIT(NEED_STOCK) | BIT(NEED_ADMIN);
-    return (role == NEED_ADMIN ? all : BIT(role) | BIT(NEED_READ)) | BIT(NEED_OF_PARTS);
+    return (role == NEED_ADMIN ? all : BIT(role) | BIT(NEED_READ)) | BIT(NEED_ANY);
 }
 
 void caller_grant(struct caller *caller, enum access_need role, struct bytes sku_prefix,

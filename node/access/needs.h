@@ -8,12 +8,12 @@
 #include <stdbool.h>
 
 enum access_need {
-    NEED_UNSAID,   /* there is no row */
-    NEED_READ,     /* look at stocks, orders and the cluster */
-    NEED_SELL,     /* reserve, deduct, release */
-    NEED_STOCK,    /* set, count and move stocks */
-    NEED_ADMIN,    /* settings, users, the cluster */
-    NEED_OF_PARTS, /* Execute: what each of its commands needs */
+    NEED_UNSAID, /* there is no row */
+    NEED_READ,   /* look at stocks, orders and the cluster */
+    NEED_SELL,   /* reserve, deduct, release */
+    NEED_STOCK,  /* set, count and move stocks */
+    NEED_ADMIN,  /* settings, users, the cluster */
+    NEED_ANY,    /* Execute: what each of its commands needs */
     NEED_COUNT
 };
 

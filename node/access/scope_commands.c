@@ -3,10 +3,11 @@
  * transfer or count that it means.
  *
  * Commands that lines are named in touch these lines, and no others; those without mean all that
- * there is. A new command that nobody has thought of here is for callers with a role for all
- * stocks.
+ * there is. `scope` in proto/methods.toml selects the function judge_<scope> for each command.
  */
 #include "scope.h"
+
+#include "method_list.h"
 
 struct asked {
     const struct caller *caller;
@@ -108,40 +109,37 @@ static enum scope_answer judge_count(const struct asked *asked)
     return answer;
 }
 
+static enum scope_answer judge_stock(const struct asked *asked)
+{
+    return touch(asked, asked->command->sku, ledger_warehouse(asked->command->warehouse));
+}
+
+static enum scope_answer judge_transfer(const struct asked *asked)
+{
+    return scope_transfer(asked->caller, asked->need, asked->ledger, asked->command->transfer_id,
+                          true, asked->error);
+}
+
+static enum scope_answer judge_warehouse(const struct asked *asked)
+{
+    return touch_in(asked, ledger_warehouse(asked->command->warehouse));
+}
+
+static enum scope_answer judge_all(const struct asked *asked)
+{
+    return touch(asked, bytes_of(NULL, 0), 0);
+}
+
 enum scope_answer scope_command(const struct caller *caller, enum access_need need,
                                 struct ledger *ledger, const struct ledger_command *command,
                                 struct error *error)
 {
+    static enum scope_answer (*const rules[LEDGER_CLIENT_KINDS])(const struct asked *) = {
+#define X(NAME, scope) [LEDGER_##NAME] = judge_##scope,
+        COMMAND_SCOPES(X)
+#undef X
+    };
     const struct asked asked = {caller, need, ledger, command, error};
-    switch (command->kind) {
-    case LEDGER_SET_STOCK:
-    case LEDGER_ADJUST_STOCK:
-    case LEDGER_SET_POLICY:
-    case LEDGER_RETIRE_SKU:
-        return touch(&asked, command->sku, ledger_warehouse(command->warehouse));
-    case LEDGER_RESERVE:
-    case LEDGER_DEDUCT_NOW:
-        return judge_new_order(&asked);
-    case LEDGER_DEDUCT:
-    case LEDGER_RELEASE:
-    case LEDGER_RETURN_ORDER:
-    case LEDGER_CANCEL:
-    case LEDGER_EXTEND:
-        return judge_order(&asked);
-    case LEDGER_TRANSFER:
-    case LEDGER_SHIP_TRANSFER:
-        return judge_new_transfer(&asked);
-    case LEDGER_RECEIVE_TRANSFER:
-    case LEDGER_CANCEL_TRANSFER:
-        return scope_transfer(caller, need, ledger, command->transfer_id, true, error);
-    case LEDGER_PUT_WAREHOUSE:
-    case LEDGER_OPEN_COUNT:
-        return touch_in(&asked, ledger_warehouse(command->warehouse));
-    case LEDGER_SUBMIT_COUNT:
-    case LEDGER_POST_COUNT:
-    case LEDGER_CANCEL_COUNT:
-        return judge_count(&asked);
-    default:
-        return touch(&asked, bytes_of(NULL, 0), 0);
-    }
+    bool has_rule = command->kind < LEDGER_CLIENT_KINDS && rules[command->kind] != NULL;
+    return has_rule ? rules[command->kind](&asked) : judge_all(&asked);
 }

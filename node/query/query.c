@@ -1,7 +1,7 @@
 /*
  * query.c - each read: decode, ask the ledger, fill the response in the arena, pack. Requests have
  * passed query_check, so decoding them again can't fail. A new read is its messages in
- * ledger.proto, a row in query_parts.h, and the two functions that this row declares.
+ * ledger.proto, an entry in proto/methods.toml, and the function query_run_<name>.
  */
 #include "query.h"
 
@@ -16,26 +16,25 @@ struct query {
     /* Where it says how fresh the answer must be, as every read does. */
     size_t consistency_offset;
     size_t min_log_index_offset;
-    bool (*check)(const void *request, struct error *error);
+    bool (*check)(const void *request, struct error *error); /* may be NULL */
     bool (*run)(struct query_run *run, const void *request);
     bool needs_view;
+    unsigned since;
+    const struct query_field *fields;
 };
 
 static const struct query queries[] = {
-#define QUERY(Name, name, needs_view)                                                              \
+#define X(Name, name, since, slow, check, ...)                                                     \
     {&holdfast__v1__##name##_request__descriptor,                                                  \
      offsetof(Holdfast__V1__##Name##Request, consistency),                                         \
      offsetof(Holdfast__V1__##Name##Request, min_log_index),                                       \
-     query_check_##name,                                                                           \
+     check,                                                                                        \
      query_run_##name,                                                                             \
-     needs_view},
-#define X(Name, name) QUERY(Name, name, false)
+     slow,                                                                                         \
+     since,                                                                                        \
+     (const struct query_field[]){__VA_ARGS__, {0}}},
     QUERIES(X)
 #undef X
-#define X(Name, name) QUERY(Name, name, true)
-        VIEW_QUERIES(X)
-#undef X
-#undef QUERY
 };
 
 const struct query *query_of(const ProtobufCMessageDescriptor *request)
@@ -75,7 +74,8 @@ bool query_check(const struct query *query, struct arena *arena, struct bytes re
         *(const Holdfast__V1__Consistency *)consistency == HOLDFAST__V1__CONSISTENCY__STALE;
     freshness->consistency = stale ? READ_STALE : READ_LINEARIZABLE;
     freshness->min_index = *(const uint64_t *)min_log_index;
-    return query->check(decoded, error);
+    return query_check_fields((const void *)decoded, query->fields, error) &&
+           (query->check == NULL || query->check(decoded, error));
 }
 
 const void *query_read_request(const struct query *query, struct arena *arena, struct bytes request,
@@ -111,6 +111,15 @@ enum query_outcome query_run(const struct query *query, struct arena *arena, str
     };
     const void *decoded = decode(query, arena, request);
     assert(decoded != NULL);
+    unsigned since = query_fields_since(decoded, query->fields);
+    since = since > query->since ? since : query->since;
+    if (since > ledger_version(state->ledger)) {
+        error_refuse(error, ERROR_PRECONDITION,
+                     "this %s needs ledger version %u, but the cluster is at version %u. Upgrade "
+                     "all nodes, then run: holdfast cluster upgrade",
+                     query->request->short_name, since, ledger_version(state->ledger));
+        return QUERY_REFUSED;
+    }
     return query->run(&run, decoded)       ? QUERY_DONE
            : error->kind == ERROR_ARGUMENT ? QUERY_REFUSED
                                            : QUERY_FAILED;

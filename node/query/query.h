@@ -48,7 +48,7 @@ struct query_state {
 
 enum query_outcome {
     QUERY_DONE,
-    QUERY_REFUSED /* bad page token */,
+    QUERY_REFUSED /* ERROR_ARGUMENT, or ERROR_PRECONDITION if the ledger version is too low */,
     QUERY_FAILED /* the store: stop the node */
 };
 /* Appends the packed response. `arena` takes the request, within the limit that query_check has

@@ -1,6 +1,8 @@
 /*
- * query_checks.c - what is checked of each read's request.
+ * query_checks.c - validates the requests of reads: first the fields that all have in common, by
+ * their types, then what is specific to a method.
  */
+#include <assert.h>
 #include <string.h>
 
 #include "base/limits.h"
@@ -18,18 +20,111 @@ static bool check_id(const char *field, const char *id, struct error *error)
     return true;
 }
 
-static bool check_page(int32_t size, const char *token, struct error *error)
+static bool check_field(const ProtobufCFieldDescriptor *field, const void *value,
+                        struct error *error)
 {
-    if (size < 0 || size > LIMIT_PAGE_ROWS) {
-        return error_set(error, "page_size is %d: 0 to %d are allowed", (int)size, LIMIT_PAGE_ROWS);
+    if (field->type == PROTOBUF_C_TYPE_STRING) {
+        const char *text = *(const char *const *)value;
+        return text[0] == '\0' ||
+               (strcmp(field->name, "page_token") == 0 ? page_token_check(text, error)
+                                                       : check_id(field->name, text, error));
     }
-    return page_token_check(token, error);
+    if (field->descriptor == &google__protobuf__timestamp__descriptor) {
+        const Google__Protobuf__Timestamp *time = *(Google__Protobuf__Timestamp *const *)value;
+        int64_t ms;
+        return time == NULL || proto_time_from(time->seconds, time->nanos, field->name, &ms, error);
+    }
+    if (field->type == PROTOBUF_C_TYPE_INT32 && strcmp(field->name, "page_size") == 0) {
+        int32_t size = *(const int32_t *)value;
+        return (size >= 0 && size <= LIMIT_PAGE_ROWS) ||
+               error_set(error, "page_size is %d: 0 to %d are allowed", (int)size, LIMIT_PAGE_ROWS);
+    }
+    return true;
+}
+
+static const ProtobufCFieldDescriptor *field_of(const ProtobufCMessage *request,
+                                                const struct query_field *rule)
+{
+    return protobuf_c_message_descriptor_get_field_by_name(request->descriptor, rule->name);
+}
+
+static bool is_set(const ProtobufCMessage *request, const ProtobufCFieldDescriptor *field)
+{
+    const void *value = (const char *)request + field->offset;
+    if (field->label == PROTOBUF_C_LABEL_REPEATED) {
+        return *(const size_t *)(const void *)((const char *)request + field->quantifier_offset) >
+               0;
+    }
+    switch (field->type) {
+    case PROTOBUF_C_TYPE_STRING:
+        return **(const char *const *)value != '\0';
+    case PROTOBUF_C_TYPE_MESSAGE:
+        return *(const ProtobufCMessage *const *)value != NULL;
+    case PROTOBUF_C_TYPE_INT64:
+    case PROTOBUF_C_TYPE_UINT64:
+        return *(const uint64_t *)value != 0;
+    default: /* bool, enum and the 32-bit numbers */
+        return *(const uint32_t *)value != 0;
+    }
+}
+
+bool query_check_fields(const ProtobufCMessage *request, const struct query_field *rules,
+                        struct error *error)
+{
+    for (; rules->name != NULL; rules++) {
+        const ProtobufCFieldDescriptor *field = field_of(request, rules);
+        if (rules->required && !is_set(request, field)) {
+            return field->label == PROTOBUF_C_LABEL_REPEATED
+                       ? error_set(error, "0 %s: at least 1 is required", field->name)
+                       : error_set(error, "%s is required", field->name);
+        }
+    }
+    for (unsigned i = 0; i < request->descriptor->n_fields; i++) {
+        const ProtobufCFieldDescriptor *field = &request->descriptor->fields[i];
+        if (field->label != PROTOBUF_C_LABEL_REPEATED &&
+            !check_field(field, (const char *)request + field->offset, error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+unsigned query_fields_since(const ProtobufCMessage *request, const struct query_field *rules)
+{
+    unsigned since = 0;
+    for (; rules->name != NULL; rules++) {
+        if (rules->since > since && is_set(request, field_of(request, rules))) {
+            since = rules->since;
+        }
+    }
+    return since;
+}
+
+int64_t query_time_ms(const Google__Protobuf__Timestamp *time)
+{
+    struct error error;
+    int64_t ms = 0;
+    bool is_valid = time == NULL || proto_time_from(time->seconds, time->nanos, "", &ms, &error);
+    assert(is_valid);
+    return ms;
+}
+
+/* ---- single methods ---- */
+
+static bool check_keys(Holdfast__V1__StockKey *const *keys, size_t count, struct error *error)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (!check_id("sku", keys[i]->sku, error)) {
+            return error_wrap(error, "keys[%zu]", i);
+        }
+    }
+    return true;
 }
 
 bool query_check_check_stock(const void *decoded, struct error *error)
 {
     const Holdfast__V1__CheckStockRequest *request = decoded;
-    if (request->n_lines == 0 || request->n_lines > LIMIT_QUERY_ITEMS) {
+    if (request->n_lines > LIMIT_QUERY_ITEMS) {
         return error_set(error, "%zu lines: 1 to %d are allowed", request->n_lines,
                          LIMIT_QUERY_ITEMS);
     }
@@ -41,30 +136,23 @@ bool query_check_check_stock(const void *decoded, struct error *error)
             return error_set(error, "lines[%zu].quantity must be from 1 to 2^53-1", i);
         }
     }
-    return request->replaces[0] == '\0' || check_id("replaces", request->replaces, error);
+    return true;
 }
 
 bool query_check_batch_get_stock(const void *decoded, struct error *error)
 {
     const Holdfast__V1__BatchGetStockRequest *request = decoded;
-    if (request->n_keys == 0 || request->n_keys > LIMIT_QUERY_ITEMS) {
+    if (request->n_keys > LIMIT_QUERY_ITEMS) {
         return error_set(error, "%zu keys: 1 to %d are allowed", request->n_keys,
                          LIMIT_QUERY_ITEMS);
     }
-    for (size_t i = 0; i < request->n_keys; i++) {
-        if (!check_id("sku", request->keys[i]->sku, error)) {
-            return error_wrap(error, "keys[%zu]", i);
-        }
-    }
-    return true;
+    return check_keys(request->keys, request->n_keys, error);
 }
 
 bool query_check_sum_stock(const void *decoded, struct error *error)
 {
     const Holdfast__V1__SumStockRequest *request = decoded;
-    const Google__Protobuf__Timestamp *by = request->promise_by;
-    int64_t by_ms;
-    if (request->n_skus == 0 || request->n_skus > LIMIT_SUMMED_SKUS) {
+    if (request->n_skus > LIMIT_SUMMED_SKUS) {
         return error_set(error, "%zu skus: 1 to %d are allowed", request->n_skus,
                          LIMIT_SUMMED_SKUS);
     }
@@ -73,169 +161,50 @@ bool query_check_sum_stock(const void *decoded, struct error *error)
             return error_wrap(error, "skus[%zu]", i);
         }
     }
-    return by == NULL || proto_time_from(by->seconds, by->nanos, "promise_by", &by_ms, error);
-}
-
-bool query_check_get_stock(const void *decoded, struct error *error)
-{
-    const Holdfast__V1__GetStockRequest *request = decoded;
-    return check_id("sku", request->sku, error);
-}
-
-bool query_check_list_stock(const void *decoded, struct error *error)
-{
-    const Holdfast__V1__ListStockRequest *request = decoded;
-    return (request->sku_prefix[0] == '\0' || check_id("sku_prefix", request->sku_prefix, error)) &&
-           check_page(request->page_size, request->page_token, error);
+    return true;
 }
 
 bool query_check_list_orders(const void *decoded, struct error *error)
 {
     const Holdfast__V1__ListOrdersRequest *request = decoded;
-    const Google__Protobuf__Timestamp *before = request->expires_before;
-    int64_t before_ms;
-    if (before != NULL && request->state != HOLDFAST__V1__ORDER__STATE__ACTIVE) {
+    if (request->expires_before != NULL && request->state != HOLDFAST__V1__ORDER__STATE__ACTIVE) {
         return error_set(error, "expires_before requires state to be ACTIVE");
     }
-    if (request->warehouse != 0 && request->sku[0] == '\0') {
-        return error_set(error, "warehouse requires sku");
-    }
-    return (request->sku[0] == '\0' || check_id("sku", request->sku, error)) &&
-           (before == NULL ||
-            proto_time_from(before->seconds, before->nanos, "expires_before", &before_ms, error)) &&
-           check_page(request->page_size, request->page_token, error);
-}
-
-bool query_check_list_waiting_adjustments(const void *decoded, struct error *error)
-{
-    const Holdfast__V1__ListWaitingAdjustmentsRequest *request = decoded;
-    return check_page(request->page_size, request->page_token, error);
-}
-
-bool query_check_get_warehouse(const void *decoded, struct error *error)
-{
-    (void)decoded;
-    (void)error;
-    return true;
-}
-
-bool query_check_list_warehouses(const void *decoded, struct error *error)
-{
-    const Holdfast__V1__ListWarehousesRequest *request = decoded;
-    return check_page(request->page_size, request->page_token, error);
-}
-
-bool query_check_list_users(const void *decoded, struct error *error)
-{
-    const Holdfast__V1__ListUsersRequest *request = decoded;
-    return check_page(request->page_size, request->page_token, error);
-}
-
-bool query_check_get_transfer(const void *decoded, struct error *error)
-{
-    const Holdfast__V1__GetTransferRequest *request = decoded;
-    return check_id("transfer_id", request->transfer_id, error);
-}
-
-bool query_check_list_transfers(const void *decoded, struct error *error)
-{
-    const Holdfast__V1__ListTransfersRequest *request = decoded;
-    return check_page(request->page_size, request->page_token, error);
-}
-
-bool query_check_get_count(const void *decoded, struct error *error)
-{
-    const Holdfast__V1__GetCountRequest *request = decoded;
-    return check_id("count_id", request->count_id, error);
-}
-
-bool query_check_list_counts(const void *decoded, struct error *error)
-{
-    const Holdfast__V1__ListCountsRequest *request = decoded;
-    return check_page(request->page_size, request->page_token, error);
-}
-
-bool query_check_list_count_lines(const void *decoded, struct error *error)
-{
-    const Holdfast__V1__ListCountLinesRequest *request = decoded;
-    return check_id("count_id", request->count_id, error) &&
-           check_page(request->page_size, request->page_token, error);
-}
-
-bool query_check_get_order(const void *decoded, struct error *error)
-{
-    const Holdfast__V1__GetOrderRequest *request = decoded;
-    return check_id("order_id", request->order_id, error);
-}
-
-/* ---- the past ---- */
-
-static bool check_time(const char *field, const Google__Protobuf__Timestamp *time, int64_t *ms,
-                       struct error *error)
-{
-    *ms = 0;
-    return time == NULL || proto_time_from(time->seconds, time->nanos, field, ms, error);
+    return request->warehouse == 0 || request->sku[0] != '\0' ||
+           error_set(error, "warehouse requires sku");
 }
 
 static bool check_range(const Google__Protobuf__Timestamp *since,
                         const Google__Protobuf__Timestamp *until, struct error *error)
 {
-    int64_t since_ms;
-    int64_t until_ms;
-    return check_time("since", since, &since_ms, error) &&
-           check_time("until", until, &until_ms, error) &&
-           (until == NULL || until_ms > since_ms ||
-            error_set(error, "until must be later than since"));
-}
-
-static bool check_actor(const char *actor, struct error *error)
-{
-    size_t len = strlen(actor);
-    return len <= LIMIT_TEXT_BYTES ||
-           error_set(error, "actor has %zu bytes: at most %d are allowed", len, LIMIT_TEXT_BYTES);
+    return until == NULL || query_time_ms(until) > query_time_ms(since) ||
+           error_set(error, "until must be later than since");
 }
 
 bool query_check_list_history(const void *decoded, struct error *error)
 {
     const Holdfast__V1__ListHistoryRequest *request = decoded;
-    bool has_sku = request->sku[0] != '\0';
-    if (has_sku && request->all_skus) {
+    if (request->sku[0] != '\0' && request->all_skus) {
         return error_set(error, "sku and all_skus cannot both be set");
     }
-    /* One that was forgotten must not be taken for all of them. */
+    /* A forgotten SKU must not mean all of them. */
     bool may_lack_sku = request->all_skus || request->order_id[0] != '\0';
-    return ((!has_sku && may_lack_sku) || check_id("sku", request->sku, error)) &&
-           (request->order_id[0] == '\0' || check_id("order_id", request->order_id, error)) &&
-           check_range(request->since, request->until, error) &&
-           check_actor(request->actor, error) &&
-           check_page(request->page_size, request->page_token, error);
+    return (may_lack_sku || check_id("sku", request->sku, error)) &&
+           check_range(request->since, request->until, error);
 }
 
 bool query_check_sum_history(const void *decoded, struct error *error)
 {
     const Holdfast__V1__SumHistoryRequest *request = decoded;
-    return (request->sku[0] == '\0' || check_id("sku", request->sku, error)) &&
-           check_range(request->since, request->until, error) &&
-           check_actor(request->actor, error) &&
-           check_page(request->page_size, request->page_token, error);
+    return check_range(request->since, request->until, error);
 }
 
 bool query_check_list_past_stock(const void *decoded, struct error *error)
 {
     const Holdfast__V1__ListPastStockRequest *request = decoded;
-    int64_t at_ms;
-    if (request->at == NULL) {
-        return error_set(error, "at is required: set it to the time to query");
-    }
     if (request->n_keys > LIMIT_PAGE_ROWS) {
         return error_set(error, "%zu keys: at most %d are allowed", request->n_keys,
                          LIMIT_PAGE_ROWS);
     }
-    for (size_t i = 0; i < request->n_keys; i++) {
-        if (!check_id("sku", request->keys[i]->sku, error)) {
-            return error_wrap(error, "keys[%zu]", i);
-        }
-    }
-    return check_time("at", request->at, &at_ms, error) &&
-           check_page(request->page_size, request->page_token, error);
+    return check_keys(request->keys, request->n_keys, error);
 }

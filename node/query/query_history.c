@@ -10,16 +10,6 @@
 #include "requests/proto_time.h"
 #include "requests/reply.h"
 
-/* What query_check has seen to; 0: not given. */
-static int64_t time_of(const struct query_run *run, const Google__Protobuf__Timestamp *time)
-{
-    int64_t ms = 0;
-    if (time != NULL) {
-        (void)proto_time_from(time->seconds, time->nanos, "time", &ms, run->error);
-    }
-    return ms;
-}
-
 /* ---- changes ---- */
 
 /* Its rows wait for the end of the search: then the ledger can be asked about them. */
@@ -112,8 +102,8 @@ bool query_run_list_history(struct query_run *run, const void *decoded)
         .warehouse = request->warehouse,
         .order_id = bytes_of_string(request->order_id),
         .actor = bytes_of_string(request->actor),
-        .since_ms = time_of(run, request->since),
-        .until_ms = time_of(run, request->until),
+        .since_ms = query_time_ms(request->since),
+        .until_ms = query_time_ms(request->until),
         .newest_first = request->newest_first,
     };
     if (!find_named(run, &filter, &response.verdict, &since_ms) ||
@@ -155,8 +145,8 @@ bool query_run_sum_history(struct query_run *run, const void *decoded)
         .sku = bytes_of_string(request->sku),
         .warehouse = request->warehouse,
         .actor = bytes_of_string(request->actor),
-        .since_ms = time_of(run, request->since),
-        .until_ms = time_of(run, request->until),
+        .since_ms = query_time_ms(request->since),
+        .until_ms = query_time_ms(request->until),
     };
     if (!find_named(run, &filter, &response.verdict, &since_ms) ||
         !ledger_sum_changes(run->ledger, &filter, cursor, run->breaks, visit_sums, &page, &stopped,
@@ -229,7 +219,7 @@ bool query_run_list_past_stock(struct query_run *run, const void *decoded)
     struct page page = page_of(run, request->page_size);
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
     struct buffer stopped = {0};
-    int64_t at_ms = time_of(run, request->at);
+    int64_t at_ms = query_time_ms(request->at);
     int64_t incomplete_ms = ledger_incomplete_until_ms(run->ledger, true, at_ms);
     if (incomplete_ms != 0) {
         return refuse_forgotten(run, incomplete_ms);

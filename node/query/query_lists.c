@@ -2,7 +2,6 @@
  * query_lists.c - lists, page by page.
  */
 #include "query_page.h"
-#include "requests/proto_time.h"
 #include "requests/reply.h"
 
 /* A record that is not shown. The page ends where it has come by too many. */
@@ -103,16 +102,12 @@ static bool visit_order(void *context, struct bytes order_id, const struct order
 bool query_run_list_orders(struct query_run *run, const void *decoded)
 {
     const Holdfast__V1__ListOrdersRequest *request = decoded;
-    const Google__Protobuf__Timestamp *before = request->expires_before;
     struct ledger_order_filter filter = {
         .state = (enum order_state)request->state,
         .sku = bytes_of_string(request->sku),
         .warehouse = request->warehouse,
+        .expires_before_ms = query_time_ms(request->expires_before),
     };
-    if (before != NULL && !proto_time_from(before->seconds, before->nanos, "expires_before",
-                                           &filter.expires_before_ms, run->error)) {
-        return false; /* query_check has seen to it */
-    }
     struct page page = page_of(run, request->page_size);
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
     struct buffer stopped = {0};

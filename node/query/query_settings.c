@@ -12,13 +12,6 @@ _Static_assert((int)SETTING_DURATION == (int)HOLDFAST__V1__SETTING__KIND__DURATI
                    (int)SETTING_SWITCH == (int)HOLDFAST__V1__SETTING__KIND__SWITCH,
                "they travel as they are");
 
-bool query_check_get_settings(const void *decoded, struct error *error)
-{
-    (void)decoded;
-    (void)error;
-    return true;
-}
-
 bool query_run_get_settings(struct query_run *run, const void *decoded)
 {
     Holdfast__V1__GetSettingsResponse response = HOLDFAST__V1__GET_SETTINGS_RESPONSE__INIT;

@@ -3,7 +3,6 @@
  */
 #include "base/limits.h"
 #include "query_parts.h"
-#include "requests/proto_time.h"
 #include "requests/reply.h"
 
 /* The next SKU's sum, packed by itself: no array of all. */
@@ -23,12 +22,8 @@ bool query_run_sum_stock(struct query_run *run, const void *decoded)
 {
     const Holdfast__V1__SumStockRequest *request = decoded;
     const Google__Protobuf__Timestamp *promise_by = request->promise_by;
-    struct ledger_promise_time by = {.now_ms = run->now_ms};
+    struct ledger_promise_time by = {.now_ms = run->now_ms, .by_ms = query_time_ms(promise_by)};
     uint32_t most_records = LIMIT_PAGE_RECORDS;
-    if (promise_by != NULL && !proto_time_from(promise_by->seconds, promise_by->nanos, "promise_by",
-                                               &by.by_ms, run->error)) {
-        return false; /* query_check has seen to it */
-    }
     for (size_t i = 0; i < request->n_skus; i++) {
         if (!add_sum(run, request->skus[i], promise_by != NULL ? &by : NULL, &most_records)) {
             return false;

@@ -32,7 +32,7 @@ struct command_reader {
 static unsigned find_field(ledger_field_set among, const char *name)
 {
     for (; among != 0; among &= among - 1) {
-        unsigned number = (unsigned)__builtin_ctzll(among);
+        unsigned number = ledger_first_field(among);
         if (strcmp(ledger_fields[number].name, name) == 0) {
             return number;
         }
@@ -46,10 +46,10 @@ static struct form make_form(const ProtobufCFieldDescriptor *member)
     const struct ledger_command_row *row = ledger_command_row(member->id);
     assert(member->id < LEDGER_CLIENT_KINDS && row != NULL && strcmp(row->name, member->name) == 0);
     struct form form = {.descriptor = member->descriptor};
-    ledger_field_set left = ledger_row_fields(row) | LEDGER_COMMON_FIELDS;
+    ledger_field_set left = row->fields | LEDGER_COMMON_FIELDS;
     for (unsigned i = 0; i < form.descriptor->n_fields; i++) {
         form.numbers[i] = (uint8_t)find_field(left, form.descriptor->fields[i].name);
-        left &= ~(UINT64_C(1) << form.numbers[i]);
+        left &= ~LEDGER_FIELD_BIT(form.numbers[i]);
     }
     assert(left == 0 && "command_table.h has a field that ledger.proto does not have");
     return form;

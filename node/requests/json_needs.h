@@ -1,12 +1,16 @@
 /*
- * json_needs.h - which numbers of ours have to stand in JSON that people write, also where they are
- * 0, and which lists must not be empty there (rpc/json/message_json.h).
+ * json_needs.h - the numbers that JSON must include and the lists that it must not leave empty:
+ * `explicit` and `not_empty` in proto/methods.toml.
  */
 #ifndef NODE_JSON_NEEDS_H
 #define NODE_JSON_NEEDS_H
 
+#include "holdfast/v1/ledger.pb-c.h"
 #include "message_json.h"
+#include "method_list.h"
 
-extern const struct message_need json_needs[];
+#define X(name, list, field) {&holdfast__v1__##name##_request__descriptor, list, field},
+static const struct message_need json_needs[] = {JSON_NEEDS(X){0}};
+#undef X
 
 #endif

@@ -337,7 +337,10 @@ static bool read_answer(struct state_read *read, struct error *error)
         rpc_call_reply_take(pending->call, &pending->reply);
         break;
     case QUERY_REFUSED:
-        rpc_call_fail(pending->call, RPC_INVALID_ARGUMENT, "%s", error->text);
+        rpc_call_fail(pending->call,
+                      error->kind == ERROR_ARGUMENT ? RPC_INVALID_ARGUMENT
+                                                    : RPC_FAILED_PRECONDITION,
+                      "%s", error->text);
         break;
     case QUERY_FAILED:
         rpc_call_fail(pending->call, RPC_UNAVAILABLE,

@@ -6,26 +6,6 @@
 #include "reply_parts.h"
 #include "rpc/protobuf_wire.h"
 
-INIT_FUNCTION(stock_init, Holdfast__V1__Stock, holdfast__v1__stock)
-INIT_FUNCTION(place_init, Holdfast__V1__StockPlace, holdfast__v1__stock_place)
-INIT_FUNCTION(arrival_init, Holdfast__V1__Arrival, holdfast__v1__arrival)
-INIT_FUNCTION(sum_init, Holdfast__V1__StockSum, holdfast__v1__stock_sum)
-INIT_FUNCTION(adjustment_init, Holdfast__V1__WaitingAdjustment, holdfast__v1__waiting_adjustment)
-INIT_FUNCTION(warehouse_init, Holdfast__V1__Warehouse, holdfast__v1__warehouse)
-INIT_FUNCTION(transfer_init, Holdfast__V1__TransferOnItsWay, holdfast__v1__transfer_on_its_way)
-INIT_FUNCTION(totals_init, Holdfast__V1__CountTotals, holdfast__v1__count_totals)
-INIT_FUNCTION(count_init, Holdfast__V1__Count, holdfast__v1__count)
-INIT_FUNCTION(counted_init, Holdfast__V1__CountedLine, holdfast__v1__counted_line)
-INIT_FUNCTION(order_init, Holdfast__V1__Order, holdfast__v1__order)
-INIT_FUNCTION(order_line_init, Holdfast__V1__OrderLine, holdfast__v1__order_line)
-INIT_FUNCTION(history_init, Holdfast__V1__HistoryRow, holdfast__v1__history_row)
-INIT_FUNCTION(sums_init, Holdfast__V1__StockMovements, holdfast__v1__stock_movements)
-INIT_FUNCTION(kind_init, Holdfast__V1__KindSum, holdfast__v1__kind_sum)
-INIT_FUNCTION(past_init, Holdfast__V1__PastStock, holdfast__v1__past_stock)
-INIT_FUNCTION(event_init, Holdfast__V1__WatchEvent, holdfast__v1__watch_event)
-INIT_FUNCTION(line_init, Holdfast__V1__Line, holdfast__v1__line)
-INIT_FUNCTION(failed_line_init, Holdfast__V1__FailedLine, holdfast__v1__failed_line)
-
 /* Of a size that is known: protobuf-c goes over the message for that, too. */
 static void pack(struct buffer *out, const ProtobufCMessage *message, size_t size)
 {
@@ -58,8 +38,7 @@ reply_failed_lines(struct arena *arena, const struct ledger_failed_line *lines, 
 {
     Holdfast__V1__FailedLine **array = must_alloc(arena, count * sizeof *array);
     for (uint32_t i = 0; i < count; i++) {
-        Holdfast__V1__FailedLine *line =
-            NEW_MESSAGE(arena, Holdfast__V1__FailedLine, failed_line_init);
+        Holdfast__V1__FailedLine *line = NEW_MESSAGE(arena, failed_line);
         line->sku = copy_text(arena, lines[i].sku);
         line->warehouse = lines[i].warehouse;
         line->requested = lines[i].requested;
@@ -73,7 +52,7 @@ reply_failed_lines(struct arena *arena, const struct ledger_failed_line *lines, 
 Holdfast__V1__Stock *reply_stock(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                  const struct stock_record *stock)
 {
-    Holdfast__V1__Stock *message = NEW_MESSAGE(arena, Holdfast__V1__Stock, stock_init);
+    Holdfast__V1__Stock *message = NEW_MESSAGE(arena, stock);
     message->sku = copy_text(arena, sku);
     message->warehouse = warehouse;
     message->on_hand = stock->on_hand;
@@ -97,7 +76,7 @@ Holdfast__V1__Stock *reply_stock(struct arena *arena, struct bytes sku, uint32_t
 static Holdfast__V1__StockPlace *stock_place(struct arena *arena, struct bytes sku,
                                              const struct ledger_stock_place *place)
 {
-    Holdfast__V1__StockPlace *message = NEW_MESSAGE(arena, Holdfast__V1__StockPlace, place_init);
+    Holdfast__V1__StockPlace *message = NEW_MESSAGE(arena, stock_place);
     message->stock = reply_stock(arena, sku, place->warehouse, &place->stock);
     message->disabled = place->disabled;
     message->arriving = place->arriving;
@@ -107,7 +86,7 @@ static Holdfast__V1__StockPlace *stock_place(struct arena *arena, struct bytes s
     message->n_arrivals = place->arrival_count;
     message->arrivals = must_alloc(arena, place->arrival_count * sizeof *message->arrivals);
     for (uint32_t i = 0; i < place->arrival_count; i++) {
-        message->arrivals[i] = NEW_MESSAGE(arena, Holdfast__V1__Arrival, arrival_init);
+        message->arrivals[i] = NEW_MESSAGE(arena, arrival);
         message->arrivals[i]->expected_at = timestamp(arena, place->arrivals[i].expected_ms);
         message->arrivals[i]->quantity = place->arrivals[i].quantity;
     }
@@ -117,7 +96,7 @@ static Holdfast__V1__StockPlace *stock_place(struct arena *arena, struct bytes s
 Holdfast__V1__StockSum *reply_stock_sum(struct arena *arena, struct bytes sku,
                                         const struct ledger_stock_sum *sum)
 {
-    Holdfast__V1__StockSum *message = NEW_MESSAGE(arena, Holdfast__V1__StockSum, sum_init);
+    Holdfast__V1__StockSum *message = NEW_MESSAGE(arena, stock_sum);
     message->verdict =
         sum->place_count > 0 ? HOLDFAST__V1__VERDICT__OK : HOLDFAST__V1__VERDICT__SKU_NOT_FOUND;
     message->sku = copy_text(arena, sku);
@@ -141,8 +120,7 @@ Holdfast__V1__TransferOnItsWay *reply_transfer(struct arena *arena, struct bytes
                                                const struct transfer_record *transfer,
                                                bool with_lines)
 {
-    Holdfast__V1__TransferOnItsWay *message =
-        NEW_MESSAGE(arena, Holdfast__V1__TransferOnItsWay, transfer_init);
+    Holdfast__V1__TransferOnItsWay *message = NEW_MESSAGE(arena, transfer_on_its_way);
     message->transfer_id = copy_text(arena, id);
     message->to_warehouse = transfer->to_warehouse;
     message->from_outside = transfer->from_outside;
@@ -154,7 +132,7 @@ Holdfast__V1__TransferOnItsWay *reply_transfer(struct arena *arena, struct bytes
     message->n_lines = with_lines ? transfer->line_count : 0;
     message->lines = must_alloc(arena, message->n_lines * sizeof *message->lines);
     for (size_t i = 0; i < message->n_lines; i++) {
-        Holdfast__V1__Line *line = NEW_MESSAGE(arena, Holdfast__V1__Line, line_init);
+        Holdfast__V1__Line *line = NEW_MESSAGE(arena, line);
         line->sku = copy_text(arena, transfer->lines[i].sku);
         line->warehouse = transfer->from_outside ? 0 : transfer->lines[i].warehouse;
         line->quantity = transfer->lines[i].quantity;
@@ -166,8 +144,7 @@ Holdfast__V1__TransferOnItsWay *reply_transfer(struct arena *arena, struct bytes
 Holdfast__V1__WaitingAdjustment *reply_adjustment(struct arena *arena, uint64_t number,
                                                   const struct adjustment_record *adjustment)
 {
-    Holdfast__V1__WaitingAdjustment *message =
-        NEW_MESSAGE(arena, Holdfast__V1__WaitingAdjustment, adjustment_init);
+    Holdfast__V1__WaitingAdjustment *message = NEW_MESSAGE(arena, waiting_adjustment);
     message->adjustment = number;
     message->sku = copy_text(arena, adjustment->sku);
     message->warehouse = adjustment->warehouse;
@@ -187,7 +164,7 @@ Holdfast__V1__WaitingAdjustment *reply_adjustment(struct arena *arena, uint64_t 
 Holdfast__V1__Warehouse *reply_warehouse(struct arena *arena, uint32_t number,
                                          const struct warehouse_record *warehouse)
 {
-    Holdfast__V1__Warehouse *message = NEW_MESSAGE(arena, Holdfast__V1__Warehouse, warehouse_init);
+    Holdfast__V1__Warehouse *message = NEW_MESSAGE(arena, warehouse);
     message->warehouse = number;
     message->name = copy_text(arena, warehouse->name);
     message->address = copy_text(arena, warehouse->address);
@@ -203,7 +180,7 @@ Holdfast__V1__Warehouse *reply_warehouse(struct arena *arena, uint32_t number,
 static Holdfast__V1__CountTotals *count_totals(struct arena *arena,
                                                const struct count_totals *totals)
 {
-    Holdfast__V1__CountTotals *message = NEW_MESSAGE(arena, Holdfast__V1__CountTotals, totals_init);
+    Holdfast__V1__CountTotals *message = NEW_MESSAGE(arena, count_totals);
     message->lines = totals->lines;
     message->counted = totals->counted;
     message->posted = totals->posted;
@@ -213,7 +190,7 @@ static Holdfast__V1__CountTotals *count_totals(struct arena *arena,
 Holdfast__V1__Count *reply_count(struct arena *arena, struct bytes id,
                                  const struct count_record *count)
 {
-    Holdfast__V1__Count *message = NEW_MESSAGE(arena, Holdfast__V1__Count, count_init);
+    Holdfast__V1__Count *message = NEW_MESSAGE(arena, count);
     message->count_id = copy_text(arena, id);
     message->warehouse = count->warehouse;
     message->state = (Holdfast__V1__Count__State)count->state;
@@ -230,8 +207,7 @@ Holdfast__V1__Count *reply_count(struct arena *arena, struct bytes id,
 Holdfast__V1__CountedLine *reply_counted(struct arena *arena, const struct ledger_counted *counted)
 {
     const struct count_line *line = &counted->line;
-    Holdfast__V1__CountedLine *message =
-        NEW_MESSAGE(arena, Holdfast__V1__CountedLine, counted_init);
+    Holdfast__V1__CountedLine *message = NEW_MESSAGE(arena, counted_line);
     message->sku = copy_text(arena, counted->sku);
     message->on_hand = counted->stock.on_hand;
     message->reserved = counted->stock.reserved;
@@ -250,7 +226,7 @@ Holdfast__V1__CountedLine *reply_counted(struct arena *arena, const struct ledge
 Holdfast__V1__Order *reply_order(struct arena *arena, struct bytes order_id,
                                  const struct order_record *order)
 {
-    Holdfast__V1__Order *message = NEW_MESSAGE(arena, Holdfast__V1__Order, order_init);
+    Holdfast__V1__Order *message = NEW_MESSAGE(arena, order);
     message->order_id = copy_text(arena, order_id);
     message->state = (Holdfast__V1__Order__State)order->state;
     message->created_at = timestamp(arena, order->created_ms);
@@ -262,8 +238,7 @@ Holdfast__V1__Order *reply_order(struct arena *arena, struct bytes order_id,
     message->lines = must_alloc(arena, order->line_count * sizeof *message->lines);
     for (uint32_t i = 0; i < order->line_count; i++) {
         const struct order_line *from = &order->lines[i];
-        Holdfast__V1__OrderLine *line =
-            NEW_MESSAGE(arena, Holdfast__V1__OrderLine, order_line_init);
+        Holdfast__V1__OrderLine *line = NEW_MESSAGE(arena, order_line);
         line->sku = copy_text(arena, from->sku);
         line->warehouse = from->warehouse;
         line->reserved = from->reserved;
@@ -291,7 +266,7 @@ static int64_t available_then(const struct history_record *row)
 
 Holdfast__V1__HistoryRow *reply_history(struct arena *arena, const struct history_record *row)
 {
-    Holdfast__V1__HistoryRow *message = NEW_MESSAGE(arena, Holdfast__V1__HistoryRow, history_init);
+    Holdfast__V1__HistoryRow *message = NEW_MESSAGE(arena, history_row);
     message->log_index = row->index;
     message->sub = row->sub;
     message->op = (Holdfast__V1__HistoryRow__Op)row->op;
@@ -326,7 +301,7 @@ Holdfast__V1__HistoryRow *reply_history(struct arena *arena, const struct histor
 Holdfast__V1__WatchEvent *reply_event(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                       const struct history_record *row)
 {
-    Holdfast__V1__WatchEvent *message = NEW_MESSAGE(arena, Holdfast__V1__WatchEvent, event_init);
+    Holdfast__V1__WatchEvent *message = NEW_MESSAGE(arena, watch_event);
     message->sku = copy_text(arena, sku);
     message->warehouse = warehouse;
     message->change = reply_history(arena, row);
@@ -338,7 +313,7 @@ Holdfast__V1__WatchEvent *reply_expiring(struct arena *arena, struct bytes order
 {
     struct order_record without_lines = *order;
     without_lines.line_count = 0;
-    Holdfast__V1__WatchEvent *message = NEW_MESSAGE(arena, Holdfast__V1__WatchEvent, event_init);
+    Holdfast__V1__WatchEvent *message = NEW_MESSAGE(arena, watch_event);
     message->expiring = reply_order(arena, order_id, &without_lines);
     return message;
 }
@@ -371,8 +346,7 @@ bool reply_add_other_end(struct ledger *ledger, struct bytes sku, uint32_t wareh
 Holdfast__V1__StockMovements *reply_sums(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                          const struct ledger_kind_sum kinds[HISTORY_KINDS])
 {
-    Holdfast__V1__StockMovements *message =
-        NEW_MESSAGE(arena, Holdfast__V1__StockMovements, sums_init);
+    Holdfast__V1__StockMovements *message = NEW_MESSAGE(arena, stock_movements);
     message->sku = copy_text(arena, sku);
     message->warehouse = warehouse;
     message->kinds = must_alloc(arena, HISTORY_KINDS * sizeof *message->kinds);
@@ -381,7 +355,7 @@ Holdfast__V1__StockMovements *reply_sums(struct arena *arena, struct bytes sku, 
         if (sum->count == 0) {
             continue;
         }
-        Holdfast__V1__KindSum *kind = NEW_MESSAGE(arena, Holdfast__V1__KindSum, kind_init);
+        Holdfast__V1__KindSum *kind = NEW_MESSAGE(arena, kind_sum);
         kind->op = (Holdfast__V1__HistoryRow__Op)op;
         kind->count = sum->count;
         kind->units = sum->units;
@@ -398,7 +372,7 @@ Holdfast__V1__StockMovements *reply_sums(struct arena *arena, struct bytes sku, 
 Holdfast__V1__PastStock *reply_past_stock(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                           const struct ledger_past_stock *stock)
 {
-    Holdfast__V1__PastStock *message = NEW_MESSAGE(arena, Holdfast__V1__PastStock, past_init);
+    Holdfast__V1__PastStock *message = NEW_MESSAGE(arena, past_stock);
     message->sku = copy_text(arena, sku);
     message->warehouse = warehouse;
     message->verdict =

@@ -1,6 +1,6 @@
 /*
  * reply_parts.h - of what replies are made. protobuf-c wants NUL-terminated strings and arrays of
- * pointers: both are laid out in an arena that is reset between replies. Private to reply*.c.
+ * pointers: both are laid out in an arena that is reset between replies.
  *
  * The arena's limit can't be reached: what a reply holds is bounded by the ledger's limits on lines
  * and pages.
@@ -21,20 +21,15 @@ static inline void *must_alloc(struct arena *arena, size_t size)
     return memory;
 }
 
-/* A zeroed message of the generated type, initialised as protobuf-c wants it. */
-#define NEW_MESSAGE(arena, type, init) message_init(must_alloc((arena), sizeof(type)), (init))
+/* An empty message, by its name in C: NEW_MESSAGE(arena, order_line). */
+#define NEW_MESSAGE(arena, name) new_message((arena), &holdfast__v1__##name##__descriptor)
 
-static inline void *message_init(void *memory, void (*init)(void *))
+static inline void *new_message(struct arena *arena, const ProtobufCMessageDescriptor *descriptor)
 {
-    init(memory);
-    return memory;
+    void *message = must_alloc(arena, descriptor->sizeof_message);
+    descriptor->message_init(message);
+    return message;
 }
-
-#define INIT_FUNCTION(name, type, prefix)                                                          \
-    static void name(void *memory)                                                                 \
-    {                                                                                              \
-        prefix##__init((type *)memory);                                                            \
-    }
 
 /* NUL-terminated copy in the arena. */
 static inline char *copy_text(struct arena *arena, struct bytes text)

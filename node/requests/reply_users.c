@@ -4,11 +4,6 @@
 #include "reply.h"
 #include "reply_parts.h"
 
-INIT_FUNCTION(user_init, Holdfast__V1__User, holdfast__v1__user)
-INIT_FUNCTION(grant_init, Holdfast__V1__Grant, holdfast__v1__grant)
-INIT_FUNCTION(limit_init, Holdfast__V1__CallLimit, holdfast__v1__call_limit)
-INIT_FUNCTION(token_init, Holdfast__V1__User__Token, holdfast__v1__user__token)
-
 static void add_grants(struct arena *arena, const struct user_record *user,
                        Holdfast__V1__User *message)
 {
@@ -18,7 +13,7 @@ static void add_grants(struct arena *arena, const struct user_record *user,
     message->n_grants = user->grants.count;
     message->grants = must_alloc(arena, message->n_grants * sizeof *message->grants);
     for (size_t i = 0; i < message->n_grants; i++) {
-        Holdfast__V1__Grant *grant = NEW_MESSAGE(arena, Holdfast__V1__Grant, grant_init);
+        Holdfast__V1__Grant *grant = NEW_MESSAGE(arena, grant);
         grant->role = (Holdfast__V1__Grant__Role)grants[i].role;
         grant->sku_prefix = copy_text(arena, grants[i].sku_prefix);
         grant->warehouse = grants[i].warehouse;
@@ -35,7 +30,7 @@ static void add_limits(struct arena *arena, const struct user_record *user,
     message->n_limits = user->limits.count;
     message->limits = must_alloc(arena, message->n_limits * sizeof *message->limits);
     for (size_t i = 0; i < message->n_limits; i++) {
-        Holdfast__V1__CallLimit *limit = NEW_MESSAGE(arena, Holdfast__V1__CallLimit, limit_init);
+        Holdfast__V1__CallLimit *limit = NEW_MESSAGE(arena, call_limit);
         limit->method = copy_text(arena, limits[i].method);
         limit->per_second = limits[i].per_second;
         limit->burst = limits[i].burst;
@@ -47,7 +42,7 @@ static void add_limits(struct arena *arena, const struct user_record *user,
 /* Of a token's hash the first digits only, as which it is known to people. */
 Holdfast__V1__User *reply_user(struct arena *arena, const struct user_record *user)
 {
-    Holdfast__V1__User *message = NEW_MESSAGE(arena, Holdfast__V1__User, user_init);
+    Holdfast__V1__User *message = NEW_MESSAGE(arena, user);
     message->user = copy_text(arena, user->name);
     add_grants(arena, user, message);
     add_limits(arena, user, message);
@@ -55,7 +50,7 @@ Holdfast__V1__User *reply_user(struct arena *arena, const struct user_record *us
     message->tokens = must_alloc(arena, message->n_tokens * sizeof *message->tokens);
     for (size_t i = 0; i < message->n_tokens; i++) {
         const struct user_token *token = &user->tokens[i];
-        message->tokens[i] = NEW_MESSAGE(arena, Holdfast__V1__User__Token, token_init);
+        message->tokens[i] = NEW_MESSAGE(arena, user__token);
         message->tokens[i]->id = copy_text(arena, bytes_of(token->hash.data, TOKEN_ID_DIGITS));
         message->tokens[i]->added_at = timestamp(arena, token->added_ms);
         message->tokens[i]->expires_at =

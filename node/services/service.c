@@ -138,7 +138,6 @@ static void add_methods(struct service *service, const ProtobufCServiceDescripto
         out->http_status = has_verdict(method->output) ? verdict_http_status : NULL;
         about->need = access_need_of(about->path);
         assert(out->handler != NULL && "a method of the .proto files has no handler");
-        assert(about->need != NEED_UNSAID && "a method has no required role in access/needs.c");
     }
 }
 

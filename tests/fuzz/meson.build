@@ -95,7 +95,7 @@ if has_fuzzer and not sanitized
         '../../node/query/query_settings.c', '../../node/query/query_sums.c', '../../node/query/query_users.c', '../../node/requests/reply.c', '../../node/requests/reply_users.c', '../../node/watch/watch_position.c', '../lib/memory_store.c') + ledger_sources + base_parsers,
       'generated': proto_sources,
       'libraries': ['-lprotobuf-c', '-lisal', '-lm'],
-      'seeds': [declare_dependency(include_directories: '../../node'), rpc_json_dep, ledger_dep, proto_dep],
+      'seeds': [declare_dependency(include_directories: '../../node', sources: node_method_list), rpc_json_dep, ledger_dep, proto_dep],
     },
     'stored': {
       'suite': 'storage',
@@ -122,10 +122,10 @@ if has_fuzzer and not sanitized
       'gateway/queue/rocketmq', 'gateway']
     compile += '-I' + meson.project_source_root() / folder
   endforeach
-  foreach folder : ['proto', 'raft/transport', 'tests/unit/rpc/json']
+  foreach folder : ['ledger/include', 'node', 'proto', 'raft/transport', 'tests/unit/rpc/json']
     compile += ['-isystem', meson.project_build_root() / folder]
   endforeach
-  generated_headers = proto_headers + [everything_proto[1], peer_proto[1]]
+  generated_headers = proto_headers + [everything_proto[1], peer_proto[1], ledger_command_list, node_method_list]
 
   # Only clang has libFuzzer, so it compiles here, whatever compiler builds the rest: each source once, however many fuzzers have it.
   objects = {}

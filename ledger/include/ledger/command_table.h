@@ -1,12 +1,10 @@
 /*
- * command_table.h - every command of the ledger in one row, and every field that commands have in
- * one row. From these follow the bytes of log entries (entry_codec.c), the hash of a request
- * (repetition.c), the rules of form (command.c), what executes a command (ledger.c) and how it is
- * read from protobuf (node/requests/command_reader.c).
+ * command_table.h - the ledger's commands and their fields, one row each. They determine the bytes
+ * of log entries (entry_codec.c), the hash of a request (repetition.c), validation (command.c),
+ * dispatch (ledger.c) and decoding from protobuf (node/requests/command_reader.c).
  *
- * A new command is a row here, its request in ledger.proto under the same names and number, and the
- * function that the row names. A new field is a row too, and F(its name) in the rows of the
- * commands that take it. All numbers stand in logs: forever.
+ * The rows of the commands that clients send are generated from ledger.proto and
+ * proto/methods.toml. All numbers are stored in logs and never change.
  */
 #ifndef LEDGER_COMMAND_TABLE_H
 #define LEDGER_COMMAND_TABLE_H
@@ -14,77 +12,21 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Number and name, as in Command's oneof in ledger.proto (BATCH is its ExecuteRequest); from 64 on
- * they are the cluster's own and never come from a client. The function ledger_<name> executes it.
- * What tells it from its repetition. The fields that it can't be without. Then, for each ledger
- * version that has given it some: {version, fields}. It exists from the first of these versions on,
- * and so does each field. Before the ledger is raised to it admission refuses the command; one that
- * stands in the log all the same is malformed, to every node alike. */
+#include "ledger/command_list.h"
+
+/* Number and name, as in the message Command; how a retry is recognized; the required fields; all
+ * fields; then {version, fields} for each ledger version that added some. Below that version,
+ * admission refuses the command or field, and every node treats it as malformed in the log.
+ *
+ * BATCH is an atomic Execute. Commands from 64 on come only from the cluster itself. */
 #define LEDGER_COMMANDS(X)                                                                         \
-    X(1, SET_STOCK, set_stock, BY_REQUEST, F(sku),                                                 \
-      {1, F(sku) | F(warehouse) | F(on_hand) | F(expected_version)}, {2, F(force)})                \
-    X(2, ADJUST_STOCK, adjust_stock, BY_REQUEST, F(sku) | F(change) | F(reason),                   \
-      {1, F(sku) | F(warehouse) | F(change) | F(expected_version)})                                \
-    X(3, RESERVE, reserve, BY_ORDER_UNLESS_SET, F(order_id) | F(lines),                            \
-      {1, F(order_id) | F(lines) | F(ttl) | F(mode)},                                              \
-      {2, F(replaces) | F(sources) | F(split) | F(allow_backorder)})                               \
-    X(4, DEDUCT, deduct, BY_ORDER_IF_WHOLE, F(order_id),                                           \
-      {1, F(order_id) | F(lines) | F(final) | F(reacquire)})                                       \
-    X(5, RELEASE, release, BY_ORDER_IF_WHOLE, F(order_id), {1, F(order_id) | F(lines)})            \
-    /* What is sold of a stock, and when it is low. */                                             \
-    X(6, SET_POLICY, set_policy, BY_REQUEST, F(sku),                                               \
-      {2, F(sku) | F(warehouse) | F(low_stock_threshold) | F(safety_stock) | F(backorder_limit)})  \
-    /* A stock leaves the range. */                                                                \
-    X(7, RETIRE_SKU, retire_sku, BY_REQUEST, F(sku), {2, F(sku) | F(warehouse)})                   \
-    X(8, DEDUCT_NOW, deduct_now, BY_ORDER, F(order_id) | F(lines),                                 \
-      {2, F(order_id) | F(lines) | F(replaces) | F(sources) | F(split)})                           \
-    X(9, CANCEL, cancel, BY_REQUEST, F(order_id), {2, F(order_id)})                                \
-    X(10, EXTEND, extend, BY_REQUEST, F(order_id) | F(ttl), {2, F(order_id) | F(ttl)})             \
-    X(11, RETURN_ORDER, return_order, BY_REQUEST, F(order_id),                                     \
-      {2, F(order_id) | F(lines) | F(hold_again)})                                                 \
-    /* What waits for a second person is done, or not (adjustments.c). */                          \
-    X(30, APPROVE_ADJUSTMENT, approve_adjustment, BY_REQUEST, F(adjustment) | F(actor),            \
-      {3, F(adjustment)})                                                                          \
-    X(31, REJECT_ADJUSTMENT, reject_adjustment, BY_REQUEST, F(adjustment) | F(actor),              \
-      {3, F(adjustment)})                                                                          \
-    /* Units go from one warehouse to another. */                                                  \
-    X(13, TRANSFER, transfer, BY_REQUEST, F(lines), {2, F(lines) | F(to_warehouse)})               \
-    /* The same over some time; or a delivery that is expected from outside. */                    \
-    X(14, SHIP_TRANSFER, ship_transfer, BY_REQUEST, F(transfer_id) | F(lines),                     \
-      {2, F(transfer_id) | F(lines) | F(to_warehouse) | F(from_outside) | F(expected_at)})         \
-    X(15, RECEIVE_TRANSFER, receive_transfer, BY_REQUEST, F(transfer_id),                          \
-      {2, F(transfer_id) | F(lines)})                                                              \
-    X(16, CANCEL_TRANSFER, cancel_transfer, BY_REQUEST, F(transfer_id), {2, F(transfer_id)})       \
-    /* What a warehouse is called, and whether it takes new holds. */                              \
-    X(17, PUT_WAREHOUSE, put_warehouse, BY_REQUEST, 0,                                             \
-      {2, F(warehouse) | F(name) | F(address) | F(contact) | F(kind) | F(enabled)})                \
-    /* Stocktaking: what people have counted is held against what should be there. */              \
-    X(18, OPEN_COUNT, open_count, BY_REQUEST, F(count_id),                                         \
-      {2, F(count_id) | F(warehouse) | F(lines) | F(strict)})                                      \
-    X(19, SUBMIT_COUNT, submit_count, BY_REQUEST, F(count_id) | F(lines),                          \
-      {2, F(count_id) | F(lines) | F(counted_at) | F(add)})                                        \
-    X(20, POST_COUNT, post_count, BY_REQUEST, F(count_id), {2, F(count_id) | F(lines)})            \
-    X(21, CANCEL_COUNT, cancel_count, BY_REQUEST, F(count_id), {2, F(count_id)})                   \
-    /* Commands that are all done, or none (batch.c): an Execute that is atomic. */                \
-    X(22, BATCH, batch, BY_REQUEST, F(commands), {2, F(commands)})                                 \
-    /* The numbers of the rules (settings.h). */                                                   \
-    X(23, CHANGE_SETTINGS, change_settings, BY_REQUEST, 0,                                         \
-      {2, F(default_ttl) | F(longest_ttl) | F(longest_hold) | F(largest_adjustment) |              \
-              F(most_lines) | F(request_retention) | F(order_retention) | F(history_retention) |   \
-              F(history_awaits_export) | F(history_exported) | F(reserve_failed_events)},          \
-      {3, F(larger_adjustments_wait) | F(read_only)})                                              \
-    /* Who may do what (users.c). */                                                               \
-    X(24, SET_USER, set_user, BY_REQUEST, F(user), {3, F(user) | F(grants) | F(limits)})           \
-    X(25, REMOVE_USER, remove_user, BY_REQUEST, F(user), {3, F(user)})                             \
-    X(26, ADD_TOKEN, add_token, BY_REQUEST, F(user) | F(token_hash),                               \
-      {3, F(user) | F(token_hash) | F(ttl)})                                                       \
-    X(27, REMOVE_TOKEN, remove_token, BY_REQUEST, F(user) | F(token_hash),                         \
-      {3, F(user) | F(token_hash)})                                                                \
-    /* A node's incarnation: the first one registered under an id stays (raft rule 0). */          \
-    X(64, REGISTER_NODE, register_node, BY_ORDER, F(node_id) | F(incarnation),                     \
-      {1, F(node_id) | F(incarnation)})                                                            \
-    /* Of the ledger: what commands after it mean (version.c). */                                  \
-    X(65, RAISE_VERSION, raise_version, BY_ORDER, F(version), {1, F(version)})
+    LEDGER_CLIENT_COMMANDS(X)                                                                      \
+    LEDGER_OWN_COMMAND(X, 22, BATCH, batch, BY_REQUEST, 2, LEDGER_FIELD_SET(commands))             \
+    LEDGER_OWN_COMMAND(X, 64, REGISTER_NODE, register_node, BY_ORDER, 1,                           \
+                       LEDGER_FIELD_SET(node_id) | LEDGER_FIELD_SET(incarnation))                  \
+    LEDGER_OWN_COMMAND(X, 65, RAISE_VERSION, raise_version, BY_ORDER, 1, LEDGER_FIELD_SET(version))
+#define LEDGER_OWN_COMMAND(X, number, NAME, name, identity, version, fields)                       \
+    X(number, NAME, name, identity, fields, fields, {version, fields})
 
 /* Number; name, as in ledger.proto; type; member of struct ledger_command. Those of MAYBE tell by a
  * member has_<name> whether they are there, the others by not being 0 or empty. */
@@ -186,11 +128,12 @@ enum ledger_field_type {
     FIELD_SETTING_MS /* the same in milliseconds; a Duration */
 };
 
+/* The rows may be in any order, and numbers may be unused. */
 enum ledger_field_number {
 #define X(number, name, type, member) LEDGER_FIELD_##name = (number),
     LEDGER_FIELDS(X, X)
 #undef X
-        LEDGER_FIELD_COUNT
+        LEDGER_FIELD_COUNT = 128
 };
 
 struct ledger_field {
@@ -202,10 +145,18 @@ struct ledger_field {
 extern const struct ledger_field ledger_fields[LEDGER_FIELD_COUNT];
 
 /* A set of fields: a bit for each number. */
-typedef uint64_t ledger_field_set;
-_Static_assert(LEDGER_FIELD_COUNT <= 64, "a set has room for every field");
-#define LEDGER_FIELD_SET(name) (UINT64_C(1) << LEDGER_FIELD_##name)
-#define LEDGER_COMMON_FIELDS   (LEDGER_FIELD_SET(sku) - 1)
+__extension__ typedef unsigned __int128 ledger_field_set;
+#define LEDGER_FIELD_BIT(number) ((ledger_field_set)1 << (number))
+#define LEDGER_FIELD_SET(name)   LEDGER_FIELD_BIT(LEDGER_FIELD_##name)
+#define LEDGER_COMMON_FIELDS     (LEDGER_FIELD_SET(sku) - 1)
+#define LEDGER_ALL_FIELDS        (~(ledger_field_set)0)
+
+/* The lowest number in a set that is not empty. */
+static inline unsigned ledger_first_field(ledger_field_set set)
+{
+    return (unsigned)((uint64_t)set != 0 ? __builtin_ctzll((uint64_t)set)
+                                         : 64 + __builtin_ctzll((uint64_t)(set >> 64)));
+}
 
 /* What tells a command from its repetition. */
 enum ledger_identity {
@@ -220,6 +171,7 @@ struct ledger_command_row {
     const char *name; /* "set_stock"; NULL: there is no such command */
     enum ledger_identity identity;
     ledger_field_set needed;
+    ledger_field_set fields; /* of all versions, without the common ones */
     struct {
         uint16_t since; /* 0: no more */
         ledger_field_set fields;
@@ -228,7 +180,5 @@ struct ledger_command_row {
 
 /* By the number that stands in a log entry; NULL: this program knows no such command. */
 const struct ledger_command_row *ledger_command_row(unsigned kind);
-/* All that it takes, beside the common ones. */
-ledger_field_set ledger_row_fields(const struct ledger_command_row *row);
 
 #endif

@@ -4,3 +4,5 @@ test('api-reflection',
 
 test('api-openapi', find_program('/usr/bin/python3'), args: [files('openapi_test.py'), openapi, descriptors],
   suite: 'api', timeout: 60)
+
+test('api-methods', find_program('/usr/bin/python3'), args: [files('methods_test.py'), descriptors], suite: 'api')

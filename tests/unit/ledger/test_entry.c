@@ -383,7 +383,7 @@ static void assert_same_bytes_again(const struct ledger_command *command)
     assert_true(ledger_entry_open(&reader, buffer_bytes(&entry), &error));
     assert_true(ledger_entry_next(&reader, &read, &room, &error));
     assert_int_equal(read.kind, command->kind);
-    const ledger_field_set all = (UINT64_C(1) << LEDGER_FIELD_COUNT) - 1;
+    const ledger_field_set all = LEDGER_ALL_FIELDS;
     assert_int_equal(ledger_command_fields(&read, all), ledger_command_fields(command, all));
     assert_int_equal(ledger_command_since(&read, ledger_command_fields(&read, all)),
                      ledger_command_since(command, ledger_command_fields(command, all)));
@@ -401,7 +401,7 @@ static void every_field_of_every_command_comes_back(void **state)
     (void)state;
     for (unsigned kind = 0; kind < 256; kind++) {
         const struct ledger_command_row *row = ledger_command_row(kind);
-        ledger_field_set fields = row != NULL ? ledger_row_fields(row) : 0;
+        ledger_field_set fields = row != NULL ? row->fields : 0;
         struct ledger_command all = {.kind = (enum ledger_command_kind)kind};
         for (unsigned number = 0; number < LEDGER_FIELD_COUNT; number++) {
             if ((fields >> number & 1) != 0) {
