@@ -72,6 +72,7 @@ static void add_count_cases(struct sequence_entry *entry, struct command_pool *p
 
 static void add_rare_cases(struct sequence_entry *entry, struct command_pool *pool, uint64_t seed)
 {
+    int64_t limit_ms = seed % 8 == 2 ? 30000 : 7200000; /* holds run into longest_hold */
     for (uint32_t i = 0, count = entry->count; i < count; i++) {
         const struct ledger_command *command = entry->commands[i];
         if (command->kind == LEDGER_SUBMIT_COUNT && command->line_count != 0) {
@@ -86,15 +87,25 @@ static void add_rare_cases(struct sequence_entry *entry, struct command_pool *po
                                           .lines = &line,
                                           .line_count = 1};
             add_copy(entry, pool, &edit);
+        } else if (command->kind == LEDGER_RESERVE && entry->index % 4 == 1) {
+            struct ledger_command extend = {.kind = LEDGER_EXTEND,
+                                            .order_id = command->order_id,
+                                            .has_ttl = true,
+                                            .ttl_ms = limit_ms};
+            add_copy(entry, pool, &extend);
+            struct ledger_command *edit = add_copy(entry, pool, command);
+            edit->mode =
+                entry->index % 8 == 1 ? LEDGER_RESERVE_SET_LINES : LEDGER_RESERVE_ADD_LINES;
+            edit->has_ttl = true;
+            edit->ttl_ms = limit_ms;
         } else if (command->kind == LEDGER_RAISE_VERSION) {
-            int64_t limit_ms = seed % 8 == 2 ? 30000 : 7200000; /* holds run into longest_hold */
-            struct ledger_command change = {
-                .kind = LEDGER_CHANGE_SETTINGS,
-                .has_default_ttl = true,
-                .has_longest_ttl = true,
-                .has_longest_hold = true,
-                .settings = {
-                    .default_ttl = limit_ms, .longest_ttl = limit_ms, .longest_hold = limit_ms}};
+            struct ledger_command change = {.kind = LEDGER_CHANGE_SETTINGS,
+                                            .has_default_ttl = true,
+                                            .has_longest_ttl = true,
+                                            .has_longest_hold = true,
+                                            .settings = {.default_ttl = limit_ms,
+                                                         .longest_ttl = limit_ms,
+                                                         .longest_hold = limit_ms}};
             add_copy(entry, pool, &change);
         }
     }
