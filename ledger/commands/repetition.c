@@ -293,9 +293,10 @@ bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *c
 {
     struct request_record record;
     /* The count first: the answer views what was read last. */
-    if ((ledger_is_on_count(command->kind) &&
-         !ledger_load_count(ledger, command->count_id, error)) ||
-        !load_request(ledger, command, &record, is_known, error)) {
+    if (ledger_is_on_count(command->kind)) {
+        ledger_load_count(ledger, command->count_id);
+    }
+    if (!load_request(ledger, command, &record, is_known, error)) {
         return false;
     }
     *is_known = *is_known && !PLANTED(NO_DEDUPLICATION);
@@ -308,7 +309,7 @@ bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *c
     }
     repeat_result(ledger, &record, command, result);
     if (ledger_is_on_count(command->kind)) {
-        ledger_show_count(ledger, result); /* as it is now */
+        ledger_show_count(&ledger->count, result); /* as it is now */
     }
     bool is_shown_as_now = command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW ||
                            command->kind == LEDGER_EXTEND;

@@ -6,9 +6,8 @@
  * of the warehouse without a line. A list looks at no more than LIMIT_PAGE_RECORDS at a time,
  * whether they are shown or not, and says where it goes on.
  */
-#include "machine.h"
-
-#include "base/codec.h"
+#include "commands/counts/count.h"
+#include "commands/stock/stock.h"
 
 enum { COUNT_CURSOR = 'q', LINE_CURSOR = 'l' };
 
@@ -23,12 +22,10 @@ bool ledger_get_count(struct ledger *ledger, struct bytes count_id, struct count
     if (!ledger_id_check("count_id", count_id, &why)) {
         return true;
     }
-    if (!ledger_load_count(ledger, count_id, error)) {
-        return false;
-    }
-    *found = ledger->count.found;
-    *count = ledger->count.record;
-    return true;
+    const struct count_slot *slot = ledger_load_count(ledger, count_id);
+    *found = slot->found;
+    *count = slot->record;
+    return ledger_take_error(ledger, error);
 }
 
 /* What a cursor names: an id, or a SKU. */
@@ -176,10 +173,10 @@ static bool is_meant(const struct line_list *list, const struct ledger_counted *
 
 static bool show_line(struct line_list *list, struct bytes sku)
 {
-    struct count_line_slot slot;
+    struct count_line_slot slot = ledger_load_count_line(list->ledger, &list->ledger->count, sku);
     struct stock_slot stock;
-    if (!ledger_load_stock(list->ledger, sku, list->count.warehouse, &stock, list->error) ||
-        !ledger_load_count_line(list->ledger, sku, &slot, list->error)) {
+    ledger_load_stock(list->ledger, sku, list->count.warehouse, &stock);
+    if (!ledger_take_error(list->ledger, list->error)) {
         return false;
     }
     struct ledger_counted line = {

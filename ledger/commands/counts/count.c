@@ -1,216 +1,193 @@
 /*
- * count.c - stocktakings: OpenCount and CancelCount, and what all commands on a count share.
+ * count.c - OpenCount, CancelCount, and what all commands on a count share.
  *
- * The happy path: a count is opened for a warehouse, or for some of its SKUs. People submit what
- * they have counted, line by line, in any number of parts (count_submit.c). Somebody looks at the
- * differences, and they are posted: to the stocks, all of them or by line (count_post.c). Until
- * then no stock has changed.
- *
- * A count has a record of its own and one for each line, so that a command costs what it names,
- * however large the warehouse is. It is trimmed some time after it was opened, whatever has become
- * of it: so one that everybody has forgotten ends, too.
+ * A count is opened for a warehouse or some of its SKUs. People submit counted quantities in any
+ * number of parts (count_submit.c), and no stock level changes until they are posted
+ * (count_post.c). A count has one record and one for each line, so a command costs only what it
+ * names. It is purged a fixed time after it was opened, so a forgotten count ends too.
  */
-#include "machine.h"
+#include "commands/counts/count.h"
 
-#include <assert.h>
+#include "commands/command.h"
+#include "commands/command_lines.h"
+#include "records/store_access.h"
 
-#include "base/limits.h"
-
-bool ledger_load_count(struct ledger *ledger, struct bytes count_id, struct error *error)
+struct count_slot *ledger_load_count(struct ledger *ledger, struct bytes count_id)
 {
     struct count_slot *count = &ledger->count;
     struct ledger_key key;
-    ledger_key_count(&key, count_id);
     struct bytes value;
     count->record = (struct count_record){0};
-    if (!ledger_load(ledger, &key, &value, &count->found, error)) {
-        return false;
+    count->found = ledger_get(ledger, ledger_key_count(&key, count_id), &value);
+    if (count->found) {
+        buffer_clear(&count->bytes); /* the view ends at the next call on the store */
+        buffer_append_bytes(&count->bytes, value);
+        count->hash = ledger_record_hash(&key, value);
+        count->found =
+            count_record_decode(buffer_bytes(&count->bytes), &count->record, &ledger->error);
     }
-    if (!count->found) {
-        return true;
-    }
-    buffer_clear(&count->bytes); /* the view ends at the next call of the store */
-    buffer_append_bytes(&count->bytes, value);
-    value = buffer_bytes(&count->bytes);
-    count->hash = ledger_record_hash(&key, value);
-    return count_record_decode(value, &count->record, error);
+    return count;
 }
 
-bool ledger_save_count(struct ledger *ledger, struct bytes count_id, struct error *error)
+static void save_count(struct ledger *ledger, struct count_slot *count, struct bytes count_id)
 {
-    struct count_slot *count = &ledger->count;
     struct ledger_key key;
-    ledger_key_count(&key, count_id);
     struct buffer *value = ledger_value(ledger);
     count_record_encode(value, &count->record);
-    const struct hash128 *before = count->found ? &count->hash : NULL;
-    bool saved = ledger_put(ledger, &key, before, buffer_bytes(value), &count->hash, error);
+    ledger_put(ledger, ledger_key_count(&key, count_id), count->found ? &count->hash : NULL,
+               buffer_bytes(value), &count->hash);
     count->found = true;
-    return saved;
 }
 
-bool ledger_count_is_open(const struct ledger *ledger, struct ledger_result *result)
+void ledger_show_count(const struct count_slot *count, struct ledger_result *result)
 {
-    const struct count_slot *count = &ledger->count;
-    if (count->found && count->record.state == COUNT_OPEN) {
-        return true;
-    }
-    result->verdict = LEDGER_COUNT_CLOSED;
-    result->words = !count->found ? "the count does not exist or has been purged"
-                    : count->record.state == COUNT_POSTED ? "the count was posted"
-                                                          : "the count was cancelled";
-    return false;
-}
-
-void ledger_show_count(const struct ledger *ledger, struct ledger_result *result)
-{
-    result->has_count = ledger->count.found;
-    result->count = ledger->count.record.totals;
+    result->has_count = count->found;
+    result->count = count->record.totals;
 }
 
 /* ---- lines ---- */
 
-bool ledger_load_counted(struct ledger *ledger, const struct ledger_command *command,
-                         struct error *error)
+struct count_line_slot ledger_load_count_line(struct ledger *ledger, struct count_slot *count,
+                                              struct bytes sku)
 {
-    line_set_sum(&ledger->lines, command->lines, command->line_count);
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        ledger->lines.items[i].warehouse = ledger->count.record.warehouse;
-    }
-    if (!ledger_touch(ledger, ledger->lines.count, error) || !ledger_load_stocks(ledger, error)) {
-        return false;
-    }
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        if (!ledger->stocks.items[i].found) {
-            ledger->lines.items[i].reason = LEDGER_SKU_NOT_FOUND;
-        }
-    }
-    return true;
-}
-
-bool ledger_load_count_line(struct ledger *ledger, struct bytes sku, struct count_line_slot *slot,
-                            struct error *error)
-{
+    struct count_line_slot slot = {0};
     struct ledger_key key;
-    ledger_key_count_line(&key, &ledger->count.record, sku);
-    struct buffer *room = &ledger->count.line;
     struct bytes value;
-    *slot = (struct count_line_slot){0};
-    if (!ledger_load(ledger, &key, &value, &slot->found, error)) {
-        return false;
+    if (ledger_get(ledger, ledger_key_count_line(&key, &count->record, sku), &value)) {
+        slot.hash = ledger_record_hash(&key, value);
+        buffer_clear(&count->line);
+        buffer_append_bytes(&count->line, value);
+        slot.found = count_line_decode(buffer_bytes(&count->line), &slot.record, &ledger->error);
     }
-    if (!slot->found) {
-        return true;
-    }
-    slot->hash = ledger_record_hash(&key, value);
-    buffer_clear(room);
-    buffer_append_bytes(room, value);
-    return count_line_decode(buffer_bytes(room), &slot->record, error);
+    return slot;
 }
 
-/* `by`: 1 or -1. */
-static void count_in(struct count_totals *totals, const struct count_line *line, uint32_t by)
+/* `by` is 1 or -1. */
+static void add_to_totals(struct count_totals *totals, const struct count_line *line, uint32_t by)
 {
     totals->lines += by;
     totals->counted += line->is_counted ? by : 0;
     totals->posted += line->is_posted ? by : 0;
 }
 
-bool ledger_save_count_line(struct ledger *ledger, struct bytes sku,
-                            const struct count_line_slot *slot, const struct count_line *line,
-                            struct error *error)
+void ledger_save_count_line(struct ledger *ledger, struct count_slot *count, struct bytes sku,
+                            const struct count_line_slot *slot, const struct count_line *line)
 {
-    struct count_record *count = &ledger->count.record;
+    struct count_record *record = &count->record;
     struct ledger_key key;
-    ledger_key_count_line(&key, count, sku);
     struct buffer *value = ledger_value(ledger);
     if (slot->found) {
-        count_in(&count->totals, &slot->record, UINT32_MAX);
+        add_to_totals(&record->totals, &slot->record, UINT32_MAX);
     }
-    count_in(&count->totals, line, 1);
-    if (line->is_counted && !line->is_posted && bytes_compare(sku, count->waiting_from) < 0) {
-        count->waiting_from = sku;
+    add_to_totals(&record->totals, line, 1);
+    if (line->is_counted && !line->is_posted && bytes_compare(sku, record->waiting_from) < 0) {
+        record->waiting_from = sku;
     }
     count_line_encode(value, line);
-    return ledger_put(ledger, &key, slot->found ? &slot->hash : NULL, buffer_bytes(value), NULL,
-                      error);
+    ledger_put(ledger, ledger_key_count_line(&key, record, sku), slot->found ? &slot->hash : NULL,
+               buffer_bytes(value), NULL);
 }
 
 /* ---- the commands ---- */
 
-static bool open_count(struct ledger *ledger, const struct ledger_command *command,
-                       struct ledger_result *result, struct error *error)
+void count_command_run(struct count_command *context,
+                       enum ledger_verdict (*check)(struct count_command *),
+                       void (*apply)(struct count_command *))
 {
-    struct count_record *count = &ledger->count.record;
-    const struct count_line_slot none = {0};
-    const struct count_line to_count = {0};
-    *count = (struct count_record){
+    context->count = ledger_load_count(context->ledger, context->command->count_id);
+    context->result->verdict = check(context);
+    if (ledger_should_apply(context->ledger, context->result)) {
+        apply(context);
+        save_count(context->ledger, context->count, context->command->count_id);
+    }
+    ledger_show_count(context->count, context->result);
+}
+
+enum ledger_verdict count_check_open(struct count_command *context)
+{
+    const struct count_slot *count = context->count;
+    if (count->found && count->record.state == COUNT_OPEN) {
+        return LEDGER_OK;
+    }
+    context->result->words = !count->found ? "the count does not exist or has been purged"
+                             : count->record.state == COUNT_POSTED ? "the count was posted"
+                                                                   : "the count was cancelled";
+    return LEDGER_COUNT_CLOSED;
+}
+
+void count_load_lines(struct count_command *context)
+{
+    struct line_set *lines = ledger_command_lines(context->ledger, context->command);
+    for (uint32_t i = 0; i < lines->count; i++) {
+        lines->items[i].warehouse = context->count->record.warehouse;
+    }
+    ledger_touch(context->ledger, lines->count);
+    context->lines = lines;
+    context->stocks = ledger_load_stocks(context->ledger, lines);
+    for (uint32_t i = 0; i < lines->count; i++) {
+        if (!context->stocks[i].found) {
+            lines->items[i].reason = LEDGER_SKU_NOT_FOUND;
+        }
+    }
+}
+
+static enum ledger_verdict check_open(struct count_command *open)
+{
+    struct ledger *ledger = open->ledger;
+    const struct ledger_command *command = open->command;
+    if (open->count->found) {
+        open->result->words = "a count with this id already exists; use a new id";
+        return LEDGER_ALREADY_EXISTS;
+    }
+    open->count->record = (struct count_record){
         .warehouse = ledger_warehouse(command->warehouse),
         .state = COUNT_OPEN,
         .strict = command->strict,
         .whole = command->line_count == 0,
         .opened_ms = ledger_now_ms(ledger),
         .opened_index = ledger->index,
-        .opened_sub = ledger->counts_opened++,
+        .opened_sub = ledger->counts_opened++, /* a refused count uses up a number too */
         .purge_ms = ledger_now_ms(ledger) + LEDGER_COUNT_RETENTION_MS,
         .actor = command->actor,
         .reason = command->reason,
     };
-    if (!ledger_load_counted(ledger, command, error)) {
-        return false;
-    }
-    if (ledger_refuse_lines(ledger, result)) {
-        return true;
-    }
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        if (!ledger_save_count_line(ledger, ledger->lines.items[i].sku, &none, &to_count, error)) {
-            return false;
-        }
-    }
-    result->verdict = LEDGER_OK;
-    return ledger_schedule_purge(ledger, LEDGER_KIND_COUNT, command->count_id, count->purge_ms,
-                                 error) &&
-           ledger_save_count(ledger, command->count_id, error);
+    count_load_lines(open);
+    return ledger_lines_verdict(ledger, open->lines, open->result);
 }
 
-bool ledger_open_count(struct ledger *ledger, const struct ledger_command *command,
-                       struct ledger_result *result, struct error *error)
+static void apply_open(struct count_command *open)
 {
-    if (!ledger_load_count(ledger, command->count_id, error)) {
-        return false;
+    for (uint32_t i = 0; i < open->lines->count; i++) {
+        ledger_save_count_line(open->ledger, open->count, open->lines->items[i].sku,
+                               &(struct count_line_slot){0}, &(struct count_line){0});
     }
-    if (ledger->count.found) {
-        result->verdict = LEDGER_ALREADY_EXISTS;
-        result->words = "a count with this id already exists; use a new id";
-    } else if (!open_count(ledger, command, result, error)) {
-        return false;
-    }
-    ledger_show_count(ledger, result);
-    return true;
+    ledger_schedule_purge(open->ledger, LEDGER_KIND_COUNT, open->command->count_id,
+                          open->count->record.purge_ms);
 }
 
-bool ledger_cancel_count(struct ledger *ledger, const struct ledger_command *command,
-                         struct ledger_result *result, struct error *error)
+void ledger_execute_open_count(struct ledger *ledger, const struct ledger_command *command,
+                               struct ledger_result *result)
 {
-    struct count_record *count = &ledger->count.record;
-    if (!ledger_load_count(ledger, command->count_id, error)) {
-        return false;
-    }
-    if (ledger_count_is_open(ledger, result)) {
-        count->state = COUNT_CANCELLED;
-        count->closed_ms = ledger_now_ms(ledger);
-        result->verdict = LEDGER_OK;
-        if (!ledger_save_count(ledger, command->count_id, error)) {
-            return false;
-        }
-    }
-    ledger_show_count(ledger, result);
-    return true;
+    struct count_command open = {.ledger = ledger, .command = command, .result = result};
+    count_command_run(&open, check_open, apply_open);
 }
 
-/* ---- its end ---- */
+static void apply_cancel(struct count_command *cancel)
+{
+    cancel->count->record.state = COUNT_CANCELLED;
+    cancel->count->record.closed_ms = ledger_now_ms(cancel->ledger);
+}
 
-struct trimmed_lines {
+void ledger_execute_cancel_count(struct ledger *ledger, const struct ledger_command *command,
+                                 struct ledger_result *result)
+{
+    struct count_command cancel = {.ledger = ledger, .command = command, .result = result};
+    count_command_run(&cancel, count_check_open, apply_cancel);
+}
+
+/* ---- purging ---- */
+
+struct purged_lines {
     struct buffer *records; /* key, value, key, value; after them the first that is left */
     uint32_t count;
     bool more;
@@ -218,7 +195,7 @@ struct trimmed_lines {
 
 static bool note_line(void *context, struct bytes key, struct bytes value)
 {
-    struct trimmed_lines *lines = context;
+    struct purged_lines *lines = context;
     lines->more = lines->count == LIMIT_TRIMMED_COUNT_LINES;
     write_bytes16(lines->records, key);
     write_bytes32(lines->records, value);
@@ -226,68 +203,49 @@ static bool note_line(void *context, struct bytes key, struct bytes value)
     return !lines->more;
 }
 
-static bool trim_line(struct ledger *ledger, struct bytes key, struct bytes value,
-                      struct error *error)
+static void purge_line(struct ledger *ledger, struct count_record *count, struct bytes key,
+                       struct bytes value)
 {
-    struct count_record *count = &ledger->count.record;
     struct count_line line;
+    struct ledger_key own;
     struct bytes sku;
     if (!ledger_key_read_count_line(key, &sku)) {
-        return ledger_contradiction(error, "invalid count line key");
+        ledger_inconsistent(ledger, "invalid count line key");
+    } else if (count_line_decode(value, &line, &ledger->error)) {
+        ledger_key_count_line(&own, count, sku);
+        add_to_totals(&count->totals, &line, UINT32_MAX);
+        ledger_remove(ledger, &own, ledger_record_hash(&own, value));
     }
-    if (!count_line_decode(value, &line, error)) {
-        return false;
-    }
-    struct ledger_key own;
-    ledger_key_count_line(&own, count, sku);
-    count_in(&count->totals, &line, UINT32_MAX);
-    return ledger_remove(ledger, &own, ledger_record_hash(&own, value), error);
 }
 
-/* What is left of it is no count any more. */
-static bool leave_rest(struct ledger *ledger, struct bytes count_id, struct bytes next_key,
-                       struct error *error)
+bool ledger_trim_count(struct ledger *ledger, struct count_slot *count, struct bytes count_id)
 {
-    struct count_record *count = &ledger->count.record;
-    if (!ledger_key_read_count_line(next_key, &count->lines_from)) {
-        return ledger_contradiction(error, "invalid count line key");
-    }
-    if (count->state == COUNT_OPEN) {
-        count->state = COUNT_CANCELLED;
-        count->closed_ms = ledger_now_ms(ledger);
-    }
-    return ledger_save_count(ledger, count_id, error);
-}
-
-bool ledger_trim_count(struct ledger *ledger, struct bytes count_id, bool *is_gone,
-                       struct error *error)
-{
-    struct count_slot *count = &ledger->count;
-    struct trimmed_lines lines = {.records = &count->skus};
-    struct ledger_key own;
-    ledger_key_count(&own, count_id);
+    struct count_record *record = &count->record;
+    struct purged_lines lines = {.records = &count->skus};
     struct ledger_key from;
-    ledger_key_count_line(&from, &count->record, count->record.lines_from);
+    ledger_key_count_line(&from, record, record->lines_from);
     struct ledger_key to;
-    ledger_key_count_end(&to, &count->record);
+    ledger_key_count_end(&to, record);
     buffer_clear(lines.records);
-    if (!ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_COUNT, ledger_key_bytes(&from),
-                                 ledger_key_bytes(&to), note_line, &lines, error) ||
-        !ledger_touch(ledger, lines.count, error)) {
-        return false;
-    }
+    ledger_scan(ledger, LEDGER_KIND_COUNT, ledger_key_bytes(&from), ledger_key_bytes(&to),
+                note_line, &lines);
+    ledger_touch(ledger, lines.count);
     struct reader in = reader_of(buffer_bytes(lines.records));
-    for (uint32_t i = 0; i < lines.count; i++) {
+    for (uint32_t i = 0; i < lines.count && !ledger_failed(ledger); i++) {
         struct bytes key = read_bytes16(&in);
-        struct bytes value = read_bytes32(&in);
-        if (!trim_line(ledger, key, value, error)) {
-            return false;
-        }
+        purge_line(ledger, record, key, read_bytes32(&in));
     }
-    *is_gone = !lines.more;
-    return lines.more ? leave_rest(ledger, count_id, read_bytes16(&in), error)
-                      : ledger_remove(ledger, &own, count->hash, error);
+    if (!lines.more) {
+        ledger_remove(ledger, ledger_key_count(&from, count_id), count->hash);
+        return true;
+    }
+    if (!ledger_key_read_count_line(read_bytes16(&in), &record->lines_from)) {
+        ledger_inconsistent(ledger, "invalid count line key");
+    }
+    if (record->state == COUNT_OPEN) { /* what is left is no longer a whole count */
+        record->state = COUNT_CANCELLED;
+        record->closed_ms = ledger_now_ms(ledger);
+    }
+    save_count(ledger, count, count_id);
+    return false;
 }
-
-OLD_STYLE_COMMAND(open_count)
-OLD_STYLE_COMMAND(cancel_count)

@@ -6,30 +6,39 @@
 
 #include "state.h"
 
-/* Into ledger->count. */
-bool ledger_load_count(struct ledger *ledger, struct bytes count_id, struct error *error);
-bool ledger_save_count(struct ledger *ledger, struct bytes count_id, struct error *error);
-/* False: it is not there, or closed, and the result tells. */
-bool ledger_count_is_open(const struct ledger *ledger, struct ledger_result *result);
-/* What answers tell of ledger->count, if it is there. */
-void ledger_show_count(const struct ledger *ledger, struct ledger_result *result);
-/* The command's lines, summed, with the count's warehouse, and their stocks in ledger->stocks.
- * Lines without a stock get a reason. */
-bool ledger_load_counted(struct ledger *ledger, const struct ledger_command *command,
-                         struct error *error);
-/* Of ledger->count. */
-bool ledger_load_count_line(struct ledger *ledger, struct bytes sku, struct count_line_slot *slot,
-                            struct error *error);
-/* The line becomes this; the totals of ledger->count, which is to be saved, follow. */
-bool ledger_save_count_line(struct ledger *ledger, struct bytes sku,
-                            const struct count_line_slot *slot, const struct count_line *line,
-                            struct error *error);
-/* A count whose time has come: as many of its lines as one entry may trim, and it with the last of
- * them. */
-bool ledger_trim_count(struct ledger *ledger, struct bytes count_id, bool *is_gone,
-                       struct error *error);
+/* The context of a command on a count. */
+struct count_command {
+    struct ledger *ledger;
+    const struct ledger_command *command;
+    struct ledger_result *result;
+    struct count_slot *count;
+    struct line_set *lines;    /* with the count's warehouse */
+    struct stock_slot *stocks; /* parallel to lines */
+};
 
-/* Has the stock changed so that what was counted can't be applied to it any more? */
+/* Runs a command on a count, and shows the count in its result. `apply` need not save the count. */
+void count_command_run(struct count_command *context,
+                       enum ledger_verdict (*check)(struct count_command *),
+                       void (*apply)(struct count_command *));
+/* COUNT_CLOSED unless the count exists and is open. */
+enum ledger_verdict count_check_open(struct count_command *context);
+/* Loads the command's lines and their stock levels. A line without one gets a reason. */
+void count_load_lines(struct count_command *context);
+
+/* The slot is the ledger's, and the next call reuses it. */
+struct count_slot *ledger_load_count(struct ledger *ledger, struct bytes count_id);
+void ledger_show_count(const struct count_slot *count, struct ledger_result *result);
+/* The line views memory of `count`, which the next call reuses. */
+struct count_line_slot ledger_load_count_line(struct ledger *ledger, struct count_slot *count,
+                                              struct bytes sku);
+/* Replaces the line in `slot`, and updates the count's totals. */
+void ledger_save_count_line(struct ledger *ledger, struct count_slot *count, struct bytes sku,
+                            const struct count_line_slot *slot, const struct count_line *line);
+/* Purges as many lines as one entry may, and the count with the last of them. Returns whether it is
+ * gone. */
+bool ledger_trim_count(struct ledger *ledger, struct count_slot *count, struct bytes count_id);
+
+/* Whether the stock level has changed so that the line can no longer be posted. */
 bool ledger_count_is_stale(const struct count_record *count, const struct count_line *line,
                            const struct stock_record *stock);
 

@@ -1,19 +1,22 @@
 /*
- * count_submit.c - SubmitCount: what somebody has counted.
+ * count_submit.c - SubmitCount: records counted quantities.
  *
- * Goods go on to be sold and moved while people count. So what a shelf had is not held against what
- * the stock has when somebody types it in, or when it is posted, but against what it had at the
- * moment of counting: `counted_at`, or now. History tells what that was. The difference is the
- * line's, and stays right whatever is sold or moved after that moment.
+ * Sales and transfers continue during a count, so each line stores the quantity that was expected
+ * when it was counted: at `counted_at`, or now. The history has that quantity.
  *
- * A line that is submitted again takes the place of what was counted before; with `add` it is more
- * of the same, from another shelf, and the moment stays that of the first. Refusals: the count is
- * not open; `counted_at` lies before it was opened, or ahead of now; a line has no stock, or would
- * be more than a stock can have.
+ * A line that is submitted again replaces the first. With `add` it is another shelf of the same
+ * SKU, and keeps the time of the first.
  */
-#include "machine.h"
+#include "commands/command.h"
+#include "commands/command_lines.h"
+#include "commands/counts/count.h"
+#include "records/store_access.h"
 
-#include "base/limits.h"
+struct submission {
+    struct count_command base; /* first: count_command_run passes it on */
+    int64_t counted_ms;
+    uint64_t later_index; /* rows from this index on are later than counted_ms */
+};
 
 /* ---- the past ---- */
 
@@ -31,40 +34,31 @@ static bool note_change(void *context, struct bytes sku, uint32_t warehouse,
     return false;
 }
 
-/* What it takes to find one, as so many lines: some twenty looks at the order of changes. */
-enum { MOMENT_LINES = 50 };
+/* The cost of the search below, in lines. */
+enum { SEARCH_LINES = 50 };
 
-/* The index from which on all changes are later than the moment. The count was opened before it:
- * the order of all changes is halved from there. */
-static bool find_moment(struct ledger *ledger, int64_t moment_ms, uint64_t *behind,
-                        struct error *error)
+/* A binary search in the change feed, from where the count was opened. */
+static uint64_t find_later_index(struct ledger *ledger, uint64_t from, int64_t time_ms)
 {
-    uint64_t from = ledger->count.record.opened_index;
     uint64_t to = ledger->index + 1;
-    if (!ledger_touch(ledger, MOMENT_LINES, error)) {
-        return false;
-    }
-    while (from < to) {
+    ledger_touch(ledger, SEARCH_LINES);
+    while (from < to && !ledger_failed(ledger)) {
         uint64_t middle = from + (to - from) / 2;
         struct ledger_position at = {middle, 0};
         struct first_change first = {.time_ms = INT64_MAX};
-        if (!ledger_list_changes(ledger, &at, note_change, &first, error)) {
-            return false;
-        }
-        if (first.time_ms > moment_ms) {
+        ledger_list_changes(ledger, &at, note_change, &first, &ledger->error);
+        if (first.time_ms > time_ms) {
             to = middle;
         } else {
             from = first.index + 1;
         }
     }
-    *behind = from;
-    return true;
+    return from;
 }
 
 struct first_row {
     int64_t on_hand;
     struct error *error;
-    bool failed;
 };
 
 static bool note_row(void *context, struct bytes key, struct bytes value)
@@ -72,167 +66,130 @@ static bool note_row(void *context, struct bytes key, struct bytes value)
     struct first_row *first = context;
     struct history_record row;
     (void)key;
-    first->failed = !history_record_decode(value, &row, first->error);
+    history_record_decode(value, &row, first->error);
     first->on_hand = row.on_hand_before;
     return false;
 }
 
-/* What the stock had before the changes from that index on. */
-static bool find_on_hand(struct ledger *ledger, const struct summed_line *line, uint64_t behind,
-                         int64_t *on_hand, struct error *error)
+static int64_t on_hand_before(struct ledger *ledger, const struct summed_line *line,
+                              const struct stock_record *stock, uint64_t index)
 {
-    struct first_row first = {.on_hand = *on_hand, .error = error};
+    struct first_row first = {.on_hand = stock->on_hand, .error = &ledger->error};
     struct ledger_key from;
-    ledger_key_history(&from, line->sku, line->warehouse, behind, 0);
     struct ledger_key to;
-    ledger_key_history_end(&to, line->sku, line->warehouse);
-    bool read =
-        ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_HISTORY, ledger_key_bytes(&from),
-                                ledger_key_bytes(&to), note_row, &first, error);
-    *on_hand = first.on_hand;
-    return read && !first.failed;
-}
-
-/* ---- lines ---- */
-
-/* What a line is held against. One that somebody has corrected after the moment has nothing that
- * it could be held against, and in a strict count one that has changed otherwise. */
-static bool capture(struct ledger *ledger, const struct summed_line *line,
-                    const struct stock_record *stock, uint64_t behind, struct count_line *counted,
-                    struct error *error)
-{
-    counted->expected = stock->on_hand;
-    if (stock->last_index >= behind &&
-        !find_on_hand(ledger, line, behind, &counted->expected, error)) {
-        return false;
+    if (stock->last_index >= index) {
+        ledger_key_history(&from, line->sku, line->warehouse, index, 0);
+        ledger_key_history_end(&to, line->sku, line->warehouse);
+        ledger_scan(ledger, LEDGER_KIND_HISTORY, ledger_key_bytes(&from), ledger_key_bytes(&to),
+                    note_row, &first);
     }
-    bool is_past = stock->counted_ms > counted->counted_ms ||
-                   (ledger->count.record.strict && counted->expected != stock->on_hand);
-    counted->version = is_past ? 0 : stock->version;
-    return true;
+    return first.on_hand;
 }
 
-/* Before anything is changed. */
-static bool judge_sums(struct ledger *ledger, const struct ledger_command *command,
-                       struct error *error)
-{
-    for (uint32_t i = 0; command->add && i < ledger->lines.count; i++) {
-        struct summed_line *line = &ledger->lines.items[i];
-        struct count_line_slot slot;
-        if (!ledger_load_count_line(ledger, line->sku, &slot, error)) {
-            return false;
-        }
-        if (line->reason == LEDGER_VERDICT_UNSPECIFIED &&
-            line->quantity > LIMIT_QUANTITY - slot.record.counted) {
-            line->reason = LEDGER_OVERFLOW;
-            line->available = LIMIT_QUANTITY - slot.record.counted;
-        }
-    }
-    return true;
-}
+/* ---- check ---- */
 
-/* People write down the minute: that in which the count was opened is good. */
+/* People write down the minute, so the one in which the count was opened is accepted. */
 enum { MINUTE_MS = 60000 };
 
-/* When it was counted, since the count was opened; a clock that is ahead of the ledger's means now.
- */
-static int64_t moment_of(const struct ledger *ledger, const struct ledger_command *command)
+static enum ledger_verdict check_time(struct submission *submit)
 {
+    const struct ledger *ledger = submit->base.ledger;
+    const char **message = &submit->base.result->words;
     int64_t now_ms = ledger_now_ms(ledger);
-    int64_t opened_ms = ledger->count.record.opened_ms;
-    int64_t moment_ms = command->counted_at_ms;
-    if (moment_ms == 0 || moment_ms > now_ms) {
-        return now_ms;
+    int64_t opened_ms = submit->base.count->record.opened_ms;
+    int64_t given_ms = submit->base.command->counted_at_ms;
+    submit->counted_ms = given_ms == 0 || given_ms > now_ms ? now_ms
+                         : given_ms > opened_ms             ? given_ms
+                                                            : opened_ms;
+    if (given_ms == 0) {
+        return LEDGER_OK;
     }
-    return moment_ms > opened_ms ? moment_ms : opened_ms;
+    if (given_ms < opened_ms - MINUTE_MS) {
+        *message = "counted_at is before the count was opened; check that it is in UTC";
+    } else if (given_ms > now_ms + LEDGER_REQUEST_MARGIN_MS) {
+        *message = "counted_at is more than an hour ahead of ledger time; check that it is in UTC";
+    } else if (submit->counted_ms < ledger->trimmed.last_ms) {
+        *message = "the stock levels at counted_at are unknown because that history has been "
+                   "purged; count again";
+    } else {
+        return LEDGER_OK;
+    }
+    return LEDGER_COUNT_STALE;
 }
 
-static bool submit_line(struct ledger *ledger, const struct ledger_command *command, uint32_t i,
-                        uint64_t behind, struct error *error)
+static void check_added(struct count_command *submit, struct summed_line *line)
 {
-    const struct summed_line *line = &ledger->lines.items[i];
-    struct count_line_slot slot;
+    int64_t earlier =
+        ledger_load_count_line(submit->ledger, submit->count, line->sku).record.counted;
+    if (line->quantity > LIMIT_QUANTITY - earlier) {
+        line->reason = LEDGER_OVERFLOW;
+        line->available = LIMIT_QUANTITY - earlier;
+    }
+}
+
+static enum ledger_verdict check(struct count_command *base)
+{
+    struct submission *submit = (struct submission *)base;
+    struct ledger *ledger = base->ledger;
+    enum ledger_verdict verdict = count_check_open(base);
+    verdict = verdict == LEDGER_OK ? check_time(submit) : verdict;
+    if (verdict != LEDGER_OK) {
+        return verdict;
+    }
+    count_load_lines(base);
+    for (uint32_t i = 0; base->command->add && i < base->lines->count; i++) {
+        if (base->stocks[i].found) {
+            check_added(base, &base->lines->items[i]);
+        }
+    }
+    submit->later_index =
+        submit->counted_ms < ledger_now_ms(ledger)
+            ? find_later_index(ledger, base->count->record.opened_index, submit->counted_ms)
+            : ledger->index + 1;
+    return ledger_lines_verdict(ledger, base->lines, base->result);
+}
+
+/* ---- apply ---- */
+
+static void submit_line(struct submission *submit, const struct summed_line *line,
+                        const struct stock_record *stock)
+{
+    struct count_command *base = &submit->base;
+    struct count_line_slot slot = ledger_load_count_line(base->ledger, base->count, line->sku);
+    const struct count_line *earlier = &slot.record;
     struct count_line counted = {
         .is_counted = true,
         .counted = line->quantity,
-        .counted_ms = moment_of(ledger, command),
-        .actor = command->actor,
+        .expected = on_hand_before(base->ledger, line, stock, submit->later_index),
+        .counted_ms = submit->counted_ms,
+        .actor = base->command->actor,
     };
-    if (!capture(ledger, line, &ledger->stocks.items[i].record, behind, &counted, error) ||
-        !ledger_load_count_line(ledger, line->sku, &slot, error)) {
-        return false;
-    }
-    if (command->add && slot.record.is_counted) {
-        counted.counted += slot.record.counted;
-        if (slot.record.is_posted) { /* the stock has the first part already */
-            counted.expected = slot.record.counted;
+    bool is_stale = stock->counted_ms > counted.counted_ms ||
+                    (base->count->record.strict && counted.expected != stock->on_hand);
+    counted.version = is_stale ? 0 : stock->version;
+    if (base->command->add && earlier->is_counted) {
+        counted.counted += earlier->counted;
+        if (earlier->is_posted) { /* on_hand already has the first part */
+            counted.expected = earlier->counted;
         } else {
-            counted.expected = slot.record.expected;
-            counted.version = slot.record.version;
-            counted.counted_ms = slot.record.counted_ms;
+            counted.expected = earlier->expected;
+            counted.version = earlier->version;
+            counted.counted_ms = earlier->counted_ms;
         }
     }
-    return ledger_save_count_line(ledger, line->sku, &slot, &counted, error);
+    ledger_save_count_line(base->ledger, base->count, line->sku, &slot, &counted);
 }
 
-/* ---- the command ---- */
-
-static bool is_timely(const struct ledger *ledger, const struct ledger_command *command,
-                      struct ledger_result *result)
+static void apply(struct count_command *base)
 {
-    int64_t moment_ms = command->counted_at_ms;
-    if (moment_ms == 0) {
-        return true;
+    for (uint32_t i = 0; i < base->lines->count; i++) {
+        submit_line((struct submission *)base, &base->lines->items[i], &base->stocks[i].record);
     }
-    if (moment_ms < ledger->count.record.opened_ms - MINUTE_MS) {
-        result->verdict = LEDGER_COUNT_STALE;
-        result->words = "counted_at is before the count was opened; check that it is in UTC";
-    } else if (moment_ms > ledger_now_ms(ledger) + LEDGER_REQUEST_MARGIN_MS) {
-        result->verdict = LEDGER_COUNT_STALE;
-        result->words =
-            "counted_at is more than an hour ahead of ledger time; check that it is in UTC";
-    } else if (moment_of(ledger, command) < ledger->trimmed.last_ms) {
-        result->verdict = LEDGER_COUNT_STALE;
-        result->words = "the stock levels at counted_at are unknown because that history has been "
-                        "purged; count again";
-    }
-    return result->verdict == LEDGER_VERDICT_UNSPECIFIED;
 }
 
-static bool submit(struct ledger *ledger, const struct ledger_command *command,
-                   struct ledger_result *result, struct error *error)
+void ledger_execute_submit_count(struct ledger *ledger, const struct ledger_command *command,
+                                 struct ledger_result *result)
 {
-    uint64_t behind = ledger->index + 1;
-    int64_t moment_ms = moment_of(ledger, command);
-    bool is_past = moment_ms < ledger_now_ms(ledger);
-    if (!ledger_load_counted(ledger, command, error) || !judge_sums(ledger, command, error) ||
-        (is_past && !find_moment(ledger, moment_ms, &behind, error))) {
-        return false;
-    }
-    if (ledger_refuse_lines(ledger, result)) {
-        return true;
-    }
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        if (!submit_line(ledger, command, i, behind, error)) {
-            return false;
-        }
-    }
-    result->verdict = LEDGER_OK;
-    return ledger_save_count(ledger, command->count_id, error);
+    struct submission submit = {.base = {.ledger = ledger, .command = command, .result = result}};
+    count_command_run(&submit.base, check, apply);
 }
-
-bool ledger_submit_count(struct ledger *ledger, const struct ledger_command *command,
-                         struct ledger_result *result, struct error *error)
-{
-    if (!ledger_load_count(ledger, command->count_id, error)) {
-        return false;
-    }
-    if (ledger_count_is_open(ledger, result) && is_timely(ledger, command, result) &&
-        !submit(ledger, command, result, error)) {
-        return false;
-    }
-    ledger_show_count(ledger, result);
-    return true;
-}
-
-OLD_STYLE_COMMAND(submit_count)

@@ -179,8 +179,8 @@ static bool trim_count(struct ledger *ledger, int64_t when_ms, struct bytes id, 
     struct ledger_key row;
     ledger_key_purge(&row, when_ms, LEDGER_KIND_COUNT, id);
     const struct count_record *count = &ledger->count.record;
-    bool is_gone = false;
-    if (!ledger_load_count(ledger, id, error)) {
+    ledger_load_count(ledger, id);
+    if (!ledger_old_ok(ledger, error)) {
         return false;
     }
     if (!ledger->count.found || count->purge_ms != when_ms) {
@@ -194,12 +194,9 @@ static bool trim_count(struct ledger *ledger, int64_t when_ms, struct bytes id, 
     if (*bytes_left < 0) {
         return true;
     }
-    if (!ledger_trim_count(ledger, id, &is_gone, error)) {
-        return false;
-    }
-    if (!is_gone) {
+    if (!ledger_trim_count(ledger, &ledger->count, id)) {
         *bytes_left = -1;
-        return true;
+        return ledger_old_ok(ledger, error);
     }
     return ledger_remove_row(ledger, &row, error);
 }
@@ -246,7 +243,8 @@ static bool end_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind 
     case LEDGER_KIND_COUNT:
         return trim_count(ledger, when_ms, id, bytes_left, error);
     case LEDGER_KIND_ADJUSTMENT:
-        return ledger_end_adjustment(ledger, when_ms, id, bytes_left, error);
+        ledger_end_adjustment(ledger, when_ms, id, bytes_left);
+        return ledger_old_ok(ledger, error);
     default:
         return trim_record(ledger, when_ms, kind, id, bytes_left, error);
     }

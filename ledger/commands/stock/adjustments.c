@@ -1,123 +1,102 @@
 /*
- * adjustments.c - a SetStock or AdjustStock that changes a stock by more than the setting
- * largest_adjustment allows can wait for a second person, with larger_adjustments_wait:
- * ApproveAdjustment, RejectAdjustment.
+ * adjustments.c - pending adjustments, ApproveAdjustment and RejectAdjustment.
  *
- * The happy path: what is asked for is kept, with who asked and why, and gets a number. Another
- * person approves it, and it is done then, judged by the stock as it is then: both names stand in
- * its history. A SetStock adds the difference that it would have made when it was asked for, as a
- * count does, so that what was sold and moved since is no difference. Less than nothing there can't
- * be: then 0 is left.
+ * With the setting larger_adjustments_wait, a SetStock or AdjustStock above largest_adjustment is
+ * stored and gets a number. When another person approves it, it is evaluated against the stock
+ * level as it is then, and stays pending if it is refused. A SetStock applies the difference that
+ * it would have made when it was requested, as a count does.
  *
- * Each state has its answer for who sends the first request again: the record of that request is
- * written anew when somebody decides, and when the time is over. It is kept for longer than the
- * adjustment can wait.
- *
- * Refusals: who has asked can't approve it; the stock has been corrected since by other means
- * (COUNT_STALE); all that the command itself can be refused for. It waits on then.
+ * A retry of the original request learns the outcome: its request record outlives the adjustment,
+ * and is rewritten when the adjustment ends.
  */
-#include "machine.h"
+#include "commands/stock/adjustments.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "base/limits.h"
+#include "commands/command.h"
 #include "commands/shared_ids.h"
+#include "commands/stock/stock.h"
+#include "records/store_access.h"
 
 enum { LIFE_DAYS = LEDGER_ADJUSTMENT_LIFE_MS / SETTING_DAY_MS };
 
 /* ---- records ---- */
 
-struct all_slot {
+struct totals_slot {
     bool found;
     struct hash128 hash; /* if found */
     struct adjustments_record record;
 };
 
-static bool load_all(struct ledger *ledger, struct all_slot *all, struct error *error)
+static struct totals_slot load_totals(struct ledger *ledger)
 {
+    struct totals_slot totals = {0};
     struct ledger_key key;
-    ledger_key_meta(&key, LEDGER_META_ADJUSTMENTS);
     struct bytes value;
-    *all = (struct all_slot){0};
-    if (!ledger_load(ledger, &key, &value, &all->found, error)) {
-        return false;
+    totals.found = ledger_get(ledger, ledger_key_meta(&key, LEDGER_META_ADJUSTMENTS), &value) &&
+                   adjustments_record_decode(value, &totals.record, &ledger->error);
+    if (totals.found) {
+        totals.hash = ledger_record_hash(&key, value);
     }
-    if (all->found) {
-        all->hash = ledger_record_hash(&key, value);
-    }
-    return !all->found || adjustments_record_decode(value, &all->record, error);
+    return totals;
 }
 
-static bool save_all(struct ledger *ledger, const struct all_slot *all, struct error *error)
+static void save_totals(struct ledger *ledger, const struct totals_slot *totals)
 {
     struct ledger_key key;
-    ledger_key_meta(&key, LEDGER_META_ADJUSTMENTS);
     struct buffer *value = ledger_value(ledger);
-    adjustments_record_encode(value, &all->record);
-    return ledger_put(ledger, &key, all->found ? &all->hash : NULL, buffer_bytes(value), NULL,
-                      error);
+    adjustments_record_encode(value, &totals->record);
+    ledger_put(ledger, ledger_key_meta(&key, LEDGER_META_ADJUSTMENTS),
+               totals->found ? &totals->hash : NULL, buffer_bytes(value), NULL);
 }
 
-/* Into ledger->adjustment. */
-static bool load(struct ledger *ledger, uint64_t number, struct error *error)
+static struct adjustment_slot *load(struct ledger *ledger, uint64_t number)
 {
     struct adjustment_slot *slot = &ledger->adjustment;
     struct ledger_key key;
-    ledger_key_adjustment(&key, number);
     struct bytes value;
     slot->number = number;
-    slot->record = (struct adjustment_record){0};
-    if (!ledger_load(ledger, &key, &value, &slot->found, error)) {
-        return false;
+    slot->found = ledger_get(ledger, ledger_key_adjustment(&key, number), &value);
+    if (slot->found) {
+        buffer_clear(&slot->bytes); /* the view ends at the next call on the store */
+        buffer_append_bytes(&slot->bytes, value);
+        slot->hash = ledger_record_hash(&key, value);
+        slot->found =
+            adjustment_record_decode(buffer_bytes(&slot->bytes), &slot->record, &ledger->error);
     }
-    if (!slot->found) {
-        return true;
-    }
-    buffer_clear(&slot->bytes); /* the view ends at the next call of the store */
-    buffer_append_bytes(&slot->bytes, value);
-    value = buffer_bytes(&slot->bytes);
-    slot->hash = ledger_record_hash(&key, value);
-    return adjustment_record_decode(value, &slot->record, error);
+    return slot;
 }
 
-/* ---- it begins to wait ---- */
+/* ---- a new pending adjustment ---- */
 
-/* Why it can't; NULL: it can. */
-static const char *obstacle(struct ledger *ledger, const struct ledger_command *command,
-                            const struct all_slot *all)
+enum ledger_verdict ledger_check_pending(struct ledger *ledger,
+                                         const struct ledger_command *command,
+                                         struct ledger_result *result)
 {
     if (ledger->keeps_undo) {
-        return "the change exceeds the setting largest_adjustment, and a command in a batch cannot "
-               "wait for approval; send it separately";
-    }
-    if (command->actor.len == 0) {
-        return "the change exceeds the setting largest_adjustment; set actor to submit it for "
-               "approval";
-    }
-    if (all->record.waiting >= LIMIT_WAITING_ADJUSTMENTS) {
+        result->words = "the change exceeds the setting largest_adjustment, and a command in a "
+                        "batch cannot wait for approval; send it separately";
+    } else if (command->actor.len == 0) {
+        result->words = "the change exceeds the setting largest_adjustment; set actor to submit it "
+                        "for approval";
+    } else if (load_totals(ledger).record.waiting >= LIMIT_WAITING_ADJUSTMENTS) {
         snprintf(ledger->words, sizeof ledger->words,
                  "the change exceeds the setting largest_adjustment, and %d adjustments are "
                  "already pending; approve or reject some first",
                  LIMIT_WAITING_ADJUSTMENTS);
-        return ledger->words;
+        result->words = ledger->words;
+    } else {
+        return LEDGER_AWAITS_APPROVAL;
     }
-    return NULL;
+    return LEDGER_LIMIT_EXCEEDED;
 }
 
-bool ledger_await_approval(struct ledger *ledger, const struct ledger_command *command,
-                           const struct stock_record *stock, int64_t change,
-                           struct ledger_result *result, struct error *error)
+void ledger_add_pending(struct ledger *ledger, const struct ledger_command *command,
+                        const struct stock_record *stock, int64_t change,
+                        struct ledger_result *result)
 {
-    struct all_slot all;
-    if (!load_all(ledger, &all, error)) {
-        return false;
-    }
-    result->words = obstacle(ledger, command, &all);
-    if (result->words != NULL) {
-        result->verdict = LEDGER_LIMIT_EXCEEDED;
-        return true;
-    }
+    struct totals_slot totals = load_totals(ledger);
     const struct adjustment_record record = {
         .is_set = command->kind == LEDGER_SET_STOCK,
         .force = command->force,
@@ -134,19 +113,16 @@ bool ledger_await_approval(struct ledger *ledger, const struct ledger_command *c
         .remark = command->remark,
         .trace_id = command->trace_id,
     };
-    all.record.last++;
-    all.record.waiting++;
-    result->verdict = LEDGER_AWAITS_APPROVAL;
-    result->adjustment = all.record.last;
+    totals.record.waiting++;
+    result->adjustment = ++totals.record.last;
     ledger_explain_adjustment(ledger, &(struct request_record){0}, result);
     struct ledger_key key;
-    ledger_key_adjustment(&key, all.record.last);
+    ledger_key_adjustment(&key, result->adjustment);
     struct buffer *value = ledger_value(ledger);
     adjustment_record_encode(value, &record);
-    return ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL, error) &&
-           ledger_schedule_purge(ledger, LEDGER_KIND_ADJUSTMENT, ledger_key_bytes(&key),
-                                 record.purge_ms, error) &&
-           save_all(ledger, &all, error);
+    ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL);
+    ledger_schedule_purge(ledger, LEDGER_KIND_ADJUSTMENT, ledger_key_bytes(&key), record.purge_ms);
+    save_totals(ledger, &totals);
 }
 
 void ledger_explain_adjustment(struct ledger *ledger, const struct request_record *request,
@@ -176,125 +152,132 @@ void ledger_explain_adjustment(struct ledger *ledger, const struct request_recor
     }
 }
 
-/* ---- it waits no more ---- */
+/* ---- its end ---- */
 
-/* What who asks again is told from now on. `stock`: as it became; NULL: it was not approved, and
- * `by` has turned it down, unless it is NULL, too. */
-static bool answer_request(struct ledger *ledger, const struct stock_record *stock,
-                           const struct ledger_command *by, struct error *error)
+/* What retries of the original request are answered. */
+struct outcome {
+    enum ledger_verdict verdict;
+    const struct stock_record *stock;       /* if approved */
+    const struct ledger_command *rejection; /* if rejected */
+};
+
+static void answer_request(struct ledger *ledger, const struct adjustment_slot *slot,
+                           struct outcome outcome)
 {
-    const struct adjustment_slot *slot = &ledger->adjustment;
     struct request_record request;
     struct ledger_key key;
     struct bytes value;
-    bool found;
-    if (!shared_id_find_adjustment(ledger->store, slot->number, &slot->record, &key, error) ||
-        !ledger_load(ledger, &key, &value, &found, error)) {
-        return false;
-    }
-    if (!found) {
-        return ledger_contradiction(error, "missing request record for adjustment %" PRIu64,
-                                    slot->number);
+    if (ledger_failed(ledger) ||
+        !shared_id_find_adjustment(ledger->store, slot->number, &slot->record, &key,
+                                   &ledger->error) ||
+        !ledger_get(ledger, &key, &value) ||
+        !request_record_decode(value, &request, &ledger->failed, &ledger->error)) {
+        ledger_inconsistent(ledger, "missing request record for adjustment %" PRIu64, slot->number);
+        return;
     }
     struct hash128 before = ledger_record_hash(&key, value);
-    if (!request_record_decode(value, &request, &ledger->failed, error)) {
-        return false;
-    }
-    request.verdict = stock != NULL ? LEDGER_OK : LEDGER_NOT_APPROVED;
-    if (stock != NULL) {
+    request.verdict = outcome.verdict;
+    if (outcome.stock != NULL) {
         request.has_stock = true;
-        request.stock = *stock;
-    } else if (by != NULL) {
-        request.rejected_by = by->actor;
-        request.rejected_why = by->reason;
+        request.stock = *outcome.stock;
+    } else if (outcome.rejection != NULL) {
+        request.rejected_by = outcome.rejection->actor;
+        request.rejected_why = outcome.rejection->reason;
     }
     struct buffer *encoded = ledger_value(ledger);
     request_record_encode(encoded, &request);
-    return ledger_put(ledger, &key, &before, buffer_bytes(encoded), NULL, error);
+    ledger_put(ledger, &key, &before, buffer_bytes(encoded), NULL);
 }
 
-static bool conclude(struct ledger *ledger, const struct stock_record *stock,
-                     const struct ledger_command *by, struct error *error)
+static void conclude(struct ledger *ledger, const struct adjustment_slot *slot,
+                     struct outcome outcome)
 {
-    const struct adjustment_slot *slot = &ledger->adjustment;
-    struct all_slot all;
+    struct totals_slot totals = load_totals(ledger);
     struct ledger_key key;
     ledger_key_adjustment(&key, slot->number);
     struct ledger_key row;
     ledger_key_purge(&row, slot->record.purge_ms, LEDGER_KIND_ADJUSTMENT, ledger_key_bytes(&key));
-    if (!load_all(ledger, &all, error)) {
-        return false;
-    }
-    if (all.record.waiting == 0) {
-        return ledger_contradiction(
-            error, "adjustment %" PRIu64 " is pending, but the number of pending adjustments is 0",
+    if (totals.record.waiting == 0) {
+        ledger_inconsistent(
+            ledger, "adjustment %" PRIu64 " is pending, but the number of pending adjustments is 0",
             slot->number);
+        return;
     }
-    all.record.waiting--;
-    return answer_request(ledger, stock, by, error) &&
-           ledger_remove(ledger, &key, slot->hash, error) &&
-           ledger_remove_row(ledger, &row, error) && save_all(ledger, &all, error);
+    totals.record.waiting--;
+    answer_request(ledger, slot, outcome);
+    ledger_remove(ledger, &key, slot->hash);
+    ledger_remove_row(ledger, &row);
+    save_totals(ledger, &totals);
 }
 
-bool ledger_end_adjustment(struct ledger *ledger, int64_t when_ms, struct bytes id,
-                           int64_t *bytes_left, struct error *error)
+void ledger_end_adjustment(struct ledger *ledger, int64_t when_ms, struct bytes id,
+                           int64_t *bytes_left)
 {
-    const struct adjustment_slot *slot = &ledger->adjustment;
-    uint64_t number;
-    if (!ledger_key_read_adjustment(id, &number)) {
-        return ledger_contradiction(error, "a purge row has an invalid adjustment number");
-    }
-    if (!load(ledger, number, error)) {
-        return false;
-    }
-    if (!slot->found || slot->record.purge_ms != when_ms) {
-        return ledger_contradiction(
-            error, "a purge row does not match the purge time of adjustment %" PRIu64, number);
+    uint64_t number = 0;
+    const struct adjustment_slot *slot =
+        ledger_key_read_adjustment(id, &number) ? load(ledger, number) : NULL;
+    if (slot == NULL || !slot->found || slot->record.purge_ms != when_ms) {
+        ledger_inconsistent(
+            ledger, "a purge row does not match the purge time of adjustment %" PRIu64, number);
+        return;
     }
     *bytes_left -= (int64_t)slot->bytes.len;
-    return *bytes_left < 0 || conclude(ledger, NULL, NULL, error);
+    if (*bytes_left >= 0) {
+        conclude(ledger, slot, (struct outcome){.verdict = LEDGER_NOT_APPROVED});
+    }
 }
 
 /* ---- the commands ---- */
 
-/* False: it does not wait, and the result says so. */
-static bool waits(const struct ledger *ledger, struct ledger_result *result)
+static enum ledger_verdict check_exists(const struct adjustment_slot *slot,
+                                        struct ledger_result *result)
 {
-    if (!ledger->adjustment.found) {
-        result->verdict = LEDGER_ADJUSTMENT_NOT_FOUND;
+    if (!slot->found) {
         result->words = "there is no pending adjustment with this number";
+        return LEDGER_ADJUSTMENT_NOT_FOUND;
     }
-    return ledger->adjustment.found;
+    return LEDGER_OK;
 }
 
-/* Has somebody else said since how many there are? */
-static bool is_stale(const struct adjustment_record *record, const struct stock_slot *stock)
-{
-    return record->version == 0 ? stock->found : record->version < stock->record.counted_version;
-}
+struct approval {
+    struct ledger *ledger;
+    const struct ledger_command *command;
+    struct ledger_result *result;
+    const struct adjustment_slot *slot;
+    struct ledger_command requested; /* the SetStock or AdjustStock to execute */
+};
 
-/* What a SetStock sets the stock to by now. False: it can't be set, and the result says why. */
-static bool set_anew(const struct adjustment_record *record, const struct stock_slot *stock,
-                     int64_t *on_hand, struct ledger_result *result)
+/* Works out the quantity that an approved SetStock sets. */
+static enum ledger_verdict check_set(struct approval *approval)
 {
-    *on_hand = stock->record.on_hand + record->change;
-    *on_hand = *on_hand > 0 ? *on_hand : 0;
-    if (is_stale(record, stock)) {
-        result->verdict = LEDGER_COUNT_STALE;
-        result->words = "the stock level was set or counted after this adjustment was requested; "
-                        "reject it, and request it again if it is still needed";
-    } else if (*on_hand > LIMIT_QUANTITY) {
-        result->verdict = LEDGER_OVERFLOW;
+    const struct adjustment_record *record = &approval->slot->record;
+    struct stock_slot stock;
+    ledger_load_stock(approval->ledger, record->sku, record->warehouse, &stock);
+    ledger_result_stock(approval->result, &approval->requested, &stock);
+    if (record->version == 0 ? stock.found : record->version < stock.record.counted_version) {
+        approval->result->words =
+            "the stock level was set or counted after this adjustment was requested; "
+            "reject it, and request it again if it is still needed";
+        return LEDGER_COUNT_STALE;
     }
-    return result->verdict == LEDGER_VERDICT_UNSPECIFIED;
+    int64_t on_hand = stock.record.on_hand + record->change;
+    approval->requested.quantity = on_hand > 0 ? on_hand : 0;
+    return on_hand > LIMIT_QUANTITY ? LEDGER_OVERFLOW : LEDGER_OK;
 }
 
-/* Does what ledger->adjustment asks for. */
-static bool execute(struct ledger *ledger, struct bytes approved_by, struct ledger_result *result,
-                    struct error *error)
+static enum ledger_verdict check_approval(struct approval *approval)
 {
-    const struct adjustment_record *record = &ledger->adjustment.record;
-    struct ledger_command asked = {
+    const struct adjustment_record *record = &approval->slot->record;
+    enum ledger_verdict verdict = check_exists(approval->slot, approval->result);
+    if (verdict != LEDGER_OK) {
+        return verdict;
+    }
+    if (bytes_equal(approval->command->actor, record->actor)) {
+        approval->result->words =
+            "the requester cannot approve their own adjustment; another person must approve it";
+        return LEDGER_NOT_APPROVED;
+    }
+    approval->requested = (struct ledger_command){
         .kind = record->is_set ? LEDGER_SET_STOCK : LEDGER_ADJUST_STOCK,
         .request_id = record->request_id,
         .actor = record->actor,
@@ -305,55 +288,43 @@ static bool execute(struct ledger *ledger, struct bytes approved_by, struct ledg
         .warehouse = record->warehouse,
         .quantity = record->change,
         .force = record->force,
-        .approved_by = approved_by,
+        .approved_by = approval->command->actor,
     };
-    if (!record->is_set) {
-        return ledger_adjust_stock(ledger, &asked, result, error);
-    }
-    struct stock_slot stock;
-    if (!ledger_load_stock(ledger, record->sku, record->warehouse, &stock, error)) {
-        return false;
-    }
-    if (!set_anew(record, &stock, &asked.quantity, result)) {
-        ledger_result_stock(result, &asked, &stock);
-        return true;
-    }
-    return ledger_set_stock(ledger, &asked, result, error);
+    return record->is_set ? check_set(approval) : LEDGER_OK;
 }
 
-bool ledger_approve_adjustment(struct ledger *ledger, const struct ledger_command *command,
-                               struct ledger_result *result, struct error *error)
+void ledger_execute_approve_adjustment(struct ledger *ledger, const struct ledger_command *command,
+                                       struct ledger_result *result)
 {
-    if (!load(ledger, command->adjustment, error)) {
-        return false;
+    struct approval approval = {.ledger = ledger,
+                                .command = command,
+                                .result = result,
+                                .slot = load(ledger, command->adjustment)};
+    result->verdict = check_approval(&approval);
+    if (!ledger_should_apply(ledger, result)) {
+        return;
     }
-    if (!waits(ledger, result)) {
-        return true;
+    /* The requested command has a check of its own. */
+    if (approval.requested.kind == LEDGER_SET_STOCK) {
+        ledger_execute_set_stock(ledger, &approval.requested, result);
+    } else {
+        ledger_execute_adjust_stock(ledger, &approval.requested, result);
     }
-    if (bytes_equal(command->actor, ledger->adjustment.record.actor)) {
-        result->verdict = LEDGER_NOT_APPROVED;
-        result->words =
-            "the requester cannot approve their own adjustment; another person must approve it";
-        return true;
+    if (ledger_should_apply(ledger, result)) {
+        conclude(ledger, approval.slot,
+                 (struct outcome){.verdict = LEDGER_OK, .stock = &result->stock});
     }
-    return execute(ledger, command->actor, result, error) &&
-           (result->verdict != LEDGER_OK || conclude(ledger, &result->stock, command, error));
 }
 
-/* Who has asked may do this, too. */
-bool ledger_reject_adjustment(struct ledger *ledger, const struct ledger_command *command,
-                              struct ledger_result *result, struct error *error)
+/* The requester may reject their own adjustment. */
+void ledger_execute_reject_adjustment(struct ledger *ledger, const struct ledger_command *command,
+                                      struct ledger_result *result)
 {
-    if (!load(ledger, command->adjustment, error)) {
-        return false;
+    const struct adjustment_slot *slot = load(ledger, command->adjustment);
+    result->verdict = check_exists(slot, result);
+    if (ledger_should_apply(ledger, result)) {
+        ledger_tell_rejected(ledger, &slot->record, command);
+        conclude(ledger, slot,
+                 (struct outcome){.verdict = LEDGER_NOT_APPROVED, .rejection = command});
     }
-    if (!waits(ledger, result)) {
-        return true;
-    }
-    result->verdict = LEDGER_OK;
-    return ledger_tell_rejected(ledger, &ledger->adjustment.record, command, error) &&
-           conclude(ledger, NULL, command, error);
 }
-
-OLD_STYLE_COMMAND(approve_adjustment)
-OLD_STYLE_COMMAND(reject_adjustment)

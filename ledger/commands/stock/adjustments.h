@@ -6,17 +6,25 @@
 
 #include "state.h"
 
-/* The command would change the stock by more than it may alone. It waits, or the result says why it
- * can't. */
-bool ledger_await_approval(struct ledger *ledger, const struct ledger_command *command,
-                           const struct stock_record *stock, int64_t change,
-                           struct ledger_result *result, struct error *error);
-/* Puts into words what has become of the result's adjustment; `request` has who has rejected it. */
+/* Whether a change of on_hand exceeds the setting largest_adjustment. */
+static inline bool ledger_is_large_change(const struct ledger *ledger, int64_t change)
+{
+    int64_t maximum = ledger->settings.largest_adjustment;
+    return maximum != 0 && (change > maximum || -change > maximum);
+}
+
+/* AWAITS_APPROVAL if the command can become a pending adjustment, else LIMIT_EXCEEDED. */
+enum ledger_verdict ledger_check_pending(struct ledger *ledger,
+                                         const struct ledger_command *command,
+                                         struct ledger_result *result);
+void ledger_add_pending(struct ledger *ledger, const struct ledger_command *command,
+                        const struct stock_record *stock, int64_t change,
+                        struct ledger_result *result);
+/* Sets the message for the result's adjustment; `request` has who rejected it. */
 void ledger_explain_adjustment(struct ledger *ledger, const struct request_record *request,
                                struct ledger_result *result);
-/* Nobody has approved it in time. *bytes_left falls by its size; below 0 it is left for the next
- * entry. */
-bool ledger_end_adjustment(struct ledger *ledger, int64_t when_ms, struct bytes id,
-                           int64_t *bytes_left, struct error *error);
+/* Expires an adjustment. *bytes_left falls by its size; below 0 it is left for the next entry. */
+void ledger_end_adjustment(struct ledger *ledger, int64_t when_ms, struct bytes id,
+                           int64_t *bytes_left);
 
 #endif

@@ -1,129 +1,146 @@
 /*
- * stock_commands.c - SetStock and AdjustStock: what people and deliveries do to a stock.
+ * stock_commands.c - SetStock and AdjustStock.
  *
- * Order of checks: existence (AdjustStock), expected_version, the setting largest_adjustment, then
- * the quantity. Where larger adjustments wait for a second person (adjustments.c), the size is
- * judged last: that person has no use for what could not be done anyway. A stock that does not
- * exist has version 0 for the comparison, as expected_version 0 means "must not exist". What orders
- * hold must be there, unless a SetStock says `force`: then it tells the truth, whatever was
- * promised. The result shows the stock as it is afterwards, after a refusal too: whoever lost a
- * comparison wants to know against what.
+ * A stock level that does not exist has version 0. A change above the setting largest_adjustment is
+ * refused early, but becomes a pending adjustment (adjustments.c) only if nothing else refuses it.
+ * The result shows the stock level after a refusal too, so that a client sees what it conflicted
+ * with.
  */
-#include "machine.h"
+#include "commands/admin/settings.h"
+#include "commands/command.h"
+#include "commands/stock/adjustments.h"
+#include "commands/stock/stock.h"
 
-/* By more units than one command may change a stock? A slip of the hand, perhaps. */
-static bool is_large(const struct ledger *ledger, const struct ledger_command *command,
-                     int64_t change)
+struct stock_command {
+    struct ledger *ledger;
+    const struct ledger_command *command;
+    struct ledger_result *result;
+    uint32_t warehouse;
+    struct stock_slot stock;
+    int64_t change; /* of on_hand */
+};
+
+static void begin(struct stock_command *context, struct ledger *ledger,
+                  const struct ledger_command *command, struct ledger_result *result)
 {
-    int64_t most = ledger->settings.largest_adjustment;
-    return most != 0 && (change > most || -change > most) && command->approved_by.len == 0;
+    *context = (struct stock_command){.ledger = ledger,
+                                      .command = command,
+                                      .result = result,
+                                      .warehouse = ledger_warehouse(command->warehouse)};
+    ledger_load_stock(ledger, command->sku, context->warehouse, &context->stock);
 }
 
-static bool refuse_large_change(struct ledger *ledger, const struct ledger_command *command,
-                                int64_t change, struct ledger_result *result)
+static bool has_other_version(const struct stock_command *context)
 {
-    bool refused =
-        is_large(ledger, command, change) && ledger->settings.larger_adjustments_wait == 0;
-    if (refused) {
-        ledger_refuse_by_setting(ledger, result, LEDGER_SETTING_largest_adjustment);
-    }
-    return refused;
+    return context->command->has_expected_version &&
+           context->command->expected_version != context->stock.record.version;
 }
 
-static bool await_if_large(struct ledger *ledger, const struct ledger_command *command,
-                           const struct stock_record *stock, int64_t change,
-                           struct ledger_result *result, struct error *error)
+static bool is_large(const struct stock_command *context)
 {
-    return result->verdict != LEDGER_VERDICT_UNSPECIFIED || !is_large(ledger, command, change) ||
-           ledger_await_approval(ledger, command, stock, change, result, error);
+    return context->command->approved_by.len == 0 &&
+           ledger_is_large_change(context->ledger, context->change);
 }
 
-static bool finish_stock_command(struct ledger *ledger, const struct ledger_command *command,
-                                 struct stock_slot *slot, const struct stock_change *change,
-                                 struct ledger_result *result, struct error *error)
+/* Combines the size limit with the verdict on the quantities. */
+static enum ledger_verdict check_size(struct stock_command *context, enum ledger_verdict quantities)
 {
-    if (result->verdict == LEDGER_VERDICT_UNSPECIFIED) {
-        result->verdict = LEDGER_OK;
-        /* Setting what is there already changes nothing and leaves no row; creating an empty stock
-         * does. */
-        if ((change->on_hand != 0 || !slot->found) &&
-            !ledger_change_stock(ledger, command->sku, ledger_warehouse(command->warehouse), slot,
-                                 change, error)) {
-            return false;
-        }
+    struct ledger *ledger = context->ledger;
+    if (!is_large(context)) {
+        return quantities;
     }
-    ledger_result_stock(result, command, slot);
-    return true;
+    if (ledger->settings.larger_adjustments_wait == 0) {
+        return ledger_exceeds_setting(ledger, context->result, LEDGER_SETTING_largest_adjustment);
+    }
+    return quantities != LEDGER_OK
+               ? quantities
+               : ledger_check_pending(ledger, context->command, context->result);
 }
 
-bool ledger_set_stock(struct ledger *ledger, const struct ledger_command *command,
-                      struct ledger_result *result, struct error *error)
+static void finish(struct stock_command *context)
 {
-    struct stock_slot slot;
-    if (!ledger_load_stock(ledger, command->sku, ledger_warehouse(command->warehouse), &slot,
-                           error)) {
-        return false;
+    if (context->result->verdict == LEDGER_AWAITS_APPROVAL) {
+        ledger_add_pending(context->ledger, context->command, &context->stock.record,
+                           context->change, context->result);
     }
-    const struct stock_record *stock = &slot.record; /* zero if not found, its version too */
-    if (command->has_expected_version && command->expected_version != stock->version) {
-        result->verdict =
-            command->expected_version == 0 ? LEDGER_ALREADY_EXISTS : LEDGER_VERSION_MISMATCH;
-    } else if (refuse_large_change(ledger, command, command->quantity - stock->on_hand, result)) {
-        /* the result says so */
-    } else if (command->quantity < stock->reserved && command->quantity != stock->on_hand &&
-               !command->force) {
-        result->verdict = LEDGER_BELOW_RESERVED;
-    }
-    if (!await_if_large(ledger, command, stock, command->quantity - stock->on_hand, result,
-                        error)) {
-        return false;
-    }
-    if (stock->retired && result->verdict == LEDGER_VERDICT_UNSPECIFIED) {
-        uint32_t warehouse = ledger_warehouse(command->warehouse);
-        const struct stock_change back = {.command = command};
-        slot.record.retired = false; /* it is back, though no unit may move */
-        if (command->quantity == stock->on_hand &&
-            (!ledger_save_stock(ledger, command->sku, warehouse, &slot, error) ||
-             !ledger_tell_alarm(ledger, command->sku, warehouse, &slot, &back, error))) {
-            return false;
-        }
-    }
-    if (result->verdict == LEDGER_VERDICT_UNSPECIFIED && slot.found &&
-        command->quantity != stock->on_hand) {
-        ledger_note_counted(ledger, &slot, true);
-    }
-    struct stock_change change = {
-        .op = HISTORY_SET, .on_hand = command->quantity - stock->on_hand, .command = command};
-    return finish_stock_command(ledger, command, &slot, &change, result, error);
+    ledger_result_stock(context->result, context->command, &context->stock);
 }
 
-bool ledger_adjust_stock(struct ledger *ledger, const struct ledger_command *command,
-                         struct ledger_result *result, struct error *error)
+/* ---- SetStock ---- */
+
+static enum ledger_verdict check_set(struct stock_command *set)
 {
-    struct stock_slot slot;
-    if (!ledger_load_stock(ledger, command->sku, ledger_warehouse(command->warehouse), &slot,
-                           error)) {
-        return false;
+    const struct ledger_command *command = set->command;
+    const struct stock_record *stock = &set->stock.record;
+    if (has_other_version(set)) {
+        return command->expected_version == 0 ? LEDGER_ALREADY_EXISTS : LEDGER_VERSION_MISMATCH;
     }
-    const struct stock_record *stock = &slot.record;
-    if (!slot.found) {
-        result->verdict = LEDGER_SKU_NOT_FOUND;
-    } else if (command->has_expected_version && command->expected_version != stock->version) {
-        result->verdict = LEDGER_VERSION_MISMATCH;
-    } else if (refuse_large_change(ledger, command, command->quantity, result)) {
-        /* the result says so */
-    } else if (command->quantity < 0 && -command->quantity > stock->on_hand - stock->reserved) {
-        result->verdict = LEDGER_INSUFFICIENT_STOCK;
-    } else if (command->quantity > LIMIT_QUANTITY - stock->on_hand) {
-        result->verdict = LEDGER_OVERFLOW;
-    }
-    if (!await_if_large(ledger, command, stock, command->quantity, result, error)) {
-        return false;
-    }
-    struct stock_change change = {
-        .op = HISTORY_ADJUST, .on_hand = command->quantity, .command = command};
-    return finish_stock_command(ledger, command, &slot, &change, result, error);
+    set->change = command->quantity - stock->on_hand;
+    bool is_below = command->quantity < stock->reserved && set->change != 0 && !command->force;
+    return check_size(set, is_below ? LEDGER_BELOW_RESERVED : LEDGER_OK);
 }
 
-OLD_STYLE_COMMAND(set_stock)
-OLD_STYLE_COMMAND(adjust_stock)
+static void apply_set(struct stock_command *set)
+{
+    struct stock_slot *stock = &set->stock;
+    struct bytes sku = set->command->sku;
+    const struct stock_change change = {
+        .op = HISTORY_SET, .on_hand = set->change, .command = set->command};
+    bool revives = stock->record.retired;
+    stock->record.retired = false;
+    if (stock->found && set->change != 0) {
+        ledger_note_counted(set->ledger, stock, true);
+    }
+    if (!stock->found || set->change != 0) {
+        ledger_change_stock(set->ledger, sku, set->warehouse, stock, &change);
+    } else if (revives) {
+        ledger_save_stock(set->ledger, sku, set->warehouse, stock);
+        ledger_tell_alarm(set->ledger, sku, set->warehouse, stock, &change);
+    }
+}
+
+void ledger_execute_set_stock(struct ledger *ledger, const struct ledger_command *command,
+                              struct ledger_result *result)
+{
+    struct stock_command set;
+    begin(&set, ledger, command, result);
+    result->verdict = check_set(&set);
+    if (ledger_should_apply(ledger, result)) {
+        apply_set(&set);
+    }
+    finish(&set);
+}
+
+/* ---- AdjustStock ---- */
+
+static enum ledger_verdict check_adjust(struct stock_command *adjust)
+{
+    const struct stock_record *stock = &adjust->stock.record;
+    int64_t change = adjust->command->quantity;
+    if (!adjust->stock.found) {
+        return LEDGER_SKU_NOT_FOUND;
+    }
+    if (has_other_version(adjust)) {
+        return LEDGER_VERSION_MISMATCH;
+    }
+    adjust->change = change;
+    if (change < 0 && -change > stock->on_hand - stock->reserved) {
+        return check_size(adjust, LEDGER_INSUFFICIENT_STOCK);
+    }
+    return check_size(adjust,
+                      change > LIMIT_QUANTITY - stock->on_hand ? LEDGER_OVERFLOW : LEDGER_OK);
+}
+
+void ledger_execute_adjust_stock(struct ledger *ledger, const struct ledger_command *command,
+                                 struct ledger_result *result)
+{
+    struct stock_command adjust;
+    begin(&adjust, ledger, command, result);
+    result->verdict = check_adjust(&adjust);
+    if (ledger_should_apply(ledger, result)) {
+        const struct stock_change change = {
+            .op = HISTORY_ADJUST, .on_hand = adjust.change, .command = command};
+        ledger_change_stock(ledger, command->sku, adjust.warehouse, &adjust.stock, &change);
+    }
+    finish(&adjust);
+}
