@@ -87,8 +87,8 @@ bool backup_check(const char *program, const char *directory, struct backup_fact
     }
     bool started = start(program, directory, ends[1], &pid, error);
     close(ends[1]);
-    FILE *output = fdopen(ends[0], "r");
-    if (!started || output == NULL) {
+    FILE *output = started ? fdopen(ends[0], "r") : NULL;
+    if (output == NULL) {
         close(ends[0]);
         return started ? error_set(error, "cannot open a pipe: out of memory") : false;
     }
