@@ -40,6 +40,7 @@ struct collector {
     void (*take)(void *user, const hf_request *request);
     void *user;
     const char *where; /* the prefix of messages */
+    struct verb *verb; /* of the batch, which has the connection */
 };
 
 struct verb {
@@ -54,13 +55,14 @@ struct verb {
     bool endpoints_given;
     int leader_hints; /* 0: on, 1: off */
     bool leader_hints_given;
-    hf_tls tls;             /* all NULL: plain */
-    bool token_given;       /* by --token-file */
-    const char *token_file; /* NULL: HOLDFAST_TOKEN says who it is, or nobody does */
-    const char *request_id; /* NULL: none given */
-    int output;             /* enum output_form */
-    bool wide;              /* tables have all their columns */
-    hf_client *client;      /* after verb_connect */
+    hf_tls tls;              /* all NULL: plain */
+    bool token_given;        /* by --token-file */
+    const char *token_file;  /* NULL: HOLDFAST_TOKEN says who it is, or nobody does */
+    bool token_is_malformed; /* it is sent all the same: an admin token may have any form */
+    const char *request_id;  /* NULL: none given */
+    int output;              /* enum output_form */
+    bool wide;               /* tables have all their columns */
+    hf_client *client;       /* after verb_connect */
     struct ticker waiting;
     bool told_waiting; /* that nobody listens */
     enum exit_code exit_code;

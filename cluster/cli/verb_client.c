@@ -20,6 +20,7 @@
 #include "commands/admin/leadership.h"
 #include "output/json.h"
 #include "reach.h"
+#include "tls/token.h"
 #include "verb.h"
 
 /* How long a node may take to say how it is, when another call has failed. */
@@ -156,6 +157,7 @@ static bool show_token(struct verb *verb)
         return false;
     }
     const char *token = is_file ? read : getenv("HOLDFAST_TOKEN");
+    verb->token_is_malformed = token != NULL && !token_is_well_formed(token);
     return token == NULL || *token == '\0' || hf_client_set_token(verb->client, token) == HF_OK ||
            verb_fail(verb, EXIT_CODE_USAGE, "%s: %s", source, hf_last_error());
 }
@@ -404,20 +406,29 @@ static void fail_unreachable(struct verb *verb, const char *message)
     }
 }
 
-/* The node speaks of headers and certificates; here these have options. "": it has not denied
- * anything. */
-static const char *explain_denial(const struct verb *verb, hf_verdict verdict, struct error *words)
+/* The message for an error. A node gives an unauthenticated client no reason, and speaks of HTTP
+ * headers; this program knows which token it sent, and has options for it. */
+static const char *explain(const struct verb *verb, hf_verdict verdict, const char *message,
+                           struct error *text)
 {
     const char *source = token_source(verb);
     if (verdict != HF_DENIED) {
-        return "";
+        return message;
     }
-    if (source != NULL) {
-        error_set(words, "; the token was read from %s", source);
+    if (source == NULL) {
+        error_set(text, "%s; no token was sent: use --token-file FILE or set HOLDFAST_TOKEN",
+                  message);
+    } else if (strstr(message, "authentication is required") == NULL) {
+        error_set(text, "%s; the token was read from %s", message, source);
+    } else if (verb->token_is_malformed) {
+        error_set(text,
+                  "the token is malformed: expected a JWT, or hf_ and 43 characters as printed by "
+                  "holdfast user token add; the token was read from %s",
+                  source);
     } else {
-        error_set(words, "; no token was sent: use --token-file FILE or set HOLDFAST_TOKEN");
+        error_set(text, "the token is unknown or was revoked; the token was read from %s", source);
     }
-    return words->text;
+    return text->text;
 }
 
 void verb_fail_unanswered(struct verb *verb, hf_verdict verdict, const char *message,
@@ -436,7 +447,7 @@ void verb_fail_unanswered(struct verb *verb, hf_verdict verdict, const char *mes
                   result->request_id);
     } else {
         struct error words;
-        verb_fail(verb, code, "%s%s", message, explain_denial(verb, verdict, &words));
+        verb_fail(verb, code, "%s", explain(verb, verdict, message, &words));
     }
     if (code == EXIT_CODE_OUTCOME_UNKNOWN && result != NULL && verb->output == OUTPUT_JSON) {
         print_unknown_outcome(result);
@@ -450,11 +461,10 @@ void verb_fail_node(struct verb *verb, const char *node, hf_verdict verdict, con
     enum exit_code code = exit_code_of(verdict);
     code = code == EXIT_CODE_USAGE ? EXIT_CODE_USAGE : EXIT_CODE_UNREACHED;
     /* One node was asked, once: of all that the library has to say, only the cause is news. */
-    const char *cause = message;
-    int len = verdict == HF_UNREACHABLE ? verb_cause_of(message, &cause) : (int)strlen(message);
     struct error words;
-    verb_fail(verb, code, "%s: %.*s%s%s", node, len, cause, explain_denial(verb, verdict, &words),
-              more);
+    const char *cause = explain(verb, verdict, message, &words);
+    int len = verdict == HF_UNREACHABLE ? verb_cause_of(message, &cause) : (int)strlen(cause);
+    verb_fail(verb, code, "%s: %.*s%s", node, len, cause, more);
     verb->exit_code = before == EXIT_CODE_USAGE ? before : code;
 }
 

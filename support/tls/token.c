@@ -49,3 +49,12 @@ void token_hash(struct bytes token, char hash[TOKEN_HASH_TEXT_BYTES])
         snprintf(hash + (size_t)2 * i, 3, "%02x", digest[i]);
     }
 }
+
+bool token_is_well_formed(const char *token)
+{
+    const char *dot = strchr(token, '.');
+    if (dot != NULL) {
+        return strrchr(token, '.') != dot && strchr(dot + 1, '.') == strrchr(token, '.');
+    }
+    return strlen(token) == TOKEN_TEXT_BYTES - 1 && strncmp(token, PREFIX, sizeof PREFIX - 1) == 0;
+}

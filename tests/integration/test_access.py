@@ -387,6 +387,12 @@ class Changes(AccessCase):
         self.assertIn("--token-file", refused.stderr)
         refused = holdfast("stock", "set", "a", "1", endpoints=self.cluster.endpoints, environment={"HOLDFAST_TOKEN": "wrong"})
         self.assertIn("the token was read from HOLDFAST_TOKEN", refused.stderr)
+        for wrong, problem in ((self.admin[:-1], "is malformed"), ("hf_" + "x" * 43, "is unknown or was revoked")):
+            for words in (("stock", "get", "a"), ("cluster", "snapshot")):
+                refused = holdfast(*words, endpoints=self.cluster.endpoints, environment={"HOLDFAST_TOKEN": wrong})
+                self.assertEqual(refused.returncode, 3)
+                self.assertIn(f"the token {problem}", refused.stderr)
+                self.assertNotIn("authentication is required", refused.stderr)
 
     def test_a_gateway_shows_its_token_and_takes_a_new_one(self):
         self.set_user("gateway", Grant(role=Grant.SELL), Grant(role=Grant.STOCK))

@@ -18,4 +18,7 @@ void token_make(char token[TOKEN_TEXT_BYTES]);
 /* SHA-256 in hexadecimal, in lower case, as the ledger has it; of any text. */
 void token_hash(struct bytes token, char hash[TOKEN_HASH_TEXT_BYTES]);
 
+/* Does it have the form of what token_make makes, or the three parts of a JWT? */
+bool token_is_well_formed(const char *token);
+
 #endif
