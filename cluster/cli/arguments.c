@@ -110,12 +110,8 @@ static bool parse_quantity(const char *text, struct line_argument *out, struct e
         return false;
     }
     const char *at = strchr(text, '@');
-    int64_t warehouse = 0;
-    if (at != NULL && !parse_number("the warehouse", at + 1, 0, UINT32_MAX, &warehouse, error)) {
-        return false;
-    }
-    out->warehouse = (uint32_t)warehouse;
-    return true;
+    out->warehouse = at != NULL ? at + 1 : NULL;
+    return at == NULL || check_id("the warehouse", bytes_of_string(at + 1), error);
 }
 
 bool parse_line(char *text, struct line_argument *out, struct error *error)
@@ -212,7 +208,20 @@ static bool option_choose(const struct command_option *option, const char *what,
                      known.text);
 }
 
-static bool option_set(const struct command_option *option, const char *value, struct error *error)
+static void note_warehouse(struct arguments *out, const struct command_option *option,
+                           const char *text)
+{
+    size_t at = 0;
+    while (out->warehouses[at].option != NULL && out->warehouses[at].option != option) {
+        at++;
+        assert(at < MAX_WAREHOUSE_OPTIONS);
+    }
+    out->warehouses[at].option = option;
+    out->warehouses[at].text = text;
+}
+
+static bool option_set(const struct command_option *option, const char *value,
+                       struct arguments *out, struct error *error)
 {
     char what[64];
     snprintf(what, sizeof what, "--%s", option->name);
@@ -246,12 +255,9 @@ static bool option_set(const struct command_option *option, const char *value, s
         return moment_parse_option(what, value,
                                    option->kind == OPTION_PAST ? MOMENT_PAST : MOMENT_AHEAD,
                                    clock_wall_ms(), option->target, error);
-    case OPTION_WAREHOUSE: {
-        int64_t number = 0;
-        bool valid = parse_number(what, value, option->min, UINT32_MAX, &number, error);
-        *(uint32_t *)option->target = (uint32_t)number;
-        return valid;
-    }
+    case OPTION_WAREHOUSE:
+        note_warehouse(out, option, value);
+        return check_id(what, bytes_of_string(value), error);
     case OPTION_END:
         break;
     }
@@ -261,7 +267,7 @@ static bool option_set(const struct command_option *option, const char *value, s
 
 /* An option's word, and the next one if the value stands there. */
 static bool parse_option(const struct command_syntax *syntax, int argc, char **argv, int *at,
-                         struct error *error)
+                         struct arguments *out, struct error *error)
 {
     const char *word = argv[*at];
     const struct command_option *option;
@@ -288,7 +294,7 @@ static bool parse_option(const struct command_syntax *syntax, int argc, char **a
         }
         value = argv[++*at];
     }
-    return option_set(option, value, error);
+    return option_set(option, value, out, error);
 }
 
 static bool asks_for(const char *word, const char *name, const char *letter)
@@ -332,7 +338,7 @@ bool arguments_parse(const struct command_syntax *syntax, int argc, char **argv,
             argv[out->operand_count++] = argv[i];
         } else if (strcmp(word, "--") == 0) {
             options_ended = true;
-        } else if (!parse_option(syntax, argc, argv, &i, error)) {
+        } else if (!parse_option(syntax, argc, argv, &i, out, error)) {
             return false;
         }
     }

@@ -23,7 +23,7 @@ enum option_kind {
     OPTION_CHOICE,    /* int *: the position in `choices` */
     OPTION_PAST,      /* int64_t *: a point in time that has passed (moment.h) */
     OPTION_AHEAD,     /* int64_t *: a point in time that is to come */
-    OPTION_WAREHOUSE, /* uint32_t *: at least min */
+    OPTION_WAREHOUSE, /* uint32_t *: a number from min, or a name; see struct arguments */
 };
 
 /* One option. `target` is left alone when the option isn't given, so it holds the default. */
@@ -96,11 +96,18 @@ struct command_syntax {
 /* --help and --version, which every verb has besides. */
 extern const struct command_option options_always[];
 
+#define MAX_WAREHOUSE_OPTIONS 4
+
 struct arguments {
     char **operands; /* operand_count of them, in order */
     int operand_count;
     bool help;
     bool version;
+    /* The values of OPTION_WAREHOUSE are left to the caller, because a name needs the cluster. */
+    struct {
+        const struct command_option *option; /* NULL: no more */
+        const char *text;
+    } warehouses[MAX_WAREHOUSE_OPTIONS];
 };
 
 /* Takes argv after the verb, and moves the operands to its front. Options may stand anywhere; `--`
@@ -131,12 +138,11 @@ bool parse_host(const char *host, uint16_t port, struct address *out, struct err
 bool check_id(const char *what, struct bytes id, struct error *error);
 
 /* SKU=QTY[@WAREHOUSE], split at the last '=', then at an '@' in the quantity. On success `text` is
- * cut at the '=' so that the SKU is a string of its own. Without a warehouse: 0, which means the
- * first. */
+ * cut at the '=' so that the SKU is a string of its own.  */
 struct line_argument {
     const char *sku;
     int64_t quantity;
-    uint32_t warehouse;
+    const char *warehouse; /* a number or a name; NULL: none was given */
 };
 bool parse_line(char *text, struct line_argument *out, struct error *error);
 

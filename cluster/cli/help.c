@@ -97,6 +97,15 @@ static void append_examples(struct buffer *out, const char *examples)
     }
 }
 
+static bool takes_warehouse(const struct command_syntax *syntax)
+{
+    const struct command_option *option = syntax->options;
+    while (option->kind != OPTION_END && option->kind != OPTION_WAREHOUSE) {
+        option++;
+    }
+    return option->kind == OPTION_WAREHOUSE;
+}
+
 void help_verb(const struct command_syntax *syntax, struct buffer *out)
 {
     help_usage(syntax, out);
@@ -105,6 +114,9 @@ void help_verb(const struct command_syntax *syntax, struct buffer *out)
     if (syntax->details != NULL) {
         buffer_printf(out, "\n");
         append_wrapped(out, 0, LINE_COLUMNS, syntax->details);
+    }
+    if (takes_warehouse(syntax)) {
+        buffer_printf(out, "\nA warehouse is given by its number or its registered name.\n");
     }
     if (syntax->examples != NULL) {
         append_examples(out, syntax->examples);

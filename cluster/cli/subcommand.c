@@ -11,6 +11,7 @@
 
 #include "change.h"
 #include "help.h"
+#include "warehouse_names.h"
 
 #define MAX_ENDPOINTS_BYTES 16384
 #define MAX_OPTIONS         48
@@ -235,8 +236,28 @@ static bool take_lines(struct verb *verb, int first)
         if (!parse_line(verb->arguments.operands[first + i], &line, &error)) {
             return verb_misused(verb, error.text);
         }
-        lines[request.command.line_count++] = (hf_line){
-            line.sku, line.warehouse != 0 ? line.warehouse : lines_warehouse, line.quantity};
+        lines[i] = (hf_line){line.sku, 0, line.quantity};
+        if (line.warehouse != NULL &&
+            !take_warehouse(verb, "the warehouse", line.warehouse, 0, &lines[i].warehouse)) {
+            return false;
+        }
+        lines[i].warehouse = lines[i].warehouse != 0 ? lines[i].warehouse : lines_warehouse;
+        request.command.line_count++;
+    }
+    return true;
+}
+
+static bool take_warehouse_options(struct verb *verb)
+{
+    const struct arguments *arguments = &verb->arguments;
+    for (size_t i = 0; i < MAX_WAREHOUSE_OPTIONS && arguments->warehouses[i].option != NULL; i++) {
+        const struct command_option *option = arguments->warehouses[i].option;
+        char what[64];
+        snprintf(what, sizeof what, "--%s", option->name);
+        if (!take_warehouse(verb, what, arguments->warehouses[i].text, (uint32_t)option->min,
+                            option->target)) {
+            return false;
+        }
     }
     return true;
 }
@@ -245,6 +266,9 @@ static bool validate(struct verb *verb, const struct subcommand *subcommand)
 {
     struct error error;
     bool has_id = subcommand->id.target != NULL && verb->arguments.operand_count > 0;
+    if (!take_warehouse_options(verb)) {
+        return false;
+    }
     if (!arguments_check_rules(verb->syntax, &error)) {
         return verb_misused(verb, error.text);
     }
@@ -274,10 +298,12 @@ static void run(struct frame *frame, const struct subcommand *subcommand, int ar
 {
     struct verb *verb = &frame->verb;
     request = (hf_request)HF_REQUEST(subcommand->sends);
-    if (parse(verb, argc, argv) && validate(verb, subcommand) &&
-        (!subcommand->reads || verb_connect(verb))) {
-        verb->reading.options.consistency = verb->reading.stale ? HF_STALE : HF_LINEARIZABLE;
-        verb->reading.options.min_log_index = (uint64_t)frame->min_index;
+    if (!parse(verb, argc, argv)) {
+        return;
+    }
+    verb->reading.options.consistency = verb->reading.stale ? HF_STALE : HF_LINEARIZABLE;
+    verb->reading.options.min_log_index = (uint64_t)frame->min_index;
+    if (validate(verb, subcommand) && (!subcommand->reads || verb_connect(verb))) {
         if (subcommand->run != NULL) {
             subcommand->run(verb);
         } else if (subcommand->list != NULL) {
@@ -288,6 +314,7 @@ static void run(struct frame *frame, const struct subcommand *subcommand, int ar
         report_age(verb);
     }
     free((void *)request.command.lines);
+    request.command.lines = NULL; /* the frame of a batch ends after those of its lines */
 }
 
 /* The options get their defaults back afterwards, because the next line may use them again. */

@@ -97,7 +97,7 @@ class Cluster(ClusterCase):
             ("stock", "check", "apple=0"),
             ("stock", "check", "apple=-1"),
             ("stock", "check", "=1"),
-            ("stock", "check", "apple=1@x"),
+            ("stock", "check", "apple=1@1.5"),
             ("order", "reserve", "order"),
             ("order", "reserve", "order", "apple"),
             ("order", "reserve", "order", "apple=1", "--ttl", "367d"),

@@ -24,6 +24,40 @@ class Warehouses(ClusterCase):
         self.holdfast("warehouse", "put", "77", "--enable", "--disable", status=USAGE)
         self.holdfast("warehouse", "put", "0", status=USAGE)
 
+    def test_a_name_is_accepted_wherever_a_number_is(self):
+        self.holdfast("warehouse", "put", "31", "--name", "North Hall")
+        self.holdfast("warehouse", "put", "32", "--name", "Köln")
+        self.holdfast("stock", "set", "named", "20", "--warehouse", "north hall")
+        self.holdfast("stock", "transfer", "named=5@North Hall", "--to", "Köln")
+        self.holdfast("transfer", "ship", "named-1", "named=2", "--warehouse", "North Hall", "--to", "Köln")
+        self.holdfast("transfer", "receive", "named-1", "named=2@North Hall")
+        placed = self.json_line("order", "reserve", "named-1", "named=8", "--sources", "Köln,31")["placed_lines"]
+        self.assertEqual([line["warehouse"] for line in placed], [31])
+        self.holdfast("batch", "-", input="order sell named-2 named=1 --warehouse Köln\nstock set named 3\n")
+        levels = self.json_lines("stock", "list", "--sku-prefix", "named")
+        self.assertEqual([(each["warehouse"], each["on_hand"]) for each in levels], [(1, 3), (31, 13), (32, 6)])
+        last_counts = self.json_line("stock", "get", "named", "--warehouse", "Köln", "--warehouse", "31", "--stale")
+        self.assertEqual(last_counts["stock"]["warehouse"], 31)
+        self.holdfast("warehouse", "put", "Köln", "--kind", "STORE")
+        self.assertEqual([self.json_line("warehouse", "list", "Köln")[key] for key in ("warehouse", "kind")], [32, "STORE"])
+        self.assertIn("stock@32:TEA", self.holdfast("user", "set", "named", "stock@Köln:TEA").stdout)
+
+    def test_a_name_is_never_guessed(self):
+        for number, name in ((41, "Depot"), (42, "DEPOT"), (43, "Twin"), (44, "Twin"), (45, "46")):
+            self.holdfast("warehouse", "put", number, "--name", name)
+        for name, number in (("DEPOT", 42), ("46", 46)):
+            self.assertEqual(self.json_line("stock", "set", "exact", "1", "--warehouse", name)["stock"]["warehouse"], number)
+        for name, problem in (
+            ("depot", r"matches several warehouses: Depot \(41\), DEPOT \(42\)"),
+            ("Twin", r"matches several warehouses: Twin \(43\), Twin \(44\)"),
+            ("Dep", r'no warehouse is named "Dep"; use a number or one of: .*Depot \(41\)'),
+        ):
+            refused = self.holdfast("stock", "set", "guessed", "1", "--warehouse", name, status=USAGE)
+            self.assertRegex(refused.stderr, problem)
+            lines = f"stock set guessed 1\norder sell guessed guessed=1@{name}\n"
+            self.assertRegex(self.holdfast("batch", "-", input=lines, status=USAGE).stderr, "input:2: .*" + problem)
+        self.assertEqual(self.json_lines("stock", "list", "--sku-prefix", "guessed"), [])
+
     def test_transfer(self):
         self.holdfast("stock", "set", "cli-moved", "10")
         self.holdfast("order", "reserve", "cli-moved-1", "cli-moved=3")

@@ -9,6 +9,7 @@
 
 #include "cli/change.h"
 #include "cli/subcommand.h"
+#include "cli/warehouse_names.h"
 #include "tls/token.h"
 #include "user_words.h"
 
@@ -24,8 +25,14 @@ static bool check_set(struct verb *verb)
     request.user = verb->arguments.operands[0];
     request.grants = verb->arguments.operand_count > 1 ? grants : NULL;
     for (int i = 1; i < verb->arguments.operand_count; i++) {
-        if (!parse_grant(verb->arguments.operands[i], &grants[request.grant_count++], &error)) {
+        hf_grant *grant = &grants[request.grant_count++];
+        const char *warehouse = NULL;
+        if (!parse_grant(verb->arguments.operands[i], grant, &warehouse, &error)) {
             return verb_misused(verb, error.text);
+        }
+        if (warehouse != NULL &&
+            !take_warehouse(verb, "the warehouse", warehouse, 1, &grant->warehouse)) {
+            return false;
         }
     }
     /* The text is a word of argv, which may be cut like the operands. */
@@ -48,7 +55,8 @@ const struct subcommand user_set_subcommand = {
                "every other role. The `sell` role allows creating and changing orders. The "
                "`stock` role allows managing stock levels, warehouses, transfers and counts. "
                "The `admin` role allows everything.\n\n"
-               "@W restricts a role to warehouse W, and :PREFIX to SKUs with that prefix, as "
+               "@W restricts a role to warehouse W (a number or a name), and :PREFIX to SKUs with "
+               "that prefix, as "
                "in stock@2:TEA. Existing tokens are kept. --remark is stored with the user.\n\n"
                "--limits sets the calls per second, the burst size (burst) and the maximum "
                "number of concurrent calls (at-once), overall or for a named method. Without "

@@ -31,7 +31,7 @@ static bool parse_role(const char *word, hf_grant_role *role, struct error *erro
                            word);
 }
 
-bool parse_grant(char *word, hf_grant *grant, struct error *error)
+bool parse_grant(char *word, hf_grant *grant, const char **warehouse, struct error *error)
 {
     *grant = (hf_grant){0};
     char *colon = strchr(word, ':');
@@ -44,14 +44,8 @@ bool parse_grant(char *word, hf_grant *grant, struct error *error)
         }
     }
     char *at = strchr(word, '@');
-    int64_t warehouse = 0;
-    if (at != NULL) {
-        *at = '\0';
-        if (!parse_number("the warehouse", at + 1, 1, UINT32_MAX, &warehouse, error)) {
-            return false;
-        }
-    }
-    grant->warehouse = (uint32_t)warehouse;
+    *warehouse = at != NULL ? at + 1 : NULL;
+    word[strcspn(word, "@")] = '\0';
     return parse_role(word, &grant->role, error);
 }
 

@@ -14,8 +14,8 @@
 /* Of a token's hash, as which people know it. */
 #define TOKEN_SHOWN_DIGITS 8
 
-/* Cuts the word, into which the prefix is a view. */
-bool parse_grant(char *word, hf_grant *grant, struct error *error);
+/* Cuts the word, into which the prefix and *warehouse (NULL: all) are views. */
+bool parse_grant(char *word, hf_grant *grant, const char **warehouse, struct error *error);
 /* "sell, stock@2:TEA"; "none" */
 void append_grants(struct buffer *out, const hf_grant *grants, size_t count);
 

@@ -107,7 +107,7 @@ static bool read_command(struct batch *batch, char *line)
                            "unknown command; expected a line such as: stock adjust apple +5");
     }
     snprintf(where, sizeof where, "holdfast batch: %s:%" PRIu32, batch->file, batch->line);
-    const struct collector collector = {take_request, batch, where};
+    const struct collector collector = {take_request, batch, where, batch->verb};
     enum exit_code code = subcommand_run(entry, count - verb_words, words + verb_words, &collector);
     batch->verb->exit_code = code != EXIT_CODE_DONE ? code : batch->verb->exit_code;
     return code == EXIT_CODE_DONE;
@@ -134,6 +134,9 @@ static bool read_commands(struct batch *batch)
             continue;
         }
         batch->bad_lines += !read_command(batch, line);
+        if (batch->verb->exit_code == EXIT_CODE_UNREACHED) { /* while it looked up a warehouse */
+            return false;
+        }
         if (batch->bad_lines == BAD_LINES) {
             return verb_fail(batch->verb, EXIT_CODE_USAGE,
                              "too many errors, skipping the remaining lines; nothing was changed");

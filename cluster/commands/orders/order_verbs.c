@@ -7,7 +7,7 @@
 #include "base/limits.h"
 #include "cli/change.h"
 #include "cli/subcommand.h"
-#include "commands/stock/warehouse.h"
+#include "cli/warehouse_names.h"
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/tabulate.h"
@@ -62,20 +62,9 @@ static bool is_known(struct verb *verb, const char *order_id, const char *otherw
 
 static bool check_places(struct verb *verb)
 {
-    static struct source_list list;
-    struct error error;
-    if (sources != NULL) {
-        if (!parse_sources(sources, &list, &error)) {
-            return verb_misused(verb, error.text);
-        }
-        if (lines_warehouse != 0) {
-            return verb_misused(verb, "--warehouse and --sources cannot be used together");
-        }
-        request.sources = list.warehouses;
-        request.source_count = list.count;
-    }
-    return request.replaces == NULL || !verb_is_watched(verb) ||
-           is_known(verb, request.replaces, "to continue without it, omit --replaces");
+    return (sources == NULL || take_sources(verb, sources)) &&
+           (request.replaces == NULL || !verb_is_watched(verb) ||
+            is_known(verb, request.replaces, "to continue without it, omit --replaces"));
 }
 
 const struct subcommand order_reserve_subcommand = {

@@ -25,30 +25,6 @@ static struct reading_of_sku take_apart(const char *text)
     return parts;
 }
 
-bool parse_sources(const char *text, struct source_list *out, struct error *error)
-{
-    char one[16];
-    out->count = 0;
-    for (const char *next = text; next != NULL; next = strchr(next, ',')) {
-        next += *next == ',';
-        size_t length = strcspn(next, ",");
-        int64_t warehouse;
-        if (out->count == LIMIT_SOURCES) {
-            return error_set(error, "--sources lists more than %d warehouses", LIMIT_SOURCES);
-        }
-        snprintf(one, sizeof one, "%.*s", (int)length, next);
-        if (length >= sizeof one ||
-            !parse_number("a warehouse", one, 0, UINT32_MAX, &warehouse, error)) {
-            return error_set(error,
-                             "--sources: invalid value \"%s\"; expected comma-separated warehouse "
-                             "numbers, such as 2,1",
-                             text);
-        }
-        out->warehouses[out->count++] = (uint32_t)warehouse;
-    }
-    return true;
-}
-
 bool warehouse_seems_named(const char *sku)
 {
     return take_apart(sku).sku.len > 0;

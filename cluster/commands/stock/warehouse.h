@@ -11,13 +11,6 @@
 #include "base/limits.h"
 #include "cli/arguments.h"
 
-/* Warehouses to choose from, the best one first: "2,1". */
-struct source_list {
-    uint32_t warehouses[LIMIT_SOURCES];
-    size_t count;
-};
-bool parse_sources(const char *text, struct source_list *out, struct error *error);
-
 /* Does the SKU end as if it named a warehouse? */
 bool warehouse_seems_named(const char *sku);
 

@@ -5,20 +5,9 @@
 
 #include "cli/change.h"
 #include "cli/subcommand.h"
+#include "cli/warehouse_names.h"
 #include "output/render.h"
 #include "output/tabulate.h"
-
-static bool take_warehouse(struct verb *verb, uint32_t *warehouse)
-{
-    struct error error;
-    int64_t number;
-    if (!parse_number("the warehouse", verb->arguments.operands[0], 1, UINT32_MAX, &number,
-                      &error)) {
-        return verb_misused(verb, error.text);
-    }
-    *warehouse = (uint32_t)number;
-    return true;
-}
 
 #define FIELD_OPTION(name, target, value, words)                                                   \
     OPTION_ROW(OPTION_ANY_TEXT, const char **, name, target, .value_name = (value),                \
@@ -29,7 +18,8 @@ static bool disable;
 static bool check_put(struct verb *verb)
 {
     request.has_enabled = request.enabled || disable;
-    return take_warehouse(verb, &request.command.warehouse);
+    return take_warehouse(verb, "the warehouse", verb->arguments.operands[0], 1,
+                          &request.command.warehouse);
 }
 
 const struct subcommand warehouse_put_subcommand = {
@@ -37,7 +27,8 @@ const struct subcommand warehouse_put_subcommand = {
     .title = "Register, update, enable or disable a warehouse",
     .operands = "W",
     .summary = "Register or update warehouse W, or enable or disable new holds in it.",
-    .details = "Omitted fields are not changed, and an empty value clears a field. A warehouse "
+    .details = "W is a number, or the name of a registered warehouse. Omitted fields are not "
+               "changed, and an empty value clears a field. A warehouse "
                "can have stock without being registered.",
     .examples = "holdfast warehouse put 2 --name Berlin --kind STORE\n"
                 "holdfast warehouse put 2 --disable\n",
@@ -59,7 +50,8 @@ static uint32_t only;
 
 static bool check_list(struct verb *verb)
 {
-    return verb->arguments.operand_count == 0 || take_warehouse(verb, &only);
+    return verb->arguments.operand_count == 0 ||
+           take_warehouse(verb, "the warehouse", verb->arguments.operands[0], 1, &only);
 }
 
 static hf_verdict fetch_warehouses(struct verb *verb, const char *token, void *page)

@@ -235,11 +235,11 @@ static void lines(void **state)
     assert_true(line_of("85123A=6", &line, &error));
     assert_string_equal(line.sku, "85123A");
     assert_int_equal(line.quantity, 6);
-    assert_int_equal(line.warehouse, 0);
+    assert_null(line.warehouse);
     assert_true(line_of("a=b@c=9007199254740991@4294967295", &line, &error));
     assert_string_equal(line.sku, "a=b@c"); /* the last '=' counts, and '@' only after it */
     assert_int_equal(line.quantity, LIMIT_QUANTITY);
-    assert_int_equal(line.warehouse, UINT32_MAX);
+    assert_string_equal(line.warehouse, "4294967295");
     static const struct {
         const char *text;
         const char *error;
@@ -252,8 +252,7 @@ static void lines(void **state)
         {"apple=9007199254740992", "not between 1 and"},
         {"apple=1.5", "not a whole number"},
         {"apple=1@", "the warehouse"},
-        {"apple=1@4294967296", "the warehouse"},
-        {"apple=1@2@3", "the warehouse"},
+
         {"\xc3=1", "not valid UTF-8"},
         {"apple=@1", "the quantity"},
         {"apple=111111111111111111111111111111111111111111", "not between"},

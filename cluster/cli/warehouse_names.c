@@ -1,0 +1,139 @@
+/*
+ * warehouse_names.c - see warehouse_names.h.
+ */
+#include "warehouse_names.h"
+
+#include <inttypes.h>
+#include <strings.h>
+
+#include "subcommand.h"
+
+/* An error lists at most this many warehouses. */
+#define MAX_LISTED 10
+
+/* The warehouses that have a name. They are read once, so all lines of a batch see the same. */
+static struct {
+    bool is_read;
+    size_t count;
+    struct named_warehouse {
+        uint32_t number;
+        char *name;
+    } *items;
+} registered;
+
+static bool read_names(struct verb *verb)
+{
+    if (registered.is_read) {
+        return true;
+    }
+    if (!verb_connect(verb)) {
+        return false;
+    }
+    struct pages pages = pages_of(verb, NULL);
+    while (pages_next(&pages)) {
+        hf_warehouse_list *page;
+        hf_verdict verdict =
+            VERB_CALL(verb, hf_list_warehouses(verb->client, LIMIT_PAGE_ROWS, pages.token,
+                                               &verb->reading.options, &page));
+        registered.is_read = pages_take(&pages, verdict, page);
+        registered.items = memory_realloc(registered.items, (registered.count + page->count + 1) *
+                                                                sizeof *registered.items);
+        for (size_t i = 0; i < page->count; i++) {
+            if (page->items[i].name[0] != '\0') {
+                registered.items[registered.count++] = (struct named_warehouse){
+                    page->items[i].warehouse, memory_strdup(page->items[i].name)};
+            }
+        }
+    }
+    verb->reading.log_index = 0; /* --stale reports the age of the subcommand's own reads */
+    return registered.is_read;
+}
+
+typedef int (*name_comparison)(const char *a, const char *b);
+
+/* Counts the warehouses of this name, or all if `compare` is NULL, and lists them for an error. */
+static size_t find(const char *name, name_comparison compare, uint32_t *number, struct buffer *list)
+{
+    size_t found = 0;
+    buffer_clear(list);
+    for (size_t i = 0; i < registered.count; i++) {
+        const struct named_warehouse *each = &registered.items[i];
+        if (compare != NULL && compare(each->name, name) != 0) {
+            continue;
+        }
+        *number = each->number;
+        if (++found <= MAX_LISTED) {
+            buffer_printf(list, "%s%s (%" PRIu32 ")", found > 1 ? ", " : "", each->name,
+                          each->number);
+        }
+    }
+    if (found > MAX_LISTED) {
+        buffer_printf(list, " and %zu more (see holdfast warehouse list)", found - MAX_LISTED);
+    }
+    buffer_append(list, "", 1);
+    return found;
+}
+
+static bool take_name(struct verb *verb, const char *what, const char *name, uint32_t *warehouse)
+{
+    struct verb *connection = verb->collector != NULL ? verb->collector->verb : verb;
+    if (!read_names(connection)) {
+        verb->exit_code = connection->exit_code;
+        return false;
+    }
+    struct buffer list = {0};
+    uint32_t ignored;
+    size_t found = find(name, strcmp, warehouse, &list);
+    found = found > 0 ? found : find(name, strcasecmp, warehouse, &list);
+    if (found > 1) {
+        verb_fail(verb, EXIT_CODE_USAGE,
+                  "%s: \"%.255s\" matches several warehouses: %s; use the number", what, name,
+                  (const char *)list.data);
+    } else if (found == 0 && find(name, NULL, &ignored, &list) > 0) {
+        verb_fail(verb, EXIT_CODE_USAGE,
+                  "%s: no warehouse is named \"%.255s\"; use a number or one of: %s", what, name,
+                  (const char *)list.data);
+    } else if (found == 0) {
+        verb_fail(verb, EXIT_CODE_USAGE,
+                  "%s: no warehouse is named \"%.255s\"; use a number, or register the name with: "
+                  "holdfast warehouse put NUMBER --name NAME",
+                  what, name);
+    }
+    buffer_free(&list);
+    return found == 1;
+}
+
+bool take_warehouse(struct verb *verb, const char *what, const char *text, uint32_t min,
+                    uint32_t *warehouse)
+{
+    struct error error;
+    int64_t number;
+    if (text[strspn(text, "0123456789+-.,_'@ ")] != '\0') {
+        return take_name(verb, what, text, warehouse);
+    }
+    if (!parse_number(what, text, min, UINT32_MAX, &number, &error)) {
+        return verb_misused(verb, error.text);
+    }
+    *warehouse = (uint32_t)number;
+    return true;
+}
+
+bool take_sources(struct verb *verb, const char *sources)
+{
+    static uint32_t warehouses[LIMIT_SOURCES];
+    char text[LIMIT_ID_BYTES + 1];
+    char *rest = text;
+    snprintf(text, sizeof text, "%s", sources);
+    request.sources = warehouses;
+    for (char *one; (one = strsep(&rest, ",")) != NULL;) {
+        if (request.source_count == LIMIT_SOURCES) {
+            return verb_fail(verb, EXIT_CODE_USAGE, "--sources lists more than %d warehouses",
+                             LIMIT_SOURCES);
+        }
+        if (!take_warehouse(verb, "--sources", one, 0, &warehouses[request.source_count++])) {
+            return false;
+        }
+    }
+    return lines_warehouse == 0 ||
+           verb_misused(verb, "--warehouse and --sources cannot be used together");
+}

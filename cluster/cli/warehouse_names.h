@@ -1,0 +1,20 @@
+/*
+ * warehouse_names.h - a warehouse as people type it: its number, or the name that it is registered
+ * with.
+ */
+#ifndef CLUSTER_WAREHOUSE_NAMES_H
+#define CLUSTER_WAREHOUSE_NAMES_H
+
+#include "verb.h"
+
+/* Text of digits and punctuation is a number, at least `min`. Any other text is a name: it matches
+ * exactly, or else regardless of ASCII case, and only one warehouse may match. The first name
+ * connects and reads the list of warehouses. `what` names the argument in errors. Returns false
+ * after it has reported a problem. */
+bool take_warehouse(struct verb *verb, const char *what, const char *text, uint32_t min,
+                    uint32_t *warehouse);
+
+/* Sets request.sources from the value of --sources, such as "2,Berlin". */
+bool take_sources(struct verb *verb, const char *sources);
+
+#endif
