@@ -80,10 +80,12 @@ struct ledger *ledger_open_knowing(struct ledger_store store, uint16_t version_k
     ledger->store = store;
     ledger->version_known = version_known;
     ledger->entry_lines = LIMIT_ENTRY_LINES;
+    ledger_load_due(ledger);
+    ledger_load_to_cover(ledger);
     if (!load_clock(ledger, error) || !load_digest(ledger, error) ||
         !ledger_load_settings(ledger, error) || !ledger_load_users(ledger, error) ||
-        !ledger_load_trimmed(ledger, error) || !ledger_load_due(ledger, error) ||
-        !ledger_load_disabled(ledger, error) || !ledger_load_to_cover(ledger, error)) {
+        !ledger_load_trimmed(ledger, error) || !ledger_load_disabled(ledger, error) ||
+        !ledger_take_error(ledger, error)) {
         error_wrap(error, "cannot open the ledger");
         ledger_close(ledger);
         return NULL;
@@ -112,9 +114,9 @@ void ledger_close(struct ledger *ledger)
     buffer_free(&ledger->order.changed);
     ledger_command_lines_free(&ledger->placed);
     ledger_command_lines_free(&ledger->waiting);
-    order_lines_free(&ledger->replaced.lines);
-    buffer_free(&ledger->replaced.bytes);
-    buffer_free(&ledger->replaced.changed);
+    order_lines_free(&ledger->second_order.lines);
+    buffer_free(&ledger->second_order.bytes);
+    buffer_free(&ledger->second_order.changed);
     failed_lines_free(&ledger->failed);
     results_free(&ledger->batch);
     buffer_free(&ledger->undo);
@@ -213,8 +215,7 @@ static void execute_once(struct ledger *ledger, const struct ledger_command *com
         execute(ledger, command, result);
         return;
     }
-    bool is_known;
-    if (!ledger_repeat_request(ledger, command, result, &is_known, &ledger->error) || is_known) {
+    if (ledger_repeat_request(ledger, command, result)) {
         return;
     }
     if (ledger_command_needs_request_id(command) && !ledger_request_is_timely(ledger, command)) {
@@ -222,8 +223,8 @@ static void execute_once(struct ledger *ledger, const struct ledger_command *com
     } else {
         execute(ledger, command, result);
     }
-    if (!ledger_failed(ledger) && ledger_request_is_kept(ledger, command, result)) {
-        ledger_keep_request(ledger, command, result, &ledger->error);
+    if (ledger_request_is_kept(ledger, command, result)) {
+        ledger_keep_request(ledger, command, result);
     }
 }
 
@@ -259,11 +260,9 @@ static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *re
         ledger_foresee(ledger, &ahead, reader->read + LEDGER_COMMANDS_FORESEEN);
         struct ledger_result result = {.log_index = ledger->index, .log_position = log_position};
         ledger_touch(ledger, 1 + command.line_count);
-        if (!ledger_failed(ledger)) {
-            execute_once(ledger, &command, &result);
-        }
-        if (result.failed_line_count != 0 && !ledger_failed(ledger)) {
-            ledger_tell_refusal(ledger, &command, &result, &ledger->error);
+        execute_once(ledger, &command, &result);
+        if (result.failed_line_count != 0) {
+            ledger_tell_refusal(ledger, &command, &result);
         }
         if (ledger_failed(ledger)) {
             return error_wrap(error, "command %" PRIu32, position);
@@ -300,8 +299,8 @@ static void store_clock_and_digest(struct ledger *ledger)
 
 /* What is due ends in proportion to what the entry's commands can make. From version 2 on that is
  * bounded, and goes by their bytes: a batch is one command of the entry, and has thousands. */
-static bool sweep(struct ledger *ledger, const struct ledger_entry_reader *reader,
-                  size_t entry_bytes, struct error *error)
+static void sweep(struct ledger *ledger, const struct ledger_entry_reader *reader,
+                  size_t entry_bytes)
 {
     const size_t most_bytes = (size_t)LIMIT_LINES * LEDGER_LINE_LEAST_BYTES;
     uint32_t command_count = reader->header.count;
@@ -310,7 +309,7 @@ static bool sweep(struct ledger *ledger, const struct ledger_entry_reader *reade
         command_count = room < LIMIT_BATCH_COMMANDS ? (uint32_t)room : LIMIT_BATCH_COMMANDS;
         entry_bytes = entry_bytes < most_bytes ? entry_bytes : most_bytes;
     }
-    return ledger_sweep(ledger, command_count, entry_bytes, error);
+    ledger_sweep(ledger, command_count, entry_bytes);
 }
 
 void ledger_touch(struct ledger *ledger, uint32_t lines)
@@ -333,19 +332,20 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
             index, ledger->clock.last_index);
     }
     if (!ledger_entry_open(&reader, entry, error) ||
-        !ledger_begin_version(ledger, &reader.header, error) ||
-        !ledger_look_for_shared_ids(ledger, error)) {
+        !ledger_begin_version(ledger, &reader.header, error)) {
         return error_wrap(error, "log entry %" PRIu64, index);
     }
+    ledger_look_for_shared_ids(ledger);
     ledger->index = index;
     ledger->sub = 0;
     ledger->counts_opened = 0;
     ledger->touched = 0;
     ledger->moves = (struct ledger_moves){0};
     advance_clock(&ledger->clock, &reader.header, index);
-    if (sweep(ledger, &reader, entry.len, &ledger->error) &&
-        apply_commands(ledger, &reader, visit, context, &ledger->error) && ledger->has_to_cover) {
-        ledger_cover(ledger, &ledger->error);
+    sweep(ledger, &reader, entry.len);
+    if (!ledger_failed(ledger) && apply_commands(ledger, &reader, visit, context, &ledger->error) &&
+        ledger->has_to_cover) {
+        ledger_cover(ledger);
     }
     ledger_end_changes(ledger);
     store_clock_and_digest(ledger);

@@ -17,9 +17,9 @@
 #include "commands/orders/backorder.h"
 #include "commands/orders/cover.h"
 #include "commands/orders/due.h"
+#include "commands/orders/hold.h"
 #include "commands/orders/order.h"
 #include "commands/orders/refusal.h"
-#include "commands/orders/reserve.h"
 #include "commands/orders/return_order.h"
 #include "commands/repetition.h"
 #include "commands/stock/adjustments.h"
@@ -44,8 +44,6 @@ static inline bool ledger_old_ok(struct ledger *ledger, struct error *error)
 #define ledger_undo(l, error)            (ledger_undo(l), ledger_old_ok(l, error))
 #define ledger_execute(l, a, b, error)   (ledger_execute(l, a, b), ledger_old_ok(l, error))
 #define ledger_store_digest(l, error)    (ledger_store_digest(l), ledger_old_ok(l, error))
-#define ledger_trim_history(l, a, error) (ledger_trim_history(l, a), ledger_old_ok(l, error))
-#define ledger_place_old_changes(l, e)   (ledger_place_old_changes(l), ledger_old_ok(l, e))
 #define ledger_load_stock(l, a, b, c, error)                                                       \
     (ledger_load_stock(l, a, b, c), ledger_old_ok(l, error))
 #define ledger_judge_hold(l, a, b, c, error)                                                       \

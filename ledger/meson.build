@@ -33,6 +33,7 @@ ledger_sources = files(
   'commands/orders/deduct_now.c',
   'commands/orders/due.c',
   'commands/orders/extend.c',
+  'commands/orders/hold.c',
   'commands/orders/order.c',
   'commands/orders/placement.c',
   'commands/orders/refusal.c',

@@ -28,6 +28,7 @@ struct stock_slots {
 /* An order being worked on. record.lines is lines.items; ids and texts view `bytes` (what was
  * stored) or the entry. */
 struct order_slot {
+    struct bytes id;
     bool found;
     uint32_t sub;        /* the next row's place when it was read */
     struct hash128 hash; /* if found */

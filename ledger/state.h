@@ -108,7 +108,7 @@ struct ledger {
     struct line_set lines;
     struct stock_slots stocks; /* parallel to lines */
     struct order_slot order;
-    struct order_slot replaced;          /* by the command's order */
+    struct order_slot second_order;      /* replaced by `order`, or created from it */
     struct ledger_command_lines placed;  /* lines that have got their warehouses */
     struct ledger_command_lines waiting; /* lines that a result tells of */
     struct transfer_slot transfer;

@@ -11,11 +11,13 @@
  * Results: one for each command. Of a batch that was refused as a whole (REQUEST_EXPIRED, ...) all
  * of them say so; else the command that was refused has its refusal, and the others BATCH_REFUSED.
  */
-#include "machine.h"
+#include "commands/batch.h"
 
 #include <inttypes.h>
 
 #include "base/planted.h"
+#include "commands/command.h"
+#include "records/store_access.h"
 
 /* The commands' own words about time and identity are the batch's. */
 static void join_batch(const struct ledger_command *batch, struct ledger_command *command)
@@ -54,8 +56,8 @@ static bool is_exhausted(const struct ledger *ledger, uint32_t touched_before,
     return true;
 }
 
-static bool execute_all(struct ledger *ledger, const struct ledger_command *batch,
-                        struct ledger_result *result, struct error *error)
+static void execute_all(struct ledger *ledger, const struct ledger_command *batch,
+                        struct ledger_result *result)
 {
     struct ledger_entry_reader reader = ledger_batch_open(&batch->commands);
     struct ledger_command command;
@@ -65,27 +67,28 @@ static bool execute_all(struct ledger *ledger, const struct ledger_command *batc
            ledger_entry_next(&reader, &command, &ledger->command_lines, &damage)) {
         struct ledger_result one = {0};
         join_batch(batch, &command);
-        if (!is_exhausted(ledger, touched_before, &one) &&
-            (!ledger_touch(ledger, 1 + command.line_count, error) ||
-             !ledger_execute(ledger, &command, &one, error))) {
-            return error_wrap(error, "command %" PRIu32 " of a batch", reader.read - 1);
+        if (!is_exhausted(ledger, touched_before, &one)) {
+            ledger_touch(ledger, 1 + command.line_count);
+            ledger_execute(ledger, &command, &one);
+        }
+        if (ledger_failed(ledger)) {
+            error_wrap(&ledger->error, "command %" PRIu32 " of a batch", reader.read - 1);
+            return;
         }
         results_add(&ledger->batch, reader.read - 1, &one);
         result->verdict = one.verdict;
     }
     results_settle(&ledger->batch);
-    return true;
 }
 
-bool ledger_batch(struct ledger *ledger, const struct ledger_command *command,
-                  struct ledger_result *result, struct error *error)
+/* A batch cannot be checked before it is applied, because each command depends on those before. */
+void ledger_execute_batch(struct ledger *ledger, const struct ledger_command *command,
+                          struct ledger_result *result)
 {
     results_clear(&ledger->batch);
     result->verdict = LEDGER_OK;
     ledger_begin_undo(ledger);
-    if (!execute_all(ledger, command, result, error)) {
-        return false;
-    }
+    execute_all(ledger, command, result);
     if (result->verdict != LEDGER_OK) {
         /* What else it shows is as it was in the midst of the batch, which is undone. */
         const struct ledger_result *refused = &ledger->batch.items[ledger->batch.count - 1];
@@ -94,11 +97,10 @@ bool ledger_batch(struct ledger *ledger, const struct ledger_command *command,
         result->failed_line_count = refused->failed_line_count;
         result->refused = (uint32_t)ledger->batch.count;
         if (!PLANTED(BATCH_NOT_UNDONE)) {
-            return ledger_undo(ledger, error);
+            ledger_undo(ledger);
         }
     }
     ledger_forget_undo(ledger);
-    return true;
 }
 
 /* What the command at this place is answered. */
@@ -128,5 +130,3 @@ uint32_t ledger_visit_batch(struct ledger *ledger, const struct ledger_command *
     }
     return count;
 }
-
-OLD_STYLE_COMMAND(batch)

@@ -106,6 +106,26 @@ bool line_set_sum(struct line_set *set, const struct ledger_line *lines, uint32_
     return sum_neighbours(set);
 }
 
+struct summed_line *line_set_find(const struct line_set *set, struct bytes sku, uint32_t warehouse)
+{
+    uint32_t low = 0;
+    uint32_t high = set->count;
+    while (low < high) {
+        uint32_t middle = low + (high - low) / 2;
+        struct summed_line *line = &set->items[middle];
+        int order = stock_compare(line->sku, line->warehouse, sku, warehouse);
+        if (order == 0) {
+            return line;
+        }
+        if (order < 0) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return NULL;
+}
+
 void line_set_sort_by_appearance(struct line_set *set)
 {
     if (set->count > 1) {

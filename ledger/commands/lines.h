@@ -39,6 +39,8 @@ bool line_set_sum(struct line_set *set, const struct ledger_line *lines, uint32_
 /* An empty set with room for `count` items, to be filled in sorted order by the caller. */
 void line_set_start(struct line_set *set, uint32_t count);
 void line_set_add(struct line_set *set, struct bytes sku, uint32_t warehouse, int64_t quantity);
+/* Returns the item of a sorted set, or NULL. */
+struct summed_line *line_set_find(const struct line_set *set, struct bytes sku, uint32_t warehouse);
 /* Puts the items into order of first appearance, which is how refusals list them. */
 void line_set_sort_by_appearance(struct line_set *set);
 void line_set_free(struct line_set *set);

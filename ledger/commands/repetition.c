@@ -30,15 +30,24 @@
  * its requested_at lies further ahead than that is kept too where it was resent, for the same
  * retention: not for ever, since it may lie ahead of that as well.
  */
-#include "machine.h"
+#include "commands/repetition.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
 #include "base/codec.h"
 #include "base/planted.h"
+#include "commands/admin/settings.h"
+#include "commands/batch.h"
+#include "commands/command_lines.h"
+#include "commands/counts/count.h"
+#include "commands/orders/order.h"
+#include "commands/orders/refusal.h"
 #include "commands/shared_ids.h"
+#include "commands/stock/adjustments.h"
+#include "commands/stock/stock.h"
 #include "entry_codec.h"
+#include "records/store_access.h"
 
 bool ledger_request_is_timely(const struct ledger *ledger, const struct ledger_command *command)
 {
@@ -115,8 +124,9 @@ static void write_unplaced(struct buffer *fields, const struct ledger_command *c
 
 /* The hash of the decoded, normalised fields that count; those of later versions count where they
  * are set, so that a request of version 1 has the hash that it had. (It left the ttl out: a longer
- * one was the same request.) The command's lines stand in ledger->lines, summed. Uses ->value. */
-static struct hash128 summed_fields(struct ledger *ledger, const struct ledger_command *command)
+ * one was the same request.) `lines` are the command's. Uses ledger->value. */
+static struct hash128 summed_fields(struct ledger *ledger, const struct ledger_command *command,
+                                    const struct line_set *lines)
 {
     struct buffer *fields = ledger_value(ledger);
     write_u8(fields, (uint8_t)command->kind);
@@ -130,11 +140,11 @@ static struct hash128 summed_fields(struct ledger *ledger, const struct ledger_c
     write_u8(fields, command->reacquire);
     write_u8(fields, (uint8_t)command->mode);
     write_bytes16(fields, command->reason);
-    write_u32(fields, ledger->lines.count);
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        write_bytes16(fields, ledger->lines.items[i].sku);
-        write_u32(fields, ledger->lines.items[i].warehouse);
-        write_i64(fields, ledger->lines.items[i].quantity);
+    write_u32(fields, lines->count);
+    for (uint32_t i = 0; i < lines->count; i++) {
+        write_bytes16(fields, lines->items[i].sku);
+        write_u32(fields, lines->items[i].warehouse);
+        write_i64(fields, lines->items[i].quantity);
     }
     ledger_command_write_fields(fields, command,
                                 ledger_command_later_fields(command) & ~HASHED_ALWAYS);
@@ -152,8 +162,8 @@ static struct hash128 batch_fields(struct ledger *ledger, const struct ledger_co
     struct error damage;
     struct hash128 all = {0};
     while (ledger_entry_next(&reader, &command, &ledger->command_lines, &damage)) {
-        line_set_sum(&ledger->lines, command.lines, command.line_count);
-        struct hash128 one = summed_fields(ledger, &command);
+        struct hash128 one =
+            summed_fields(ledger, &command, ledger_command_lines(ledger, &command));
         struct buffer *both = ledger_value(ledger);
         write_u64(both, all.low);
         write_u64(both, all.high);
@@ -164,42 +174,41 @@ static struct hash128 batch_fields(struct ledger *ledger, const struct ledger_co
     return all;
 }
 
-/* Uses ledger->lines, too. */
 static struct hash128 request_fields(struct ledger *ledger, const struct ledger_command *command)
 {
     if (command->kind == LEDGER_BATCH) {
         return batch_fields(ledger, command);
     }
-    line_set_sum(&ledger->lines, command->lines, command->line_count);
-    return summed_fields(ledger, command);
+    return summed_fields(ledger, command, ledger_command_lines(ledger, command));
 }
 
-struct order_request ledger_order_request(struct ledger *ledger,
-                                          const struct ledger_command *command)
+struct order_request ledger_order_request(const struct order_context *context)
 {
+    struct ledger *ledger = context->ledger;
+    const struct ledger_command *command = context->command;
     /* A batch has its own record, and may hold more than one command for an order. */
     if (command->request_id.len == 0 || ledger_version(ledger) < 2 || ledger->keeps_undo) {
         return (struct order_request){0};
     }
     return (struct order_request){.id = hash128_of(command->request_id).low,
-                                  .fields = summed_fields(ledger, command).low};
+                                  .fields = summed_fields(ledger, command, context->lines).low};
 }
 
-bool ledger_repeats_first(struct ledger *ledger, const struct ledger_command *command,
-                          const struct order_request *request, struct ledger_result *result)
+bool ledger_answer_creator(const struct order_context *context, struct order_request request)
 {
-    const struct order_request *first = &ledger->order.record.request;
-    if (!ledger->order.found || request->id == 0 || request->id != first->id) {
+    const struct order_record *order = &context->order->record;
+    if (request.id == 0 || request.id != order->request.id) {
         return false;
     }
-    if (request->fields == first->fields) {
-        result->verdict = LEDGER_OK;
-        result->replayed = true;
-        ledger_show_hold(ledger, command, result);
-    } else if (command->authenticated && !bytes_equal(command->actor, ledger->order.record.actor)) {
+    if (request.fields == order->request.fields) {
+        context->result->verdict = LEDGER_OK;
+        context->result->replayed = true;
+        ledger_show_hold(context);
+    } else if (context->command->authenticated &&
+               !bytes_equal(context->command->actor, order->actor)) {
         return false; /* another user created the order */
     } else {
-        result->verdict = LEDGER_IDEMPOTENCY_MISMATCH;
+        context->result->verdict = LEDGER_IDEMPOTENCY_MISMATCH;
     }
     return true;
 }
@@ -231,19 +240,6 @@ static void repeat_result(struct ledger *ledger, const struct request_record *re
     }
 }
 
-/* What was granted stands in the order, and is shown as it is now. */
-static bool show_granted_hold(struct ledger *ledger, const struct ledger_command *command,
-                              struct ledger_result *result, struct error *error)
-{
-    if (!ledger_load_order(ledger, command->order_id, error)) {
-        return false;
-    }
-    if (ledger->order.found) {
-        ledger_show_hold(ledger, command, result);
-    }
-    return true;
-}
-
 static uint64_t owner_of(const struct ledger_command *command)
 {
     return command->authenticated ? shared_id_owner(command->actor) : 0;
@@ -252,56 +248,42 @@ static uint64_t owner_of(const struct ledger_command *command)
 /* Loads the request that the command repeats. If there is none, loads one that forbids the command
  * to use its id. */
 static bool load_request(struct ledger *ledger, const struct ledger_command *command,
-                         struct request_record *record, bool *found, struct error *error)
+                         struct request_record *record)
 {
     struct ledger_key key;
     struct bytes value;
     ledger_key_request(&key, command->request_id);
     ledger->is_id_taken = false;
-    if (!ledger_load(ledger, &key, &value, found, error) ||
-        (*found && !request_record_decode(value, record, &ledger->failed, error))) {
+    bool found = ledger_get(ledger, &key, &value) &&
+                 request_record_decode(value, record, &ledger->failed, &ledger->error);
+    if (!found && !ledger->may_have_shared_ids) {
         return false;
-    }
-    if (!*found && !ledger->may_have_shared_ids) {
-        return true;
     }
     struct hash128 fields = request_fields(ledger, command);
     uint64_t owner = owner_of(command);
-    if (*found && hash128_equal(record->fields, fields)) {
+    if (found && hash128_equal(record->fields, fields)) {
         return true;
     }
-    if (*found && record->owner != 0 && owner != 0 && record->owner != owner) {
-        ledger->is_id_taken = true;
-        *found = false;
-    }
+    ledger->is_id_taken = found && record->owner != 0 && owner != 0 && record->owner != owner;
     struct request_record further;
-    bool has_further = false;
     if (ledger->may_have_shared_ids &&
-        !ledger_load_shared_request(ledger, command->request_id, fields, owner, &further,
-                                    &has_further, error)) {
-        return false;
-    }
-    if (has_further) {
+        ledger_load_shared_request(ledger, command->request_id, fields, owner, &further)) {
         *record = further;
-        *found = true;
+        return true;
     }
-    return true;
+    return found && !ledger->is_id_taken;
 }
 
 bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *command,
-                           struct ledger_result *result, bool *is_known, struct error *error)
+                           struct ledger_result *result)
 {
     struct request_record record;
     /* The count first: the answer views what was read last. */
     if (ledger_is_on_count(command->kind)) {
         ledger_load_count(ledger, command->count_id);
     }
-    if (!load_request(ledger, command, &record, is_known, error)) {
+    if (!load_request(ledger, command, &record) || PLANTED(NO_DEDUPLICATION)) {
         return false;
-    }
-    *is_known = *is_known && !PLANTED(NO_DEDUPLICATION);
-    if (!*is_known) {
-        return true;
     }
     if (!hash128_equal(record.fields, request_fields(ledger, command))) {
         result->verdict = LEDGER_IDEMPOTENCY_MISMATCH;
@@ -311,10 +293,15 @@ bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *c
     if (ledger_is_on_count(command->kind)) {
         ledger_show_count(&ledger->count, result); /* as it is now */
     }
-    bool is_shown_as_now = command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW ||
-                           command->kind == LEDGER_EXTEND;
-    return !is_shown_as_now || record.verdict != LEDGER_OK ||
-           show_granted_hold(ledger, command, result, error);
+    bool shows_hold = command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW ||
+                      command->kind == LEDGER_EXTEND;
+    if (shows_hold && record.verdict == LEDGER_OK) {
+        const struct order_context context = ledger_order_context(ledger, command, result);
+        if (context.order->found) {
+            ledger_show_hold(&context); /* as it is now */
+        }
+    }
+    return true;
 }
 
 bool ledger_request_is_kept(const struct ledger *ledger, const struct ledger_command *command,
@@ -347,8 +334,8 @@ static uint32_t kept_line_count(struct ledger *ledger, const struct ledger_comma
     return result->failed_line_count < most ? result->failed_line_count : most;
 }
 
-bool ledger_keep_request(struct ledger *ledger, const struct ledger_command *command,
-                         const struct ledger_result *result, struct error *error)
+void ledger_keep_request(struct ledger *ledger, const struct ledger_command *command,
+                         const struct ledger_result *result)
 {
     /* What waits for a second person has an answer in the end, and that is remembered, too. */
     int64_t waits_ms = result->verdict == LEDGER_AWAITS_APPROVAL ? LEDGER_ADJUSTMENT_LIFE_MS : 0;
@@ -375,7 +362,9 @@ bool ledger_keep_request(struct ledger *ledger, const struct ledger_command *com
     struct bytes id = ledger_key_bytes(&key);
     struct buffer *value = ledger_value(ledger);
     request_record_encode(value, &record);
-    return ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL, error) &&
-           ledger_schedule_purge(ledger, LEDGER_KIND_REQUEST, id, record.purge_ms, error) &&
-           (!ledger->is_id_taken || ledger_put_alias(ledger, id, &record, error));
+    ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL);
+    ledger_schedule_purge(ledger, LEDGER_KIND_REQUEST, id, record.purge_ms);
+    if (ledger->is_id_taken) {
+        ledger_put_alias(ledger, id, &record);
+    }
 }

@@ -1,35 +1,36 @@
 /*
- * repetition.h - recognizing retries by their request id.
+ * repetition.h - recognizing retries by their request id, and keeping results for them.
  */
 #ifndef LEDGER_COMMANDS_REPETITION_H
 #define LEDGER_COMMANDS_REPETITION_H
 
 #include "state.h"
 
-/* Could the request still be told from a repetition of one that was applied? */
+struct order_context;
+
+/* Whether the request is recent enough for a retry to be recognized. */
 bool ledger_request_is_timely(const struct ledger *ledger, const struct ledger_command *command);
-/* Of a command that is told by its order: may it still change something? Not if it is an attempt of
- * a request that may have been refused, so long ago that nothing tells. */
+/* The same for a command whose request id is optional. */
 bool ledger_order_request_may_act(const struct ledger *ledger,
                                   const struct ledger_command *command);
-/* What the order keeps of the Reserve that makes it, whose lines stand in ledger->lines, summed.
- * All 0 if it has no request id, or the ledger is of version 1. */
-struct order_request ledger_order_request(struct ledger *ledger,
-                                          const struct ledger_command *command);
-/* *is_known: there is a record of the request, and the result is there. Uses ledger->lines. */
-bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *command,
-                           struct ledger_result *result, bool *is_known, struct error *error);
-/* Puts into words that the request was too old at that ledger time, or lay too far ahead of it. */
+/* Sets the message of a request that was too old, or too far ahead, at that ledger time. */
 void ledger_explain_untimely(struct ledger *ledger, const struct ledger_command *command,
                              int64_t judged_ms, struct ledger_result *result);
-/* Has this very request made ledger->order? If so, the result is there. */
-bool ledger_repeats_first(struct ledger *ledger, const struct ledger_command *command,
-                          const struct order_request *request, struct ledger_result *result);
-/* Must the verdict of a request that was not known be kept? */
+
+/* What an order keeps of the request that creates it; context->lines must be the command's. All 0
+ * without a request id, in a batch, and at ledger version 1. */
+struct order_request ledger_order_request(const struct order_context *context);
+/* If the request has the id of the one that created the order, sets the result and returns true. */
+bool ledger_answer_creator(const struct order_context *context, struct order_request request);
+
+/* If a result is kept under the request's id, sets the result and returns true. This function and
+ * ledger_keep_request overwrite the lines of ledger_command_lines. */
+bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *command,
+                           struct ledger_result *result);
+/* Whether the result of a new request must be kept. */
 bool ledger_request_is_kept(const struct ledger *ledger, const struct ledger_command *command,
                             const struct ledger_result *result);
-/* Uses ledger->lines. */
-bool ledger_keep_request(struct ledger *ledger, const struct ledger_command *command,
-                         const struct ledger_result *result, struct error *error);
+void ledger_keep_request(struct ledger *ledger, const struct ledger_command *command,
+                         const struct ledger_result *result);
 
 #endif

@@ -3,10 +3,10 @@
  */
 #include "shared_ids.h"
 
-#include "machine.h"
-
 #include <inttypes.h>
 #include <stdio.h>
+
+#include "records/store_access.h"
 
 #define MARK "\xff"
 
@@ -104,48 +104,42 @@ static bool find_any(void *found, struct bytes key, struct bytes value)
     return false;
 }
 
-bool ledger_look_for_shared_ids(struct ledger *ledger, struct error *error)
+void ledger_look_for_shared_ids(struct ledger *ledger)
 {
     if (!ledger->has_looked_for_shared_ids &&
-        ledger_version(ledger) >= LEDGER_VERSION_REQUEST_OWNERS &&
-        !ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_REQUEST, BYTES_LITERAL(MARK),
-                                 bytes_of(NULL, 0), find_any, &ledger->may_have_shared_ids,
-                                 error)) {
-        return false;
+        ledger_version(ledger) >= LEDGER_VERSION_REQUEST_OWNERS) {
+        ledger_scan(ledger, LEDGER_KIND_REQUEST, BYTES_LITERAL(MARK), bytes_of(NULL, 0), find_any,
+                    &ledger->may_have_shared_ids);
     }
     ledger->has_looked_for_shared_ids = true;
-    return true;
 }
 
-static bool load(struct ledger *ledger, const struct ledger_key *key, struct request_record *record,
-                 bool *found, struct error *error)
+static bool load(struct ledger *ledger, const struct ledger_key *key, struct request_record *record)
 {
     struct bytes value;
-    return ledger_load(ledger, key, &value, found, error) &&
-           (!*found || request_record_decode(value, record, &ledger->failed, error));
+    return ledger_get(ledger, key, &value) &&
+           request_record_decode(value, record, &ledger->failed, &ledger->error);
 }
 
 bool ledger_load_shared_request(struct ledger *ledger, struct bytes request_id,
                                 struct hash128 fields, uint64_t owner,
-                                struct request_record *record, bool *found, struct error *error)
+                                struct request_record *record)
 {
     char prefix[PREFIX_BYTES + 1];
     struct ledger_key key;
-    bool has_alias;
     make_prefix(prefix, request_id);
     make_alias_key(&key, prefix, fields);
-    if (!load(ledger, &key, record, &has_alias, error)) {
+    bool has_alias = load(ledger, &key, record);
+    if (!has_alias && owner == 0) {
         return false;
     }
-    *found = false;
-    if (!has_alias && owner == 0) {
-        return true;
-    }
     make_result_key(&key, prefix, has_alias ? record->owner : owner);
-    return load(ledger, &key, record, found, error) &&
-           (*found || !has_alias ||
-            ledger_contradiction(error, "the alias of request %.*s has no result",
-                                 (int)request_id.len, (const char *)request_id.data));
+    bool found = load(ledger, &key, record);
+    if (has_alias && !found) {
+        ledger_inconsistent(ledger, "the alias of request %.*s has no result", (int)request_id.len,
+                            (const char *)request_id.data);
+    }
+    return found;
 }
 
 /* An alias holds only what never changes in its result. */
@@ -160,20 +154,18 @@ static struct bytes encode_alias(struct ledger *ledger, const struct request_rec
     return buffer_bytes(value);
 }
 
-bool ledger_put_alias(struct ledger *ledger, struct bytes key, const struct request_record *result,
-                      struct error *error)
+void ledger_put_alias(struct ledger *ledger, struct bytes key, const struct request_record *result)
 {
     struct ledger_key alias;
     shared_id_other_key(&alias, key, result);
     ledger->may_have_shared_ids = true;
-    return ledger_put(ledger, &alias, NULL, encode_alias(ledger, result), NULL, error);
+    ledger_put(ledger, &alias, NULL, encode_alias(ledger, result), NULL);
 }
 
-bool ledger_remove_alias(struct ledger *ledger, struct bytes key,
-                         const struct request_record *result, struct error *error)
+void ledger_remove_alias(struct ledger *ledger, struct bytes key,
+                         const struct request_record *result)
 {
     struct ledger_key alias;
     shared_id_other_key(&alias, key, result);
-    return ledger_remove(ledger, &alias, ledger_record_hash(&alias, encode_alias(ledger, result)),
-                         error);
+    ledger_remove(ledger, &alias, ledger_record_hash(&alias, encode_alias(ledger, result)));
 }

@@ -37,15 +37,15 @@ bool shared_id_find_adjustment(struct ledger_store store, uint64_t number,
 
 /* Finds out, once, whether the state has further requests. Call before an entry changes anything.
  * A ledger that has none is spared their look-ups. */
-bool ledger_look_for_shared_ids(struct ledger *ledger, struct error *error);
-/* Loads the further request that has these fields, or else the one of this owner (0: none). */
+void ledger_look_for_shared_ids(struct ledger *ledger);
+/* Loads the further request that has these fields, or else the one of this owner (0: none). Returns
+ * whether there is one. */
 bool ledger_load_shared_request(struct ledger *ledger, struct bytes request_id,
                                 struct hash128 fields, uint64_t owner,
-                                struct request_record *record, bool *found, struct error *error);
+                                struct request_record *record);
 /* Adds or removes the alias of the result that has this key. Both use ledger->value. */
-bool ledger_put_alias(struct ledger *ledger, struct bytes key, const struct request_record *result,
-                      struct error *error);
-bool ledger_remove_alias(struct ledger *ledger, struct bytes key,
-                         const struct request_record *result, struct error *error);
+void ledger_put_alias(struct ledger *ledger, struct bytes key, const struct request_record *result);
+void ledger_remove_alias(struct ledger *ledger, struct bytes key,
+                         const struct request_record *result);
 
 #endif

@@ -6,7 +6,11 @@
  * after that key, whether the record is still there or not. What can fail: the store; a cursor
  * that is none, or another list's.
  */
-#include "machine.h"
+#include "commands/command_lines.h"
+#include "commands/orders/hold.h"
+#include "commands/orders/order.h"
+#include "commands/stock/stock.h"
+#include "records/store_access.h"
 
 static bool is_id(struct bytes id)
 {
@@ -18,12 +22,12 @@ bool ledger_get_stock(struct ledger *ledger, struct bytes sku, uint32_t warehous
                       struct stock_record *stock, bool *found, struct error *error)
 {
     struct stock_slot slot = {0};
-    if (is_id(sku) && !ledger_load_stock(ledger, sku, ledger_warehouse(warehouse), &slot, error)) {
-        return false;
+    if (is_id(sku)) {
+        ledger_load_stock(ledger, sku, ledger_warehouse(warehouse), &slot);
     }
     *found = slot.found;
     *stock = slot.record;
-    return true;
+    return ledger_take_error(ledger, error);
 }
 
 bool ledger_get_warehouse(struct ledger *ledger, uint32_t warehouse,
@@ -98,25 +102,6 @@ static uint32_t find_malformed(struct ledger *ledger, const struct ledger_line *
     return count;
 }
 
-static bool check_line(struct ledger *ledger, struct summed_line *line, uint32_t *at, bool may_wait,
-                       struct error *error)
-{
-    struct stock_slot stock;
-    struct own_units own = ledger_freed_units(ledger, at, line);
-    if (!ledger_load_stock(ledger, line->sku, line->warehouse, &stock, error) ||
-        !ledger_judge_hold(ledger, line, &stock, own, error)) {
-        return false;
-    }
-    if (may_wait) {
-        ledger_judge_wait(line, &stock, own);
-    }
-    if (line->quantity > LIMIT_QUANTITY) {
-        line->quantity = LIMIT_QUANTITY;
-        line->reason = LEDGER_OVERFLOW;
-    }
-    return true;
-}
-
 bool ledger_check_stock(struct ledger *ledger, const struct ledger_line *lines, uint32_t line_count,
                         struct bytes replaces, bool may_wait,
                         const struct ledger_failed_line **failed, uint32_t *failed_count,
@@ -124,27 +109,30 @@ bool ledger_check_stock(struct ledger *ledger, const struct ledger_line *lines, 
 {
     /* An id that no command could name is no order's. */
     const struct ledger_command reserve = {.replaces =
-                                               is_id(replaces) ? replaces : (struct bytes){0}};
-    uint32_t at = 0;
+                                               is_id(replaces) ? replaces : (struct bytes){0},
+                                           .lines = lines,
+                                           .line_count = line_count};
     *failed_count = find_malformed(ledger, lines, line_count);
     *failed = ledger->failed.items;
     if (*failed_count > 0) {
         return true;
     }
-    if (!ledger_load_replaced(ledger, &reserve, error)) {
-        return false;
-    }
-    line_set_sum(&ledger->lines, lines, line_count);
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        if (!check_line(ledger, &ledger->lines.items[i], &at, may_wait, error)) {
-            return false;
+    struct ledger_result result = {0};
+    struct order_context check = {
+        .ledger = ledger, .command = &reserve, .lines = ledger_command_lines(ledger, &reserve)};
+    ledger_load_replaced(&check);
+    ledger_judge_stocks(&check, NULL, may_wait);
+    for (uint32_t i = 0; i < check.lines->count; i++) {
+        struct summed_line *line = &check.lines->items[i];
+        if (line->quantity > LIMIT_QUANTITY) {
+            line->quantity = LIMIT_QUANTITY;
+            line->reason = LEDGER_OVERFLOW;
         }
     }
-    struct ledger_result result = {0};
-    ledger_refuse_lines(ledger, &result);
+    ledger_lines_verdict(ledger, check.lines, &result);
     *failed = result.failed_lines;
     *failed_count = result.failed_line_count;
-    return true;
+    return ledger_take_error(ledger, error);
 }
 
 /* ---- lists ---- */

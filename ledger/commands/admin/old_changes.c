@@ -84,7 +84,7 @@ static void place_rows(struct ledger *ledger, struct bytes found)
                                 &change.at.sub);
         ledger_place_change(ledger, &change);
         if (order_id.len != 0) {
-            ledger_note_order_time(ledger, order_id, time_ms, &ledger->error);
+            ledger_note_order_time(ledger, order_id, time_ms);
         }
     }
 }

@@ -12,9 +12,13 @@
  * cover.c gives them what comes. Invariant: the units that all lines wait for are the stock's
  * `backordered`. What can fail: the store.
  */
-#include "machine.h"
+#include "commands/orders/backorder.h"
 
 #include <assert.h>
+
+#include "commands/orders/order.h"
+#include "commands/stock/stock.h"
+#include "records/store_access.h"
 
 /* ---- judging ---- */
 
@@ -65,52 +69,43 @@ bool ledger_read_waiting(struct bytes value, struct bytes *order_id)
     return format == 1 && ledger_id_check("order_id", *order_id, &why);
 }
 
-static bool take_place(struct ledger *ledger, struct bytes order_id, const struct order_line *line,
-                       struct error *error)
+static void leave_place(struct ledger *ledger, const struct order_slot *order,
+                        const struct order_line *line)
 {
     struct ledger_key key;
     make_place(&key, line);
-    return ledger_put(ledger, &key, NULL, waiting_value(ledger, order_id), NULL, error);
+    ledger_remove(ledger, &key, ledger_record_hash(&key, waiting_value(ledger, order->id)));
 }
 
-static bool leave_place(struct ledger *ledger, struct bytes order_id, const struct order_line *line,
-                        struct error *error)
+void ledger_wait_less(struct ledger *ledger, const struct order_slot *order,
+                      struct order_line *line, int64_t units)
 {
-    struct ledger_key key;
-    make_place(&key, line);
-    struct hash128 before = ledger_record_hash(&key, waiting_value(ledger, order_id));
-    return ledger_remove(ledger, &key, before, error);
-}
-
-bool ledger_wait_less(struct ledger *ledger, struct bytes order_id, struct order_line *line,
-                      int64_t units, struct error *error)
-{
-    if (units == 0) {
-        return true;
-    }
-    assert(units <= line->backordered);
+    assert(units >= 0 && units <= line->backordered);
     line->backordered -= units;
-    return line->backordered > 0 || leave_place(ledger, order_id, line, error);
+    if (units > 0 && line->backordered == 0) {
+        leave_place(ledger, order, line);
+    }
 }
 
 /* ---- promising ---- */
 
-static bool promise_at(struct ledger *ledger, struct bytes order_id,
-                       const struct ledger_command *command, struct order_line *line,
-                       struct stock_slot *stock, int64_t units, struct ledger_position place,
-                       struct error *error)
+static void promise_at(const struct order_context *context, struct order_line *line,
+                       struct stock_slot *stock, int64_t units, struct ledger_position place)
 {
+    struct ledger *ledger = context->ledger;
     struct stock_change change = {
-        .op = HISTORY_BACKORDER, .order_id = order_id, .command = command, .backordered = units};
+        .op = HISTORY_BACKORDER, .command = context->command, .backordered = units};
     line->backordered += units;
     line->waits_index = place.index;
     line->waits_sub = place.sub;
-    if (stock->record.backordered == 0) { /* else somebody waits since before */
+    if (stock->record.backordered == 0) { /* else an older backorder exists */
         stock->record.waits_index = place.index;
         stock->record.waits_sub = place.sub;
     }
-    return ledger_change_stock(ledger, line->sku, line->warehouse, stock, &change, error) &&
-           take_place(ledger, order_id, line, error);
+    ledger_change_order_stock(ledger, context->order, line->sku, line->warehouse, stock, &change);
+    struct ledger_key key;
+    make_place(&key, line);
+    ledger_put(ledger, &key, NULL, waiting_value(ledger, context->order->id), NULL);
 }
 
 /* That of the history row which is written next. */
@@ -119,63 +114,33 @@ static struct ledger_position last_place(const struct ledger *ledger)
     return (struct ledger_position){ledger->index, ledger->sub};
 }
 
-bool ledger_promise(struct ledger *ledger, struct bytes order_id,
-                    const struct ledger_command *command, struct order_line *line,
-                    struct stock_slot *stock, int64_t units, struct error *error)
+void ledger_promise(const struct order_context *context, struct order_line *line,
+                    struct stock_slot *stock, int64_t units)
 {
-    return (line->backordered == 0 || leave_place(ledger, order_id, line, error)) &&
-           promise_at(ledger, order_id, command, line, stock, units, last_place(ledger), error);
+    if (line->backordered > 0) {
+        leave_place(context->ledger, context->order, line);
+    }
+    promise_at(context, line, stock, units, last_place(context->ledger));
 }
 
-bool ledger_promise_lines(struct ledger *ledger, struct bytes order_id,
-                          const struct ledger_command *command, struct error *error)
+void ledger_promise_lines(const struct order_context *context)
 {
     uint32_t at = 0;
     uint32_t replaced_at = 0;
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        const struct summed_line *line = &ledger->lines.items[i];
-        struct ledger_position place = last_place(ledger);
+    for (uint32_t i = 0; i < context->lines->count; i++) {
+        const struct summed_line *line = &context->lines->items[i];
+        struct ledger_position place = last_place(context->ledger);
         if (line->backordered == 0) {
             continue;
         }
-        if (line->keeps_place) { /* the other order has left it just now */
+        if (line->keeps_place) { /* the replaced order has just left it */
             const struct order_line *other =
-                ledger_order_line(&ledger->replaced, &replaced_at, line);
+                ledger_order_line(context->replaced, &replaced_at, line);
+            assert(other != NULL);
             place = (struct ledger_position){other->waits_index, other->waits_sub};
         }
-        struct order_line *of = ledger_order_line(&ledger->order, &at, line);
+        struct order_line *of = ledger_order_line(context->order, &at, line);
         assert(of != NULL && of->backordered == 0);
-        if (!promise_at(ledger, order_id, command, of, &ledger->stocks.items[i], line->backordered,
-                        place, error)) {
-            return false;
-        }
+        promise_at(context, of, &context->stocks[i], line->backordered, place);
     }
-    return true;
-}
-
-/* ---- in answers ---- */
-
-bool ledger_order_waits(const struct order_record *order)
-{
-    for (uint32_t i = 0; i < order->line_count; i++) {
-        if (order->lines[i].backordered > 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-void ledger_show_waiting(struct ledger *ledger, struct ledger_result *result)
-{
-    const struct order_record *order = &ledger->order.record;
-    struct ledger_command_lines *room = &ledger->waiting;
-    room->items = array_grow(room->items, &room->capacity, order->line_count, sizeof *room->items);
-    for (uint32_t i = 0; i < order->line_count; i++) {
-        const struct order_line *line = &order->lines[i];
-        if (line->backordered > 0) {
-            room->items[result->backordered_line_count++] =
-                (struct ledger_line){line->sku, line->warehouse, line->backordered};
-        }
-    }
-    result->backordered_lines = room->items;
 }

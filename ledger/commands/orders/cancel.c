@@ -6,51 +6,51 @@
  * It can be undone by what comes after it (a payment that was on its way, with `reacquire`), so an
  * attempt that was held up would do harm: it needs a request id.
  */
-#include "machine.h"
-
 #include "base/planted.h"
+#include "commands/command.h"
+#include "commands/command_lines.h"
+#include "commands/orders/order.h"
+#include "commands/orders/return_order.h"
 
-static bool cancel_open(struct ledger *ledger, const struct ledger_command *command,
-                        struct error *error)
+static enum ledger_verdict check(struct order_context *cancel)
 {
-    return ledger_give_back_open(ledger, command->order_id, HISTORY_RELEASE, command, false,
-                                 error) &&
-           ledger_settle_order(ledger, command->order_id, ORDER_RELEASED, error);
+    if (!cancel->order->found) {
+        return LEDGER_OK;
+    }
+    ledger_judge_returns(cancel);
+    cancel->result->replayed =
+        cancel->order->record.state != ORDER_ACTIVE && cancel->lines->count == 0;
+    return ledger_lines_verdict(cancel->ledger, cancel->lines, cancel->result);
 }
 
-bool ledger_cancel(struct ledger *ledger, const struct ledger_command *command,
-                   struct ledger_result *result, struct error *error)
+static void apply(const struct order_context *cancel)
 {
-    const struct order_record *order = &ledger->order.record;
-    if (!ledger_load_order(ledger, command->order_id, error)) {
-        return false;
+    struct order_slot *order = cancel->order;
+    if (!order->found) {
+        ledger_leave_tombstone(cancel->ledger, order, cancel->command);
+        return;
     }
-    if (!ledger->order.found) {
-        result->verdict = LEDGER_OK;
-        result->order_state = ORDER_RELEASED;
-        return ledger_leave_tombstone(ledger, command->order_id, command, error);
+    if (!PLANTED(CANCEL_KEEPS_SALE)) {
+        ledger_take_back(cancel);
     }
-    result->existed = !order->tombstone;
-    result->order_state = ledger_shown_state(ledger, order);
-    ledger_sum_lines(ledger, command, ledger_returnable);
-    if (!ledger_judge_returns(ledger, error)) {
-        return false;
+    if (order->record.state == ORDER_ACTIVE) {
+        ledger_give_back_open(cancel->ledger, order, cancel->command, NULL);
+        ledger_settle_order(cancel->ledger, order, ORDER_RELEASED);
+    } else {
+        ledger_save_order(cancel->ledger, order);
     }
-    if (ledger_refuse_lines(ledger, result)) {
-        return true;
-    }
-    result->verdict = LEDGER_OK;
-    if (order->state != ORDER_ACTIVE && ledger->lines.count == 0) {
-        result->replayed = true;
-        return true;
-    }
-    if ((!PLANTED(CANCEL_KEEPS_SALE) && !ledger_take_back(ledger, command, error)) ||
-        !(order->state == ORDER_ACTIVE ? cancel_open(ledger, command, error)
-                                       : ledger_save_order(ledger, command->order_id, error))) {
-        return false;
-    }
-    result->order_state = ledger_shown_state(ledger, order);
-    return true;
 }
 
-OLD_STYLE_COMMAND(cancel)
+void ledger_execute_cancel(struct ledger *ledger, const struct ledger_command *command,
+                           struct ledger_result *result)
+{
+    struct order_context cancel = ledger_order_context(ledger, command, result);
+    result->verdict = check(&cancel);
+    if (ledger_should_apply(ledger, result)) {
+        apply(&cancel);
+    }
+    if (cancel.order->found) {
+        result->existed = !cancel.order->record.tombstone;
+        result->order_state = ledger_shown_state(ledger, &cancel.order->record);
+    }
+}

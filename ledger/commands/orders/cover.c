@@ -19,16 +19,29 @@
  * What can fail: the store; a row or a place that contradicts the records (never, by the invariants
  * here and in backorder.c).
  */
-#include "machine.h"
+#include "commands/orders/cover.h"
 
 #include "base/planted.h"
+#include "commands/command_lines.h"
+#include "commands/orders/backorder.h"
+#include "commands/orders/order.h"
+#include "commands/stock/stock.h"
+#include "records/store_access.h"
 
 /* What it costs, in lines that are touched. For one that is given something all places are looked
  * through that the entry has changed. Sixteen are read and written with their order. */
 enum { GIVEN_LINE_COST = 4, ORDER_LINES_FOR_ONE = 16 };
 
-/* Instead of a place among ledger->lines. */
-#define NONE UINT32_MAX
+#define NONE UINT32_MAX /* instead of an index into the stock levels */
+
+struct covering {
+    struct ledger *ledger;
+    struct line_set *levels; /* the stock levels that have units for backorders */
+    struct stock_slot *stocks;
+    struct buffer order_id;
+    uint32_t given;  /* lines */
+    uint32_t worked; /* in all, as lines that are touched */
+};
 
 /* ---- the rows ---- */
 
@@ -40,7 +53,7 @@ void ledger_note_to_cover(struct ledger *ledger, struct bytes sku, uint32_t ware
     struct ledger_key *from = &ledger->to_cover_from;
     slot->to_cover = stock_is_to_cover(&slot->record);
     if (!slot->to_cover) {
-        (ledger_remove_row)(ledger, &row);
+        ledger_remove_row(ledger, &row);
         return;
     }
     ledger->has_to_cover = true;
@@ -48,7 +61,7 @@ void ledger_note_to_cover(struct ledger *ledger, struct bytes sku, uint32_t ware
     if (from->len != 0 && bytes_compare(ledger_key_bytes(&row), ledger_key_bytes(from)) < 0) {
         *from = row;
     }
-    (ledger_put_row)(ledger, &row);
+    ledger_put_row(ledger, &row);
 }
 
 /* The keys of the first rows, each with its length. */
@@ -67,78 +80,71 @@ static bool copy_row(void *context, struct bytes key, struct bytes value)
 }
 
 /* Into ledger->to_cover. */
-static bool find_rows(struct ledger *ledger, struct bytes from, uint32_t most, struct error *error)
+static void find_rows(struct ledger *ledger, struct bytes from, uint32_t most)
 {
     struct stock_rows rows = {.keys = &ledger->to_cover, .most = most};
     buffer_clear(rows.keys);
-    return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_TO_COVER, from,
-                                   bytes_of(NULL, 0), copy_row, &rows, error);
+    ledger_scan(ledger, LEDGER_KIND_TO_COVER, from, bytes_of(NULL, 0), copy_row, &rows);
 }
 
-/* Into ledger->lines, by SKU and warehouse; they view the keys. */
-static bool read_rows(struct ledger *ledger, struct error *error)
+/* Returns the stock levels of ledger->to_cover, sorted; they view its keys. */
+static struct line_set *read_rows(struct ledger *ledger)
 {
     struct ledger_command_lines *room = &ledger->command_lines;
     struct reader keys = reader_of(buffer_bytes(&ledger->to_cover));
     uint32_t count = 0;
     while (reader_left(&keys) > 0) {
-        room->items = array_grow(room->items, &room->capacity, count + 1, sizeof *room->items);
-        struct ledger_line *line = &room->items[count++];
-        line->quantity = 0;
-        if (!ledger_key_read_stock(read_bytes16(&keys), &line->sku, &line->warehouse)) {
-            return ledger_contradiction(error, "invalid backorder allocation key");
+        struct ledger_line line = {0};
+        if (!ledger_key_read_stock(read_bytes16(&keys), &line.sku, &line.warehouse)) {
+            ledger_inconsistent(ledger, "invalid backorder allocation key");
+            break;
         }
+        room->items = array_grow(room->items, &room->capacity, count + 1, sizeof *room->items);
+        room->items[count++] = line;
     }
     line_set_sum(&ledger->lines, room->items, count);
-    return true;
+    return &ledger->lines;
 }
 
-/* For the next entry; the first row that is left is that of this one of ledger->lines. */
-static void leave_rows(struct ledger *ledger, uint32_t first)
+/* Leaves the levels from `first` on to the next entry. */
+static void leave_rows(struct ledger *ledger, const struct line_set *levels, uint32_t first)
 {
-    ledger->has_to_cover = first < ledger->lines.count;
+    ledger->has_to_cover = first < levels->count;
     ledger->to_cover_from.len = 0;
     if (ledger->has_to_cover) {
-        const struct summed_line *line = &ledger->lines.items[first];
-        ledger_key_to_cover(&ledger->to_cover_from, line->sku, line->warehouse);
+        const struct summed_line *level = &levels->items[first];
+        ledger_key_to_cover(&ledger->to_cover_from, level->sku, level->warehouse);
     }
     buffer_clear(&ledger->to_cover);
 }
 
-bool ledger_load_to_cover(struct ledger *ledger, struct error *error)
+void ledger_load_to_cover(struct ledger *ledger)
 {
-    if (!find_rows(ledger, bytes_of(NULL, 0), 1, error) || !read_rows(ledger, error)) {
-        return false;
-    }
-    leave_rows(ledger, 0);
-    return true;
+    find_rows(ledger, bytes_of(NULL, 0), 1);
+    leave_rows(ledger, read_rows(ledger), 0);
 }
 
-/* The first stocks that have units for those who wait, into ledger->lines and ->stocks. Of what was
- * noted meanwhile some may have none any more. */
-static bool find_stocks(struct ledger *ledger, uint32_t most, struct error *error)
+/* Loads the first levels that have units for backorders. Some that were noted no longer have any.
+ */
+static void find_stocks(struct covering *covering, uint32_t most)
 {
-    struct line_set *lines = &ledger->lines;
-    struct stock_slots *stocks = &ledger->stocks;
+    struct ledger *ledger = covering->ledger;
     const struct ledger_key from = ledger->to_cover_from;
+    if (from.len != 0) {
+        find_rows(ledger, ledger_key_bytes(&from), most);
+    }
+    struct line_set *levels = read_rows(ledger);
     uint32_t kept = 0;
-    if ((from.len != 0 && !find_rows(ledger, ledger_key_bytes(&from), most, error)) ||
-        !read_rows(ledger, error)) {
-        return false;
-    }
-    for (uint32_t i = 0; i < lines->count && kept < most; i++) {
-        const struct summed_line line = lines->items[i];
-        stocks->items =
-            array_grow(stocks->items, &stocks->capacity, kept + 1, sizeof *stocks->items);
-        if (!ledger_load_stock(ledger, line.sku, line.warehouse, &stocks->items[kept], error)) {
-            return false;
-        }
-        if (stocks->items[kept].to_cover) {
-            lines->items[kept++] = line;
+    covering->levels = levels;
+    covering->stocks = ledger_stock_slots(ledger, levels);
+    for (uint32_t i = 0; i < levels->count && kept < most; i++) {
+        const struct summed_line level = levels->items[i];
+        ledger_load_stock(ledger, level.sku, level.warehouse, &covering->stocks[kept]);
+        if (covering->stocks[kept].to_cover) {
+            levels->items[kept++] = level;
         }
     }
-    lines->count = kept;
-    return true;
+    levels->count = kept;
 }
 
 /* ---- who is first ---- */
@@ -163,183 +169,135 @@ static bool take_first(void *context, struct bytes key, struct bytes value)
     return false;
 }
 
-/* The stock knows a place before which nobody waits. From now on that is the first one's. */
-static bool find_first(struct ledger *ledger, uint32_t i, struct error *error)
+/* A stock level knows a lower bound of its queue's first place. Makes it exact. */
+static void find_first(const struct covering *covering, uint32_t i)
 {
-    const struct summed_line *line = &ledger->lines.items[i];
-    struct stock_slot *stock = &ledger->stocks.items[i];
+    const struct summed_line *level = &covering->levels->items[i];
+    struct stock_slot *stock = &covering->stocks[i];
     struct first_place first = {.at = first_of(stock)};
     if (stock->knows_first) {
-        return true;
+        return;
     }
     struct ledger_key from;
-    ledger_key_waiting(&from, line->sku, line->warehouse, first.at.index, first.at.sub);
+    ledger_key_waiting(&from, level->sku, level->warehouse, first.at.index, first.at.sub);
     struct ledger_key to;
-    ledger_key_waiting(&to, line->sku, line->warehouse, UINT64_MAX, 0);
-    if (!ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_BACKORDER,
-                                 ledger_key_bytes(&from), ledger_key_bytes(&to), take_first, &first,
-                                 error)) {
-        return false;
-    }
+    ledger_key_waiting(&to, level->sku, level->warehouse, UINT64_MAX, 0);
+    ledger_scan(covering->ledger, LEDGER_KIND_BACKORDER, ledger_key_bytes(&from),
+                ledger_key_bytes(&to), take_first, &first);
     stock->knows_first = true;
     stock->record.waits_index = first.at.index;
     stock->record.waits_sub = first.at.sub;
-    return first.found ||
-           ledger_contradiction(error,
-                                "%.*s is marked for backorder allocation but has no backorders",
-                                (int)line->sku.len, (const char *)line->sku.data);
+    if (!first.found) {
+        ledger_inconsistent(covering->ledger,
+                            "%.*s is marked for backorder allocation but has no backorders",
+                            (int)level->sku.len, (const char *)level->sku.data);
+    }
 }
 
-static bool is_older(const struct ledger *ledger, uint32_t i, uint32_t than)
+static bool is_older(const struct stock_slot *stocks, uint32_t i, uint32_t than)
 {
-    const struct stock_slot *stocks = ledger->stocks.items;
     return than == NONE || ledger_position_is_before(first_of(&stocks[i]), first_of(&stocks[than]));
 }
 
-/* The stock for which somebody waits longest, of those that have units; NONE: none has. */
-static bool find_oldest(struct ledger *ledger, uint32_t *oldest, struct error *error)
+/* Returns the level with the oldest backorder among those that still have units, or NONE. */
+static uint32_t find_oldest(const struct covering *covering)
 {
-    *oldest = NONE;
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        /* What it knows may be too old, and never too young. */
-        if (!ledger->stocks.items[i].to_cover || !is_older(ledger, i, *oldest)) {
-            continue;
-        }
-        if (!find_first(ledger, i, error)) {
-            return false;
-        }
-        if (is_older(ledger, i, *oldest)) {
-            *oldest = i;
+    uint32_t oldest = NONE;
+    for (uint32_t i = 0; i < covering->levels->count; i++) {
+        if (covering->stocks[i].to_cover && is_older(covering->stocks, i, oldest)) {
+            find_first(covering, i);
+            oldest = is_older(covering->stocks, i, oldest) ? i : oldest;
         }
     }
-    return true;
+    return oldest;
 }
 
 /* ---- giving ---- */
 
-struct covering {
-    struct buffer order_id;
-    uint32_t given;  /* lines */
-    uint32_t worked; /* in all, as lines that are touched */
-};
-
-/* Who is first for the stock, into ledger->order. */
-static bool load_first(struct ledger *ledger, struct covering *covering, uint32_t i,
-                       struct error *error)
+/* Loads the order that is first in a level's queue. NULL after a storage error. */
+static struct order_slot *load_first(struct covering *covering, uint32_t i)
 {
-    const struct summed_line *line = &ledger->lines.items[i];
-    struct ledger_position at = first_of(&ledger->stocks.items[i]);
+    const struct summed_line *level = &covering->levels->items[i];
+    struct ledger_position at = first_of(&covering->stocks[i]);
     struct ledger_key place;
-    ledger_key_waiting(&place, line->sku, line->warehouse, at.index, at.sub);
+    ledger_key_waiting(&place, level->sku, level->warehouse, at.index, at.sub);
     struct bytes value;
     struct bytes order_id;
-    bool found;
-    if (!ledger_load(ledger, &place, &value, &found, error)) {
-        return false;
-    }
-    if (!found || !ledger_read_waiting(value, &order_id)) {
-        return ledger_contradiction(error, "a backorder queue entry has no order id");
+    if (!ledger_get(covering->ledger, &place, &value) || !ledger_read_waiting(value, &order_id)) {
+        ledger_inconsistent(covering->ledger, "a backorder queue entry has no order id");
+        return NULL;
     }
     buffer_clear(&covering->order_id);
     buffer_append_bytes(&covering->order_id, order_id);
-    return ledger_load_order(ledger, buffer_bytes(&covering->order_id), error);
+    return ledger_load_order(covering->ledger, buffer_bytes(&covering->order_id));
 }
 
-/* Among those that have units. */
-static uint32_t find_stock(const struct line_set *lines, const struct order_line *line)
+/* Gives the line its units, if there are some and it is first in the queue. */
+static void cover_line(struct covering *covering, const struct order_slot *order,
+                       struct order_line *line)
 {
-    uint32_t low = 0;
-    uint32_t high = lines->count;
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        const struct summed_line *here = &lines->items[middle];
-        int order = stock_compare(here->sku, here->warehouse, line->sku, line->warehouse);
-        if (order == 0) {
-            return middle;
-        }
-        if (order < 0) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
+    const struct summed_line *level =
+        line->backordered > 0 ? line_set_find(covering->levels, line->sku, line->warehouse) : NULL;
+    uint32_t i = level != NULL ? (uint32_t)(level - covering->levels->items) : NONE;
+    if (i == NONE || !covering->stocks[i].to_cover) {
+        return;
     }
-    return NONE;
-}
-
-/* The line gets its units, if there are some and nobody has waited for them longer. */
-static bool cover_line(struct ledger *ledger, struct covering *covering, struct order_line *line,
-                       struct error *error)
-{
-    struct bytes order_id = buffer_bytes(&covering->order_id);
-    uint32_t i = line->backordered > 0 ? find_stock(&ledger->lines, line) : NONE;
-    struct stock_slot *stock = i != NONE ? &ledger->stocks.items[i] : NULL;
-    if (stock == NULL || !stock->to_cover) {
-        return true;
-    }
-    if (!find_first(ledger, i, error)) {
-        return false;
-    }
-    struct ledger_position first = first_of(stock);
-    if (line->waits_index != first.index || line->waits_sub != first.sub) {
-        return true;
+    struct stock_slot *stock = &covering->stocks[i];
+    find_first(covering, i);
+    if (line->waits_index != stock->record.waits_index ||
+        line->waits_sub != stock->record.waits_sub) {
+        return;
     }
     covering->given++;
     covering->worked += GIVEN_LINE_COST;
     int64_t units =
         PLANTED(BACKORDER_TAKES_HELD) ? stock->record.on_hand : stock_free(&stock->record);
     units = units < line->backordered ? units : line->backordered;
-    struct stock_change change = {
-        .op = HISTORY_COVER, .reserved = units, .order_id = order_id, .backordered = -units};
+    struct stock_change change = {.op = HISTORY_COVER, .reserved = units, .backordered = -units};
     stock->knows_first = units < line->backordered;
-    return ledger_touch(ledger, GIVEN_LINE_COST, error) &&
-           ledger_change_stock(ledger, line->sku, line->warehouse, stock, &change, error) &&
-           ledger_wait_less(ledger, order_id, line, units, error);
+    ledger_touch(covering->ledger, GIVEN_LINE_COST);
+    ledger_change_order_stock(covering->ledger, order, line->sku, line->warehouse, stock, &change);
+    ledger_wait_less(covering->ledger, order, line, units);
 }
 
-static bool cover_order(struct ledger *ledger, struct covering *covering, uint32_t oldest,
-                        struct error *error)
+static void cover_order(struct covering *covering, struct order_slot *order)
 {
+    struct ledger *ledger = covering->ledger;
     uint32_t given_before = covering->given;
-    if (!load_first(ledger, covering, oldest, error)) {
-        return false;
-    }
-    struct bytes order_id = buffer_bytes(&covering->order_id);
-    uint32_t count = ledger->order.record.line_count;
-    covering->worked += count / ORDER_LINES_FOR_ONE;
-    for (uint32_t i = 0; i < count; i++) {
-        if (!cover_line(ledger, covering, &ledger->order.lines.items[i], error)) {
-            return false;
-        }
+    covering->worked += order->record.line_count / ORDER_LINES_FOR_ONE;
+    for (uint32_t i = 0; i < order->record.line_count; i++) {
+        cover_line(covering, order, &order->lines.items[i]);
         if (covering->given > given_before && covering->worked >= ledger->entry_lines) {
             break;
         }
     }
     if (covering->given == given_before) {
-        return ledger_contradiction(
-            error, "order %.*s is in the backorder queue but has no backordered units",
-            (int)order_id.len, (const char *)order_id.data);
+        ledger_inconsistent(ledger,
+                            "order %.*s is in the backorder queue but has no backordered units",
+                            (int)order->id.len, (const char *)order->id.data);
+        return;
     }
-    return ledger_save_order(ledger, order_id, error);
+    ledger_save_order(ledger, order);
 }
 
-bool ledger_cover(struct ledger *ledger, struct error *error)
+void ledger_cover(struct ledger *ledger)
 {
-    struct covering covering = {.worked = 0};
-    uint32_t oldest = 0;
-    /* Each of them is given something, so no more are come to; one more tells that there are. */
-    bool good = find_stocks(ledger, ledger->entry_lines / GIVEN_LINE_COST + 2, error);
-    while (good && covering.worked < ledger->entry_lines) {
-        good = find_oldest(ledger, &oldest, error);
-        if (!good || oldest == NONE) {
+    struct covering covering = {.ledger = ledger};
+    /* Each level gives at least one line, so no more are reached; one more shows that some remain.
+     */
+    find_stocks(&covering, ledger->entry_lines / GIVEN_LINE_COST + 2);
+    while (covering.worked < ledger->entry_lines && !ledger_failed(ledger)) {
+        uint32_t oldest = find_oldest(&covering);
+        struct order_slot *order = oldest == NONE ? NULL : load_first(&covering, oldest);
+        if (order == NULL) {
             break;
         }
-        good = cover_order(ledger, &covering, oldest, error);
+        cover_order(&covering, order);
     }
     uint32_t left = 0;
-    while (left < ledger->lines.count && !ledger->stocks.items[left].to_cover) {
+    while (left < covering.levels->count && !covering.stocks[left].to_cover) {
         left++;
     }
-    leave_rows(ledger, left);
+    leave_rows(ledger, covering.levels, left);
     buffer_free(&covering.order_id);
-    return good;
 }

@@ -15,8 +15,8 @@ static inline bool stock_is_to_cover(const struct stock_record *stock)
 void ledger_note_to_cover(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
                           struct stock_slot *slot);
 /* Reads ledger->has_to_cover from the store. */
-bool ledger_load_to_cover(struct ledger *ledger, struct error *error);
+void ledger_load_to_cover(struct ledger *ledger);
 /* The end of an entry that has_to_cover: those who wait get what has come, within bounds. */
-bool ledger_cover(struct ledger *ledger, struct error *error);
+void ledger_cover(struct ledger *ledger);
 
 #endif

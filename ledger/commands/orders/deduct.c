@@ -13,19 +13,13 @@
  * replayed); the request is too old for its refusal to be known (REQUEST_EXPIRED); a line asks for
  * more than there is to deduct; the stock does not suffice.
  */
-#include "machine.h"
-
 #include <assert.h>
 
-static bool has_units(const struct order_record *order, line_units units)
-{
-    for (uint32_t i = 0; i < order->line_count; i++) {
-        if (units(&order->lines[i]) > 0) {
-            return true;
-        }
-    }
-    return false;
-}
+#include "commands/command.h"
+#include "commands/command_lines.h"
+#include "commands/orders/order.h"
+#include "commands/repetition.h"
+#include "commands/stock/stock.h"
 
 static int64_t expired_units(const struct order_line *line)
 {
@@ -41,37 +35,75 @@ static int64_t released_units(const struct order_line *line)
  * Lines can be reacquired one delivery after the other; the first makes the order one that a Deduct
  * has closed. Ledger version 1 took a whole Deduct that came then for a repetition, and sold no
  * more. */
-static bool has_rest(const struct ledger *ledger, const struct ledger_command *command)
+static bool has_rest(const struct order_context *deduct)
 {
-    const struct order_record *order = &ledger->order.record;
-    if (ledger_version(ledger) < 2 && order->state == ORDER_DEDUCTED && command->line_count == 0) {
+    const struct order_record *order = &deduct->order->record;
+    if (ledger_version(deduct->ledger) < 2 && order->state == ORDER_DEDUCTED &&
+        deduct->command->line_count == 0) {
         return false;
     }
-    return has_units(order, order_line_regainable);
+    return ledger_order_has_units(order, order_line_regainable);
 }
 
-/* A whole Deduct that was granted has left nothing open and no rest. */
-static void judge_closed_order(const struct ledger *ledger, const struct ledger_command *command,
-                               struct ledger_result *result)
+static enum ledger_verdict check_closed(const struct order_context *deduct)
 {
-    const struct order_record *order = &ledger->order.record;
-    bool rest = has_rest(ledger, command);
-    if (order->state == ORDER_DEDUCTED && command->line_count == 0 && !rest) {
-        result->verdict = LEDGER_OK;
-        result->replayed = true;
-    } else if (ledger_version(ledger) >= 2 && has_units(order, expired_units)) {
-        result->verdict = LEDGER_ORDER_EXPIRED;
-    } else {
-        ledger_refuse_closed(ledger, result);
-        if (has_units(order, released_units)) {
-            result->verdict = LEDGER_ORDER_RELEASED;
+    const struct order_record *order = &deduct->order->record;
+    if (order->state == ORDER_DEDUCTED && deduct->command->line_count == 0 && !has_rest(deduct)) {
+        deduct->result->replayed = true;
+        return LEDGER_OK;
+    }
+    if (ledger_version(deduct->ledger) >= 2 && ledger_order_has_units(order, expired_units)) {
+        return LEDGER_ORDER_EXPIRED;
+    }
+    enum ledger_verdict verdict = ledger_closed_verdict(deduct);
+    return ledger_order_has_units(order, released_units) ? LEDGER_ORDER_RELEASED : verdict;
+}
+
+/* Held units can be deducted if they are on hand. Reacquired ones must be available. */
+static void judge_stocks(struct order_context *deduct, bool reacquires)
+{
+    uint32_t at = 0;
+    deduct->stocks = ledger_load_stocks(deduct->ledger, deduct->lines);
+    for (uint32_t i = 0; i < deduct->lines->count; i++) {
+        struct summed_line *line = &deduct->lines->items[i];
+        const struct stock_slot *stock = &deduct->stocks[i];
+        if (line->reason != LEDGER_VERDICT_UNSPECIFIED) {
+            continue;
         }
+        if (reacquires) {
+            ledger_judge_hold(deduct->ledger, line, stock, (struct own_units){0});
+            continue;
+        }
+        int64_t held = order_line_held(ledger_order_line(deduct->order, &at, line));
+        int64_t present = stock->record.on_hand;
+        ledger_judge_line(line, stock, held < present ? held : present);
     }
 }
 
-static line_units deductible(bool reacquire)
+static enum ledger_verdict check(struct order_context *deduct)
 {
-    return reacquire ? order_line_regainable : order_line_open;
+    const struct order_record *order = &deduct->order->record;
+    if (!deduct->order->found) {
+        return LEDGER_ORDER_NOT_FOUND;
+    }
+    bool is_closed = order->state != ORDER_ACTIVE;
+    if (is_closed && !(deduct->command->reacquire && has_rest(deduct))) {
+        return check_closed(deduct);
+    }
+    if (!ledger_order_request_may_act(deduct->ledger, deduct->command)) {
+        return LEDGER_REQUEST_EXPIRED;
+    }
+    ledger_select_units(deduct, is_closed ? order_line_regainable : order_line_open);
+    judge_stocks(deduct, is_closed);
+    enum ledger_verdict verdict =
+        ledger_lines_verdict(deduct->ledger, deduct->lines, deduct->result);
+    if (verdict == LEDGER_INSUFFICIENT_STOCK &&
+        ledger_order_has_units(order, order_line_backordered)) {
+        deduct->result->words =
+            "the order still has backordered units; to deduct the units that are "
+            "held, specify lines";
+    }
+    return verdict;
 }
 
 /* The units that the end of the hold gave back are sold after all. An order has one end. */
@@ -85,108 +117,43 @@ static void regain(struct order_line *line, int64_t quantity)
     }
 }
 
-/* Is all of it there? The order may wait for a part, and orders may hold more than is on hand. */
-static void judge_held(struct summed_line *line, const struct stock_slot *stock,
-                       const struct order_line *of)
+static void apply(const struct order_context *deduct)
 {
-    int64_t held = order_line_held(of);
-    int64_t on_hand = stock->record.on_hand;
-    ledger_judge_line(line, stock, held < on_hand ? held : on_hand);
-}
-
-static bool check_lines(struct ledger *ledger, bool reacquire, struct error *error)
-{
+    struct order_slot *order = deduct->order;
+    bool reacquires = order->record.state != ORDER_ACTIVE;
     uint32_t at = 0;
-    ledger_prepare_stocks(ledger);
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        struct summed_line *line = &ledger->lines.items[i];
-        struct stock_slot *stock = &ledger->stocks.items[i];
-        if (!ledger_order_has_units(ledger, &at, line, deductible(reacquire))) {
-            continue;
-        }
-        if (!ledger_load_stock(ledger, line->sku, line->warehouse, stock, error)) {
-            return false;
-        }
-        if (!reacquire) {
-            judge_held(line, stock, ledger_order_line(&ledger->order, &at, line));
-        } else if (!ledger_judge_hold(ledger, line, stock, (struct own_units){0}, error)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static bool deduct_lines(struct ledger *ledger, const struct ledger_command *command,
-                         bool reacquire, struct error *error)
-{
-    uint32_t at = 0;
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        const struct summed_line *line = &ledger->lines.items[i];
+    assert(deduct->lines != NULL && (!reacquires || deduct->command->reacquire));
+    for (uint32_t i = 0; i < deduct->lines->count; i++) {
+        const struct summed_line *line = &deduct->lines->items[i];
+        struct order_line *of = ledger_order_line(order, &at, line);
+        assert(of != NULL);
         struct stock_change change = {.op = HISTORY_DEDUCT,
                                       .on_hand = -line->quantity,
-                                      .reserved = reacquire ? 0 : -line->quantity,
-                                      .order_id = command->order_id,
-                                      .command = command};
-        if (!ledger_change_stock(ledger, line->sku, line->warehouse, &ledger->stocks.items[i],
-                                 &change, error)) {
-            return false;
-        }
-        struct order_line *of = ledger_order_line(&ledger->order, &at, line);
-        assert(of != NULL);
+                                      .reserved = reacquires ? 0 : -line->quantity,
+                                      .command = deduct->command};
+        ledger_change_order_stock(deduct->ledger, order, line->sku, line->warehouse,
+                                  &deduct->stocks[i], &change);
         of->deducted += line->quantity;
-        if (reacquire) {
+        if (reacquires) {
             regain(of, line->quantity);
         }
+        assert(order_line_held(of) >= 0);
     }
-    return true;
+    if (deduct->command->final) {
+        ledger_give_back_open(deduct->ledger, order, deduct->command, NULL);
+    }
+    ledger_settle_order(deduct->ledger, order, ORDER_DEDUCTED);
 }
 
-bool ledger_deduct(struct ledger *ledger, const struct ledger_command *command,
-                   struct ledger_result *result, struct error *error)
+void ledger_execute_deduct(struct ledger *ledger, const struct ledger_command *command,
+                           struct ledger_result *result)
 {
-    const struct order_record *order = &ledger->order.record;
-    if (!ledger_load_order(ledger, command->order_id, error)) {
-        return false;
+    struct order_context deduct = ledger_order_context(ledger, command, result);
+    result->verdict = check(&deduct);
+    if (ledger_should_apply(ledger, result)) {
+        apply(&deduct);
     }
-    if (!ledger->order.found) {
-        result->verdict = LEDGER_ORDER_NOT_FOUND;
-        return true;
+    if (deduct.order->found) {
+        result->order_state = ledger_shown_state(ledger, &deduct.order->record);
     }
-    result->order_state = ledger_shown_state(ledger, order);
-    bool reacquire =
-        order->state != ORDER_ACTIVE && command->reacquire && has_rest(ledger, command);
-    if (order->state != ORDER_ACTIVE && !reacquire) {
-        judge_closed_order(ledger, command, result);
-        return true;
-    }
-    if (!ledger_order_request_may_act(ledger, command)) {
-        result->verdict = LEDGER_REQUEST_EXPIRED;
-        return true;
-    }
-    ledger_sum_lines(ledger, command, deductible(reacquire));
-    if (!check_lines(ledger, reacquire, error)) {
-        return false;
-    }
-    if (ledger_refuse_lines(ledger, result)) {
-        if (result->verdict == LEDGER_INSUFFICIENT_STOCK && ledger_order_waits(order)) {
-            result->words = "the order still has backordered units; to deduct the units that are "
-                            "held, specify lines";
-        }
-        return true;
-    }
-    if (!deduct_lines(ledger, command, reacquire, error)) {
-        return false;
-    }
-    if (command->final &&
-        !ledger_give_back_open(ledger, command->order_id, HISTORY_RELEASE, command, false, error)) {
-        return false;
-    }
-    if (!ledger_settle_order(ledger, command->order_id, ORDER_DEDUCTED, error)) {
-        return false;
-    }
-    result->verdict = LEDGER_OK;
-    result->order_state = ledger_shown_state(ledger, order);
-    return true;
 }
-
-OLD_STYLE_COMMAND(deduct)

@@ -8,132 +8,110 @@
  * that is held is for Deduct to sell (ORDER_CONFLICT): what is meant never depends on how far an
  * order has come.
  */
-#include "machine.h"
-
 #include <assert.h>
 
 #include "base/planted.h"
+#include "commands/admin/settings.h"
+#include "commands/command.h"
+#include "commands/command_lines.h"
+#include "commands/orders/hold.h"
+#include "commands/orders/order.h"
+#include "commands/repetition.h"
+#include "commands/stock/stock.h"
+#include "records/store_access.h"
 
-static bool judge_known_order(struct ledger *ledger, const struct ledger_command *command,
-                              struct ledger_result *result, struct error *error)
+static enum ledger_verdict check_existing(struct order_context *sale)
 {
-    const struct order_record *order = &ledger->order.record;
-    struct ledger_command room;
-    if (ledger_place_lines(ledger, command, &room, error) == NULL) {
-        return false;
-    }
+    const struct order_record *order = &sale->order->record;
+    ledger_place_lines(sale);
     if (order->state == ORDER_ACTIVE) {
-        result->verdict = LEDGER_ORDER_CONFLICT;
-        result->words = "the order is already held; use Deduct to sell it";
-    } else if (order_outcome(order) == ORDER_DEDUCTED &&
-               ledger_order_has_lines(ledger, command, true)) {
-        result->verdict = LEDGER_OK;
-        result->replayed = true;
-    } else {
-        ledger_refuse_closed(ledger, result);
+        sale->result->words = "the order is already held; use Deduct to sell it";
+        return LEDGER_ORDER_CONFLICT;
     }
-    ledger_show_hold(ledger, command, result);
-    return true;
+    if (order_outcome(order) != ORDER_DEDUCTED || !ledger_order_has_lines(sale, true)) {
+        return ledger_closed_verdict(sale);
+    }
+    sale->result->replayed = true;
+    return LEDGER_OK;
 }
 
-static bool sell(struct ledger *ledger, const struct ledger_command *command, struct error *error)
+static enum ledger_verdict check(struct order_context *sale)
 {
-    struct order_record *order = &ledger->order.record;
-    for (uint32_t i = 0; i < ledger->lines.count && !PLANTED(SALE_STAYS_ON_HAND); i++) {
-        const struct summed_line *line = &ledger->lines.items[i];
-        struct stock_change change = {.op = HISTORY_DEDUCT,
-                                      .on_hand = -line->quantity,
-                                      .order_id = command->order_id,
-                                      .command = command};
-        if (!ledger_change_stock(ledger, line->sku, line->warehouse, &ledger->stocks.items[i],
-                                 &change, error)) {
-            return false;
-        }
+    struct ledger *ledger = sale->ledger;
+    if (sale->order->found) {
+        return check_existing(sale);
     }
-    ledger_merge_lines(ledger);
-    for (uint32_t i = 0; i < order->line_count; i++) {
-        ledger->order.lines.items[i].deducted = order->lines[i].reserved;
+    if (!ledger_request_is_timely(ledger, sale->command)) {
+        return LEDGER_REQUEST_EXPIRED;
     }
-    order->state = ORDER_DEDUCTED;
-    order->created_ms = ledger_now_ms(ledger);
-    order->closed_ms = order->created_ms;
-    order->purge_ms = order->closed_ms + ledger->settings.order_retention;
-    order->actor = command->actor;
-    order->reason = command->reason;
-    return ledger_schedule_purge(ledger, LEDGER_KIND_ORDER, command->order_id, order->purge_ms,
-                                 error) &&
-           ledger_save_order(ledger, command->order_id, error);
-}
-
-/* Units that the other order holds are this one's. But orders may hold more than there is (after a
- * count), and what is not there can't be sold. */
-static void judge_presence(struct ledger *ledger)
-{
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        struct summed_line *line = &ledger->lines.items[i];
-        const struct stock_slot *stock = &ledger->stocks.items[i];
+    ledger_load_replaced(sale);
+    enum ledger_verdict verdict = ledger_check_replaced(sale);
+    if (verdict != LEDGER_OK) {
+        return verdict;
+    }
+    ledger_place_lines(sale);
+    verdict = ledger_check_line_count(ledger, sale->lines->count, sale->result);
+    if (verdict != LEDGER_OK) {
+        return verdict;
+    }
+    ledger_judge_stocks(sale, NULL, false);
+    /* The replaced order's units count as available, but may be missing after a count. */
+    for (uint32_t i = 0; i < sale->lines->count; i++) {
+        struct summed_line *line = &sale->lines->items[i];
         if (line->reason == LEDGER_VERDICT_UNSPECIFIED) {
-            ledger_judge_line(line, stock, stock->record.on_hand);
+            ledger_judge_line(line, &sale->stocks[i], sale->stocks[i].record.on_hand);
         }
     }
+    return ledger_lines_verdict(ledger, sale->lines, sale->result);
 }
 
-static bool judge_and_sell(struct ledger *ledger, const struct ledger_command *command,
-                           struct ledger_result *result, struct error *error)
+static void apply(struct order_context *sale, struct order_request request)
 {
-    if (!ledger_request_is_timely(ledger, command)) {
-        result->verdict = LEDGER_REQUEST_EXPIRED;
-        return true;
+    struct ledger *ledger = sale->ledger;
+    struct order_slot *order = sale->order;
+    assert(!order->found);
+    order->record = (struct order_record){
+        .state = ORDER_DEDUCTED,
+        .created_ms = ledger_now_ms(ledger),
+        .closed_ms = ledger_now_ms(ledger),
+        .purge_ms = ledger_now_ms(ledger) + ledger->settings.order_retention,
+        .request = request,
+        .actor = sale->command->actor,
+        .reason = sale->command->reason,
+    };
+    ledger_release_replaced(sale, true);
+    ledger_merge_lines(sale);
+    for (uint32_t i = 0; i < order->record.line_count; i++) {
+        struct order_line *line = &order->lines.items[i];
+        struct stock_change change = {
+            .op = HISTORY_DEDUCT, .on_hand = -line->reserved, .command = sale->command};
+        line->deducted = line->reserved;
+        if (!PLANTED(SALE_STAYS_ON_HAND)) {
+            ledger_change_order_stock(ledger, order, line->sku, line->warehouse, &sale->stocks[i],
+                                      &change);
+        }
     }
-    struct ledger_command room;
-    if (!ledger_load_replaced(ledger, command, error)) {
-        return false;
-    }
-    if (ledger_refuse_replaced(ledger, command, result)) {
-        return true;
-    }
-    if (ledger_place_lines(ledger, command, &room, error) == NULL) {
-        return false;
-    }
-    if (ledger_refuse_many_lines(ledger, ledger->lines.count, result)) {
-        return true;
-    }
-    if (!ledger_judge_stocks(ledger, false, error)) {
-        return false;
-    }
-    judge_presence(ledger);
-    if (ledger_refuse_lines(ledger, result)) {
-        return true;
-    }
-    result->verdict = LEDGER_OK;
-    return ledger_take_place(ledger, command, true, error) && sell(ledger, command, error);
+    ledger_schedule_purge(ledger, LEDGER_KIND_ORDER, order->id, order->record.purge_ms);
+    ledger_save_order(ledger, order);
 }
 
-bool ledger_deduct_now(struct ledger *ledger, const struct ledger_command *command,
-                       struct ledger_result *result, struct error *error)
+void ledger_execute_deduct_now(struct ledger *ledger, const struct ledger_command *command,
+                               struct ledger_result *result)
 {
-    line_set_sum(&ledger->lines, command->lines, command->line_count);
-    if (!ledger_load_order(ledger, command->order_id, error)) {
-        return false;
+    struct order_context sale = ledger_order_context(ledger, command, result);
+    sale.lines = ledger_command_lines(ledger, command);
+    struct order_request request = ledger_order_request(&sale);
+    if (ledger_answer_creator(&sale, request)) {
+        return;
     }
-    struct order_request request = ledger_order_request(ledger, command);
-    if (ledger_repeats_first(ledger, command, &request, result)) {
-        return true;
+    result->verdict = check(&sale);
+    if (ledger_should_apply(ledger, result)) {
+        apply(&sale, request);
     }
-    if (!ledger->order.found) {
-        ledger->order.record.request = request;
-        if (!judge_and_sell(ledger, command, result, error)) {
-            return false;
-        }
-        if (result->verdict == LEDGER_OK) {
-            ledger_show_hold(ledger, command, result);
-        }
-        return true;
+    if (sale.order->found) {
+        ledger_show_hold(&sale);
     }
-    ledger_load_replaced(ledger, &(struct ledger_command){0}, error); /* nothing becomes free */
-    return judge_known_order(ledger, command, result, error) &&
-           (result->verdict != LEDGER_OK || request.id == 0 ||
-            ledger_keep_request(ledger, command, result, error));
+    if (result->replayed && request.id != 0) {
+        ledger_keep_request(ledger, command, result);
+    }
 }
-
-OLD_STYLE_COMMAND(deduct_now)

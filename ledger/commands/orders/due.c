@@ -18,12 +18,17 @@
  *
  * What can fail: the store, or a row that names no such record (never, by order.c's invariants).
  */
-#include "machine.h"
+#include "commands/orders/due.h"
 
 #include <inttypes.h>
 
 #include "base/codec.h"
+#include "commands/admin/history_upkeep.h"
+#include "commands/counts/count.h"
+#include "commands/orders/order.h"
 #include "commands/shared_ids.h"
+#include "commands/stock/adjustments.h"
+#include "records/store_access.h"
 
 /* The keys of the first rows that lie before `now`. */
 struct due_scan {
@@ -55,60 +60,49 @@ static bool due_scan_visit(void *context, struct bytes key, struct bytes value)
 }
 
 /* `first_ms` is a lower bound of all rows of the kind: rows removed below it need not be passed. */
-static bool scan_due(struct ledger *ledger, enum ledger_kind kind, int64_t first_ms,
-                     struct due_scan *scan, struct error *error)
+static void scan_due(struct ledger *ledger, enum ledger_kind kind, int64_t first_ms,
+                     struct due_scan *scan)
 {
     struct ledger_key from;
     ledger_key_due_from(&from, kind, first_ms);
     buffer_clear(scan->keys);
-    if (!ledger->store.ops->scan(ledger->store.store, kind, ledger_key_bytes(&from),
-                                 bytes_of(NULL, 0), due_scan_visit, scan, error)) {
-        return false;
+    ledger_scan(ledger, kind, ledger_key_bytes(&from), bytes_of(NULL, 0), due_scan_visit, scan);
+    if (scan->damaged) {
+        ledger_inconsistent(ledger, "a row of kind %c has no time in its key", kind);
     }
-    return !scan->damaged ||
-           ledger_contradiction(error, "a row of kind %c has no time in its key", kind);
 }
 
-bool ledger_load_due(struct ledger *ledger, struct error *error)
+void ledger_load_due(struct ledger *ledger)
 {
     /* Nothing is before time 0: no row is taken, the first one is noted. */
     struct due_scan expiry = {.keys = &ledger->due, .next_ms = INT64_MAX};
     struct due_scan purge = expiry;
-    if (!scan_due(ledger, LEDGER_KIND_EXPIRY, 0, &expiry, error) ||
-        !scan_due(ledger, LEDGER_KIND_PURGE, 0, &purge, error)) {
-        return false;
-    }
+    scan_due(ledger, LEDGER_KIND_EXPIRY, 0, &expiry);
+    scan_due(ledger, LEDGER_KIND_PURGE, 0, &purge);
     ledger->first_expiry_hold_ms = expiry.next_ms;
     ledger->first_purge_ms = purge.next_ms;
-    return true;
 }
 
 /* ---- expiry ---- */
 
-static bool expire_order(struct ledger *ledger, struct bytes order_id, struct error *error)
+/* Loads the order of an expiry row. NULL after a storage error. */
+static struct order_slot *load_due_order(struct ledger *ledger, struct bytes key)
 {
-    return ledger_give_back_open(ledger, order_id, HISTORY_EXPIRE, NULL, false, error) &&
-           ledger_settle_order(ledger, order_id, ORDER_EXPIRED, error);
+    int64_t expires_hold_ms;
+    struct bytes id;
+    if (!ledger_key_read_expiry(key, &expires_hold_ms, &id)) {
+        ledger_inconsistent(ledger, "invalid expiry key");
+        return NULL;
+    }
+    struct order_slot *order = ledger_load_order(ledger, id);
+    if (order->record.state != ORDER_ACTIVE || order->record.expires_hold_ms != expires_hold_ms) {
+        ledger_inconsistent(ledger, "an expiry row does not match the expiry time of order %.*s",
+                            (int)id.len, (const char *)id.data);
+    }
+    return ledger_failed(ledger) ? NULL : order;
 }
 
-static bool load_due_order(struct ledger *ledger, struct bytes key, int64_t *expires_hold_ms,
-                           struct bytes *order_id, struct error *error)
-{
-    const struct order_slot *order = &ledger->order;
-    if (!ledger_key_read_expiry(key, expires_hold_ms, order_id)) {
-        return ledger_contradiction(error, "invalid expiry key");
-    }
-    if (!ledger_load_order(ledger, *order_id, error)) {
-        return false;
-    }
-    return (order->found && order->record.state == ORDER_ACTIVE &&
-            order->record.expires_hold_ms == *expires_hold_ms) ||
-           ledger_contradiction(error, "an expiry row does not match the expiry time of order %.*s",
-                                (int)order_id->len, (const char *)order_id->data);
-}
-
-static bool sweep_expiry(struct ledger *ledger, uint32_t order_limit, uint64_t line_limit,
-                         struct error *error)
+static void sweep_expiry(struct ledger *ledger, uint32_t order_limit, uint64_t line_limit)
 {
     struct due_scan scan = {
         .keys = &ledger->due,
@@ -117,30 +111,25 @@ static bool sweep_expiry(struct ledger *ledger, uint32_t order_limit, uint64_t l
         .next_ms = INT64_MAX,
     };
     if (ledger->first_expiry_hold_ms >= scan.now_ms) {
-        return true;
+        return;
     }
-    if (!scan_due(ledger, LEDGER_KIND_EXPIRY, ledger->first_expiry_hold_ms, &scan, error)) {
-        return false;
-    }
+    scan_due(ledger, LEDGER_KIND_EXPIRY, ledger->first_expiry_hold_ms, &scan);
     struct reader keys = reader_of(buffer_bytes(scan.keys));
     uint64_t lines = 0;
     while (reader_left(&keys) > 0) {
-        int64_t expires_hold_ms;
-        struct bytes order_id;
-        if (!load_due_order(ledger, read_bytes16(&keys), &expires_hold_ms, &order_id, error)) {
-            return false;
+        struct order_slot *order = load_due_order(ledger, read_bytes16(&keys));
+        if (order == NULL) {
+            return;
         }
-        lines += ledger->order.record.line_count;
+        lines += order->record.line_count;
         if (lines > line_limit) {
-            scan.next_ms = expires_hold_ms;
+            scan.next_ms = order->record.expires_hold_ms;
             break;
         }
-        if (!expire_order(ledger, order_id, error)) {
-            return false;
-        }
+        ledger_give_back_open(ledger, order, NULL, NULL);
+        ledger_settle_order(ledger, order, ORDER_EXPIRED);
     }
     ledger->first_expiry_hold_ms = scan.next_ms;
-    return true;
 }
 
 _Static_assert(LIMIT_LINES <= LIMIT_EXPIRED_LINES_PER_ENTRY, "each entry can expire any order");
@@ -151,107 +140,82 @@ _Static_assert(LIMIT_LINES *(LIMIT_ID_BYTES + 46) + 1024 < LIMIT_TRIMMED_BYTES_P
 
 /* ---- trimming ---- */
 
-/* When the record after a purge row is to end; false if it can't be read. */
-static bool read_purge_time(struct ledger *ledger, enum ledger_kind kind, struct bytes value,
-                            int64_t *purge_ms, struct error *error)
-{
-    if (kind == LEDGER_KIND_ORDER) {
-        struct order_record order;
-        if (!order_record_decode(value, &order, &ledger->order.lines, error)) {
-            return false;
-        }
-        *purge_ms = order.purge_ms;
-        return true;
-    }
-    struct request_record request;
-    if (!request_record_decode(value, &request, &ledger->failed, error)) {
-        return false;
-    }
-    *purge_ms = request.purge_ms;
-    return true;
-}
-
 /* A count is trimmed with its lines, bit by bit if they are many: then the rest is left for the
  * next entry. It counts by its lines. */
-static bool trim_count(struct ledger *ledger, int64_t when_ms, struct bytes id, int64_t *bytes_left,
-                       struct error *error)
+static void trim_count(struct ledger *ledger, int64_t when_ms, struct bytes id, int64_t *bytes_left)
 {
     struct ledger_key row;
     ledger_key_purge(&row, when_ms, LEDGER_KIND_COUNT, id);
-    const struct count_record *count = &ledger->count.record;
-    ledger_load_count(ledger, id);
-    if (!ledger_old_ok(ledger, error)) {
-        return false;
+    struct count_slot *count = ledger_load_count(ledger, id);
+    if (!count->found || count->record.purge_ms != when_ms) {
+        ledger_inconsistent(ledger, "a purge row does not match the purge time of count %.*s",
+                            (int)id.len, (const char *)id.data);
+        return;
     }
-    if (!ledger->count.found || count->purge_ms != when_ms) {
-        return ledger_contradiction(error,
-                                    "a purge row does not match the purge time of count %.*s",
-                                    (int)id.len, (const char *)id.data);
-    }
-    uint32_t lines = count->totals.lines;
+    uint32_t lines = count->record.totals.lines;
     lines = lines < LIMIT_TRIMMED_COUNT_LINES ? lines : LIMIT_TRIMMED_COUNT_LINES;
     *bytes_left -= (1 + (int64_t)lines) * COUNT_LINE_BYTES;
     if (*bytes_left < 0) {
-        return true;
+        return;
     }
-    if (!ledger_trim_count(ledger, &ledger->count, id)) {
+    if (ledger_trim_count(ledger, count, id)) {
+        ledger_remove_row(ledger, &row);
+    } else {
         *bytes_left = -1;
-        return ledger_old_ok(ledger, error);
     }
-    return ledger_remove_row(ledger, &row, error);
 }
 
 /* Trims one record. *bytes_left falls by its size; below 0 the record is left for the next entry.
  */
-static bool trim_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind kind,
-                        struct bytes id, int64_t *bytes_left, struct error *error)
+static void trim_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind kind,
+                        struct bytes id, int64_t *bytes_left)
 {
     struct ledger_key key;
     ledger_key_of(&key, kind, id);
-    struct ledger_key row;
-    ledger_key_purge(&row, when_ms, kind, id);
     struct bytes value;
-    bool found;
-    int64_t purge_ms = 0;
-    if (!ledger_load(ledger, &key, &value, &found, error) ||
-        (found && !read_purge_time(ledger, kind, value, &purge_ms, error))) {
-        return false;
+    struct order_record order;
+    struct request_record request;
+    bool matches = ledger_get(ledger, &key, &value);
+    if (matches && kind == LEDGER_KIND_ORDER) {
+        matches = order_record_decode(value, &order, &ledger->order.lines, &ledger->error) &&
+                  order.purge_ms == when_ms;
+    } else if (matches) {
+        matches = request_record_decode(value, &request, &ledger->failed, &ledger->error) &&
+                  request.purge_ms == when_ms;
     }
-    if (!found || purge_ms != when_ms) {
-        return ledger_contradiction(error,
-                                    "a purge row does not match the purge time of record %c %.*s",
-                                    kind, (int)id.len, (const char *)id.data);
+    if (!matches) {
+        ledger_inconsistent(ledger, "a purge row does not match the purge time of record %c %.*s",
+                            kind, (int)id.len, (const char *)id.data);
+        return;
     }
     *bytes_left -= (int64_t)value.len;
     if (*bytes_left < 0) {
-        return true;
+        return;
     }
-    struct hash128 before = ledger_record_hash(&key, value);
-    struct request_record request;
-    if (kind == LEDGER_KIND_REQUEST && shared_id_is_result(id) &&
-        (!request_record_decode(value, &request, &ledger->failed, error) ||
-         !ledger_remove_alias(ledger, id, &request, error))) {
-        return false;
+    ledger_remove(ledger, &key, ledger_record_hash(&key, value));
+    if (kind == LEDGER_KIND_REQUEST && shared_id_is_result(id)) {
+        ledger_remove_alias(ledger, id, &request);
     }
-    return ledger_remove(ledger, &key, before, error) && ledger_remove_row(ledger, &row, error);
+    ledger_key_purge(&key, when_ms, kind, id);
+    ledger_remove_row(ledger, &key);
 }
 
-static bool end_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind kind,
-                       struct bytes id, int64_t *bytes_left, struct error *error)
+static void end_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind kind,
+                       struct bytes id, int64_t *bytes_left)
 {
     switch (kind) {
     case LEDGER_KIND_COUNT:
-        return trim_count(ledger, when_ms, id, bytes_left, error);
+        trim_count(ledger, when_ms, id, bytes_left);
+        break;
     case LEDGER_KIND_ADJUSTMENT:
         ledger_end_adjustment(ledger, when_ms, id, bytes_left);
-        return ledger_old_ok(ledger, error);
+        break;
     default:
-        return trim_record(ledger, when_ms, kind, id, bytes_left, error);
+        trim_record(ledger, when_ms, kind, id, bytes_left);
     }
 }
 
-static bool sweep_purge(struct ledger *ledger, uint32_t limit, int64_t byte_limit,
-                        struct error *error)
+static void sweep_purge(struct ledger *ledger, uint32_t limit, int64_t byte_limit)
 {
     struct due_scan scan = {
         .keys = &ledger->due,
@@ -260,46 +224,42 @@ static bool sweep_purge(struct ledger *ledger, uint32_t limit, int64_t byte_limi
         .next_ms = INT64_MAX,
     };
     if (ledger->first_purge_ms >= scan.now_ms) {
-        return true;
+        return;
     }
-    if (!scan_due(ledger, LEDGER_KIND_PURGE, ledger->first_purge_ms, &scan, error)) {
-        return false;
-    }
+    scan_due(ledger, LEDGER_KIND_PURGE, ledger->first_purge_ms, &scan);
     struct reader keys = reader_of(buffer_bytes(scan.keys));
-    while (reader_left(&keys) > 0) {
+    while (reader_left(&keys) > 0 && !ledger_failed(ledger)) {
         int64_t when_ms;
         enum ledger_kind kind;
         struct bytes id;
         if (!ledger_key_read_purge(read_bytes16(&keys), &when_ms, &kind, &id)) {
-            return ledger_contradiction(error, "invalid purge key");
+            ledger_inconsistent(ledger, "invalid purge key");
+            return;
         }
-        if (!end_record(ledger, when_ms, kind, id, &byte_limit, error)) {
-            return false;
-        }
+        end_record(ledger, when_ms, kind, id, &byte_limit);
         if (byte_limit < 0) {
             scan.next_ms = when_ms;
             break;
         }
     }
     ledger->first_purge_ms = scan.next_ms;
-    return true;
 }
 
-bool ledger_sweep(struct ledger *ledger, uint32_t command_count, size_t entry_bytes,
-                  struct error *error)
+void ledger_sweep(struct ledger *ledger, uint32_t command_count, size_t entry_bytes)
 {
-    return sweep_expiry(ledger, LIMIT_EXPIRED_ORDERS_PER_ENTRY + command_count,
-                        LIMIT_EXPIRED_LINES_PER_ENTRY + entry_bytes / LEDGER_LINE_LEAST_BYTES,
-                        error) &&
-           sweep_purge(ledger, LIMIT_TRIMMED_RECORDS_PER_ENTRY + 2 * command_count,
-                       (int64_t)(LIMIT_TRIMMED_BYTES_PER_ENTRY + 8 * entry_bytes), error) &&
-           (ledger->history_due_ms > ledger_now_ms(ledger) ||
-            (ledger->trimmed.old_end.index != 0
-                 ? ledger_place_old_changes(ledger, error)
-                 : ledger_trim_history(ledger,
-                                       LIMIT_TRIMMED_ROWS_PER_ENTRY +
-                                           (uint32_t)(entry_bytes / LEDGER_LINE_LEAST_BYTES),
-                                       error)));
+    uint32_t entry_lines = (uint32_t)(entry_bytes / LEDGER_LINE_LEAST_BYTES);
+    sweep_expiry(ledger, LIMIT_EXPIRED_ORDERS_PER_ENTRY + command_count,
+                 LIMIT_EXPIRED_LINES_PER_ENTRY + (uint64_t)entry_lines);
+    sweep_purge(ledger, LIMIT_TRIMMED_RECORDS_PER_ENTRY + 2 * command_count,
+                (int64_t)(LIMIT_TRIMMED_BYTES_PER_ENTRY + 8 * entry_bytes));
+    if (ledger->history_due_ms > ledger_now_ms(ledger) || ledger_failed(ledger)) {
+        return;
+    }
+    if (ledger->trimmed.old_end.index != 0) {
+        ledger_place_old_changes(ledger);
+    } else {
+        ledger_trim_history(ledger, LIMIT_TRIMMED_ROWS_PER_ENTRY + entry_lines);
+    }
 }
 
 bool ledger_has_holds(const struct ledger *ledger)

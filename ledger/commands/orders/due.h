@@ -7,9 +7,8 @@
 #include "state.h"
 
 /* Reads the lower bounds from the store. */
-bool ledger_load_due(struct ledger *ledger, struct error *error);
+void ledger_load_due(struct ledger *ledger);
 /* The head of an entry: expires and trims what is due, within bounds. */
-bool ledger_sweep(struct ledger *ledger, uint32_t command_count, size_t entry_bytes,
-                  struct error *error);
+void ledger_sweep(struct ledger *ledger, uint32_t command_count, size_t entry_bytes);
 
 #endif

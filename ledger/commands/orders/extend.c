@@ -4,44 +4,53 @@
  * that goes on for ever can't keep goods from the others. One that waits for units may be extended
  * to that in one step, others by as much as a Reserve may name.
  */
-#include "machine.h"
-
 #include "base/planted.h"
+#include "commands/admin/settings.h"
+#include "commands/command.h"
+#include "commands/orders/order.h"
 
-bool ledger_extend(struct ledger *ledger, const struct ledger_command *command,
-                   struct ledger_result *result, struct error *error)
+static int64_t new_expiry(const struct order_context *extend)
 {
-    const struct order_record *order = &ledger->order.record;
-    int64_t end_ms = ledger_hold_now_ms(ledger) + command->ttl_ms;
-    if (!ledger_load_order(ledger, command->order_id, error)) {
-        return false;
-    }
-    if (!ledger->order.found) {
-        result->verdict = LEDGER_ORDER_NOT_FOUND;
-        return true;
-    }
-    if (order->state != ORDER_ACTIVE) {
-        result->order_state = ledger_shown_state(ledger, order);
-        ledger_refuse_closed(ledger, result);
-        return true;
-    }
-    if (end_ms <= order->expires_hold_ms) {
-        result->verdict = LEDGER_OK;
-        result->replayed = true;
-    } else if (command->ttl_ms > ledger->settings.longest_ttl && !ledger_order_waits(order)) {
-        ledger_refuse_by_setting(ledger, result, LEDGER_SETTING_longest_ttl);
-    } else if (!ledger_may_be_held(ledger, order, command->ttl_ms)) {
-        ledger_refuse_by_setting(ledger, result, LEDGER_SETTING_longest_hold);
-    } else {
-        result->verdict = LEDGER_OK;
-        if (!PLANTED(EXTEND_FORGOTTEN) &&
-            (!ledger_prolong_order(ledger, command->order_id, end_ms, error) ||
-             !ledger_save_order(ledger, command->order_id, error))) {
-            return false;
-        }
-    }
-    ledger_show_hold(ledger, command, result);
-    return true;
+    return ledger_hold_now_ms(extend->ledger) + extend->command->ttl_ms;
 }
 
-OLD_STYLE_COMMAND(extend)
+static enum ledger_verdict check(const struct order_context *extend)
+{
+    const struct order_record *order = &extend->order->record;
+    if (!extend->order->found) {
+        return LEDGER_ORDER_NOT_FOUND;
+    }
+    if (order->state != ORDER_ACTIVE) {
+        return ledger_closed_verdict(extend);
+    }
+    if (new_expiry(extend) <= order->expires_hold_ms) {
+        extend->result->replayed = true;
+        return LEDGER_OK;
+    }
+    if (extend->command->ttl_ms > extend->ledger->settings.longest_ttl &&
+        !ledger_order_has_units(order, order_line_backordered)) {
+        return ledger_exceeds_setting(extend->ledger, extend->result, LEDGER_SETTING_longest_ttl);
+    }
+    return ledger_check_hold_age(extend, extend->command->ttl_ms);
+}
+
+static void apply(const struct order_context *extend)
+{
+    if (!PLANTED(EXTEND_FORGOTTEN)) {
+        ledger_prolong_order(extend->ledger, extend->order, new_expiry(extend));
+        ledger_save_order(extend->ledger, extend->order);
+    }
+}
+
+void ledger_execute_extend(struct ledger *ledger, const struct ledger_command *command,
+                           struct ledger_result *result)
+{
+    struct order_context extend = ledger_order_context(ledger, command, result);
+    result->verdict = check(&extend);
+    if (ledger_should_apply(ledger, result)) {
+        apply(&extend);
+    }
+    if (extend.order->found) {
+        ledger_show_hold(&extend);
+    }
+}

@@ -7,33 +7,63 @@
  * the last unit. What can fail: the store, or an order that holds units of a stock that is not
  * there, which no command can cause.
  */
-#include "machine.h"
+#include "commands/orders/order.h"
 
 #include <assert.h>
 
 #include "base/codec.h"
+#include "commands/admin/settings.h"
+#include "commands/command_lines.h"
+#include "commands/orders/backorder.h"
+#include "commands/stock/stock.h"
+#include "records/store_access.h"
 
-bool ledger_load_order(struct ledger *ledger, struct bytes order_id, struct error *error)
+static struct order_slot *empty_order(struct ledger *ledger, struct order_slot *order,
+                                      struct bytes id)
 {
-    struct order_slot *order = &ledger->order;
-    struct ledger_key key;
-    ledger_key_order(&key, order_id);
-    struct bytes value;
+    order->id = id;
+    order->found = false;
     order->record = (struct order_record){0};
     order->sub = ledger->sub;
-    if (!ledger_load(ledger, &key, &value, &order->found, error)) {
-        return false;
+    return order;
+}
+
+static struct order_slot *load_order(struct ledger *ledger, struct order_slot *order,
+                                     struct bytes id)
+{
+    struct ledger_key key;
+    struct bytes value;
+    ledger_key_order(&key, id);
+    empty_order(ledger, order, id);
+    if (!ledger_get(ledger, &key, &value)) {
+        return order;
     }
-    if (!order->found) {
-        return true;
-    }
-    /* The view ends at the next call of the store, and the order is worked on beyond. */
+    /* The view ends at the next call on the store, and the order is used beyond that. */
     buffer_clear(&order->bytes);
     buffer_append_bytes(&order->bytes, value);
     value = buffer_bytes(&order->bytes);
     order->hash = ledger_record_hash(&key, value);
-    return order_record_decode(value, &order->record, &order->lines, error) &&
-           ledger_touch(ledger, order->record.line_count, error);
+    if (!order_record_decode(value, &order->record, &order->lines, &ledger->error)) {
+        return empty_order(ledger, order, id);
+    }
+    order->found = true;
+    ledger_touch(ledger, order->record.line_count);
+    return order;
+}
+
+struct order_slot *ledger_load_order(struct ledger *ledger, struct bytes id)
+{
+    return load_order(ledger, &ledger->order, id);
+}
+
+struct order_slot *ledger_load_second_order(struct ledger *ledger, struct bytes id)
+{
+    return load_order(ledger, &ledger->second_order, id);
+}
+
+struct order_slot *ledger_new_order(struct ledger *ledger, struct bytes id)
+{
+    return empty_order(ledger, &ledger->second_order, id);
 }
 
 /* ---- when it has changed ---- */
@@ -66,18 +96,6 @@ static void note_time(struct order_slot *order, int64_t time_ms)
     order->record.changed = buffer_bytes(&order->changed);
 }
 
-/* Rows of the time when it was made, or closed, are found without a note; and where no unit has
- * moved there is none. */
-static void note_change(struct ledger *ledger)
-{
-    struct order_slot *order = &ledger->order;
-    int64_t now_ms = ledger_now_ms(ledger);
-    if (now_ms != order->record.closed_ms && ledger->sub != order->sub &&
-        ledger_version(ledger) >= 2) {
-        note_time(order, now_ms);
-    }
-}
-
 /* Would nothing else tell that it has changed then? Times of an order before this one of the same
  * id are not its own. Most are told by the record's beginning, and no line is read. */
 static bool must_note(struct bytes order, int64_t time_ms)
@@ -88,51 +106,62 @@ static bool must_note(struct bytes order, int64_t time_ms)
     return time_ms > created_ms && time_ms != closed_ms;
 }
 
-bool ledger_note_order_time(struct ledger *ledger, struct bytes order_id, int64_t time_ms,
-                            struct error *error)
+void ledger_note_order_time(struct ledger *ledger, struct bytes id, int64_t time_ms)
 {
-    struct order_slot *order = &ledger->order;
     struct ledger_key key;
-    ledger_key_order(&key, order_id);
     struct bytes value;
-    bool found;
-    if (!ledger_load(ledger, &key, &value, &found, error)) {
-        return false;
+    ledger_key_order(&key, id);
+    if (!ledger_get(ledger, &key, &value) || !must_note(value, time_ms)) {
+        return;
     }
-    if (!found || !must_note(value, time_ms)) {
-        return true;
-    }
-    if (!ledger_load_order(ledger, order_id, error)) {
-        return false;
-    }
+    struct order_slot *order = ledger_load_order(ledger, id);
     struct bytes before = order->record.changed;
     note_time(order, time_ms);
-    return bytes_equal(before, order->record.changed) || ledger_save_order(ledger, order_id, error);
+    if (!bytes_equal(before, order->record.changed)) {
+        ledger_save_order(ledger, order);
+    }
 }
 
 /* ---- saving, closing ---- */
 
-bool ledger_save_order(struct ledger *ledger, struct bytes order_id, struct error *error)
+void ledger_save_order(struct ledger *ledger, struct order_slot *order)
 {
-    struct order_slot *order = &ledger->order;
-    if (order->record.created_ms != ledger_now_ms(ledger)) {
-        note_change(ledger);
+    /* History rows from the time of creation or closing are found without a note. */
+    int64_t now_ms = ledger_now_ms(ledger);
+    if (now_ms != order->record.created_ms && now_ms != order->record.closed_ms &&
+        ledger->sub != order->sub && ledger_version(ledger) >= 2) {
+        note_time(order, now_ms);
     }
     struct ledger_key key;
-    ledger_key_order(&key, order_id);
+    ledger_key_order(&key, order->id);
     struct buffer *value = ledger_value(ledger);
     order->record.lines = order->lines.items;
     order_record_encode(value, &order->record);
-    const struct hash128 *before = order->found ? &order->hash : NULL;
-    return ledger_put(ledger, &key, before, buffer_bytes(value), &order->hash, error);
+    ledger_put(ledger, &key, order->found ? &order->hash : NULL, buffer_bytes(value), &order->hash);
+    order->found = true;
 }
 
-bool ledger_give_back_open(struct ledger *ledger, struct bytes order_id, enum history_op op,
-                           const struct ledger_command *command, bool more_comes,
-                           struct error *error)
+void ledger_leave_tombstone(struct ledger *ledger, struct order_slot *order,
+                            const struct ledger_command *command)
 {
-    assert(op == HISTORY_RELEASE || op == HISTORY_EXPIRE);
-    struct order_slot *order = &ledger->order;
+    assert(!order->found);
+    order->record = (struct order_record){
+        .state = ORDER_RELEASED,
+        .tombstone = true,
+        .created_ms = ledger_now_ms(ledger),
+        .closed_ms = ledger_now_ms(ledger),
+        .purge_ms = ledger_now_ms(ledger) + ledger->settings.request_retention,
+        .actor = command->actor,
+        .reason = command->reason,
+    };
+    ledger_schedule_purge(ledger, LEDGER_KIND_ORDER, order->id, order->record.purge_ms);
+    ledger_save_order(ledger, order);
+}
+
+void ledger_give_back_open(struct ledger *ledger, struct order_slot *order,
+                           const struct ledger_command *command,
+                           const struct line_set *changed_next)
+{
     uint32_t at = 0;
     for (uint32_t i = 0; i < order->record.line_count; i++) {
         struct order_line *line = &order->lines.items[i];
@@ -142,35 +171,23 @@ bool ledger_give_back_open(struct ledger *ledger, struct bytes order_id, enum hi
         }
         struct stock_slot stock;
         struct stock_change change = {
-            .op = op,
+            .op = command != NULL ? HISTORY_RELEASE : HISTORY_EXPIRE,
             .reserved = -order_line_held(line),
-            .order_id = order_id,
-            .command = command,
             .backordered = -line->backordered,
-            .more_comes = more_comes && ledger_wanted_line(ledger, &at, line)->quantity > 0};
-        if (!ledger_load_stock(ledger, line->sku, line->warehouse, &stock, error) ||
-            !ledger_change_stock(ledger, line->sku, line->warehouse, &stock, &change, error) ||
-            !ledger_wait_less(ledger, order_id, line, line->backordered, error)) {
-            return false;
-        }
-        if (op == HISTORY_RELEASE) {
+            .command = command,
+            .more_comes =
+                changed_next != NULL && ledger_wanted_line(changed_next, &at, line)->quantity > 0,
+        };
+        ledger_load_stock(ledger, line->sku, line->warehouse, &stock);
+        ledger_change_order_stock(ledger, order, line->sku, line->warehouse, &stock, &change);
+        ledger_wait_less(ledger, order, line, line->backordered);
+        if (command != NULL) {
             line->released += open;
             line->released_last = open;
         } else {
             line->expired += open;
         }
     }
-    return true;
-}
-
-static bool has_open_line(const struct order_slot *order)
-{
-    for (uint32_t i = 0; i < order->record.line_count; i++) {
-        if (order_line_open(&order->lines.items[i]) > 0) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* A late payment can have back what a Release gave back, if that has closed the order. */
@@ -181,63 +198,62 @@ static void forget_releases(struct order_slot *order)
     }
 }
 
-static bool close_order(struct ledger *ledger, struct bytes order_id, enum order_state act,
-                        struct error *error)
+static void close_order(struct ledger *ledger, struct order_slot *order, enum order_state act)
 {
-    struct order_record *record = &ledger->order.record;
+    struct order_record *record = &order->record;
+    assert(act == ORDER_DEDUCTED || act == ORDER_RELEASED || act == ORDER_EXPIRED);
     if (record->state == ORDER_ACTIVE && (act != ORDER_RELEASED || ledger_version(ledger) < 2)) {
-        forget_releases(&ledger->order);
+        forget_releases(order);
     }
     /* An order that is closed already closes again when expired units are reacquired. */
     struct ledger_key row;
     if (record->state == ORDER_ACTIVE) {
-        ledger_key_expiry(&row, record->expires_hold_ms, order_id);
+        ledger_key_expiry(&row, record->expires_hold_ms, order->id);
     } else {
-        ledger_key_purge(&row, record->purge_ms, LEDGER_KIND_ORDER, order_id);
+        ledger_key_purge(&row, record->purge_ms, LEDGER_KIND_ORDER, order->id);
     }
-    if (!ledger_remove_row(ledger, &row, error)) {
-        return false;
-    }
+    ledger_remove_row(ledger, &row);
     if (record->state == ORDER_ACTIVE && ledger_version(ledger) >= 2) {
         record->expires_ms = record->expires_hold_ms + ledger->clock.credits_ms;
         record->expires_hold_ms = 0;
     }
     if (record->closed_ms != 0 && ledger_version(ledger) >= 2) {
-        note_time(&ledger->order, record->closed_ms); /* which is about to be forgotten */
+        note_time(order, record->closed_ms); /* which is about to be overwritten */
     }
     record->state = act;
     record->closed_ms = ledger_now_ms(ledger);
     record->purge_ms = record->closed_ms + ledger->settings.order_retention;
-    return ledger_schedule_purge(ledger, LEDGER_KIND_ORDER, order_id, record->purge_ms, error);
+    ledger_schedule_purge(ledger, LEDGER_KIND_ORDER, order->id, record->purge_ms);
 }
 
-bool ledger_settle_order(struct ledger *ledger, struct bytes order_id, enum order_state act,
-                         struct error *error)
+void ledger_settle_order(struct ledger *ledger, struct order_slot *order, enum order_state act)
 {
-    if (has_open_line(&ledger->order)) {
-        forget_releases(&ledger->order);
-    } else if (!close_order(ledger, order_id, act, error)) {
-        return false;
+    if (ledger_order_has_units(&order->record, order_line_open)) {
+        forget_releases(order);
+    } else {
+        close_order(ledger, order, act);
     }
-    return ledger_save_order(ledger, order_id, error);
+    ledger_save_order(ledger, order);
 }
 
-bool ledger_prolong_order(struct ledger *ledger, struct bytes order_id, int64_t expires_hold_ms,
-                          struct error *error)
+void ledger_prolong_order(struct ledger *ledger, struct order_slot *order, int64_t expires_hold_ms)
 {
-    struct order_record *record = &ledger->order.record;
-    struct ledger_key before;
-    ledger_key_expiry(&before, record->expires_hold_ms, order_id);
-    struct ledger_key after;
-    ledger_key_expiry(&after, expires_hold_ms, order_id);
-    record->expires_hold_ms = expires_hold_ms;
-    return ledger_remove_row(ledger, &before, error) && ledger_put_row(ledger, &after, error);
+    assert(order->record.state == ORDER_ACTIVE && expires_hold_ms > order->record.expires_hold_ms);
+    struct ledger_key row;
+    ledger_key_expiry(&row, order->record.expires_hold_ms, order->id);
+    ledger_remove_row(ledger, &row);
+    order->record.expires_hold_ms = expires_hold_ms;
+    ledger_key_expiry(&row, expires_hold_ms, order->id);
+    ledger_put_row(ledger, &row);
 }
 
-bool ledger_may_be_held(const struct ledger *ledger, const struct order_record *order,
-                        int64_t ttl_ms)
+enum ledger_verdict ledger_check_hold_age(const struct order_context *context, int64_t ttl_ms)
 {
-    return ledger_now_ms(ledger) + ttl_ms <= order->created_ms + ledger->settings.longest_hold;
+    struct ledger *ledger = context->ledger;
+    int64_t age_ms = ledger_now_ms(ledger) + ttl_ms - context->order->record.created_ms;
+    return age_ms > ledger->settings.longest_hold
+               ? ledger_exceeds_setting(ledger, context->result, LEDGER_SETTING_longest_hold)
+               : LEDGER_OK;
 }
 
 /* ---- in answers ---- */
@@ -257,35 +273,43 @@ int64_t ledger_shown_expiry_ms(const struct ledger *ledger, const struct order_r
     return order->expires_ms != 0 ? order->expires_ms : order->expires_hold_ms;
 }
 
-static void show_places(struct ledger *ledger, struct ledger_result *result)
+static int64_t placed_units(const struct order_line *line)
 {
-    const struct order_record *order = &ledger->order.record;
-    struct ledger_command_lines *room = &ledger->placed;
-    room->items = array_grow(room->items, &room->capacity, order->line_count, sizeof *room->items);
-    for (uint32_t i = 0; i < order->line_count; i++) {
-        const struct order_line *line = &order->lines[i];
-        int64_t units = order_line_open(line) + line->deducted - line->returned;
-        if (units > 0) {
-            room->items[result->placed_line_count++] =
-                (struct ledger_line){line->sku, line->warehouse, units};
-        }
-    }
-    result->placed_lines = room->items;
+    return order_line_open(line) + line->deducted - line->returned;
 }
 
-void ledger_show_hold(struct ledger *ledger, const struct ledger_command *command,
-                      struct ledger_result *result)
+/* Lists the lines that have such units, and returns their number. */
+static uint32_t list_units(const struct order_record *order, line_units units,
+                           struct ledger_command_lines *list)
 {
-    const struct order_record *order = &ledger->order.record;
+    uint32_t count = 0;
+    list->items = array_grow(list->items, &list->capacity, order->line_count, sizeof *list->items);
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        const struct order_line *line = &order->lines[i];
+        if (units(line) > 0) {
+            list->items[count++] = (struct ledger_line){line->sku, line->warehouse, units(line)};
+        }
+    }
+    return count;
+}
+
+void ledger_show_hold(const struct order_context *context)
+{
+    struct ledger *ledger = context->ledger;
+    struct ledger_result *result = context->result;
+    const struct order_record *order = &context->order->record;
     result->order_state = ledger_shown_state(ledger, order);
     if (order->state == ORDER_ACTIVE) {
         result->expires_at_ms = ledger_shown_expiry_ms(ledger, order);
     }
-    if (command->sources.count != 0 && result->verdict == LEDGER_OK) {
-        show_places(ledger, result);
+    if (context->command->sources.count != 0 && result->verdict == LEDGER_OK) {
+        result->placed_line_count = list_units(order, placed_units, &ledger->placed);
+        result->placed_lines = ledger->placed.items;
     }
-    if (command->allow_backorder && result->verdict == LEDGER_OK) {
-        ledger_show_waiting(ledger, result);
+    if (context->command->allow_backorder && result->verdict == LEDGER_OK) {
+        result->backordered_line_count =
+            list_units(order, order_line_backordered, &ledger->waiting);
+        result->backordered_lines = ledger->waiting.items;
     }
 }
 
@@ -308,16 +332,17 @@ static enum ledger_verdict closed_verdict(enum order_state act)
     return LEDGER_VERDICT_UNSPECIFIED;
 }
 
-void ledger_refuse_closed(const struct ledger *ledger, struct ledger_result *result)
+enum ledger_verdict ledger_closed_verdict(const struct order_context *context)
 {
-    const struct order_record *order = &ledger->order.record;
+    const struct order_record *order = &context->order->record;
     enum order_state outcome = order_outcome(order);
-    result->verdict = closed_verdict(outcome == ORDER_RETURNED ? outcome : order->state);
     if (outcome == ORDER_DEDUCTED && order->state != ORDER_DEDUCTED) {
-        result->words = order->state == ORDER_EXPIRED
-                            ? "part of the order was sold, and the hold on the rest has expired"
-                            : "part of the order was sold, and the rest was released";
+        context->result->words =
+            order->state == ORDER_EXPIRED
+                ? "part of the order was sold, and the hold on the rest has expired"
+                : "part of the order was sold, and the rest was released";
     }
+    return closed_verdict(outcome == ORDER_RETURNED ? outcome : order->state);
 }
 
 /* ---- its lines, and those of a command ---- */
@@ -336,32 +361,55 @@ struct order_line *ledger_order_line(struct order_slot *order, uint32_t *at,
     return NULL;
 }
 
-void ledger_sum_lines(struct ledger *ledger, const struct ledger_command *command, line_units units)
+const struct summed_line *ledger_wanted_line(const struct line_set *lines, uint32_t *at,
+                                             const struct order_line *line)
 {
-    const struct order_record *order = &ledger->order.record;
-    struct line_set *lines = &ledger->lines;
-    if (command->line_count > 0) {
-        line_set_sum(lines, command->lines, command->line_count);
+    static const struct summed_line nothing;
+    while (*at < lines->count) {
+        const struct summed_line *here = &lines->items[*at];
+        int compared = stock_compare(here->sku, here->warehouse, line->sku, line->warehouse);
+        if (compared >= 0) {
+            return compared == 0 ? here : &nothing;
+        }
+        ++*at;
+    }
+    return &nothing;
+}
+
+bool ledger_order_has_units(const struct order_record *order, line_units units)
+{
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        if (units(&order->lines[i]) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void ledger_select_units(struct order_context *context, line_units units)
+{
+    const struct order_record *order = &context->order->record;
+    struct line_set *lines = ledger_command_lines(context->ledger, context->command);
+    uint32_t at = 0;
+    context->lines = lines;
+    for (uint32_t i = 0; i < lines->count; i++) {
+        struct summed_line *line = &lines->items[i];
+        const struct order_line *of = ledger_order_line(context->order, &at, line);
+        int64_t maximum = of == NULL ? 0 : units(of);
+        if (line->quantity > maximum) {
+            line->reason = LEDGER_QUANTITY_EXCEEDS_OPEN;
+            line->available = maximum;
+        }
+    }
+    if (lines->count > 0) {
         return;
     }
     line_set_start(lines, order->line_count);
     for (uint32_t i = 0; i < order->line_count; i++) {
         const struct order_line *line = &order->lines[i];
-        if (units(line) > 0) {
-            line_set_add(lines, line->sku, line->warehouse, units(line));
+        int64_t quantity = units(line);
+        if (quantity > 0) {
+            line_set_add(lines, line->sku, line->warehouse, quantity);
         }
     }
-}
-
-bool ledger_order_has_units(struct ledger *ledger, uint32_t *at, struct summed_line *line,
-                            line_units units)
-{
-    const struct order_line *of = ledger_order_line(&ledger->order, at, line);
-    int64_t most = of == NULL ? 0 : units(of);
-    if (line->quantity <= most) {
-        return true;
-    }
-    line->reason = LEDGER_QUANTITY_EXCEEDS_OPEN;
-    line->available = most;
-    return false;
 }

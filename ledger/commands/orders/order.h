@@ -1,62 +1,99 @@
 /*
- * order.h - loading, changing, closing and showing an order.
+ * order.h - the context of the order commands, and loading, closing, saving and showing an order.
  */
 #ifndef LEDGER_COMMANDS_ORDERS_ORDER_H
 #define LEDGER_COMMANDS_ORDERS_ORDER_H
 
-#include "state.h"
+#include "commands/stock/stock.h"
 
-/* Into ledger->order. */
-bool ledger_load_order(struct ledger *ledger, struct bytes order_id, struct error *error);
-bool ledger_save_order(struct ledger *ledger, struct bytes order_id, struct error *error);
-/* A line of the order, if it is there, has changed then: its rows are found by that
- * (change_search.c).
- */
-bool ledger_note_order_time(struct ledger *ledger, struct bytes order_id, int64_t time_ms,
-                            struct error *error);
-/* Everything still open goes back to stock, as released (HISTORY_RELEASE) or expired. more_comes:
- * the command changes the stocks of ledger->lines once more. */
-bool ledger_give_back_open(struct ledger *ledger, struct bytes order_id, enum history_op op,
-                           const struct ledger_command *command, bool more_comes,
-                           struct error *error);
-/* After its lines have changed: if nothing is open any more the order is closed by `act`; then it
- * is saved. */
-bool ledger_settle_order(struct ledger *ledger, struct bytes order_id, enum order_state act,
-                         struct error *error);
-/* The hold of ledger->order, which is ACTIVE, ends later. To be saved. */
-bool ledger_prolong_order(struct ledger *ledger, struct bytes order_id, int64_t expires_hold_ms,
-                          struct error *error);
-/* May the order be held for so long from now on? It has a longest life, from when it was made. */
-bool ledger_may_be_held(const struct ledger *ledger, const struct order_record *order,
-                        int64_t ttl_ms);
-/* What answers tell of an order: what became of it, and when its hold ends or would have ended
- * (ledger time; 0: of a tombstone). Ledger version 1 told the act that closed it, and went on to
- * add credits to the end of what was closed. */
-enum order_state ledger_shown_state(const struct ledger *ledger, const struct order_record *order);
-int64_t ledger_shown_expiry_ms(const struct ledger *ledger, const struct order_record *order);
-/* What a Reserve tells of ledger->order: its state, while it is ACTIVE until when, and if it was
- * left to the ledger where its lines are. */
-void ledger_show_hold(struct ledger *ledger, const struct ledger_command *command,
-                      struct ledger_result *result);
-/* Nothing can be done with ledger->order, which is closed. The verdict is the act that closed it,
- * ORDER_DEDUCTED for DEDUCTED and so on; ORDER_RETURNED where all that was sold has come back. */
-void ledger_refuse_closed(const struct ledger *ledger, struct ledger_result *result);
-/* The order's line for this stock, or NULL. Both lists are sorted and are walked together: *at is
- * where the walk stands, 0 at first. */
+struct order_context {
+    struct ledger *ledger;
+    const struct ledger_command *command;
+    struct ledger_result *result;
+    struct order_slot *order;
+    struct order_slot *replaced; /* NULL if the command replaces no order */
+    struct line_set *lines;      /* the units that the command acts on */
+    struct stock_slot *stocks;   /* one for each of the lines */
+};
+
+/* ---- loading and saving ---- */
+
+/* The slots are the ledger's, and each call reuses its slot. `id` must outlive the slot's use. */
+struct order_slot *ledger_load_order(struct ledger *ledger, struct bytes id);
+/* These two share a second slot. ledger_new_order empties it, for an id known to be unused. */
+struct order_slot *ledger_load_second_order(struct ledger *ledger, struct bytes id);
+struct order_slot *ledger_new_order(struct ledger *ledger, struct bytes id);
+
+static inline struct order_context ledger_order_context(struct ledger *ledger,
+                                                        const struct ledger_command *command,
+                                                        struct ledger_result *result)
+{
+    return (struct order_context){.ledger = ledger,
+                                  .command = command,
+                                  .result = result,
+                                  .order = ledger_load_order(ledger, command->order_id)};
+}
+
+void ledger_save_order(struct ledger *ledger, struct order_slot *order);
+/* Saves the order. If no unit is open any longer, closes it first with the state `act`. */
+void ledger_settle_order(struct ledger *ledger, struct order_slot *order, enum order_state act);
+/* Saves an unknown order as released, so that a Reserve that arrives late holds nothing. */
+void ledger_leave_tombstone(struct ledger *ledger, struct order_slot *order,
+                            const struct ledger_command *command);
+/* Records that a line of the order, if it exists, changed at that time (change_search.c). */
+void ledger_note_order_time(struct ledger *ledger, struct bytes id, int64_t time_ms);
+
+/* ---- changes; the caller saves the order ---- */
+
+/* Changes a stock level on behalf of the order. */
+static inline void ledger_change_order_stock(struct ledger *ledger, const struct order_slot *order,
+                                             struct bytes sku, uint32_t warehouse,
+                                             struct stock_slot *stock, struct stock_change *change)
+{
+    change->order_id = order->id;
+    ledger_change_stock(ledger, sku, warehouse, stock, change);
+}
+/* Releases all open units, or expires them if `command` is NULL. Alarms are left to the caller for
+ * the stock levels in `changed_next`, which may be NULL. */
+void ledger_give_back_open(struct ledger *ledger, struct order_slot *order,
+                           const struct ledger_command *command,
+                           const struct line_set *changed_next);
+/* Moves the expiry of an ACTIVE order. */
+void ledger_prolong_order(struct ledger *ledger, struct order_slot *order, int64_t expires_hold_ms);
+
+/* ---- checks ---- */
+
+/* Refuses a hold of `ttl_ms` from now that would outlast the setting longest_hold. */
+enum ledger_verdict ledger_check_hold_age(const struct order_context *context, int64_t ttl_ms);
+/* The refusal for a closed order: the act that closed it, or ORDER_RETURNED if all that was sold
+ * has come back. */
+enum ledger_verdict ledger_closed_verdict(const struct order_context *context);
+
+/* ---- lines ---- */
+
+/* Both functions walk two sorted lists together. *at is the position, and starts at 0. */
+/* Returns the order's line for the same stock level, or NULL. */
 struct order_line *ledger_order_line(struct order_slot *order, uint32_t *at,
                                      const struct summed_line *line);
-/* What a command can take of a line: its open units, those that expired, those that were sold. */
-typedef int64_t (*line_units)(const struct order_line *line);
-/* The lines that the command names, summed, into ledger->lines; if it names none, one for all such
- * units that ledger->order has. */
-void ledger_sum_lines(struct ledger *ledger, const struct ledger_command *command,
-                      line_units units);
-/* Has ledger->order so many units for the line? Else the line gets its reason. */
-bool ledger_order_has_units(struct ledger *ledger, uint32_t *at, struct summed_line *line,
-                            line_units units);
+/* Returns the command's line for the same stock level, or a line of no units. */
+const struct summed_line *ledger_wanted_line(const struct line_set *lines, uint32_t *at,
+                                             const struct order_line *line);
 
-/* An order that was never seen is released before it is reserved: in the place of ledger->order. */
-bool ledger_leave_tombstone(struct ledger *ledger, struct bytes order_id,
-                            const struct ledger_command *command, struct error *error);
+/* The units of a line that a command can take: open, expired or sold ones, for example. */
+typedef int64_t (*line_units)(const struct order_line *line);
+bool ledger_order_has_units(const struct order_record *order, line_units units);
+/* Sets context->lines to the command's lines, or to all such units of the order if it names none.
+ * A line that asks for more than the order has gets the reason QUANTITY_EXCEEDS_OPEN. */
+void ledger_select_units(struct order_context *context, line_units units);
+
+/* ---- replies ---- */
+
+/* An order's state and expiry (ledger time; 0 for a tombstone) as replies show them. Ledger version
+ * 1 showed the act that closed the order, and kept adding outage credits to its expiry. */
+enum order_state ledger_shown_state(const struct ledger *ledger, const struct order_record *order);
+int64_t ledger_shown_expiry_ms(const struct ledger *ledger, const struct order_record *order);
+/* Shows the order's state and expiry, and on success its placed and backordered lines if the
+ * command allowed those. */
+void ledger_show_hold(const struct order_context *context);
 
 #endif

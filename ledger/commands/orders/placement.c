@@ -10,16 +10,25 @@
  *
  * Every line may be looked up in every source, and counts as that much work, found at once or not.
  */
-#include "machine.h"
+#include "commands/command_lines.h"
+#include "commands/orders/hold.h"
+#include "commands/orders/order.h"
 
-/* A line that is still to be placed names warehouse 0. */
-static uint32_t count_unplaced(const struct ledger_command *command)
+struct placement {
+    struct order_context *context;
+    struct ledger_line *lines; /* the command's; warehouse 0 while a line is not placed */
+    uint32_t count;
+    struct ledger_line *tried; /* space for as many */
+};
+
+static bool is_placed(const struct placement *placement)
 {
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < command->line_count; i++) {
-        count += command->lines[i].warehouse == 0;
+    for (uint32_t i = 0; i < placement->count; i++) {
+        if (placement->lines[i].warehouse == 0) {
+            return false;
+        }
     }
-    return count;
+    return true;
 }
 
 /* Where the order has units of the SKU, its first such warehouse; 0: nowhere. */
@@ -44,135 +53,82 @@ static uint32_t place_in_order(const struct order_record *order, struct bytes sk
     return 0;
 }
 
-static void keep_places(const struct order_record *order, struct ledger_line *lines, uint32_t count)
+/* Judges the lines as if all unplaced ones came from the source, and returns whether all are
+ * available. The placed lines of an existing order need no stock. */
+static bool try_source(const struct placement *placement, uint32_t source, bool may_wait)
 {
-    for (uint32_t i = 0; i < count; i++) {
-        if (lines[i].warehouse == 0) {
-            lines[i].warehouse = place_in_order(order, lines[i].sku);
-        }
-    }
-}
-
-/* The lines as if all that are unplaced came from the source, into ledger->lines. What the order
- * has already asks for no stock. */
-static bool try_source(struct ledger *ledger, const struct ledger_command *command, uint32_t source,
-                       bool may_wait, struct error *error)
-{
-    struct ledger_line *lines = ledger->placed.items;
-    struct ledger_line *tried = lines + command->line_count;
+    struct order_context *context = placement->context;
     uint32_t count = 0;
-    for (uint32_t i = 0; i < command->line_count; i++) {
-        if (lines[i].warehouse == 0 || !ledger->order.found) {
-            tried[count] = lines[i];
-            tried[count++].warehouse = lines[i].warehouse != 0 ? lines[i].warehouse : source;
+    for (uint32_t i = 0; i < placement->count; i++) {
+        struct ledger_line line = placement->lines[i];
+        if (line.warehouse == 0 || !context->order->found) {
+            line.warehouse = line.warehouse != 0 ? line.warehouse : source;
+            placement->tried[count++] = line;
         }
     }
-    line_set_sum(&ledger->lines, tried, count);
-    return ledger_judge_stocks(ledger, may_wait, error);
-}
-
-static bool is_short(const struct ledger *ledger)
-{
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        if (ledger->lines.items[i].reason != LEDGER_VERDICT_UNSPECIFIED) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Has the source all of the SKU that the lines ask it for? ledger->lines have been judged. */
-static bool has_enough(const struct ledger *ledger, struct bytes sku, uint32_t source)
-{
-    uint32_t low = 0;
-    uint32_t high = ledger->lines.count;
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        const struct summed_line *line = &ledger->lines.items[middle];
-        int order = stock_compare(line->sku, line->warehouse, sku, source);
-        if (order == 0) {
-            return line->reason == LEDGER_VERDICT_UNSPECIFIED;
-        }
-        if (order < 0) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return false;
-}
-
-static void place(struct ledger *ledger, uint32_t count, uint32_t source, bool all)
-{
-    struct ledger_line *lines = ledger->placed.items;
-    for (uint32_t i = 0; i < count; i++) {
-        if (lines[i].warehouse == 0 && (all || has_enough(ledger, lines[i].sku, source))) {
-            lines[i].warehouse = source;
-        }
-    }
-}
-
-static bool find_one_source(struct ledger *ledger, const struct ledger_command *command,
-                            bool may_wait, struct error *error)
-{
-    for (uint32_t i = 0; i < command->sources.count; i++) {
-        uint32_t source = ledger_warehouse(command->sources.warehouses[i]);
-        if (!try_source(ledger, command, source, may_wait, error)) {
+    line_set_sum(context->lines, placement->tried, count);
+    ledger_judge_stocks(context, NULL, may_wait);
+    for (uint32_t i = 0; i < context->lines->count; i++) {
+        if (context->lines->items[i].reason != LEDGER_VERDICT_UNSPECIFIED) {
             return false;
-        }
-        if (!is_short(ledger)) {
-            place(ledger, command->line_count, source, true);
-            return true;
         }
     }
     return true;
 }
 
-static bool find_each_a_source(struct ledger *ledger, const struct ledger_command *command,
-                               bool may_wait, struct error *error)
+/* Places the unplaced lines at the source: all of them, or those that try_source found available.
+ */
+static void place(const struct placement *placement, uint32_t source, bool all)
 {
-    for (uint32_t i = 0; i < command->sources.count; i++) {
-        uint32_t source = ledger_warehouse(command->sources.warehouses[i]);
-        if (!try_source(ledger, command, source, may_wait, error)) {
-            return false;
+    const struct line_set *judged = placement->context->lines;
+    for (uint32_t i = 0; i < placement->count; i++) {
+        struct ledger_line *line = &placement->lines[i];
+        if (line->warehouse == 0 && (all || line_set_find(judged, line->sku, source)->reason ==
+                                                LEDGER_VERDICT_UNSPECIFIED)) {
+            line->warehouse = source;
         }
-        place(ledger, command->line_count, source, false);
     }
-    return true;
 }
 
-static bool find_sources(struct ledger *ledger, const struct ledger_command *placed, bool may_wait,
-                         struct error *error)
+static void find_sources(const struct placement *placement, bool may_wait)
 {
-    return (count_unplaced(placed) == 0 || find_one_source(ledger, placed, may_wait, error)) &&
-           (count_unplaced(placed) == 0 || !placed->split ||
-            find_each_a_source(ledger, placed, may_wait, error));
+    const struct ledger_command *command = placement->context->command;
+    const struct ledger_sources *sources = &command->sources;
+    for (uint32_t i = 0; i < sources->count && !is_placed(placement); i++) {
+        uint32_t source = ledger_warehouse(sources->warehouses[i]);
+        if (try_source(placement, source, may_wait)) {
+            place(placement, source, true);
+        }
+    }
+    for (uint32_t i = 0; command->split && i < sources->count && !is_placed(placement); i++) {
+        uint32_t source = ledger_warehouse(sources->warehouses[i]);
+        try_source(placement, source, may_wait);
+        place(placement, source, false);
+    }
 }
 
-const struct ledger_command *ledger_place_lines(struct ledger *ledger,
-                                                const struct ledger_command *command,
-                                                struct ledger_command *placed, struct error *error)
+void ledger_place_lines(struct order_context *context)
 {
-    struct ledger_command_lines *room = &ledger->placed;
+    const struct ledger_command *command = context->command;
+    struct ledger_command_lines *space = &context->ledger->placed;
     uint32_t count = command->line_count;
     if (command->sources.count == 0) {
-        return command;
+        return;
     }
-    if (!ledger_touch(ledger, count * command->sources.count, error)) {
-        return NULL;
+    ledger_touch(context->ledger, count * command->sources.count);
+    space->items = array_grow(space->items, &space->capacity, 2 * count, sizeof *space->items);
+    const struct placement placement = {context, space->items, count, space->items + count};
+    for (uint32_t i = 0; i < count; i++) {
+        placement.lines[i] = command->lines[i];
+        if (command->lines[i].warehouse == 0) {
+            placement.lines[i].warehouse =
+                place_in_order(&context->order->record, command->lines[i].sku);
+        }
     }
-    *placed = *command;
-    room->items = array_grow(room->items, &room->capacity, 2 * count, sizeof *room->items);
-    memcpy(room->items, command->lines, count * sizeof *room->items);
-    placed->lines = room->items;
-    if (ledger->order.found) {
-        keep_places(&ledger->order.record, room->items, count);
+    find_sources(&placement, false);
+    if (command->allow_backorder) {
+        find_sources(&placement, true);
     }
-    if (!find_sources(ledger, placed, false, error) ||
-        (command->allow_backorder && !find_sources(ledger, placed, true, error))) {
-        return NULL;
-    }
-    place(ledger, count, ledger_warehouse(command->sources.warehouses[0]), true);
-    line_set_sum(&ledger->lines, placed->lines, count);
-    return placed;
+    place(&placement, ledger_warehouse(command->sources.warehouses[0]), true);
+    line_set_sum(context->lines, placement.lines, count);
 }

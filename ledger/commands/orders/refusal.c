@@ -9,7 +9,10 @@
  *
  * What can fail: the store.
  */
-#include "machine.h"
+#include "commands/orders/refusal.h"
+
+#include "commands/batch.h"
+#include "commands/stock/stock.h"
 
 /* NULL: there is nothing to tell. */
 static const struct ledger_failed_line *line_to_tell(const struct ledger *ledger,
@@ -34,21 +37,20 @@ bool ledger_refusal_is_told(const struct ledger *ledger, const struct ledger_com
     return result->failed_line_count != 0 && line_to_tell(ledger, command, result) != NULL;
 }
 
-bool ledger_tell_refusal(struct ledger *ledger, const struct ledger_command *command,
-                         const struct ledger_result *result, struct error *error)
+void ledger_tell_refusal(struct ledger *ledger, const struct ledger_command *command,
+                         const struct ledger_result *result)
 {
     if (ledger->settings.reserve_failed_events == 0) {
-        return true;
+        return;
     }
     const struct ledger_command judged = ledger_judged_command(ledger, command, result);
     const struct ledger_failed_line *line = line_to_tell(ledger, &judged, result);
     struct stock_slot stock;
     if (line == NULL) {
-        return true;
+        return;
     }
-    if (!ledger_load_stock(ledger, line->sku, line->warehouse, &stock, error)) {
-        return false;
+    ledger_load_stock(ledger, line->sku, line->warehouse, &stock);
+    if (stock.found) { /* a stock level that the batch created was undone with it */
+        ledger_tell_lacking(ledger, &stock, &judged, line);
     }
-    /* A stock that the batch itself had made is gone with it. */
-    return !stock.found || ledger_tell_lacking(ledger, &stock, &judged, line, error);
 }

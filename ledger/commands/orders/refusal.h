@@ -10,7 +10,7 @@
 bool ledger_refusal_is_told(const struct ledger *ledger, const struct ledger_command *command,
                             const struct ledger_result *result);
 /* Tells it, if so: a row of the first line that lacked stock. */
-bool ledger_tell_refusal(struct ledger *ledger, const struct ledger_command *command,
-                         const struct ledger_result *result, struct error *error);
+void ledger_tell_refusal(struct ledger *ledger, const struct ledger_command *command,
+                         const struct ledger_result *result);
 
 #endif

@@ -10,127 +10,110 @@
  * than was sold and has not come back, or a stock would overflow; `hold_again` names an order that
  * is known.
  */
-#include "machine.h"
+#include "commands/orders/return_order.h"
 
 #include <assert.h>
 
 #include "base/limits.h"
+#include "commands/command.h"
+#include "commands/command_lines.h"
+#include "commands/orders/hold.h"
+#include "commands/orders/order.h"
+#include "commands/stock/stock.h"
+#include "records/store_access.h"
 
-static void refuse_nothing(const struct ledger *ledger, struct ledger_result *result)
-{
-    if (ledger->order.record.state != ORDER_ACTIVE) {
-        ledger_refuse_closed(ledger, result);
-        return;
-    }
-    result->verdict = LEDGER_QUANTITY_EXCEEDS_OPEN;
-    result->words = "the order has no sold units left to return";
-}
-
-int64_t ledger_returnable(const struct order_line *line)
+static int64_t returnable_units(const struct order_line *line)
 {
     return line->deducted - line->returned;
 }
 
-bool ledger_judge_returns(struct ledger *ledger, struct error *error)
+void ledger_judge_returns(struct order_context *context)
 {
-    uint32_t at = 0;
-    ledger_prepare_stocks(ledger);
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        struct summed_line *line = &ledger->lines.items[i];
-        struct stock_slot *stock = &ledger->stocks.items[i];
-        if (!ledger_order_has_units(ledger, &at, line, ledger_returnable)) {
-            continue;
-        }
-        if (!ledger_load_stock(ledger, line->sku, line->warehouse, stock, error)) {
-            return false;
-        }
-        if (line->quantity > LIMIT_QUANTITY - stock->record.on_hand) {
+    ledger_select_units(context, returnable_units);
+    context->stocks = ledger_load_stocks(context->ledger, context->lines);
+    for (uint32_t i = 0; i < context->lines->count; i++) {
+        struct summed_line *line = &context->lines->items[i];
+        int64_t capacity = LIMIT_QUANTITY - context->stocks[i].record.on_hand;
+        if (line->reason == LEDGER_VERDICT_UNSPECIFIED && line->quantity > capacity) {
             line->reason = LEDGER_OVERFLOW;
-            line->available = LIMIT_QUANTITY - stock->record.on_hand;
+            line->available = capacity;
         }
     }
-    return true;
 }
 
-bool ledger_take_back(struct ledger *ledger, const struct ledger_command *command,
-                      struct error *error)
+void ledger_take_back(const struct order_context *context)
 {
     uint32_t at = 0;
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        const struct summed_line *line = &ledger->lines.items[i];
+    for (uint32_t i = 0; i < context->lines->count; i++) {
+        const struct summed_line *line = &context->lines->items[i];
+        struct order_line *of = ledger_order_line(context->order, &at, line);
+        assert(of != NULL && line->quantity <= returnable_units(of));
         struct stock_change change = {.op = HISTORY_RETURN,
                                       .on_hand = line->quantity,
-                                      .order_id = command->order_id,
-                                      .command = command,
-                                      .more_comes = command->hold_again.len != 0};
-        if (!ledger_change_stock(ledger, line->sku, line->warehouse, &ledger->stocks.items[i],
-                                 &change, error)) {
-            return false;
-        }
-        struct order_line *of = ledger_order_line(&ledger->order, &at, line);
-        assert(of != NULL);
+                                      .command = context->command,
+                                      .more_comes = context->command->hold_again.len != 0};
+        ledger_change_order_stock(context->ledger, context->order, line->sku, line->warehouse,
+                                  &context->stocks[i], &change);
         of->returned += line->quantity;
     }
-    return true;
 }
 
-static bool is_known(struct ledger *ledger, struct bytes order_id, bool *known, struct error *error)
+static bool order_exists(struct ledger *ledger, struct bytes id)
 {
     struct ledger_key key;
-    ledger_key_order(&key, order_id);
     struct bytes value;
-    return ledger_load(ledger, &key, &value, known, error);
+    ledger_key_order(&key, id);
+    return ledger_get(ledger, &key, &value);
 }
 
-bool ledger_return_order(struct ledger *ledger, const struct ledger_command *command,
-                         struct ledger_result *result, struct error *error)
+static enum ledger_verdict check(struct order_context *context)
 {
-    const struct order_record *order = &ledger->order.record;
-    bool is_taken = false;
-    if (!ledger_load_order(ledger, command->order_id, error)) {
-        return false;
+    struct ledger_result *result = context->result;
+    struct bytes hold_again = context->command->hold_again;
+    if (!context->order->found) {
+        return LEDGER_ORDER_NOT_FOUND;
     }
-    if (!ledger->order.found) {
-        result->verdict = LEDGER_ORDER_NOT_FOUND;
-        return true;
+    ledger_judge_returns(context);
+    if (context->lines->count == 0 && context->order->record.state != ORDER_ACTIVE) {
+        return ledger_closed_verdict(context);
     }
-    result->order_state = ledger_shown_state(ledger, order);
-    ledger_sum_lines(ledger, command, ledger_returnable);
-    if (ledger->lines.count == 0) {
-        refuse_nothing(ledger, result);
-        return true;
+    if (context->lines->count == 0) {
+        result->words = "the order has no sold units left to return";
+        return LEDGER_QUANTITY_EXCEEDS_OPEN;
     }
-    if (!ledger_judge_returns(ledger, error)) {
-        return false;
+    enum ledger_verdict verdict = ledger_lines_verdict(context->ledger, context->lines, result);
+    if (verdict == LEDGER_QUANTITY_EXCEEDS_OPEN) {
+        result->words = "a line returns more units than were sold and not yet returned";
     }
-    if (ledger_refuse_lines(ledger, result)) {
-        if (result->verdict == LEDGER_QUANTITY_EXCEEDS_OPEN) {
-            result->words = "a line returns more units than were sold and not yet returned";
-        }
-        return true;
-    }
-    if (command->hold_again.len != 0 && !is_known(ledger, command->hold_again, &is_taken, error)) {
-        return false;
-    }
-    if (is_taken) {
-        result->verdict = LEDGER_ALREADY_EXISTS;
+    if (verdict == LEDGER_OK && hold_again.len != 0 && order_exists(context->ledger, hold_again)) {
         result->words = "the order in hold_again already exists; use a new id";
-        return true;
+        return LEDGER_ALREADY_EXISTS;
     }
-    if (!ledger_take_back(ledger, command, error) ||
-        !ledger_save_order(ledger, command->order_id, error)) {
-        return false;
-    }
-    result->verdict = LEDGER_OK;
-    result->order_state = ledger_shown_state(ledger, order);
-    if (command->hold_again.len == 0) {
-        return true;
-    }
-    if (!ledger_hold_anew(ledger, command->hold_again, command, error)) {
-        return false;
-    }
-    result->expires_at_ms = ledger_shown_expiry_ms(ledger, order);
-    return true;
+    return verdict;
 }
 
-OLD_STYLE_COMMAND(return_order)
+static void apply(const struct order_context *context)
+{
+    ledger_take_back(context);
+    ledger_save_order(context->ledger, context->order);
+    if (context->command->hold_again.len != 0) {
+        struct order_context again = *context;
+        again.order = ledger_new_order(context->ledger, context->command->hold_again);
+        ledger_hold(&again);
+        context->result->expires_at_ms =
+            ledger_shown_expiry_ms(context->ledger, &again.order->record);
+    }
+}
+
+void ledger_execute_return_order(struct ledger *ledger, const struct ledger_command *command,
+                                 struct ledger_result *result)
+{
+    struct order_context context = ledger_order_context(ledger, command, result);
+    result->verdict = check(&context);
+    if (ledger_should_apply(ledger, result)) {
+        apply(&context);
+    }
+    if (context.order->found) {
+        result->order_state = ledger_shown_state(ledger, &context.order->record);
+    }
+}

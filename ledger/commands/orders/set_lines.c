@@ -8,144 +8,134 @@
  * `allow_backorder` the same goes for those that it waits for, and more may be promised; without it
  * all units must be there. Fewer units are first of all fewer to wait for.
  */
-#include "machine.h"
+#include <assert.h>
 
 #include "base/planted.h"
+#include "commands/admin/settings.h"
+#include "commands/command_lines.h"
+#include "commands/orders/backorder.h"
+#include "commands/orders/hold.h"
+#include "commands/orders/order.h"
+#include "commands/stock/stock.h"
 
-/* A line keeps what was sold of it and given back: with that it must still be a quantity. */
-static void judge_past(struct summed_line *line, int64_t past)
+/* By how many units a line of the order changes. */
+struct line_edit {
+    int64_t held;
+    int64_t waiting;
+};
+
+static struct line_edit edit_of(const struct order_line *line, const struct summed_line *wanted)
 {
-    if (line->quantity > LIMIT_QUANTITY - past) {
-        line->reason = LEDGER_OVERFLOW;
-        line->available = LIMIT_QUANTITY - past;
-    }
+    int64_t held = wanted->quantity - wanted->backordered - order_line_held(line);
+    return (struct line_edit){.held = PLANTED(EDIT_GIVES_NOTHING_BACK) && held < 0 ? 0 : held,
+                              .waiting = wanted->backordered - line->backordered};
 }
 
-static bool judge_lines(struct ledger *ledger, bool may_wait, struct error *error)
+/* How many lines the order will have. A line that has closed units stays. */
+static uint32_t count_lines(const struct order_context *context)
+{
+    const struct order_record *order = &context->order->record;
+    uint32_t count = context->lines->count;
+    uint32_t at = 0;
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        const struct order_line *line = &order->lines[i];
+        count += ledger_wanted_line(context->lines, &at, line)->quantity == 0 &&
+                 line->reserved > order_line_open(line);
+    }
+    return count;
+}
+
+/* Together with its closed units, a line must not exceed the largest quantity. */
+static void judge_overflow(const struct order_context *context)
 {
     uint32_t at = 0;
-    uint32_t freed = 0;
-    if (!ledger_load_stocks(ledger, error)) {
-        return false;
+    for (uint32_t i = 0; i < context->lines->count; i++) {
+        struct summed_line *line = &context->lines->items[i];
+        const struct order_line *of = ledger_order_line(context->order, &at, line);
+        int64_t maximum = LIMIT_QUANTITY - (of != NULL ? of->reserved - order_line_open(of) : 0);
+        if (line->quantity > maximum) {
+            line->reason = LEDGER_OVERFLOW;
+            line->available = maximum;
+        }
     }
-    for (uint32_t i = 0; i < ledger->lines.count; i++) {
-        struct summed_line *line = &ledger->lines.items[i];
-        const struct stock_slot *stock = &ledger->stocks.items[i];
-        const struct order_line *of = ledger_order_line(&ledger->order, &at, line);
-        struct own_units own = ledger_freed_units(ledger, &freed, line);
-        if (of != NULL) {
-            own.held += order_line_held(of);
-            own.waiting += of->backordered;
-        }
-        if (!ledger_judge_hold(ledger, line, stock, own, error)) {
-            return false;
-        }
-        if (may_wait) {
-            ledger_judge_wait(line, stock, own);
-        }
-        judge_past(line, of != NULL ? of->reserved - order_line_open(of) : 0);
-    }
-    return true;
 }
 
-const struct summed_line *ledger_wanted_line(const struct ledger *ledger, uint32_t *at,
-                                             const struct order_line *line)
+static bool changes_lines(const struct order_context *context)
 {
-    static const struct summed_line nothing;
-    const struct line_set *lines = &ledger->lines;
-    while (*at < lines->count) {
-        const struct summed_line *here = &lines->items[*at];
-        int compared = stock_compare(here->sku, here->warehouse, line->sku, line->warehouse);
-        if (compared >= 0) {
-            return compared == 0 ? here : &nothing;
+    const struct order_record *order = &context->order->record;
+    uint32_t at = 0;
+    uint32_t named = 0;
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        const struct summed_line *wanted =
+            ledger_wanted_line(context->lines, &at, &order->lines[i]);
+        struct line_edit edit = edit_of(&order->lines[i], wanted);
+        if (edit.held != 0 || edit.waiting != 0) {
+            return true;
         }
-        ++*at;
+        named += wanted->quantity > 0;
     }
-    return &nothing;
+    return named < context->lines->count;
 }
 
-/* Of a line that the order has: so many units more are held, and it waits for so many more. */
-static bool change_line(struct ledger *ledger, const struct ledger_command *command,
-                        struct order_line *line, int64_t held, int64_t waiting, struct error *error)
+enum ledger_verdict ledger_check_set_lines(struct order_context *context)
 {
-    struct bytes id = command->order_id;
+    uint32_t count = count_lines(context);
+    enum ledger_verdict verdict =
+        count > context->order->record.line_count
+            ? ledger_check_line_count(context->ledger, count, context->result)
+            : LEDGER_OK;
+    if (verdict != LEDGER_OK) {
+        return verdict;
+    }
+    ledger_judge_stocks(context, context->order, context->command->allow_backorder);
+    judge_overflow(context);
+    verdict = ledger_lines_verdict(context->ledger, context->lines, context->result);
+    context->result->replayed = verdict == LEDGER_OK && !changes_lines(context) &&
+                                !ledger_is_prolonged(context) && !ledger_has_replaced(context);
+    return verdict;
+}
+
+static void edit_line(const struct order_context *context, struct order_line *line,
+                      struct line_edit edit)
+{
+    struct ledger *ledger = context->ledger;
     struct stock_slot stock;
-    int64_t less = waiting < 0 ? -waiting : 0;
-    struct stock_change change = {.op = held > 0 ? HISTORY_RESERVE : HISTORY_RELEASE,
-                                  .reserved = held,
-                                  .order_id = id,
-                                  .command = command,
-                                  .backordered = -less};
-    line->reserved += held + waiting;
-    return ledger_load_stock(ledger, line->sku, line->warehouse, &stock, error) &&
-           ((held == 0 && less == 0) ||
-            ledger_change_stock(ledger, line->sku, line->warehouse, &stock, &change, error)) &&
-           ledger_wait_less(ledger, id, line, less, error) &&
-           (waiting <= 0 || ledger_promise(ledger, id, command, line, &stock, waiting, error));
+    int64_t less = edit.waiting < 0 ? -edit.waiting : 0;
+    struct stock_change change = {.op = edit.held > 0 ? HISTORY_RESERVE : HISTORY_RELEASE,
+                                  .reserved = edit.held,
+                                  .backordered = -less,
+                                  .command = context->command};
+    line->reserved += edit.held + edit.waiting;
+    ledger_load_stock(ledger, line->sku, line->warehouse, &stock);
+    if (edit.held != 0 || less != 0) {
+        ledger_change_order_stock(ledger, context->order, line->sku, line->warehouse, &stock,
+                                  &change);
+    }
+    ledger_wait_less(ledger, context->order, line, less);
+    if (edit.waiting > 0) {
+        ledger_promise(context, line, &stock, edit.waiting);
+    }
+    assert(order_line_held(line) >= 0);
 }
 
-static bool change_lines(struct ledger *ledger, const struct ledger_command *command,
-                         bool *has_changed, struct error *error)
+void ledger_apply_set_lines(struct order_context *context)
 {
-    struct order_slot *order = &ledger->order;
+    struct order_slot *order = context->order;
     uint32_t at = 0;
     uint32_t kept = 0;
+    ledger_release_replaced(context, false);
     for (uint32_t i = 0; i < order->record.line_count; i++) {
         struct order_line line = order->lines.items[i];
-        const struct summed_line *want = ledger_wanted_line(ledger, &at, &line);
-        int64_t held = want->quantity - want->backordered - order_line_held(&line);
-        int64_t waiting = want->backordered - line.backordered;
-        held = PLANTED(EDIT_GIVES_NOTHING_BACK) && held < 0 ? 0 : held;
-        if (held != 0 || waiting != 0) {
-            *has_changed = true;
-            if (!change_line(ledger, command, &line, held, waiting, error)) {
-                return false;
-            }
+        struct line_edit edit = edit_of(&line, ledger_wanted_line(context->lines, &at, &line));
+        if (edit.held != 0 || edit.waiting != 0) {
+            edit_line(context, &line, edit);
         }
         if (line.reserved > 0) {
             order->lines.items[kept++] = line;
         }
     }
     order->record.line_count = kept;
-    return true;
-}
-
-/* How many lines the order will have, with those of which something was sold. */
-static uint32_t count_lines(struct ledger *ledger)
-{
-    const struct order_record *order = &ledger->order.record;
-    uint32_t count = ledger->lines.count;
-    uint32_t at = 0;
-    for (uint32_t i = 0; i < order->line_count; i++) {
-        const struct order_line *line = &order->lines[i];
-        count += ledger_wanted_line(ledger, &at, line)->quantity == 0 &&
-                 line->reserved > order_line_open(line);
-    }
-    return count;
-}
-
-bool ledger_set_lines(struct ledger *ledger, const struct ledger_command *command,
-                      struct ledger_result *result, struct error *error)
-{
-    uint32_t count = count_lines(ledger);
-    if (count > ledger->order.record.line_count &&
-        ledger_refuse_many_lines(ledger, count, result)) {
-        return true;
-    }
-    if (!judge_lines(ledger, command->allow_backorder, error)) {
-        return false;
-    }
-    if (ledger_refuse_lines(ledger, result)) {
-        return true;
-    }
-    bool has_changed = ledger_is_prolonged(ledger, command) || ledger_has_replaced(ledger, command);
-    if (!ledger_take_place(ledger, command, false, error) ||
-        !change_lines(ledger, command, &has_changed, error)) {
-        return false;
-    }
-    ledger_drop_known_lines(ledger);
-    result->verdict = LEDGER_OK;
-    result->replayed = !has_changed && ledger->lines.count == 0;
-    return result->replayed || (ledger_load_stocks(ledger, error) &&
-                                ledger_hold(ledger, command->order_id, command, error));
+    ledger_drop_known_lines(context);
+    context->stocks = ledger_load_stocks(context->ledger, context->lines);
+    ledger_hold(context);
 }

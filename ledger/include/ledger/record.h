@@ -144,6 +144,11 @@ static inline int64_t order_line_open(const struct order_line *line)
     return line->reserved - line->deducted - line->released - line->expired;
 }
 
+static inline int64_t order_line_backordered(const struct order_line *line)
+{
+    return line->backordered;
+}
+
 /* Of the open units, those that are there for it. */
 static inline int64_t order_line_held(const struct order_line *line)
 {
