@@ -1,26 +1,21 @@
 # libholdfast. client_dep is for the project's own programs. What is installed is one shared and one static library that hold
 # everything of ours they need, and show nothing but hf_*.
-client_lib = static_library('client',
+client_headers = files('include/holdfast/holdfast.h', 'include/holdfast/messages.h')
+client_codecs = custom_target('client_codecs', input: descriptors, output: ['codecs.h', 'codecs.c'],
+  command: [find_program('/usr/bin/python3'), '-B', files('../api/c_codecs.py'), '@INPUT@', '@OUTPUT@'],
+  depend_files: method_table + client_headers + files('../api/c_client.py', '../api/c_types.py'))
+generated += client_codecs
+client_lib = static_library('client', client_codecs,
   'src/background.c',
   'src/backup_calls.c',
   'src/enrollment_calls.c',
   'src/client_call.c',
   'src/cluster.c',
-  'src/codec/decode_adjustments.c',
   'src/codec/decode_cluster.c',
   'src/codec/decode_commands.c',
-  'src/codec/decode_counts.c',
-  'src/codec/decode_list.c',
-  'src/codec/decode_orders.c',
   'src/codec/decode_parts.c',
-  'src/codec/decode_past.c',
-  'src/codec/decode_settings.c',
+  'src/codec/decode_reads.c',
   'src/codec/decode_stocks.c',
-  'src/codec/decode_sums.c',
-  'src/codec/decode_transfers.c',
-  'src/codec/decode_users.c',
-  'src/codec/decode_warehouses.c',
-  'src/codec/decode_watch.c',
   'src/codec/encode.c',
   'src/codec/encode_command.c',
   'src/codec/encode_watch.c',
@@ -34,6 +29,7 @@ client_lib = static_library('client',
   'src/method.c',
   'src/names.c',
   'src/pauses.c',
+  'src/read_call.c',
   'src/read_calls.c',
   'src/request_id.c',
   'src/retry.c',
@@ -66,7 +62,7 @@ holdfast_static = custom_target('libholdfast.a',
   install: true,
   install_dir: get_option('libdir'))
 
-install_headers('include/holdfast/holdfast.h', subdir: 'holdfast')
+install_headers(client_headers, subdir: 'holdfast')
 import('pkgconfig').generate(holdfast_shared,
   name: 'holdfast',
   filebase: 'holdfast',

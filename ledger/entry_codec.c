@@ -193,7 +193,7 @@ static void write_value(struct buffer *out, const struct ledger_command *command
         write_u8(out, *(const bool *)value);
         return;
     case FIELD_CHOICE:
-        write_u8(out, (uint8_t) * (const unsigned *)value);
+        write_u8(out, (uint8_t)*(const unsigned *)value);
         return;
     case FIELD_LINES:
         write_lines(out, command);

@@ -401,8 +401,8 @@ static hf_verdict wait_for_end(struct request *request, const char *path,
     if (!hand_over(request, path, options)) {
         uv_sem_destroy(&waiter.ended);
         leave(request);
-        call->shape->set_failure(
-            request->object,
+        decode_failure(
+            call->shape, request->object,
             &(struct reply_failure){.verdict = request->refusal, .message = request->error.text});
         call_free(call);
         return request->refusal;

@@ -9,7 +9,7 @@
 #include "base/limits.h"
 
 /* What a granted command's result usually points to: words, ids, a stock. */
-#define RESULT_ROOM_BYTES 384
+#define RESULT_ROOM_BYTES 640
 
 /* A single command may go with others. */
 static void allow_gathering(struct call *call, const struct given_commands *given)
@@ -62,7 +62,7 @@ static const struct reply_shape *shape_of(size_t count)
 static size_t room_of(size_t count)
 {
     return (count < LIMIT_BATCH_COMMANDS ? count : LIMIT_BATCH_COMMANDS) *
-           (sizeof(hf_result) + RESULT_ROOM_BYTES / 4);
+           (sizeof(hf_result) + RESULT_ROOM_BYTES);
 }
 
 static hf_verdict execute(hf_client *client, const struct given_commands *given,

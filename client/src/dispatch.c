@@ -48,13 +48,13 @@ static void end(struct call *call, hf_verdict verdict)
 static void end_without_answer(struct call *call, hf_verdict verdict, const char *message)
 {
     assert(verdict < 0);
-    call->shape->set_failure(
-        call->object, &(struct reply_failure){
-                          .verdict = verdict,
-                          .may_have_executed = call->may_have_executed && !call->shape->is_read,
-                          .attempts = call->attempts,
-                          .message = message,
-                      });
+    decode_failure(call->shape, call->object,
+                   &(struct reply_failure){
+                       .verdict = verdict,
+                       .may_have_executed = call->may_have_executed && !call->shape->is_read,
+                       .attempts = call->attempts,
+                       .message = message,
+                   });
     end(call, verdict);
 }
 
@@ -262,7 +262,7 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
         outcome->message[0] != '\0' ? outcome->message : rpc_status_text(outcome->status);
     hf_verdict verdict = HF_VERDICT_UNSPECIFIED;
     if (last.class == ATTEMPT_ANSWERED) {
-        verdict = call->shape->decode(call->object, outcome->body, call->attempts, &error);
+        verdict = decode_reply(call->shape, call->object, outcome->body, call->attempts, &error);
         if (verdict == HF_VERDICT_UNSPECIFIED) {
             last.class = ATTEMPT_UNKNOWN;
             what = error.text;

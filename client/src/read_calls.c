@@ -1,87 +1,68 @@
 /*
- * read_calls.c - the public calls that ask: stocks, orders, history, and one node about itself.
- * Each is: begin a request, encode it, hand it over, wait or not.
+ * read_calls.c - the reads of holdfast.h, each expressed as a request of messages.h, and the calls
+ * that ask one node about itself.
  */
-#include "background.h"
-
-#include "base/limits.h"
+#include "codecs.h"
 #include "holdfast/v1/cluster.pb-c.h"
-#include "holdfast/v1/ledger.pb-c.h"
 #include "method.h"
+#include "read_call.h"
 
-#define READ_ROOM_BYTES 512
-
-/* How fresh the answer must be, as the options say. */
-static bool take_freshness(struct request *request, const hf_call_options *options,
-                           struct encode_freshness *freshness)
+/* The released filters do not grow. */
+static bool check_size(size_t size, size_t expected, const char *initializer, struct error *error)
 {
-    *freshness = (struct encode_freshness){0};
-    request->takes_freshness = true;
-    if (options == NULL) {
-        return true;
-    }
-    if (options->consistency != HF_LINEARIZABLE && options->consistency != HF_STALE) {
-        return error_set(&request->error, "consistency is %d; expected HF_LINEARIZABLE or HF_STALE",
-                         (int)options->consistency);
-    }
-    request->call->is_spread = options->consistency == HF_STALE;
-    freshness->consistency = options->consistency;
-    freshness->min_log_index = options->min_log_index;
-    return true;
+    return size == expected ||
+           error_set(error, "size is %zu; initialize it with %s", size, initializer);
 }
 
-/* ---- stocks ---- */
-
-/* Only reads that need no age and no index are gathered. */
-static bool encode_key(struct request *request, const hf_stock_key *key,
-                       const struct encode_freshness *freshness)
+static bool check_count(const char *name, const void *items, size_t count, size_t maximum,
+                        struct error *error)
 {
-    if (freshness->consistency == HF_LINEARIZABLE && freshness->min_log_index == 0) {
+    if (items == NULL) {
+        return error_set(error, "%s is NULL", name);
+    }
+    return (count >= 1 && count <= maximum) ||
+           error_set(error, "%zu %s given; expected 1 to %zu", count, name, maximum);
+}
+
+/* ---- stock levels ---- */
+
+static const char *encode_keys(struct request *request, const hf_stock_key *keys, size_t count,
+                               const hf_call_options *options)
+{
+    if (!check_count("keys", keys, count, LIMIT_QUERY_ITEMS, &request->error)) {
+        request_check(request, false);
+        return NULL;
+    }
+    const hf_v1_get_stock_request one = {.sku = keys->sku, .warehouse = keys->warehouse};
+    const hf_v1_batch_get_stock_request many = {.keys = keys, .keys_count = count};
+    if (count == 1 ? read_encode(request, &READ_GET_STOCK, &one, options)
+                   : read_encode(request, &READ_BATCH_GET_STOCK, &many, options)) {
+        decode_prepare_stocks(request->object, keys, count);
+    }
+    /* Only reads that need no age and no index are gathered. */
+    if (count == 1 && (options == NULL ||
+                       (options->consistency == HF_LINEARIZABLE && options->min_log_index == 0))) {
         request->call->gathered_as = GATHERED_STOCKS;
     }
-    return encode_get_stock(&request->call->request, key, freshness, &request->error);
+    return count == 1 ? METHOD_PATH(get_stock) : METHOD_PATH(batch_get_stock);
+}
+
+static hf_verdict get_stocks(hf_client *client, const hf_stock_key *keys, size_t count,
+                             const struct reply_shape *shape, const hf_call_options *options,
+                             hf_stock_list **out)
+{
+    struct request request;
+    const char *path = NULL;
+    if (request_begin(&request, client, REQUEST_WAITS, shape, READ_ROOM_BYTES)) {
+        path = encode_keys(&request, keys, count, options);
+    }
+    return request_wait(&request, path, options, out);
 }
 
 hf_verdict hf_get_stock(hf_client *client, const char *sku, uint32_t warehouse,
                         const hf_call_options *options, hf_stock_list **out)
 {
-    hf_stock_key key = {sku, warehouse};
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_STOCK, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        bool encoded =
-            take_freshness(&request, options, &freshness) && encode_key(&request, &key, &freshness);
-        request_check(&request, encoded);
-        if (encoded) {
-            decode_prepare_stocks(request.object, &key, 1);
-        }
-    }
-    return request_wait(&request, METHOD_PATH(get_stock), options, out);
-}
-
-static bool check_keys(const hf_stock_key *keys, size_t count, struct error *error)
-{
-    if (keys == NULL) {
-        return error_set(error, "keys is NULL");
-    }
-    return (count >= 1 && count <= LIMIT_QUERY_ITEMS) ||
-           error_set(error, "%zu keys given; expected 1 to %d", count, LIMIT_QUERY_ITEMS);
-}
-
-static const char *encode_keys(struct request *request, const hf_stock_key *keys, size_t count,
-                               const hf_call_options *options)
-{
-    struct buffer *out = &request->call->request;
-    struct encode_freshness freshness;
-    bool encoded = check_keys(keys, count, &request->error) &&
-                   take_freshness(request, options, &freshness) &&
-                   (count == 1 ? encode_key(request, keys, &freshness)
-                               : encode_get_stocks(out, keys, count, &freshness, &request->error));
-    request_check(request, encoded);
-    if (encoded) {
-        decode_prepare_stocks(request->object, keys, count);
-    }
-    return count == 1 ? METHOD_PATH(get_stock) : METHOD_PATH(batch_get_stock);
+    return get_stocks(client, &(hf_stock_key){sku, warehouse}, 1, &REPLY_STOCK, options, out);
 }
 
 static const struct reply_shape *shape_of(size_t count)
@@ -92,12 +73,7 @@ static const struct reply_shape *shape_of(size_t count)
 hf_verdict hf_get_stocks(hf_client *client, const hf_stock_key *keys, size_t count,
                          const hf_call_options *options, hf_stock_list **out)
 {
-    struct request request;
-    const char *path = NULL;
-    if (request_begin(&request, client, REQUEST_WAITS, shape_of(count), READ_ROOM_BYTES)) {
-        path = encode_keys(&request, keys, count, options);
-    }
-    return request_wait(&request, path, options, out);
+    return get_stocks(client, keys, count, shape_of(count), options, out);
 }
 
 int hf_submit_get_stocks(hf_client *client, const hf_stock_key *keys, size_t count,
@@ -116,14 +92,20 @@ hf_verdict hf_find_stock(hf_client *client, const hf_stock_filter *filter, uint3
                          const char *page_token, const hf_call_options *options,
                          hf_stock_list **out)
 {
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_STOCK_PAGE, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request, take_freshness(&request, options, &freshness) &&
-                                    encode_list_stock(&request.call->request, filter, page_size,
-                                                      page_token, &freshness, &request.error));
+    const hf_stock_filter all = HF_STOCK_FILTER;
+    struct error error;
+    filter = filter != NULL ? filter : &all;
+    if (!check_size(filter->size, sizeof all, "HF_STOCK_FILTER", &error)) {
+        return read_call_refuse(client, &error, &REPLY_STOCK_PAGE, out);
     }
-    return request_wait(&request, METHOD_PATH(list_stock), options, out);
+    const hf_v1_list_stock_request read = {.page_size = page_size,
+                                           .page_token = page_token,
+                                           .sku_prefix = filter->sku_prefix,
+                                           .warehouse = filter->warehouse,
+                                           .low_stock_only = filter->low_only,
+                                           .overcommitted_only = filter->overcommitted_only,
+                                           .retired_too = filter->retired_too};
+    return read_call(client, &READ_LIST_STOCK, &read, &REPLY_STOCK_PAGE, options, out);
 }
 
 hf_verdict hf_list_stock(hf_client *client, uint32_t page_size, const char *page_token,
@@ -159,14 +141,13 @@ hf_verdict hf_list_overcommitted(hf_client *client, uint32_t page_size, const ch
 hf_verdict hf_sum_stock(hf_client *client, const char *const *skus, size_t count,
                         int64_t promise_by_ms, const hf_call_options *options, hf_stock_sums **out)
 {
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_SUMS, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request, take_freshness(&request, options, &freshness) &&
-                                    encode_sum_stock(&request.call->request, skus, count,
-                                                     promise_by_ms, &freshness, &request.error));
+    struct error error;
+    if (!check_count("skus", (const void *)skus, count, LIMIT_SUMMED_SKUS, &error)) {
+        return read_call_refuse(client, &error, &REPLY_SUMS, out);
     }
-    return request_wait(&request, METHOD_PATH(sum_stock), options, out);
+    const hf_v1_sum_stock_request read = {
+        .skus = skus, .skus_count = count, .promise_by_ms = promise_by_ms};
+    return read_call(client, &READ_SUM_STOCK, &read, &REPLY_SUMS, options, out);
 }
 
 hf_verdict hf_check_stock(hf_client *client, const hf_line *lines, size_t line_count,
@@ -181,140 +162,118 @@ hf_verdict hf_check_stock(hf_client *client, const hf_line *lines, size_t line_c
 hf_verdict hf_check_order(hf_client *client, const hf_order_check *check,
                           const hf_call_options *options, hf_availability **out)
 {
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_AVAILABILITY, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request, take_freshness(&request, options, &freshness) &&
-                                    encode_check_stock(&request.call->request, check, &freshness,
-                                                       &request.error));
+    struct error error;
+    if (!check_size(check != NULL ? check->size : 0, sizeof *check, "HF_ORDER_CHECK", &error) ||
+        !(check->line_count > 0 || error_set(&error, "no lines"))) {
+        return read_call_refuse(client, &error, &REPLY_AVAILABILITY, out);
     }
-    return request_wait(&request, METHOD_PATH(check_stock), options, out);
+    const hf_v1_check_stock_request read = {.lines = check->lines,
+                                            .lines_count = check->line_count,
+                                            .replaces = check->replaces,
+                                            .allow_backorder = check->allow_backorder};
+    return read_call(client, &READ_CHECK_STOCK, &read, &REPLY_AVAILABILITY, options, out);
 }
 
-/* ---- stocktakings ---- */
+/* ---- other records ---- */
 
 hf_verdict hf_get_count(hf_client *client, const char *count_id, const hf_call_options *options,
                         hf_count_list **out)
 {
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_COUNT, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request, take_freshness(&request, options, &freshness) &&
-                                    encode_get_count(&request.call->request, count_id, &freshness,
-                                                     &request.error));
-    }
-    return request_wait(&request, METHOD_PATH(get_count), options, out);
+    const hf_v1_get_count_request read = {.count_id = count_id};
+    return read_call(client, &READ_GET_COUNT, &read, &REPLY_COUNT, options, out);
 }
 
 hf_verdict hf_list_counts(hf_client *client, uint32_t page_size, const char *page_token,
                           const hf_call_options *options, hf_count_list **out)
 {
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_COUNT_PAGE, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request, take_freshness(&request, options, &freshness) &&
-                                    encode_list_counts(&request.call->request, page_size,
-                                                       page_token, &freshness, &request.error));
-    }
-    return request_wait(&request, METHOD_PATH(list_counts), options, out);
+    const hf_v1_list_counts_request read = {.page_size = page_size, .page_token = page_token};
+    return read_call(client, &READ_LIST_COUNTS, &read, &REPLY_COUNT_PAGE, options, out);
 }
 
 hf_verdict hf_list_count_lines(hf_client *client, const char *count_id, hf_count_lines which,
                                uint32_t page_size, const char *page_token,
                                const hf_call_options *options, hf_counted_list **out)
 {
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_COUNT_LINES, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request, take_freshness(&request, options, &freshness) &&
-                                    encode_list_count_lines(&request.call->request, count_id, which,
-                                                            page_size, page_token, &freshness,
-                                                            &request.error));
-    }
-    return request_wait(&request, METHOD_PATH(list_count_lines), options, out);
+    const hf_v1_list_count_lines_request read = {
+        .page_size = page_size, .page_token = page_token, .count_id = count_id, .which = which};
+    return read_call(client, &READ_LIST_COUNT_LINES, &read, &REPLY_COUNT_LINES, options, out);
 }
-
-/* ---- what awaits approval ---- */
 
 hf_verdict hf_list_waiting_adjustments(hf_client *client, uint32_t page_size,
                                        const char *page_token, const hf_call_options *options,
                                        hf_adjustment_list **out)
 {
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_ADJUSTMENT_PAGE, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request,
-                      take_freshness(&request, options, &freshness) &&
-                          encode_list_waiting_adjustments(&request.call->request, page_size,
-                                                          page_token, &freshness, &request.error));
-    }
-    return request_wait(&request, METHOD_PATH(list_waiting_adjustments), options, out);
+    const hf_v1_list_waiting_adjustments_request read = {.page_size = page_size,
+                                                         .page_token = page_token};
+    return read_call(client, &READ_LIST_WAITING_ADJUSTMENTS, &read, &REPLY_ADJUSTMENT_PAGE, options,
+                     out);
 }
-
-/* ---- warehouses, and what is on its way between them ---- */
 
 hf_verdict hf_get_transfer(hf_client *client, const char *transfer_id,
                            const hf_call_options *options, hf_transfer_list **out)
 {
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_TRANSFER, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request, take_freshness(&request, options, &freshness) &&
-                                    encode_get_transfer(&request.call->request, transfer_id,
-                                                        &freshness, &request.error));
-    }
-    return request_wait(&request, METHOD_PATH(get_transfer), options, out);
+    const hf_v1_get_transfer_request read = {.transfer_id = transfer_id};
+    return read_call(client, &READ_GET_TRANSFER, &read, &REPLY_TRANSFER, options, out);
 }
 
 hf_verdict hf_list_transfers(hf_client *client, uint32_t page_size, const char *page_token,
                              const hf_call_options *options, hf_transfer_list **out)
 {
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_TRANSFER_PAGE, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request, take_freshness(&request, options, &freshness) &&
-                                    encode_list_transfers(&request.call->request, page_size,
-                                                          page_token, &freshness, &request.error));
-    }
-    return request_wait(&request, METHOD_PATH(list_transfers), options, out);
+    const hf_v1_list_transfers_request read = {.page_size = page_size, .page_token = page_token};
+    return read_call(client, &READ_LIST_TRANSFERS, &read, &REPLY_TRANSFER_PAGE, options, out);
 }
 
 hf_verdict hf_get_warehouse(hf_client *client, uint32_t warehouse, const hf_call_options *options,
                             hf_warehouse_list **out)
 {
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_WAREHOUSE, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request, take_freshness(&request, options, &freshness) &&
-                                    encode_get_warehouse(&request.call->request, warehouse,
-                                                         &freshness, &request.error));
-    }
-    return request_wait(&request, METHOD_PATH(get_warehouse), options, out);
+    const hf_v1_get_warehouse_request read = {.warehouse = warehouse};
+    return read_call(client, &READ_GET_WAREHOUSE, &read, &REPLY_WAREHOUSE, options, out);
 }
 
 hf_verdict hf_list_warehouses(hf_client *client, uint32_t page_size, const char *page_token,
                               const hf_call_options *options, hf_warehouse_list **out)
 {
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_WAREHOUSE_PAGE, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request, take_freshness(&request, options, &freshness) &&
-                                    encode_list_warehouses(&request.call->request, page_size,
-                                                           page_token, &freshness, &request.error));
-    }
-    return request_wait(&request, METHOD_PATH(list_warehouses), options, out);
+    const hf_v1_list_warehouses_request read = {.page_size = page_size, .page_token = page_token};
+    return read_call(client, &READ_LIST_WAREHOUSES, &read, &REPLY_WAREHOUSE_PAGE, options, out);
 }
 
 hf_verdict hf_get_settings(hf_client *client, const hf_call_options *options, hf_settings **out)
 {
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_SETTINGS, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request,
-                      take_freshness(&request, options, &freshness) &&
-                          encode_get_settings(&request.call->request, &freshness, &request.error));
+    const hf_v1_get_settings_request read = {0};
+    return read_call(client, &READ_GET_SETTINGS, &read, &REPLY_SETTINGS, options, out);
+}
+
+hf_verdict hf_list_users(hf_client *client, uint32_t page_size, const char *page_token,
+                         const hf_call_options *options, hf_user_list **out)
+{
+    const hf_v1_list_users_request read = {.page_size = page_size, .page_token = page_token};
+    return read_call(client, &READ_LIST_USERS, &read, &REPLY_USERS, options, out);
+}
+
+hf_verdict hf_get_order(hf_client *client, const char *order_id, const hf_call_options *options,
+                        hf_order **out)
+{
+    const hf_v1_get_order_request read = {.order_id = order_id};
+    return read_call(client, &READ_GET_ORDER, &read, &REPLY_ORDER, options, out);
+}
+
+hf_verdict hf_list_orders(hf_client *client, const hf_order_filter *filter, uint32_t page_size,
+                          const char *page_token, const hf_call_options *options,
+                          hf_order_list **out)
+{
+    const hf_order_filter all = HF_ORDER_FILTER;
+    struct error error;
+    filter = filter != NULL ? filter : &all;
+    if (!check_size(filter->size, sizeof all, "HF_ORDER_FILTER", &error)) {
+        return read_call_refuse(client, &error, &REPLY_ORDERS, out);
     }
-    return request_wait(&request, METHOD_PATH(get_settings), options, out);
+    const hf_v1_list_orders_request read = {.page_size = page_size,
+                                            .page_token = page_token,
+                                            .state = filter->state,
+                                            .sku = filter->sku,
+                                            .warehouse = filter->warehouse,
+                                            .expires_before_ms = filter->expires_before_ms};
+    return read_call(client, &READ_LIST_ORDERS, &read, &REPLY_ORDERS, options, out);
 }
 
 int hf_submit_identify(hf_client *client, const hf_call_options *options,
@@ -326,105 +285,84 @@ int hf_submit_identify(hf_client *client, const hf_call_options *options,
                           (struct program_callback){.on_identity = callback, .user = user});
 }
 
-hf_verdict hf_list_users(hf_client *client, uint32_t page_size, const char *page_token,
-                         const hf_call_options *options, hf_user_list **out)
-{
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_USERS, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request, take_freshness(&request, options, &freshness) &&
-                                    encode_list_users(&request.call->request, page_size, page_token,
-                                                      &freshness, &request.error));
-    }
-    return request_wait(&request, METHOD_PATH(list_users), options, out);
-}
-
-/* ---- orders and history ---- */
-
-hf_verdict hf_get_order(hf_client *client, const char *order_id, const hf_call_options *options,
-                        hf_order **out)
-{
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_ORDER, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request, take_freshness(&request, options, &freshness) &&
-                                    encode_get_order(&request.call->request, order_id, &freshness,
-                                                     &request.error));
-    }
-    return request_wait(&request, METHOD_PATH(get_order), options, out);
-}
-
-hf_verdict hf_list_orders(hf_client *client, const hf_order_filter *filter, uint32_t page_size,
-                          const char *page_token, const hf_call_options *options,
-                          hf_order_list **out)
-{
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_ORDERS, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request, take_freshness(&request, options, &freshness) &&
-                                    encode_list_orders(&request.call->request, filter, page_size,
-                                                       page_token, &freshness, &request.error));
-    }
-    return request_wait(&request, METHOD_PATH(list_orders), options, out);
-}
+/* ---- history ---- */
 
 hf_verdict hf_list_history(hf_client *client, const char *sku, uint32_t warehouse,
                            uint32_t page_size, const char *page_token,
                            const hf_call_options *options, hf_history **out)
 {
-    hf_stock_key key = {sku, warehouse};
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_HISTORY, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request, take_freshness(&request, options, &freshness) &&
-                                    encode_list_history(&request.call->request, &key, page_size,
-                                                        page_token, &freshness, &request.error));
+    struct error error;
+    if (sku == NULL) {
+        error_set(&error, "sku is NULL");
+        return read_call_refuse(client, &error, &REPLY_HISTORY, out);
     }
-    return request_wait(&request, METHOD_PATH(list_history), options, out);
+    const hf_v1_list_history_request read = {
+        .page_size = page_size, .page_token = page_token, .sku = sku, .warehouse = warehouse};
+    return read_call(client, &READ_LIST_HISTORY, &read, &REPLY_HISTORY, options, out);
 }
-
-/* ---- the past ---- */
 
 hf_verdict hf_find_history(hf_client *client, const hf_history_filter *filter, uint32_t page_size,
                            const char *page_token, const hf_call_options *options, hf_history **out)
 {
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_HISTORY, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request, take_freshness(&request, options, &freshness) &&
-                                    encode_find_history(&request.call->request, filter, page_size,
-                                                        page_token, &freshness, &request.error));
+    const hf_history_filter all = HF_HISTORY_FILTER;
+    struct error error;
+    filter = filter != NULL ? filter : &all;
+    if (!check_size(filter->size, sizeof all, "HF_HISTORY_FILTER", &error)) {
+        return read_call_refuse(client, &error, &REPLY_HISTORY, out);
     }
-    return request_wait(&request, METHOD_PATH(list_history), options, out);
+    const hf_v1_list_history_request read = {.sku = filter->sku,
+                                             .warehouse = filter->warehouse,
+                                             .actor = filter->actor,
+                                             .since_ms = filter->since_ms,
+                                             .until_ms = filter->until_ms,
+                                             .page_size = page_size,
+                                             .page_token = page_token,
+                                             .order_id = filter->order_id,
+                                             .newest_first = filter->newest_first,
+                                             .all_skus =
+                                                 filter->sku == NULL && filter->order_id == NULL};
+    return read_call(client, &READ_LIST_HISTORY, &read, &REPLY_HISTORY, options, out);
 }
 
 hf_verdict hf_sum_history(hf_client *client, const hf_history_filter *filter, uint32_t page_size,
                           const char *page_token, const hf_call_options *options,
                           hf_history_sums **out)
 {
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_HISTORY_SUMS, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request, take_freshness(&request, options, &freshness) &&
-                                    encode_sum_history(&request.call->request, filter, page_size,
-                                                       page_token, &freshness, &request.error));
+    const hf_history_filter all = HF_HISTORY_FILTER;
+    struct error error;
+    filter = filter != NULL ? filter : &all;
+    if (!check_size(filter->size, sizeof all, "HF_HISTORY_FILTER", &error)) {
+        return read_call_refuse(client, &error, &REPLY_HISTORY_SUMS, out);
     }
-    return request_wait(&request, METHOD_PATH(sum_history), options, out);
+    if (filter->order_id != NULL || filter->newest_first) {
+        error_set(&error, "%s is not supported by hf_sum_history",
+                  filter->order_id != NULL ? "order_id" : "newest_first");
+        return read_call_refuse(client, &error, &REPLY_HISTORY_SUMS, out);
+    }
+    const hf_v1_sum_history_request read = {.sku = filter->sku,
+                                            .warehouse = filter->warehouse,
+                                            .actor = filter->actor,
+                                            .since_ms = filter->since_ms,
+                                            .until_ms = filter->until_ms,
+                                            .page_size = page_size,
+                                            .page_token = page_token};
+    return read_call(client, &READ_SUM_HISTORY, &read, &REPLY_HISTORY_SUMS, options, out);
 }
 
 hf_verdict hf_list_past_stock(hf_client *client, int64_t at_ms, const hf_stock_key *keys,
                               size_t key_count, uint32_t page_size, const char *page_token,
                               const hf_call_options *options, hf_past_stock_list **out)
 {
-    const struct past_question question = {at_ms, keys, key_count, page_size, page_token};
-    struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_PAST_STOCK, READ_ROOM_BYTES)) {
-        struct encode_freshness freshness;
-        request_check(&request, take_freshness(&request, options, &freshness) &&
-                                    encode_list_past_stock(&request.call->request, &question,
-                                                           &freshness, &request.error));
+    struct error error;
+    if (keys != NULL && !check_count("keys", keys, key_count, LIMIT_PAGE_ROWS, &error)) {
+        return read_call_refuse(client, &error, &REPLY_PAST_STOCK, out);
     }
-    return request_wait(&request, METHOD_PATH(list_past_stock), options, out);
+    const hf_v1_list_past_stock_request read = {.page_size = page_size,
+                                                .page_token = page_token,
+                                                .at_ms = at_ms,
+                                                .keys = keys,
+                                                .keys_count = key_count};
+    return read_call(client, &READ_LIST_PAST_STOCK, &read, &REPLY_PAST_STOCK, options, out);
 }
 
 /* ---- one node ---- */

@@ -1,7 +1,7 @@
 /*
  * decode.h - from the bytes of a reply to the objects that the public header gives out: one shape
- * for each kind of object and way to fill it. The happy path of each: unpack into a scratch arena,
- * copy what the public struct has into the object's own.
+ * for each kind of object and way to fill it. A reply of the ledger is unpacked into the object's
+ * arena and converted to its hf_v1_* struct, from which the released structs are filled.
  *
  * Ownership: an object is made by the caller before the call begins (object_new(shape->size, ...)),
  * with what is known by then (request ids, keys), and completed here. Threads: one at a time per
@@ -16,6 +16,7 @@
 
 #include "base/error.h"
 #include "holdfast/holdfast.h"
+#include "holdfast/v1/ledger.pb-c.h"
 #include "object_arena.h"
 
 struct reply_failure {
@@ -23,6 +24,16 @@ struct reply_failure {
     bool may_have_executed;
     uint32_t attempts;
     const char *message; /* copied */
+};
+
+/* Copies the members of one struct into another, which is zeroed or was filled before. */
+typedef void (*converter)(void *target, const void *source, struct arena *arena);
+
+/* The response of a read. codecs.h has one for each, such as GET_STOCK_RESPONSE. */
+struct response_type {
+    const ProtobufCMessageDescriptor *descriptor;
+    size_t size;      /* of its hf_v1_* struct */
+    converter decode; /* from protobuf-c's struct */
 };
 
 struct reply_shape {
@@ -37,7 +48,25 @@ struct reply_shape {
     /* Commands of the ledger: an attempt after one that may have been executed says that it is
      * `resent` (encode_resent). */
     bool says_resent;
+    /* Reads of the ledger have these instead of `decode` and `set_failure`. */
+    const struct response_type *response;
+    converter fill; /* from the response; NULL: the object is the response itself */
+    /* Whether the response is one that a node can send; may be NULL. */
+    bool (*check)(const void *object, const void *response, struct error *error);
 };
+
+#define READ_REPLY(type, response_type, fill_object, check_response)                               \
+    {.size = sizeof(type),                                                                         \
+     .is_read = true,                                                                              \
+     .response = &(response_type),                                                                 \
+     .fill = (fill_object),                                                                        \
+     .check = (check_response)}
+
+/* Complete an object of any shape: see `decode` and `set_failure`. */
+hf_verdict decode_reply(const struct reply_shape *shape, void *object, struct bytes reply,
+                        uint32_t attempts, struct error *error);
+void decode_failure(const struct reply_shape *shape, void *object,
+                    const struct reply_failure *failure);
 
 extern const struct reply_shape REPLY_RESULT;         /* hf_result: one command */
 extern const struct reply_shape REPLY_RESULTS_OF_ONE; /* hf_results with one item, sent alone */

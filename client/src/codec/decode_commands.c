@@ -3,14 +3,8 @@
  */
 #include <assert.h>
 
+#include "codecs.h"
 #include "decode_parts.h"
-
-/* An answer's words: the node's, or where it sent none, our own. */
-static const char *copy_message(struct arena *arena, const char *message, hf_verdict verdict)
-{
-    return message == NULL || message[0] == '\0' ? hf_verdict_text(verdict)
-                                                 : arena_copy_string(arena, message);
-}
 
 /* What a result's `stock` points to. */
 struct stock_of_result {
@@ -25,21 +19,16 @@ const hf_stock_details *hf_result_details(const hf_result *result)
 }
 
 /* What the public structs have no room for: they have the size that the first release gave them. */
-struct line_list {
-    const hf_line *lines;
-    size_t count;
-};
-
 struct more {
-    struct line_list placed;
-    struct line_list backordered;
-    uint64_t adjustment;
+    const hf_v1_command_result *message; /* NULL: there was no reply */
+    const hf_line *placed;
+    const hf_line *backordered;
+    const hf_count_totals *count;
 };
 
 struct result_object {
     hf_result result;
     struct more more;
-    const hf_count_totals *count; /* NULL: it speaks of none */
 };
 
 struct results_object {
@@ -58,117 +47,115 @@ static struct more more_at(const hf_results *results, size_t at)
     return at < results->count && object->more != NULL ? object->more[at] : (struct more){0};
 }
 
-static const hf_line *show(struct line_list list, size_t *count)
+static const hf_line *placed(struct more more, size_t *count)
 {
-    *count = list.count;
-    return list.count != 0 ? list.lines : NULL;
+    *count = more.placed != NULL ? more.message->placed_lines_count : 0;
+    return more.placed;
+}
+
+static const hf_line *backordered(struct more more, size_t *count)
+{
+    *count = more.backordered != NULL ? more.message->backordered_lines_count : 0;
+    return more.backordered;
+}
+
+static uint64_t adjustment(struct more more)
+{
+    return more.message != NULL ? more.message->adjustment : 0;
+}
+
+const hf_v1_command_result *hf_result_message(const hf_result *result)
+{
+    return more_of(result)->message;
+}
+
+const hf_v1_command_result *hf_result_message_at(const hf_results *results, size_t at)
+{
+    return more_at(results, at).message;
 }
 
 const hf_line *hf_placed_lines(const hf_result *result, size_t *count)
 {
-    return show(more_of(result)->placed, count);
+    return placed(*more_of(result), count);
 }
 
 const hf_line *hf_backordered_lines(const hf_result *result, size_t *count)
 {
-    return show(more_of(result)->backordered, count);
+    return backordered(*more_of(result), count);
 }
 
 const hf_count_totals *hf_result_count(const hf_result *result)
 {
-    return ((const struct result_object *)(const void *)result)->count;
+    return more_of(result)->count;
 }
 
 uint64_t hf_result_adjustment(const hf_result *result)
 {
-    return more_of(result)->adjustment;
+    return adjustment(*more_of(result));
 }
 
 uint64_t hf_result_adjustment_at(const hf_results *results, size_t at)
 {
-    return more_at(results, at).adjustment;
+    return adjustment(more_at(results, at));
 }
 
 const hf_line *hf_placed_lines_at(const hf_results *results, size_t at, size_t *count)
 {
-    return show(more_at(results, at).placed, count);
+    return placed(more_at(results, at), count);
 }
 
 const hf_line *hf_backordered_lines_at(const hf_results *results, size_t at, size_t *count)
 {
-    return show(more_at(results, at).backordered, count);
+    return backordered(more_at(results, at), count);
 }
 
-static struct line_list line_list_of(struct arena *arena, Holdfast__V1__Line *const *lines,
-                                     size_t count)
+static hf_verdict complete_result(hf_result *result, struct more *more, struct arena *arena,
+                                  const Holdfast__V1__CommandResult *reply, uint32_t attempts,
+                                  struct error *error)
 {
-    hf_line *items = arena_zalloc_array(arena, count, sizeof(*items));
-    for (size_t i = 0; i < count; i++) {
-        items[i] =
-            (hf_line){decode_text(arena, lines[i]->sku), lines[i]->warehouse, lines[i]->quantity};
+    if (decode_verdict((int)reply->verdict, error) == HF_VERDICT_UNSPECIFIED) {
+        return HF_VERDICT_UNSPECIFIED;
     }
-    return (struct line_list){items, count};
-}
-
-static hf_verdict fill_result(hf_result *result, struct more *more, struct arena *arena,
-                              const Holdfast__V1__CommandResult *reply, uint32_t attempts,
-                              struct error *error)
-{
-    hf_verdict verdict = decode_verdict((int)reply->verdict, error);
-    if (verdict == HF_VERDICT_UNSPECIFIED) {
-        return verdict;
-    }
-    result->verdict = verdict;
+    const hf_v1_command_result *message =
+        decode_message(arena, sizeof *message, decode_v1_command_result, reply);
+    fill_result(result, message, arena);
     result->may_have_executed = false;
-    result->message = copy_message(arena, reply->message, verdict);
     result->attempts = attempts;
-    result->replayed = reply->replayed;
-    result->log_index = reply->log_index;
-    result->log_position = reply->log_position;
-    result->order_state = (hf_order_state)reply->order_state;
-    result->existed = reply->existed;
-    result->expires_at_ms = decode_timestamp_ms(reply->expires_at);
-    result->failed_lines = decode_failed_lines(arena, reply->failed_lines, reply->n_failed_lines);
-    result->failed_line_count = reply->n_failed_lines;
-    more->placed = line_list_of(arena, reply->placed_lines, reply->n_placed_lines);
-    more->backordered = line_list_of(arena, reply->backordered_lines, reply->n_backordered_lines);
-    more->adjustment = reply->adjustment;
-    if (reply->stock != NULL) {
+    if (result->message[0] == '\0') {
+        result->message = hf_verdict_text(result->verdict);
+    }
+    *more = (struct more){.message = message};
+    if (message->placed_lines_count + message->backordered_lines_count > 0) {
+        more->placed = fill_line_array(arena, message->placed_lines, message->placed_lines_count);
+        more->backordered =
+            fill_line_array(arena, message->backordered_lines, message->backordered_lines_count);
+    }
+    if (message->count != NULL) {
+        more->count = fill_count_totals_array(arena, &message->count, 1);
+    }
+    if (message->stock != NULL) {
         struct stock_of_result *stock = arena_alloc(arena, sizeof(*stock));
-        stock->stock = decode_stock_of(arena, reply->stock);
-        stock->details = decode_details_of(reply->stock);
+        fill_stock(&stock->stock, message->stock, arena);
+        fill_stock_details(&stock->details, message->stock, arena);
         result->stock = &stock->stock;
     }
-    return verdict;
+    return result->verdict;
 }
 
-/* `count` may be NULL. */
-static hf_verdict decode_one(hf_result *result, struct more *more, const hf_count_totals **count,
-                             struct arena *arena, struct bytes reply, uint32_t attempts,
-                             struct error *error)
+static hf_verdict decode_one(hf_result *result, struct more *more, struct arena *arena,
+                             struct bytes reply, uint32_t attempts, struct error *error)
 {
-    struct scratch scratch;
-    hf_verdict verdict = HF_VERDICT_UNSPECIFIED;
     const Holdfast__V1__CommandResult *message =
-        decode_unpack(&scratch, &holdfast__v1__command_result__descriptor, reply, error);
-    if (message != NULL) {
-        verdict = fill_result(result, more, arena, message, attempts, error);
-    }
-    if (message != NULL && message->count != NULL && count != NULL) {
-        hf_count_totals *totals = arena_alloc(arena, sizeof(*totals));
-        *totals = decode_count_totals(message->count);
-        *count = totals;
-    }
-    arena_free(&scratch.arena);
-    return verdict;
+        decode_unpack_into(arena, &holdfast__v1__command_result__descriptor, reply, error);
+    return message != NULL ? complete_result(result, more, arena, message, attempts, error)
+                           : HF_VERDICT_UNSPECIFIED;
 }
 
 static hf_verdict decode_result(void *object, struct bytes reply, uint32_t attempts,
                                 struct error *error)
 {
     struct result_object *result = object;
-    return decode_one(&result->result, &result->more, &result->count, object_arena(object), reply,
-                      attempts, error);
+    return decode_one(&result->result, &result->more, object_arena(object), reply, attempts, error);
 }
 
 static void fail_one(hf_result *result, const struct reply_failure *failure, const char *message)
@@ -213,8 +200,8 @@ static hf_verdict decode_results_of_one(void *object, struct bytes reply, uint32
 {
     hf_results *results = object;
     assert(results->count == 1);
-    results->verdict = decode_one(items_of(results), more_to_fill(results, 0), NULL,
-                                  object_arena(object), reply, attempts, error);
+    results->verdict = decode_one(items_of(results), more_to_fill(results, 0), object_arena(object),
+                                  reply, attempts, error);
     return results->verdict;
 }
 
@@ -229,8 +216,8 @@ static hf_verdict fill_results(hf_results *results, struct arena *arena,
     }
     hf_verdict first_refusal = HF_OK;
     for (size_t i = 0; i < results->count; i++) {
-        hf_verdict verdict = fill_result(&items_of(results)[i], more_to_fill(results, i), arena,
-                                         reply->results[i], attempts, error);
+        hf_verdict verdict = complete_result(&items_of(results)[i], more_to_fill(results, i), arena,
+                                             reply->results[i], attempts, error);
         if (verdict == HF_VERDICT_UNSPECIFIED) {
             error_wrap(error, "results[%zu]", i);
             return HF_VERDICT_UNSPECIFIED;
@@ -246,13 +233,11 @@ static hf_verdict decode_results(void *object, struct bytes reply, uint32_t atte
                                  struct error *error)
 {
     hf_results *results = object;
-    struct scratch scratch;
-    const Holdfast__V1__ExecuteResponse *message =
-        decode_unpack(&scratch, &holdfast__v1__execute_response__descriptor, reply, error);
+    const Holdfast__V1__ExecuteResponse *message = decode_unpack_into(
+        object_arena(object), &holdfast__v1__execute_response__descriptor, reply, error);
     results->verdict = message == NULL
                            ? HF_VERDICT_UNSPECIFIED
                            : fill_results(results, object_arena(object), message, attempts, error);
-    arena_free(&scratch.arena);
     return results->verdict;
 }
 

@@ -7,7 +7,13 @@ void *decode_unpack(struct scratch *scratch, const ProtobufCMessageDescriptor *d
                     struct bytes reply, struct error *error)
 {
     arena_init(&scratch->arena, scratch->room, sizeof(scratch->room));
-    ProtobufCAllocator allocator = arena_allocator(&scratch->arena);
+    return decode_unpack_into(&scratch->arena, descriptor, reply, error);
+}
+
+void *decode_unpack_into(struct arena *arena, const ProtobufCMessageDescriptor *descriptor,
+                         struct bytes reply, struct error *error)
+{
+    ProtobufCAllocator allocator = arena_allocator(arena);
     void *message = protobuf_c_message_unpack(descriptor, &allocator, reply.len, reply.data);
     if (message == NULL) {
         error_set(error, "the reply of %zu bytes is not a valid %s", reply.len, descriptor->name);
@@ -48,45 +54,94 @@ hf_verdict decode_verdict(int number, struct error *error)
     return (hf_verdict)number;
 }
 
-hf_stock decode_stock_of(struct arena *arena, const Holdfast__V1__Stock *stock)
+void *decode_message(struct arena *arena, size_t size, converter convert, const void *source)
 {
-    return (hf_stock){
-        .sku = decode_text(arena, stock->sku),
-        .warehouse = stock->warehouse,
-        .on_hand = stock->on_hand,
-        .reserved = stock->reserved,
-        .available = stock->available,
-        .version = stock->version,
-        .low_stock_threshold = stock->low_stock_threshold,
-        .created_at_ms = decode_timestamp_ms(stock->created_at),
-        .updated_at_ms = decode_timestamp_ms(stock->updated_at),
-        .last_index = stock->last_index,
-    };
-}
-
-hf_stock_details decode_details_of(const Holdfast__V1__Stock *stock)
-{
-    return (hf_stock_details){.safety_stock = stock->safety_stock,
-                              .retired = stock->retired,
-                              .incoming = stock->incoming,
-                              .overcommitted = stock->overcommitted,
-                              .counted_at_ms = decode_timestamp_ms(stock->counted_at),
-                              .backorder_limit = stock->backorder_limit,
-                              .backordered = stock->backordered};
-}
-
-const hf_failed_line *decode_failed_lines(struct arena *arena,
-                                          Holdfast__V1__FailedLine *const *lines, size_t count)
-{
-    hf_failed_line *items = arena_zalloc_array(arena, count, sizeof(*items));
-    for (size_t i = 0; i < count; i++) {
-        items[i] = (hf_failed_line){
-            .sku = decode_text(arena, lines[i]->sku),
-            .warehouse = lines[i]->warehouse,
-            .requested = lines[i]->requested,
-            .available = lines[i]->available,
-            .reason = (hf_verdict)lines[i]->reason,
-        };
+    if (source == NULL) {
+        return NULL;
     }
-    return items;
+    void *part = memset(arena_alloc(arena, size), 0, size);
+    convert(part, source, arena);
+    return part;
+}
+
+/* ---- reads of the ledger ---- */
+
+/* What every hf_v1_*_response and every released object of a read begins with. */
+struct head {
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+    uint64_t log_index;
+    int64_t age_ms;
+};
+
+/* A response with a verdict has its record in field 2, and must have it if the verdict is OK. */
+static bool check_found(const ProtobufCMessage *message, struct error *error)
+{
+    const ProtobufCFieldDescriptor *fields = message->descriptor->fields;
+    bool has_record = fields[0].descriptor == &holdfast__v1__verdict__descriptor &&
+                      fields[1].type == PROTOBUF_C_TYPE_MESSAGE &&
+                      fields[1].descriptor != &google__protobuf__timestamp__descriptor &&
+                      fields[1].id == 2 && fields[1].label != PROTOBUF_C_LABEL_REPEATED;
+    const void *record = (const char *)message + fields[1].offset;
+    return !has_record || *(const ProtobufCMessage *const *)record != NULL ||
+           error_set(error, "the reply is OK but has no %s", fields[1].name);
+}
+
+static void complete(const struct reply_shape *shape, void *object, const void *response,
+                     const struct head *head)
+{
+    if (shape->fill != NULL) {
+        memcpy(object, head, sizeof *head);
+        shape->fill(object, response, object_arena(object));
+    } else {
+        memcpy(object, response, shape->size);
+        memcpy(object, head, sizeof *head);
+    }
+}
+
+hf_verdict decode_reply(const struct reply_shape *shape, void *object, struct bytes reply,
+                        uint32_t attempts, struct error *error)
+{
+    const struct response_type *type = shape->response;
+    if (type == NULL) {
+        return shape->decode(object, reply, attempts, error);
+    }
+    struct arena *arena = object_arena(object);
+    const ProtobufCMessage *message = decode_unpack_into(arena, type->descriptor, reply, error);
+    if (message == NULL) {
+        return HF_VERDICT_UNSPECIFIED;
+    }
+    void *response = decode_message(arena, type->size, type->decode, message);
+    struct head head;
+    memcpy(&head, response, sizeof head);
+    head.attempts = attempts;
+    memcpy(response, &head, sizeof head);
+    if (decode_verdict((int)head.verdict, error) == HF_VERDICT_UNSPECIFIED ||
+        (head.verdict == HF_OK && !check_found(message, error)) ||
+        (shape->check != NULL && !shape->check(object, response, error))) {
+        return HF_VERDICT_UNSPECIFIED;
+    }
+    complete(shape, object, response, &head);
+    return *(const hf_verdict *)object;
+}
+
+/* After a failure, a read's object is that of an empty response: its strings are "", not NULL. */
+void decode_failure(const struct reply_shape *shape, void *object,
+                    const struct reply_failure *failure)
+{
+    const struct response_type *type = shape->response;
+    if (type == NULL) {
+        shape->set_failure(object, failure);
+        return;
+    }
+    struct arena *arena = object_arena(object);
+    void *message = arena_alloc(arena, type->descriptor->sizeof_message);
+    type->descriptor->message_init(message);
+    void *response = decode_message(arena, type->size, type->decode, message);
+    const struct head head = {.verdict = failure->verdict,
+                              .message = arena_copy_string(arena, failure->message),
+                              .attempts = failure->attempts};
+    memcpy(response, &head, sizeof head);
+    complete(shape, object, response, &head);
 }

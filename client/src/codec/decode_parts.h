@@ -33,30 +33,14 @@ int64_t decode_timestamp_ms(const Google__Protobuf__Timestamp *timestamp);
 int64_t decode_duration_ms(const Google__Protobuf__Duration *duration);
 /* A verdict from the wire. HF_VERDICT_UNSPECIFIED, and a reason: no node sends it. */
 hf_verdict decode_verdict(int number, struct error *error);
-const hf_failed_line *decode_failed_lines(struct arena *arena,
-                                          Holdfast__V1__FailedLine *const *lines, size_t count);
-hf_stock decode_stock_of(struct arena *arena, const Holdfast__V1__Stock *stock);
-hf_stock_details decode_details_of(const Holdfast__V1__Stock *stock);
-/* NULL is a count without lines. */
-hf_count_totals decode_count_totals(const Holdfast__V1__CountTotals *totals);
-hf_history_row decode_history_row(struct arena *arena, const Holdfast__V1__HistoryRow *row);
-hf_history_details decode_history_details(struct arena *arena, const Holdfast__V1__HistoryRow *row);
-void decode_order_into(hf_order *order, struct arena *arena, const Holdfast__V1__Order *reply);
 /* Strings of replies are never NULL. */
 const char *decode_text(struct arena *arena, const char *text);
 
-/* A reply that becomes one of the public header's lists, which differ in their items only. */
-struct list_reply {
-    const ProtobufCMessageDescriptor *descriptor;
-    const char
-        *field; /* of the items: repeated, or one message that is there when the verdict is OK */
-    size_t item_size;
-    void (*fill)(void *item, struct arena *arena, const void *message);
-};
-
-hf_verdict decode_list(const struct list_reply *kind, void *list, struct bytes reply,
-                       uint32_t attempts, struct error *error);
-/* For reply_shape.set_failure. */
-void decode_fail_list(void *list, const struct reply_failure *failure);
+/* The message in the arena of the object that will point to its strings. NULL: the bytes are none.
+ */
+void *decode_unpack_into(struct arena *arena, const ProtobufCMessageDescriptor *descriptor,
+                         struct bytes reply, struct error *error);
+/* A new struct of `size` bytes, converted from `source`; NULL if that is NULL. */
+void *decode_message(struct arena *arena, size_t size, converter convert, const void *source);
 
 #endif

@@ -1,237 +1,212 @@
 /*
- * decode_stocks.c - replies that tell of stocks, and what is available of them: see decode.h.
+ * decode_stocks.c - the released objects for stock levels, their totals and availability. See
+ * decode_reads.c.
  */
-#include <assert.h>
-
+#include "codecs.h"
 #include "decode_parts.h"
+
+/* What hf_stock_list.details points to, for each item. */
+struct stock_extra {
+    hf_stock_details details;
+    const hf_v1_stock *message;
+};
 
 const hf_stock_details *hf_stock_list_details(const hf_stock_list *list, size_t at)
 {
-    return (const hf_stock_details *)list->details + at;
+    return &((const struct stock_extra *)list->details)[at].details;
+}
+
+const hf_v1_stock *hf_stock_message_at(const hf_stock_list *list, size_t at)
+{
+    return at < list->count ? ((const struct stock_extra *)list->details)[at].message : NULL;
+}
+
+static hf_stock_item *allocate_items(hf_stock_list *list, size_t count)
+{
+    hf_stock_item *items = arena_zalloc_array(object_arena(list), count, sizeof *items);
+    list->items = items;
+    list->details = arena_zalloc_array(object_arena(list), count, sizeof(struct stock_extra));
+    list->count = count;
+    return items;
 }
 
 void decode_prepare_stocks(hf_stock_list *list, const hf_stock_key *keys, size_t count)
 {
-    struct arena *arena = object_arena(list);
-    hf_stock_item *items = arena_zalloc_array(arena, count, sizeof(*items));
+    hf_stock_item *items = allocate_items(list, count);
     for (size_t i = 0; i < count; i++) {
-        items[i].stock.sku = arena_copy_string(arena, keys[i].sku);
+        items[i].stock.sku = arena_copy_string(object_arena(list), keys[i].sku);
         items[i].stock.warehouse = keys[i].warehouse != 0 ? keys[i].warehouse : 1;
     }
-    list->items = items;
-    list->details = arena_zalloc_array(arena, count, sizeof(hf_stock_details));
-    list->count = count;
-    list->next_page_token = "";
 }
 
-static hf_stock_item *stock_items_of(hf_stock_list *list)
+static void fill_item(hf_stock_list *list, size_t at, hf_verdict verdict, const hf_v1_stock *stock)
 {
-    return (hf_stock_item *)list->items;
-}
-
-static hf_stock_details *stock_details_of(hf_stock_list *list)
-{
-    return (hf_stock_details *)list->details;
-}
-
-/* Numbers only: the key is ours, and stands. */
-static bool fill_stock_item(hf_stock_list *list, size_t at,
-                            const Holdfast__V1__GetStockResponse *reply, struct error *error)
-{
-    hf_stock_item *item = &stock_items_of(list)[at];
-    hf_verdict verdict = decode_verdict((int)reply->verdict, error);
-    if (verdict == HF_VERDICT_UNSPECIFIED) {
-        return false;
-    }
-    if (verdict == HF_OK && reply->stock == NULL) {
-        return error_set(error, "the reply is OK but has no stock");
-    }
+    hf_stock_item *item = (hf_stock_item *)&list->items[at];
+    struct stock_extra *extra = (struct stock_extra *)list->details + at;
+    const hf_stock_key key = {item->stock.sku, item->stock.warehouse};
     item->verdict = verdict;
     if (verdict == HF_OK) {
-        const Holdfast__V1__Stock *stock = reply->stock;
-        item->stock.on_hand = stock->on_hand;
-        item->stock.reserved = stock->reserved;
-        item->stock.available = stock->available;
-        item->stock.version = stock->version;
-        item->stock.low_stock_threshold = stock->low_stock_threshold;
-        item->stock.created_at_ms = decode_timestamp_ms(stock->created_at);
-        item->stock.updated_at_ms = decode_timestamp_ms(stock->updated_at);
-        item->stock.last_index = stock->last_index;
-        stock_details_of(list)[at] = decode_details_of(stock);
+        fill_stock(&item->stock, stock, object_arena(list));
+        fill_stock_details(&extra->details, stock, object_arena(list));
+        extra->message = stock;
     }
-    return true;
-}
-
-static bool decode_single_stock(hf_stock_list *list, struct bytes reply, uint32_t attempts,
-                                struct error *error)
-{
-    assert(list->count == 1);
-    struct scratch scratch;
-    const Holdfast__V1__GetStockResponse *message =
-        decode_unpack(&scratch, &holdfast__v1__get_stock_response__descriptor, reply, error);
-    bool good = message != NULL && fill_stock_item(list, 0, message, error);
-    if (good) {
-        list->log_index = message->log_index;
-        list->age_ms = decode_duration_ms(message->age);
-        list->attempts = attempts;
+    if (key.sku != NULL) { /* the key that was requested stays */
+        item->stock.sku = key.sku;
+        item->stock.warehouse = key.warehouse;
     }
-    arena_free(&scratch.arena);
-    return good;
 }
 
-static hf_verdict stock_list_end(hf_stock_list *list, bool good, hf_verdict verdict)
+static void fill_one(void *object, const void *source, struct arena *arena)
 {
-    list->verdict = good ? verdict : HF_VERDICT_UNSPECIFIED;
-    list->message = hf_verdict_text(verdict);
-    return list->verdict;
+    const hf_v1_get_stock_response *response = source;
+    hf_stock_list *list = object;
+    (void)arena;
+    list->next_page_token = "";
+    if (list->count == 1) { /* 0 if the arguments were refused */
+        fill_item(list, 0, response->verdict, response->stock);
+    }
 }
 
-static hf_verdict decode_stock(void *object, struct bytes reply, uint32_t attempts,
-                               struct error *error)
+static void fill_list_of_one(void *object, const void *source, struct arena *arena)
 {
     hf_stock_list *list = object;
-    bool good = decode_single_stock(list, reply, attempts, error);
-    return stock_list_end(list, good, list->items[0].verdict);
+    fill_one(list, source, arena);
+    if (list->verdict > 0) {
+        list->verdict = HF_OK;
+        list->message = hf_verdict_text(HF_OK);
+    }
 }
 
-static hf_verdict decode_stocks_of_one(void *object, struct bytes reply, uint32_t attempts,
-                                       struct error *error)
+static bool check_many(const void *object, const void *source, struct error *error)
 {
-    hf_stock_list *list = object;
-    bool good = decode_single_stock(list, reply, attempts, error);
-    return stock_list_end(list, good, HF_OK);
-}
-
-static bool fill_stocks(hf_stock_list *list, const Holdfast__V1__BatchGetStockResponse *reply,
-                        uint32_t attempts, struct error *error)
-{
-    if (reply->n_stocks != list->count) {
-        return error_set(error, "the reply has %zu stock levels for %zu keys", reply->n_stocks,
-                         list->count);
+    const hf_v1_batch_get_stock_response *response = source;
+    const hf_stock_list *list = object;
+    if (response->stocks_count != list->count) {
+        return error_set(error, "the reply has %zu stock levels for %zu keys",
+                         response->stocks_count, list->count);
     }
     for (size_t i = 0; i < list->count; i++) {
-        if (!fill_stock_item(list, i, reply->stocks[i], error)) {
+        const hf_v1_get_stock_response *one = response->stocks[i];
+        if (decode_verdict((int)one->verdict, error) == HF_VERDICT_UNSPECIFIED) {
             return error_wrap(error, "stocks[%zu]", i);
         }
+        if (one->verdict == HF_OK && one->stock == NULL) {
+            return error_set(error, "stocks[%zu]: the reply is OK but has no stock", i);
+        }
     }
-    list->log_index = reply->log_index;
-    list->age_ms = decode_duration_ms(reply->age);
-    list->attempts = attempts;
     return true;
 }
 
-static hf_verdict decode_stocks(void *object, struct bytes reply, uint32_t attempts,
-                                struct error *error)
+static void fill_many(void *object, const void *source, struct arena *arena)
 {
+    const hf_v1_batch_get_stock_response *response = source;
     hf_stock_list *list = object;
-    struct scratch scratch;
-    const Holdfast__V1__BatchGetStockResponse *message =
-        decode_unpack(&scratch, &holdfast__v1__batch_get_stock_response__descriptor, reply, error);
-    bool good = message != NULL && fill_stocks(list, message, attempts, error);
-    arena_free(&scratch.arena);
-    return stock_list_end(list, good, HF_OK);
-}
-
-static hf_verdict decode_stock_page(void *object, struct bytes reply, uint32_t attempts,
-                                    struct error *error)
-{
-    hf_stock_list *list = object;
-    struct arena *arena = object_arena(object);
-    struct scratch scratch;
-    const Holdfast__V1__ListStockResponse *message =
-        decode_unpack(&scratch, &holdfast__v1__list_stock_response__descriptor, reply, error);
-    if (message != NULL) {
-        hf_stock_item *items = arena_zalloc_array(arena, message->n_stocks, sizeof(*items));
-        hf_stock_details *details = arena_zalloc_array(arena, message->n_stocks, sizeof(*details));
-        for (size_t i = 0; i < message->n_stocks; i++) {
-            items[i].verdict = HF_OK;
-            items[i].stock = decode_stock_of(arena, message->stocks[i]);
-            details[i] = decode_details_of(message->stocks[i]);
-        }
-        list->items = items;
-        list->details = details;
-        list->count = message->n_stocks;
-        list->next_page_token = decode_text(arena, message->next_page_token);
-        list->log_index = message->log_index;
-        list->age_ms = decode_duration_ms(message->age);
-        list->attempts = attempts;
-    }
-    arena_free(&scratch.arena);
-    return stock_list_end(list, message != NULL, HF_OK);
-}
-
-static void fail_stock_list(void *object, const struct reply_failure *failure)
-{
-    hf_stock_list *list = object;
-    list->verdict = failure->verdict;
-    list->message = arena_copy_string(object_arena(object), failure->message);
-    list->attempts = failure->attempts;
+    (void)arena;
     list->next_page_token = "";
     for (size_t i = 0; i < list->count; i++) {
-        stock_items_of(list)[i].verdict = failure->verdict;
+        if (list->verdict == HF_OK) {
+            fill_item(list, i, response->stocks[i]->verdict, response->stocks[i]->stock);
+        } else {
+            fill_item(list, i, list->verdict, NULL);
+        }
     }
 }
 
-const struct reply_shape REPLY_STOCK = {sizeof(hf_stock_list), true, decode_stock, fail_stock_list,
-                                        .says_resent = false};
-const struct reply_shape REPLY_STOCKS_OF_ONE = {sizeof(hf_stock_list), true, decode_stocks_of_one,
-                                                fail_stock_list, .says_resent = false};
-const struct reply_shape REPLY_STOCKS = {sizeof(hf_stock_list), true, decode_stocks,
-                                         fail_stock_list, .says_resent = false};
-const struct reply_shape REPLY_STOCK_PAGE = {sizeof(hf_stock_list), true, decode_stock_page,
-                                             fail_stock_list, .says_resent = false};
+static void fill_page(void *object, const void *source, struct arena *arena)
+{
+    const hf_v1_list_stock_response *response = source;
+    hf_stock_list *list = object;
+    (void)arena;
+    allocate_items(list, response->count);
+    list->next_page_token = response->next_page_token;
+    for (size_t i = 0; i < list->count; i++) {
+        fill_item(list, i, HF_OK, response->items[i]);
+    }
+}
+
+const struct reply_shape REPLY_STOCK =
+    READ_REPLY(hf_stock_list, GET_STOCK_RESPONSE, fill_one, NULL);
+const struct reply_shape REPLY_STOCKS_OF_ONE =
+    READ_REPLY(hf_stock_list, GET_STOCK_RESPONSE, fill_list_of_one, NULL);
+const struct reply_shape REPLY_STOCKS =
+    READ_REPLY(hf_stock_list, BATCH_GET_STOCK_RESPONSE, fill_many, check_many);
+const struct reply_shape REPLY_STOCK_PAGE =
+    READ_REPLY(hf_stock_list, LIST_STOCK_RESPONSE, fill_page, NULL);
+
+/* ---- totals ---- */
+
+static bool check_sums(const void *object, const void *source, struct error *error)
+{
+    const hf_v1_sum_stock_response *response = source;
+    (void)object;
+    for (size_t i = 0; i < response->sums_count; i++) {
+        const hf_v1_stock_sum *sum = response->sums[i];
+        if (decode_verdict((int)sum->verdict, error) == HF_VERDICT_UNSPECIFIED) {
+            return error_wrap(error, "sums[%zu]", i);
+        }
+        for (size_t k = 0; k < sum->places_count; k++) {
+            if (sum->places[k]->stock == NULL) {
+                return error_set(error, "sums[%zu]: the reply has no stock field in places[%zu]", i,
+                                 k);
+            }
+        }
+    }
+    return true;
+}
+
+static const hf_stock_sum *sum_of(const hf_v1_stock_sum *message, struct arena *arena)
+{
+    hf_stock_sum *sum = fill_stock_sum_array(arena, &message, 1);
+    const hf_stock_place **places = arena_zalloc_array(arena, sum->place_count, sizeof *places);
+    for (size_t i = 0; i < sum->place_count; i++) {
+        hf_stock_place *place = fill_stock_place_array(arena, &message->places[i], 1);
+        place->stock = fill_stock_array(arena, &message->places[i]->stock, 1);
+        place->details = fill_stock_details_array(arena, &message->places[i]->stock, 1);
+        places[i] = place;
+    }
+    sum->places = places;
+    return sum;
+}
+
+static void fill_sums(void *object, const void *source, struct arena *arena)
+{
+    const hf_v1_sum_stock_response *response = source;
+    hf_stock_sums *sums = object;
+    const hf_stock_sum **items = arena_zalloc_array(arena, response->sums_count, sizeof *items);
+    for (size_t i = 0; i < response->sums_count; i++) {
+        items[i] = sum_of(response->sums[i], arena);
+    }
+    sums->items = items;
+    sums->count = response->sums_count;
+}
+
+const struct reply_shape REPLY_SUMS =
+    READ_REPLY(hf_stock_sums, SUM_STOCK_RESPONSE, fill_sums, check_sums);
 
 /* ---- availability ---- */
 
-/* The verdict is the first failing line's reason, as it would be a Reserve's. */
-static hf_verdict fill_availability(hf_availability *availability, struct arena *arena,
-                                    const Holdfast__V1__CheckStockResponse *reply,
-                                    struct error *error)
+static bool check_availability(const void *object, const void *source, struct error *error)
 {
-    if (reply->available != (reply->n_failed_lines == 0)) {
-        error_set(error, "the reply has available: %s, but %zu failed lines",
-                  reply->available ? "true" : "false", reply->n_failed_lines);
-        return HF_VERDICT_UNSPECIFIED;
+    const hf_v1_check_stock_response *response = source;
+    (void)object;
+    if (response->available != (response->failed_lines_count == 0)) {
+        return error_set(error, "the reply has available: %s, but %zu failed lines",
+                         response->available ? "true" : "false", response->failed_lines_count);
     }
-    hf_verdict verdict =
-        reply->available ? HF_OK : decode_verdict((int)reply->failed_lines[0]->reason, error);
-    if (!reply->available && verdict == HF_OK) {
-        error_set(error, "the reply has a failed line whose reason is OK");
-        return HF_VERDICT_UNSPECIFIED;
-    }
-    availability->verdict = verdict;
-    availability->message = hf_verdict_text(verdict);
-    availability->log_index = reply->log_index;
-    availability->age_ms = decode_duration_ms(reply->age);
-    availability->failed_lines =
-        decode_failed_lines(arena, reply->failed_lines, reply->n_failed_lines);
-    availability->failed_line_count = reply->n_failed_lines;
-    return verdict;
+    return response->available || (int)response->failed_lines[0]->reason > HF_OK ||
+           error_set(error, "the reply has a failed line without a reason");
 }
 
-static hf_verdict decode_availability(void *object, struct bytes reply, uint32_t attempts,
-                                      struct error *error)
+/* The verdict is the first failed line's reason, as it would be for a Reserve. */
+static void fill_check(void *object, const void *source, struct arena *arena)
 {
     hf_availability *availability = object;
-    struct scratch scratch;
-    hf_verdict verdict = HF_VERDICT_UNSPECIFIED;
-    const Holdfast__V1__CheckStockResponse *message =
-        decode_unpack(&scratch, &holdfast__v1__check_stock_response__descriptor, reply, error);
-    if (message != NULL) {
-        verdict = fill_availability(availability, object_arena(object), message, error);
-        availability->attempts = attempts;
+    fill_availability(availability, source, arena);
+    if (availability->failed_line_count > 0) {
+        availability->verdict = availability->failed_lines[0].reason;
+        availability->message = hf_verdict_text(availability->verdict);
     }
-    arena_free(&scratch.arena);
-    return verdict;
 }
 
-static void fail_availability(void *object, const struct reply_failure *failure)
-{
-    hf_availability *availability = object;
-    availability->verdict = failure->verdict;
-    availability->message = arena_copy_string(object_arena(object), failure->message);
-    availability->attempts = failure->attempts;
-}
-
-const struct reply_shape REPLY_AVAILABILITY = {sizeof(hf_availability), true, decode_availability,
-                                               fail_availability, .says_resent = false};
+const struct reply_shape REPLY_AVAILABILITY =
+    READ_REPLY(hf_availability, CHECK_STOCK_RESPONSE, fill_check, check_availability);

@@ -12,15 +12,13 @@
 #include "base/error.h"
 #include "holdfast/holdfast.h"
 #include "object_arena.h"
+#include "writer.h"
 
 /* What a command gets where it does not say. */
 struct encode_defaults {
     const char *actor; /* may be NULL */
     int64_t now_ms;    /* Unix time */
 };
-
-/* Leaves room for `resent` in a message of LIMIT_MESSAGE_BYTES. */
-#define ENCODE_MOST_BYTES (LIMIT_MESSAGE_BYTES - 3)
 
 /* What a program gives: `count` commands in either form; the other one is NULL. */
 struct given_commands {
@@ -50,68 +48,32 @@ hf_command_kind encode_single_kind(const struct given_commands *given);
 bool encode_check_commands(const struct given_commands *given, struct error *error);
 bool encode_check_lines(const hf_line *lines, size_t count, struct error *error);
 
-/* Reads. */
-struct encode_freshness {
-    hf_consistency consistency;
-    uint64_t min_log_index;
-};
-bool encode_get_stock(struct buffer *out, const hf_stock_key *key,
-                      const struct encode_freshness *freshness, struct error *error);
-bool encode_get_stocks(struct buffer *out, const hf_stock_key *keys, size_t count,
-                       const struct encode_freshness *freshness, struct error *error);
-bool encode_check_stock(struct buffer *out, const hf_order_check *check,
-                        const struct encode_freshness *freshness, struct error *error);
-bool encode_sum_stock(struct buffer *out, const char *const *skus, size_t count,
-                      int64_t promise_by_ms, const struct encode_freshness *freshness,
-                      struct error *error);
-bool encode_list_orders(struct buffer *out, const hf_order_filter *filter, uint32_t page_size,
-                        const char *page_token, const struct encode_freshness *freshness,
-                        struct error *error);
-bool encode_list_stock(struct buffer *out, const hf_stock_filter *filter, uint32_t page_size,
-                       const char *page_token, const struct encode_freshness *freshness,
+/* Copies a struct that the program declares to have `given_size` bytes into a zeroed one of `size`
+ * bytes. False if it is larger, and uses a member that this library does not have. */
+bool encode_copy_sized(void *copy, size_t size, const void *given, size_t given_size,
                        struct error *error);
-bool encode_get_settings(struct buffer *out, const struct encode_freshness *freshness,
-                         struct error *error);
-bool encode_list_users(struct buffer *out, uint32_t page_size, const char *page_token,
-                       const struct encode_freshness *freshness, struct error *error);
-bool encode_get_warehouse(struct buffer *out, uint32_t warehouse,
-                          const struct encode_freshness *freshness, struct error *error);
-bool encode_list_warehouses(struct buffer *out, uint32_t page_size, const char *page_token,
-                            const struct encode_freshness *freshness, struct error *error);
-bool encode_get_count(struct buffer *out, const char *count_id,
-                      const struct encode_freshness *freshness, struct error *error);
-bool encode_list_counts(struct buffer *out, uint32_t page_size, const char *page_token,
-                        const struct encode_freshness *freshness, struct error *error);
-bool encode_list_count_lines(struct buffer *out, const char *count_id, hf_count_lines which,
-                             uint32_t page_size, const char *page_token,
-                             const struct encode_freshness *freshness, struct error *error);
-bool encode_get_transfer(struct buffer *out, const char *transfer_id,
-                         const struct encode_freshness *freshness, struct error *error);
-bool encode_list_waiting_adjustments(struct buffer *out, uint32_t page_size, const char *page_token,
-                                     const struct encode_freshness *freshness, struct error *error);
-bool encode_list_transfers(struct buffer *out, uint32_t page_size, const char *page_token,
-                           const struct encode_freshness *freshness, struct error *error);
-bool encode_get_order(struct buffer *out, const char *order_id,
-                      const struct encode_freshness *freshness, struct error *error);
-bool encode_list_history(struct buffer *out, const hf_stock_key *key, uint32_t page_size,
-                         const char *page_token, const struct encode_freshness *freshness,
-                         struct error *error);
 
-bool encode_find_history(struct buffer *out, const hf_history_filter *filter, uint32_t page_size,
-                         const char *page_token, const struct encode_freshness *freshness,
-                         struct error *error);
-bool encode_sum_history(struct buffer *out, const hf_history_filter *filter, uint32_t page_size,
-                        const char *page_token, const struct encode_freshness *freshness,
-                        struct error *error);
-struct past_question {
-    int64_t at_ms;
-    const hf_stock_key *keys; /* NULL: all, by pages */
-    size_t key_count;
-    uint32_t page_size;
-    const char *page_token;
+/* A read of ledger.proto. codecs.h has one for each, such as READ_GET_STOCK. */
+struct read_method {
+    const ProtobufCMessageDescriptor *descriptor; /* of its request */
+    size_t size;                                  /* of its hf_v1_*_request */
+    bool (*encode)(struct message *message, const void *request, struct error *error);
 };
-bool encode_list_past_stock(struct buffer *out, const struct past_question *question,
-                            const struct encode_freshness *freshness, struct error *error);
+
+/* `options` may be NULL. */
+bool encode_read(struct buffer *out, const struct read_method *method, const void *request,
+                 const hf_call_options *options, struct error *error);
+
+/* For the generated encoders. Each validates the list that it writes. */
+bool encode_check_page(uint32_t page_size, struct error *error);
+bool put_line_list(struct message *message, uint32_t number, const char *name, const hf_line *lines,
+                   size_t count, struct error *error);
+bool put_stock_key_list(struct message *message, uint32_t number, const char *name,
+                        const hf_stock_key *keys, size_t count, struct error *error);
+bool put_text_list(struct message *message, uint32_t number, const char *name,
+                   const char *const *texts, size_t count, struct error *error);
+bool put_u32_list(struct message *message, uint32_t number, const char *name,
+                  const uint32_t *values, size_t count, struct error *error);
 
 /* Without where the stream begins: that is added for each attempt, as the last fields. */
 bool encode_watch(struct buffer *out, const hf_watch_options *options, struct error *error);

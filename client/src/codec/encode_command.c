@@ -1,7 +1,7 @@
 /*
  * encode_command.c - commands as bytes, by two descriptions: the request messages of ledger.proto
  * say which fields a kind has and under which numbers, and FIELDS where the public structs have
- * them. The two meet by name, once. A new kind needs nothing here; a new field a row.
+ * them. The two meet by name, once. The rows of new fields are generated.
  *
  * What is checked here is what can't be left to the node: pointers, fields that would be lost
  * because the kind has no place for them, and counts, before memory is taken for them. The ledger's
@@ -14,10 +14,10 @@
 #include <pthread.h>
 
 #include "base/limits.h"
+#include "codecs.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "method.h"
 #include "request_id.h"
-#include "rpc/protobuf_wire.h"
 
 /* ---- the description ---- */
 
@@ -78,7 +78,8 @@ enum value_type {
     X(user, "user", "", VALUE_TEXT, user)                                                          \
     X(grants, "grants", "", VALUE_GRANTS, grants)                                                  \
     X(token_hash, "token_hash", "", VALUE_TEXT, token_hash)                                        \
-    X(limits, "limits", "", VALUE_LIMITS, limits)
+    X(limits, "limits", "", VALUE_LIMITS, limits)                                                  \
+    GENERATED_FIELDS(X)
 
 enum field {
 #define X(own, name, other, type, member) FIELD_##own,
@@ -128,30 +129,37 @@ struct command_form {
 
 static struct command_form forms[KINDS];
 
-/* What a program can hardly have left out on purpose: whom it is about, and of what there is none
- * without it. */
-static bool is_needed(hf_command_kind kind, size_t field)
-{
-    return field == FIELD_order_id || field == FIELD_sku || field == FIELD_transfer_id ||
-           field == FIELD_count_id || field == FIELD_adjustment || field == FIELD_user ||
-           field == FIELD_token_hash ||
-           (field == FIELD_lines &&
-            (kind == HF_RESERVE || kind == HF_DEDUCT_NOW || kind == HF_TRANSFER ||
-             kind == HF_SHIP_TRANSFER || kind == HF_SUBMIT_COUNT)) ||
-           field == FIELD_settings || (field == FIELD_ttl_ms && kind == HF_EXTEND) ||
-           (field == FIELD_quantity && kind == HF_ADJUST_STOCK);
-}
-
 static uint32_t number_in(const ProtobufCMessageDescriptor *request, size_t field)
 {
-    for (size_t i = 0; i < 2; i++) {
+    const char *const names[] = {fields[field].names[0], fields[field].names[1],
+                                 field == FIELD_quantity ? "quantity" : ""};
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         const ProtobufCFieldDescriptor *found =
-            protobuf_c_message_descriptor_get_field_by_name(request, fields[field].names[i]);
+            protobuf_c_message_descriptor_get_field_by_name(request, names[i]);
         if (found != NULL) {
             return found->id;
         }
     }
     return 0;
+}
+
+static bool is_required(const ProtobufCFieldDescriptor *command, uint32_t number)
+{
+    static const struct {
+        uint32_t command;
+        const char *field;
+    } required[] = {
+#define X(command, field) {command, field},
+        REQUIRED_FIELDS(X)
+#undef X
+    };
+    const char *name = protobuf_c_message_descriptor_get_field(command->descriptor, number)->name;
+    for (size_t i = 0; i < sizeof required / sizeof required[0]; i++) {
+        if (required[i].command == command->id && strcmp(required[i].field, name) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void make_forms(void)
@@ -166,9 +174,12 @@ static void make_forms(void)
             uint32_t number = number_in(commands->fields[i].descriptor, field);
             field_set bit = UINT64_C(1) << field;
             form->numbers[field] = number;
-            form->taken |= number != 0 ? bit : 0;
-            form->needed |=
-                number != 0 && is_needed((hf_command_kind)commands->fields[i].id, field) ? bit : 0;
+            if (number != 0) {
+                bool is_needed =
+                    field == FIELD_settings || is_required(&commands->fields[i], number);
+                form->taken |= bit;
+                form->needed |= is_needed ? bit : 0;
+            }
         }
     }
 }
@@ -313,17 +324,7 @@ static bool take_request(const hf_request *given, hf_request *request, struct er
     if (size < LEAST_REQUEST_BYTES) {
         return error_set(error, "size is %zu; initialize it with HF_REQUEST", size);
     }
-    for (size_t i = sizeof(*request); i < size; i++) {
-        if (((const char *)given)[i] != 0) {
-            return error_set(
-                error,
-                "a field is set that this library (%s) does not support; the program was "
-                "built for a newer version",
-                hf_version());
-        }
-    }
-    memcpy(request, given, size < sizeof(*request) ? size : sizeof(*request));
-    return true;
+    return encode_copy_sized(request, sizeof(*request), given, size, error);
 }
 
 /* The command as today's struct has it, whatever the program was built with. */
@@ -406,100 +407,6 @@ static void give_identity(const hf_command *command, const struct encode_default
 
 /* ---- protobuf (protobuf.dev, "Encoding") ---- */
 
-/* Counts what does not fit, and writes no more of it: a text may have any length. */
-struct message {
-    struct buffer *out;
-    size_t size;
-};
-
-static void put(struct message *message, const void *data, size_t len)
-{
-    message->size += len;
-    if (message->size <= ENCODE_MOST_BYTES) {
-        buffer_append(message->out, data, len);
-    }
-}
-
-/* What a field begins with: its number and type, then a number or a length. */
-static void put_head(struct message *message, uint32_t number, uint32_t type, uint64_t value)
-{
-    uint8_t head[2 * VARINT_BYTES];
-    size_t len = write_varint(head, number << 3 | type);
-    put(message, head, len + write_varint(head + len, value));
-}
-
-/* Zeros, and texts that are empty, stand for themselves when they are left out. */
-static void put_number(struct message *message, uint32_t number, uint64_t value)
-{
-    if (value != 0) {
-        put_head(message, number, WIRE_VARINT, value);
-    }
-}
-
-static void put_any_text(struct message *message, uint32_t number, const char *text)
-{
-    size_t len = strlen(text);
-    put_head(message, number, WIRE_BYTES, len);
-    put(message, text, len);
-}
-
-static void put_text(struct message *message, uint32_t number, const char *text)
-{
-    if (text != NULL && *text != '\0') {
-        put_any_text(message, number, text);
-    }
-}
-
-/* A nested message: its length is known at its end, and mostly fits the byte that is kept for it.
- */
-static size_t begin_part(struct message *message, uint32_t number)
-{
-    put_head(message, number, WIRE_BYTES, 0);
-    return message->size;
-}
-
-static void end_part(struct message *message, size_t began)
-{
-    size_t len = message->size - began;
-    size_t more = 0;
-    for (size_t rest = len >> 7; rest != 0; rest >>= 7) {
-        more++;
-    }
-    message->size += more;
-    if (message->size > ENCODE_MOST_BYTES) {
-        return;
-    }
-    buffer_reserve(message->out, more);
-    uint8_t *at = message->out->data + message->out->len - len;
-    memmove(at + more, at, len);
-    message->out->len += more;
-    for (at--; more > 0; more--, len >>= 7) {
-        *at++ = (uint8_t)(len | 0x80);
-    }
-    *at = (uint8_t)len;
-}
-
-/* Timestamp and Duration have the same fields; nanos count forward, before 1970 too. */
-static void put_time(struct message *message, uint32_t number, int64_t ms)
-{
-    int64_t seconds = ms / 1000 - (ms % 1000 < 0);
-    size_t began = begin_part(message, number);
-    put_number(message, 1, (uint64_t)seconds);
-    put_number(message, 2, (uint64_t)((ms - seconds * 1000) * 1000000));
-    end_part(message, began);
-}
-
-static void put_lines(struct message *message, uint32_t number, const hf_line *lines, size_t count)
-{
-    for (size_t i = 0; i < count && message->size <= ENCODE_MOST_BYTES; i++) {
-        size_t began = begin_part(message, number);
-        put_text(message, 1, lines[i].sku);
-        put_number(message, 2, lines[i].warehouse);
-        put_number(message, 3, (uint64_t)lines[i].quantity);
-        end_part(message, began);
-    }
-}
-
 static void put_settings(struct message *message, const hf_request *request)
 {
     for (size_t i = 0; i < request->setting_count; i++) {
@@ -547,6 +454,11 @@ static uint64_t optional_value(const hf_request *request, size_t field)
         return (uint64_t)request->backorder_limit;
     case FIELD_has_enabled:
         return request->enabled;
+#define X(member)                                                                                  \
+    case FIELD_has_##member:                                                                       \
+        return (uint64_t)request->member;
+        GENERATED_OPTIONALS(X)
+#undef X
     default:
         assert(field == FIELD_has_expected_version);
         return request->command.expected_version;
@@ -683,11 +595,5 @@ bool encode_commands(struct buffer *out, const struct given_commands *given,
         put_number(&message, NUMBER_ATOMIC, true);
         put_identity(&message, &whole, given->request_id != NULL);
     }
-    if (message.size > ENCODE_MOST_BYTES) {
-        buffer_clear(out);
-        return error_set(
-            error, "the request has %zu bytes; the maximum is %u. Split it into smaller requests",
-            message.size, ENCODE_MOST_BYTES);
-    }
-    return true;
+    return message_fits(&message, error);
 }

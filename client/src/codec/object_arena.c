@@ -27,6 +27,7 @@ struct arena_chunk {
 struct object {
     uint64_t state;
     struct arena arena;
+    const void *messages;
     alignas(max_align_t) uint8_t data[];
 };
 
@@ -123,6 +124,7 @@ void *object_new(size_t size, size_t room_bytes)
     room_bytes = round_up(room_bytes);
     struct object *object = memory_alloc(sizeof(*object) + size + room_bytes);
     object->state = OBJECT_ALIVE;
+    object->messages = NULL;
     memset(object->data, 0, size);
     arena_init(&object->arena, object->data + size, room_bytes);
     return object->data;
@@ -131,6 +133,16 @@ void *object_new(size_t size, size_t room_bytes)
 struct arena *object_arena(void *data)
 {
     return &object_of(data)->arena;
+}
+
+void object_set_messages(void *data, const void *messages)
+{
+    object_of(data)->messages = messages;
+}
+
+const void *object_messages(const void *data)
+{
+    return object_of((void *)data)->messages;
 }
 
 void object_free(void *data)

@@ -44,6 +44,9 @@ ProtobufCAllocator arena_allocator(struct arena *arena);
 void *object_new(size_t size, size_t room_bytes);
 /* The arena of what the object points to. */
 struct arena *object_arena(void *object);
+/* What the accessors of messages.h return for this object; NULL until it is set. */
+void object_set_messages(void *object, const void *messages);
+const void *object_messages(const void *object);
 void object_free(void *object); /* NULL is fine */
 
 #endif

@@ -6,3 +6,4 @@ test('api-openapi', find_program('/usr/bin/python3'), args: [files('openapi_test
   suite: 'api', timeout: 60)
 
 test('api-methods', find_program('/usr/bin/python3'), args: [files('methods_test.py'), descriptors], suite: 'api')
+test('api-c-client', find_program('/usr/bin/python3'), args: [files('c_client_test.py'), descriptors], suite: 'api')

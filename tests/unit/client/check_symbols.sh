@@ -1,7 +1,7 @@
 #!/bin/sh
 # check_symbols.sh HEADER SHARED STATIC - both libraries show exactly the functions that the header declares.
 set -eu
-declared=$(tr '\n' ' ' <"$1" | grep -o '\bhf_[a-z_]*(' | tr -d '(' | sort -u)
+declared=$(cat "$(dirname "$1")"/*.h | grep -o '\bhf_[a-z0-9_]*(' | tr -d '(' | sort -u)
 shown_by() {
 	nm -g --defined-only "$@" | sed -n 's/^[0-9a-f]* T \([^@]*\).*/\1/p' | sort -u
 }

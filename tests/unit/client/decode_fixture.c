@@ -26,7 +26,7 @@ struct buffer packed(const ProtobufCMessage *message)
 hf_verdict decode(const struct reply_shape *shape, void *object, const ProtobufCMessage *message)
 {
     struct buffer bytes = packed(message);
-    hf_verdict verdict = shape->decode(object, buffer_bytes(&bytes), 3, &decode_error);
+    hf_verdict verdict = decode_reply(shape, object, buffer_bytes(&bytes), 3, &decode_error);
     memset(bytes.data, 'z', bytes.len);
     buffer_free(&bytes);
     return verdict;

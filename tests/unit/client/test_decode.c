@@ -147,21 +147,21 @@ static void an_empty_reply_is_no_success(void **state)
     struct bytes nothing = {0};
     for (size_t i = 0; i < sizeof(shapes) / sizeof(shapes[0]); i++) {
         void *object = object_new(shapes[i]->size, 0);
-        assert_int_equal(shapes[i]->decode(object, nothing, 1, &decode_error),
+        assert_int_equal(decode_reply(shapes[i], object, nothing, 1, &decode_error),
                          HF_VERDICT_UNSPECIFIED);
         assert_true(strlen(decode_error.text) > 0);
         hf_free(object);
     }
     hf_results *results = object_new(REPLY_RESULTS.size, 0);
     decode_prepare_results(results, 1);
-    assert_int_equal(REPLY_RESULTS.decode(results, nothing, 1, &decode_error), 0);
-    assert_int_equal(REPLY_RESULTS_OF_ONE.decode(results, nothing, 1, &decode_error), 0);
+    assert_int_equal(decode_reply(&REPLY_RESULTS, results, nothing, 1, &decode_error), 0);
+    assert_int_equal(decode_reply(&REPLY_RESULTS_OF_ONE, results, nothing, 1, &decode_error), 0);
     hf_free(results);
     hf_stock_list *list = object_new(REPLY_STOCKS.size, 0);
     decode_prepare_stocks(list, &(hf_stock_key){"A", 1}, 1);
-    assert_int_equal(REPLY_STOCK.decode(list, nothing, 1, &decode_error), 0);
-    assert_int_equal(REPLY_STOCKS_OF_ONE.decode(list, nothing, 1, &decode_error), 0);
-    assert_int_equal(REPLY_STOCKS.decode(list, nothing, 1, &decode_error), 0);
+    assert_int_equal(decode_reply(&REPLY_STOCK, list, nothing, 1, &decode_error), 0);
+    assert_int_equal(decode_reply(&REPLY_STOCKS_OF_ONE, list, nothing, 1, &decode_error), 0);
+    assert_int_equal(decode_reply(&REPLY_STOCKS, list, nothing, 1, &decode_error), 0);
     hf_free(list);
 }
 
@@ -213,7 +213,7 @@ static void a_batch_tells_its_first_refusal(void **state)
     assert_non_null(strstr(decode_error.text, "results[2]"));
 
     struct reply_failure failure = {HF_OUTCOME_UNKNOWN, true, 5, "why"};
-    REPLY_RESULTS.set_failure(results, &failure);
+    decode_failure(&REPLY_RESULTS, results, &failure);
     assert_int_equal(results->verdict, HF_OUTCOME_UNKNOWN);
     for (size_t i = 0; i < 3; i++) {
         assert_int_equal(results->items[i].verdict, HF_OUTCOME_UNKNOWN);
@@ -358,8 +358,8 @@ static void damaged_replies_do_no_harm(void **state)
             hf_results *results = object_new(REPLY_RESULTS.size, 0);
             decode_prepare_results(results, 2);
             struct bytes whole = bytes_of(bytes.data, bytes.len);
-            refused += REPLY_RESULTS.decode(results, whole, 1, &decode_error) == 0;
-            REPLY_RESULTS.decode(results, bytes_of(bytes.data, i), 1, &decode_error);
+            refused += decode_reply(&REPLY_RESULTS, results, whole, 1, &decode_error) == 0;
+            decode_reply(&REPLY_RESULTS, results, bytes_of(bytes.data, i), 1, &decode_error);
             hf_free(results);
             bytes.data[i] ^= (uint8_t)flip;
         }

@@ -54,7 +54,7 @@ static void stocks_keep_their_keys(void **state)
     items[0].stock = NULL; /* OK without what was asked for */
     assert_int_equal(decode(&REPLY_STOCK, list, &items[0].base), HF_VERDICT_UNSPECIFIED);
     struct reply_failure failure = {HF_UNREACHABLE, false, 1, "why"};
-    REPLY_STOCKS.set_failure(list, &failure);
+    decode_failure(&REPLY_STOCKS, list, &failure);
     assert_int_equal(list->verdict, HF_UNREACHABLE);
     assert_int_equal(list->items[0].verdict, HF_UNREACHABLE);
     hf_free(list);
@@ -145,7 +145,7 @@ static void a_sum_has_its_places(void **state)
     place.stock = NULL;
     assert_int_equal(decode(&REPLY_SUMS, list, &reply.base), HF_VERDICT_UNSPECIFIED);
     struct reply_failure failure = {HF_UNREACHABLE, false, 1, "why"};
-    REPLY_SUMS.set_failure(list, &failure);
+    decode_failure(&REPLY_SUMS, list, &failure);
     assert_int_equal(list->verdict, HF_UNREACHABLE);
     assert_int_equal(list->count, 0);
     hf_free(list);

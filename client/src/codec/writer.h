@@ -1,0 +1,122 @@
+/*
+ * writer.h - writes protobuf fields (protobuf.dev, "Encoding"), up to the size limit of a request.
+ */
+#ifndef CLIENT_WRITER_H
+#define CLIENT_WRITER_H
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "holdfast/holdfast.h"
+#include "rpc/protobuf_wire.h"
+
+/* Leaves room for `resent` in a message of LIMIT_MESSAGE_BYTES. */
+#define ENCODE_MOST_BYTES (LIMIT_MESSAGE_BYTES - 3)
+
+/* Counts what does not fit, and writes no more of it: a text may have any length. */
+struct message {
+    struct buffer *out;
+    size_t size;
+};
+
+static inline void put(struct message *message, const void *data, size_t len)
+{
+    message->size += len;
+    if (message->size <= ENCODE_MOST_BYTES) {
+        buffer_append(message->out, data, len);
+    }
+}
+
+/* What a field begins with: its number and type, then a number or a length. */
+static inline void put_head(struct message *message, uint32_t number, uint32_t type, uint64_t value)
+{
+    uint8_t head[2 * VARINT_BYTES];
+    size_t len = write_varint(head, number << 3 | type);
+    put(message, head, len + write_varint(head + len, value));
+}
+
+/* Zeros, and texts that are empty, stand for themselves when they are left out. */
+static inline void put_number(struct message *message, uint32_t number, uint64_t value)
+{
+    if (value != 0) {
+        put_head(message, number, WIRE_VARINT, value);
+    }
+}
+
+static inline void put_any_text(struct message *message, uint32_t number, const char *text)
+{
+    size_t len = strlen(text);
+    put_head(message, number, WIRE_BYTES, len);
+    put(message, text, len);
+}
+
+static inline void put_text(struct message *message, uint32_t number, const char *text)
+{
+    if (text != NULL && *text != '\0') {
+        put_any_text(message, number, text);
+    }
+}
+
+/* A nested message: its length is known at its end, and mostly fits the byte that is kept for it.
+ */
+static inline size_t begin_part(struct message *message, uint32_t number)
+{
+    put_head(message, number, WIRE_BYTES, 0);
+    return message->size;
+}
+
+static inline void end_part(struct message *message, size_t began)
+{
+    size_t len = message->size - began;
+    size_t more = 0;
+    for (size_t rest = len >> 7; rest != 0; rest >>= 7) {
+        more++;
+    }
+    message->size += more;
+    if (message->size > ENCODE_MOST_BYTES) {
+        return;
+    }
+    buffer_reserve(message->out, more);
+    uint8_t *at = message->out->data + message->out->len - len;
+    memmove(at + more, at, len);
+    message->out->len += more;
+    for (at--; more > 0; more--, len >>= 7) {
+        *at++ = (uint8_t)(len | 0x80);
+    }
+    *at = (uint8_t)len;
+}
+
+/* Timestamp and Duration have the same fields; nanos count forward, before 1970 too. */
+static inline void put_time(struct message *message, uint32_t number, int64_t ms)
+{
+    int64_t seconds = ms / 1000 - (ms % 1000 < 0);
+    size_t began = begin_part(message, number);
+    put_number(message, 1, (uint64_t)seconds);
+    put_number(message, 2, (uint64_t)((ms - seconds * 1000) * 1000000));
+    end_part(message, began);
+}
+
+static inline void put_lines(struct message *message, uint32_t number, const hf_line *lines,
+                             size_t count)
+{
+    for (size_t i = 0; i < count && message->size <= ENCODE_MOST_BYTES; i++) {
+        size_t began = begin_part(message, number);
+        put_text(message, 1, lines[i].sku);
+        put_number(message, 2, lines[i].warehouse);
+        put_number(message, 3, (uint64_t)lines[i].quantity);
+        end_part(message, began);
+    }
+}
+
+/* False, and the buffer is cleared, if the message has become too large. */
+static inline bool message_fits(struct message *message, struct error *error)
+{
+    if (message->size <= ENCODE_MOST_BYTES) {
+        return true;
+    }
+    buffer_clear(message->out);
+    return error_set(error,
+                     "the request has %zu bytes; the maximum is %u. Split it into smaller requests",
+                     message->size, ENCODE_MOST_BYTES);
+}
+
+#endif

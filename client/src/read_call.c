@@ -1,0 +1,51 @@
+/*
+ * read_call.c - see read_call.h.
+ */
+#include "read_call.h"
+
+#include "method.h"
+
+bool read_encode(struct request *request, const struct read_method *method, const void *message,
+                 const hf_call_options *options)
+{
+    bool encoded = encode_read(&request->call->request, method, message, options, &request->error);
+    request->takes_freshness = true;
+    request->call->is_spread = options != NULL && options->consistency == HF_STALE;
+    request_check(request, encoded);
+    return encoded;
+}
+
+hf_verdict read_call(hf_client *client, const struct read_method *method, const void *message,
+                     const struct reply_shape *shape, const hf_call_options *options, void *out)
+{
+    struct request request;
+    if (request_begin(&request, client, REQUEST_WAITS, shape, READ_ROOM_BYTES)) {
+        (void)read_encode(&request, method, message, options);
+    }
+    return request_wait(&request, method_path(method->descriptor), options, out);
+}
+
+hf_verdict read_call_sized(hf_client *client, const struct read_method *method, const void *given,
+                           void *copy, const struct reply_shape *shape,
+                           const hf_call_options *options, void *out)
+{
+    struct error error;
+    size_t size = given != NULL ? *(const size_t *)given : 0;
+    if (size < sizeof size) {
+        error_set(&error, "request is NULL or has no size; set its size to sizeof the struct");
+    } else if (encode_copy_sized(copy, method->size, given, size, &error)) {
+        return read_call(client, method, copy, shape, options, out);
+    }
+    return read_call_refuse(client, &error, shape, out);
+}
+
+hf_verdict read_call_refuse(hf_client *client, const struct error *reason,
+                            const struct reply_shape *shape, void *out)
+{
+    struct request request;
+    if (request_begin(&request, client, REQUEST_WAITS, shape, READ_ROOM_BYTES)) {
+        request.error = *reason;
+        request_check(&request, false);
+    }
+    return request_wait(&request, NULL, NULL, out);
+}
