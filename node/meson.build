@@ -62,6 +62,7 @@ node_sources = files(
   'requests/read_only.c',
   'requests/reply.c',
   'requests/reply_users.c',
+  'requests/requests.c',
   'requests/result_reply.c',
   'scrub/disk_scan.c',
   'scrub/scan_plan.c',

@@ -23,11 +23,11 @@
 #include "build.h"
 #include "config/addresses.h"
 #include "core/membership/upgrade.h"
+#include "fatal.h"
 #include "join/rejection.h"
-#include "peers.h"
 #include "requests/call_limits.h"
 #include "requests/json_needs.h"
-#include "services/service.h"
+#include "storage/state_db.h"
 
 #define DRAIN_MS 10000
 /* No turn of the loop should compute for longer: heartbeats, log and clients wait behind it. */
@@ -41,43 +41,6 @@
 static uint64_t monotonic_ms(void)
 {
     return uv_hrtime() / 1000000;
-}
-
-/* Something that a node does not survive (core.h): Raft rule 2. */
-void node_must(const char *event, bool ok, const struct error *error)
-{
-    if (!ok) {
-        log_fatal(event, error->text);
-    }
-}
-
-bool node_has_read(struct node *node, bool ok, const struct error *error)
-{
-    if (!ok) {
-        damage_or_fail(&node->core, DAMAGE_BY_USE, error);
-        node_must("state", !node->core.failed, &node->core.failure);
-    }
-    return ok;
-}
-
-void node_describe_leader(const struct node *node, char *text, size_t size)
-{
-    const char *address = forwarder_leader(node->forwarder);
-    if (node->closing > 0) {
-        snprintf(text, size, "this node is stopping; nothing was executed");
-    } else if (peers_describe_outsider(node, text, size)) {
-        /* said */
-    } else if (!core_has_usable_state(&node->core)) {
-        snprintf(
-            text, size,
-            "the state of this node is being repaired; nothing was executed, try another node");
-    } else if (address != NULL) {
-        snprintf(text, size, "leadership has moved to %s; nothing was executed, try again",
-                 address);
-    } else {
-        snprintf(text, size,
-                 "leadership was lost and no new leader is known; nothing was executed, try again");
-    }
 }
 
 /* ---- what the core asks of the world (core/core.h) ---- */
@@ -103,7 +66,7 @@ static uint64_t env_turn_us(void *context)
 static void env_send(void *context, uint64_t peer_id, const struct peer_message *message)
 {
     struct node *node = context;
-    transport_send(node->transport, peer_id, message);
+    transport_send(node->peers.transport, peer_id, message);
 }
 
 static void env_send_bulk(void *context, uint64_t peer_id, const struct peer_message *message)
@@ -115,7 +78,7 @@ static void env_send_bulk(void *context, uint64_t peer_id, const struct peer_mes
 static void send_bulk_now(void *context, uint64_t peer_id, const struct peer_message *message)
 {
     struct node *node = context;
-    transport_send_bulk(node->transport, peer_id, message);
+    transport_send_bulk(node->peers.transport, peer_id, message);
 }
 
 static bool env_write_log(void *context, uint64_t generation, uint64_t first_index,
@@ -222,54 +185,14 @@ static const char *state_name(enum replica_state state)
     return "leader";
 }
 
-/* Where the leader's clients connect may become known only later, with its hello: called again from
- * the upkeep. */
-void node_follow_leader(struct node *node)
-{
-    const char *address = NULL;
-    uint64_t leader_id = node->core.leader_id;
-    if (leader_id != 0 && leader_id != node->options->id && node->core.removed_index == 0) {
-        address = transport_client_address(node->transport, leader_id);
-    }
-    char identity[GUARD_IDENTITY_BYTES];
-    cluster_guard_format_identity(identity, node->core.cluster_id,
-                                  transport_incarnation(node->transport, leader_id));
-    forwarder_set_leader(node->forwarder, address, identity);
-}
-
-/* One line for each change of the leader: who led, who leads, and how long nobody did, from the
- * last word of the old one on. */
-static void note_leader(struct node *node)
-{
-    const struct core *core = &node->core;
-    struct led *led = &node->led;
-    uint64_t now_ms = monotonic_ms();
-    if (core->leader_id == 0) {
-        uint64_t silent_ms = 0; /* of this node itself */
-        if (led->leader_id != 0 && led->lost_ms == 0) {
-            (void)contacts_age_ms(&core->contacts, led->leader_id, now_ms, &silent_ms);
-            led->lost_ms = now_ms - silent_ms;
-        }
-        return;
-    }
-    /* The same one in the same term: a hand-over that nobody took, or a moment's silence. */
-    bool is_another = led->leader_id != core->leader_id || led->term != core->term;
-    if (led->leader_id != 0 && is_another) {
-        log_info("failover", LOG_NUMBER("from", led->leader_id), LOG_NUMBER("to", core->leader_id),
-                 LOG_NUMBER("term", core->term),
-                 LOG_NUMBER("leaderless_ms", led->lost_ms != 0 ? now_ms - led->lost_ms : 0));
-    }
-    *led = (struct led){.leader_id = core->leader_id, .term = core->term};
-}
-
 static void env_role_changed(void *context)
 {
     struct node *node = context;
     log_info("role", LOG_TEXT("state", state_name(node->core.state)),
              LOG_NUMBER("term", node->core.term), LOG_NUMBER("leader", node->core.leader_id));
-    note_leader(node);
-    if (node->forwarder != NULL) {
-        node_follow_leader(node);
+    peers_note_leader(&node->peers);
+    if (node->peers.forwarder != NULL) {
+        peers_follow_leader(&node->peers);
     }
 }
 
@@ -290,7 +213,7 @@ static void on_replica_timer(uv_timer_t *timer)
 static void arm_replica_timer(struct node *node)
 {
     uint64_t now = monotonic_ms();
-    uint64_t next = watch_service_has_work(node) ? now : core_next_ms(&node->core);
+    uint64_t next = watch_service_has_work(&node->watches) ? now : core_next_ms(&node->core);
     uv_update_time(node->loop);
     uv_timer_start(&node->replica_timer, on_replica_timer, next > now ? next - now : 0, 0);
 }
@@ -312,11 +235,11 @@ static void note_turn(struct node *node, uint64_t since, uint64_t now)
 {
     durations_add(&node->metrics.turns, 1000 * (now - since));
     uint64_t cpu_ns = thread_cpu_ns();
-    uint64_t cpu_ms = (cpu_ns - node->turn_cpu_ns) / 1000000;
-    node->turn_cpu_ns = cpu_ns;
+    uint64_t cpu_ms = (cpu_ns - node->metrics.loop_cpu_ns) / 1000000;
+    node->metrics.loop_cpu_ns = cpu_ns;
     bool is_slow = now - since >= node->options->election_timeout_ms / 3 || cpu_ms >= TURN_MOST_MS;
-    if (is_slow && now - node->last_slow_ms >= 1000) {
-        node->last_slow_ms = now;
+    if (is_slow && now - node->reported.slow_turn_ms >= 1000) {
+        node->reported.slow_turn_ms = now;
         log_warning("slow-turn", LOG_NUMBER("ms", now - since), LOG_NUMBER("cpu_ms", cpu_ms));
     }
 }
@@ -332,16 +255,17 @@ static void on_turn(uv_check_t *turn)
     }
     uint64_t since = uv_now(node->loop); /* when this turn's events were fetched */
     if (answer_first_take(&node->answer_first)) {
-        transport_flush(node->transport);
+        transport_flush(node->peers.transport);
     }
     node_must("replication", core_end_turn(&node->core, &error), &error);
-    cluster_changes_look(node);
-    watch_service_turn(node);
+    cluster_changes_look(&node->cluster.changes);
+    watch_service_turn(&node->watches);
     arm_replica_timer(node);
-    if (node->stopping.state == STOPPING_HANDING_OVER && stopping_look(node)) {
+    if (node->stopping.state == STOPPING_HANDING_OVER &&
+        stopping_look(&node->stopping, &node->core)) {
         begin_drain(node);
     } else if (node->stopping.state == STOPPING_DRAINING) {
-        stopping_pass_on(node);
+        stopping_pass_on(&node->stopping, &node->core);
     }
     note_turn(node, since, monotonic_ms());
 }
@@ -363,25 +287,68 @@ static void on_log_failed(void *context, const struct error *error)
     log_fatal("log", error->text);
 }
 
-static void on_peer_message(void *context, uint64_t peer_id, struct peer_message *message)
-{
-    struct node *node = context;
-    struct error error;
-    if (node->closing > 0) {
-        peer_message_free(message);
-        return;
-    }
-    node_must("replication", core_receive(&node->core, peer_id, message, &error), &error);
-}
+/* ---- events of the client port ---- */
 
 static void on_notice(void *context, const char *text)
 {
     struct node *node = context;
     uint64_t now = monotonic_ms();
-    if (now - node->last_notice_ms >= 1000) {
-        node->last_notice_ms = now;
+    if (now - node->reported.notice_ms >= 1000) {
+        node->reported.notice_ms = now;
         log_warning("client", LOG_TEXT("message", text));
     }
+}
+
+static bool on_admit(void *context, struct rpc_call *call, const struct rpc_errand *errand,
+                     struct rpc_denial *denial)
+{
+    return access_admit(&((struct node *)context)->access, call, errand, denial);
+}
+
+static void on_doubted(void *context, const struct rpc_call *call, const struct rpc_denial *doubt)
+{
+    access_note_doubted(&((struct node *)context)->access, call, doubt);
+}
+
+/* The client port applies the same rule as the peer port. */
+static bool is_node(void *context, struct tls_session *session)
+{
+    return transport_is_node(((struct node *)context)->peers.transport, session);
+}
+
+static bool check_destination(void *context, const struct rpc_call *call, struct rpc_denial *denial)
+{
+    return cluster_guard_check(&((struct node *)context)->guard, call, denial);
+}
+
+static void on_admitted(void *context, struct rpc_call *call, const struct rpc_errand *errand)
+{
+    const struct node *node = context;
+    cluster_guard_label(&node->guard, call, errand, !access_is_undecided(&node->access, call));
+}
+
+static bool count_in(void *context, struct rpc_call *call, size_t method, struct rpc_denial *denial)
+{
+    return call_limits_count_in(((struct node *)context)->ledger.limits, call, method, denial);
+}
+
+static void *begin_trace(void *context, struct rpc_call *call)
+{
+    return call_trace_begin(&((struct node *)context)->traces, call);
+}
+
+static void make_metrics(void *context, struct buffer *out)
+{
+    metrics_page(&((struct node *)context)->metrics, out);
+}
+
+static void on_outcome(void *context, const struct rpc_call_outcome *outcome)
+{
+    struct node *node = context;
+    enum ledger_verdict verdict =
+        service_verdict(&node->service.methods[outcome->method], outcome->reply);
+    call_times_add(node->metrics.call_times, outcome, verdict, uv_now(node->loop));
+    access_note_outcome(&node->access, outcome, verdict);
 }
 
 /* ---- upkeep: what nobody asks for ---- */
@@ -390,10 +357,10 @@ static void on_notice(void *context, const char *text)
  */
 static void tell_health(struct node *node, bool serving)
 {
-    node->takes_commands = serving && !node->core.applier.facts.is_read_only;
+    node->reported.takes_commands = serving && !node->core.applier.facts.is_read_only;
     rpc_server_set_serving(node->server, "", serving);
     rpc_server_set_serving(node->server, "holdfast.v1.Ledger", serving);
-    rpc_server_set_serving(node->server, "commands", node->takes_commands);
+    rpc_server_set_serving(node->server, "commands", node->reported.takes_commands);
 }
 
 /* The health service says SERVING of a node whose answers come in the time that they take, and
@@ -403,12 +370,12 @@ static void follow_health(struct node *node)
 {
     bool has_ledger = core_applied_index(&node->core) > 0; /* not so while it awaits its snapshot */
     bool serving = has_ledger && core_can_serve(&node->core) &&
-                   (core_leads(&node->core) || forwarder_leader(node->forwarder) != NULL);
+                   (core_leads(&node->core) || forwarder_leader(node->peers.forwarder) != NULL);
     if (node->stopping.state != STOPPING_NOT) {
         return;
     }
-    if (serving == node->serving) {
-        if (serving && node->takes_commands == node->core.applier.facts.is_read_only) {
+    if (serving == node->metrics.is_serving) {
+        if (serving && node->reported.takes_commands == node->core.applier.facts.is_read_only) {
             tell_health(node, serving);
         }
         return;
@@ -417,9 +384,9 @@ static void follow_health(struct node *node)
     log_info(serving ? "serving" : "not-serving", LOG_NUMBER("term", node->core.term),
              LOG_NUMBER("leader", node->core.leader_id),
              LOG_NUMBER("applied", core_applied_index(&node->core)),
-             LOG_NUMBER("after_ms", now - node->serving_since_ms));
-    node->serving = serving;
-    node->serving_since_ms = now;
+             LOG_NUMBER("after_ms", now - node->reported.serving_since_ms));
+    node->metrics.is_serving = serving;
+    node->reported.serving_since_ms = now;
     tell_health(node, serving);
 }
 
@@ -427,62 +394,96 @@ static void on_upkeep(uv_timer_t *timer)
 {
     struct node *node = timer->data;
     struct error error;
-    node_must("manifest", cluster_guard_learn(node, &error), &error);
+    node_must("manifest",
+              cluster_guard_learn(&node->guard, &node->core, node->peers.transport, &error),
+              &error);
     follow_health(node);
-    node_follow_leader(node);
+    peers_follow_leader(&node->peers);
     node_must("replication", core_upkeep(&node->core, &error), &error);
-    peers_follow(node);
-    snapshot_service_log(node);
+    peers_follow(&node->peers);
+    snapshot_service_log(&node->reported.snapshots, &node->core);
     scrubber_upkeep(&node->scrubber, node->options->scrub_interval_ms,
                     node->options->scrub_rate_bytes);
-    watch_service_upkeep(node);
-    hot_skus_upkeep(admission_hot_skus(node->admission), monotonic_ms());
+    watch_service_upkeep(&node->watches);
+    hot_skus_upkeep(admission_hot_skus(node->ledger.admission), monotonic_ms());
     certificates_look(&node->certificates, monotonic_ms());
-    access_upkeep(node, monotonic_ms());
+    access_upkeep(&node->access, monotonic_ms());
 }
 
 /* ---- start ---- */
 
+static void set_tracing(struct node *node)
+{
+    tracer_set(node->traces.tracer, node->options->trace_to, node->options->trace_sample);
+    rpc_server_follow(node->server, tracer_is_on(node->traces.tracer));
+}
+
+void node_apply_options(struct node *node)
+{
+    const struct node_options *options = node->options;
+    const struct core_config tuned = {
+        .disk_reserve_bytes = options->disk_reserve_bytes,
+        .snapshot_log_entries = options->snapshot_log_entries,
+        .snapshot_log_bytes = options->snapshot_log_bytes,
+        .held_log_bytes = options->held_log_bytes,
+    };
+    log_configure(options->log_level, options->id);
+    rpc_server_set_host_names(node->server, options->host_names);
+    transport_set_node_hosts(node->peers.transport, options->node_hosts);
+    set_tracing(node);
+    core_tune(&node->core, &tuned);
+    bulk_sender_set_rate(&node->bulk_sender, options->snapshot_rate_bytes);
+}
+
+/* Gives each part the others that it uses. Opens no file or socket. */
+static void connect_parts(struct node *node)
+{
+    struct requests *requests = &node->requests;
+    node->peers = (struct peers){
+        .core = &node->core, .options = node->options, .certificates = &node->certificates};
+    node->access =
+        (struct access){.core = &node->core, .service = &node->service, .loop = node->loop};
+    *requests =
+        (struct requests){.core = &node->core, .peers = &node->peers, .access = &node->access};
+    arena_init(&requests->arena, LIMIT_DECODE_BYTES);
+    arena_init(&requests->replies, LIMIT_REPLY_ARENA_BYTES);
+    watches_open(&node->watches, requests);
+    node->cluster = (struct cluster_service){.guard = &node->guard, .changes.requests = requests};
+    node->verify.requests = requests;
+    node->backup =
+        (struct backup_service){.requests = requests, .bucket = &node->bulk_sender.bucket};
+    node->reflection = reflection_open(api_descriptors[0].content);
+    node->service = service_new(&(struct service_contexts){requests, &node->ledger, &node->watches,
+                                                           &node->cluster, &node->verify,
+                                                           &node->backup, node->reflection});
+    node->ledger = (struct ledger_service){
+        requests, &node->service, admission_new(),
+        call_limits_new(&node->peers, &node->service, node->loop), &node->traces};
+    node->pages = pages_new(make_metrics);
+    node->metrics = (struct metrics){
+        .peers = &node->peers,
+        .ledger = &node->ledger,
+        .verify = &node->verify,
+        .scrubber = &node->scrubber,
+        .call_times =
+            call_times_new(node->service.methods, node->service.method_count, LEDGER_VERDICTS),
+        .started_ms = build_wall_ms(),
+    };
+}
+
 static bool open_network(struct node *node, struct error *error)
 {
-    node->call_limits = call_limits_new(node);
-    const char *peer_address =
-        node->options->advertise_peer != NULL ? node->options->advertise_peer : node->core.address;
-    certificates_note_peer_address(&node->certificates, peer_address);
-    const struct transport_config transport = {
-        .cluster_id = node->core.cluster_id,
-        .predecessor_id = data_directory_predecessor(node->core.directory),
-        .node_id = node->options->id,
-        .incarnation = data_directory_incarnation(node->core.directory),
-        .listen_address =
-            node->options->peer_address != NULL ? node->options->peer_address : node->core.address,
-        .client_address = node->options->advertise_client,
-        .peer_address = peer_address,
-        .tls = node->certificates.peers,
-        .node_hosts = node->options->node_hosts,
-        .join_hosts = (const char *)node->options->join_hosts.data,
-        /* Members: when the replica has started (peers_follow). */
-    };
-    const struct transport_events events = {
-        .context = node,
-        .received = on_peer_message,
-        .connected = peers_connected,
-        .disconnected = peers_disconnected,
-        .admit = peers_admit,
-        .removed_at = peers_removed_at,
-        .told_removed = peers_told_removed,
-        .told_wiped = rejection_received,
-        .refused = peers_refused,
-        .turned_away = peers_turned_away,
-    };
-    node->transport = transport_open(node->loop, &transport, &events, error);
-    if (node->transport == NULL) {
+    static const struct rpc_call_follower follower = {begin_trace, call_trace_returned,
+                                                      call_trace_answered, call_trace_end};
+    if (!peers_start(&node->peers, node->loop, error)) {
         return false;
     }
+    node->access.forwards_over_tls = node->certificates.client != NULL;
     bulk_sender_open(&node->bulk_sender, node->loop, node->options->snapshot_rate_bytes,
                      send_bulk_now, node);
-    backup_service_open(node);
-    cluster_guard_open(node);
+    uv_timer_init(node->loop, &node->backup.timer);
+    node->backup.timer.data = node;
+    cluster_guard_open(&node->guard, &node->core);
     char name[24];
     snprintf(name, sizeof name, "%" PRIu64, node->options->id);
     const struct rpc_server_config server = {
@@ -501,24 +502,24 @@ static bool open_network(struct node *node, struct error *error)
         .tls_only = node->options->tls == TLS_STEP_REQUIRE,
         .context = node,
         .on_notice = on_notice,
-        .on_outcome = metrics_count_call,
-        .admit = access_is_on(&node->access) ? access_admit : NULL,
-        .is_node = peers_is_node,
-        .check_destination = cluster_guard_check,
-        .on_admitted = cluster_guard_label,
-        .on_doubted = access_note_doubted,
+        .on_outcome = on_outcome,
+        .admit = access_is_on(&node->access) ? on_admit : NULL,
+        .is_node = is_node,
+        .check_destination = check_destination,
+        .on_admitted = on_admitted,
+        .on_doubted = on_doubted,
         .let_go = caller_let_go,
-        .count_in = node->call_limits != NULL ? call_limits_count_in : NULL,
+        .count_in = node->ledger.limits != NULL ? count_in : NULL,
         .count_out = call_limits_count_out,
-        .follower = &call_trace_follower,
+        .follower = &follower,
     };
     node->server = rpc_server_open(node->loop, &server, error);
     if (node->server == NULL) {
         return false;
     }
-    call_traces_open(node, name);
+    node->traces.tracer = tracer_open(node->loop, "holdfastd", name);
+    set_tracing(node);
     tell_health(node, false);
-    node->forwarder = forwarder_new(node->loop, node->certificates.client);
     return true;
 }
 
@@ -597,21 +598,18 @@ void node_size_pool(void)
 bool node_start(struct node *node, uv_loop_t *loop, const struct node_options *options,
                 struct error *error)
 {
-    *node = (struct node){.options = options, .loop = loop, .serving_since_ms = monotonic_ms()};
-    node->admission = admission_new();
-    node->service = service_new();
-    node->pages = pages_new();
-    metrics_open(node);
-    node->reflection = reflection_open(api_descriptors[0].content);
-    watches_open(&node->watches);
-    arena_init(&node->arena, LIMIT_DECODE_BYTES);
-    arena_init(&node->replies, LIMIT_REPLY_ARENA_BYTES);
+    *node = (struct node){
+        .options = options, .loop = loop, .reported.serving_since_ms = monotonic_ms()};
+    connect_parts(node);
     if ((is_first_start(options) && !addresses_are_free(options, error)) ||
-        !certificates_open(&node->certificates, options, error) || !access_open(node, error) ||
-        !open_core(node, error) || !rejection_check(node, error) || !open_network(node, error) ||
+        !certificates_open(&node->certificates, options, error) ||
+        !access_open(&node->access, options, &node->pages, error) || !open_core(node, error) ||
+        !rejection_check(&node->core, error) || !open_network(node, error) ||
         !start_core(node, error)) {
         return false; /* the process ends: its descriptors and its lock go with it */
     }
+    node->metrics.log_writer = node->log_writer;
+    node->metrics.server = node->server;
     scrubber_open(&node->scrubber, &node->core);
     uv_timer_init(loop, &node->replica_timer);
     uv_timer_init(loop, &node->upkeep_timer);
@@ -619,11 +617,11 @@ bool node_start(struct node *node, uv_loop_t *loop, const struct node_options *o
     node->replica_timer.data = node;
     node->upkeep_timer.data = node;
     node->turn.data = node;
-    peers_follow(node);
+    peers_follow(&node->peers);
     uv_check_start(&node->turn, on_turn);
     uv_timer_start(&node->upkeep_timer, on_upkeep, CORE_UPKEEP_MS, CORE_UPKEEP_MS);
     arm_replica_timer(node);
-    node->turn_cpu_ns = thread_cpu_ns();
+    node->metrics.loop_cpu_ns = thread_cpu_ns();
     char cluster_id[17];
     snprintf(cluster_id, sizeof cluster_id, "%016" PRIx64, node->core.cluster_id);
     log_info("started", LOG_TEXT("version", HOLDFAST_VERSION), LOG_TEXT("cluster", cluster_id),
@@ -648,18 +646,18 @@ static void part_closed(void *context)
     /* If not, nothing is lost, the log has it; but somebody should look at the disk. */
     node_must("state", core_close(&node->core, &error), &error);
     scrubber_close(&node->scrubber);
-    metrics_close(node);
+    call_times_free(node->metrics.call_times);
     access_close(&node->access);
-    call_limits_free(node->call_limits);
-    admission_free(node->admission);
+    call_limits_free(node->ledger.limits);
+    admission_free(node->ledger.admission);
     service_free(&node->service);
     pages_free(&node->pages);
     reflection_close(node->reflection);
     watches_close(&node->watches);
-    arena_free(&node->arena);
-    arena_free(&node->replies);
+    arena_free(&node->requests.arena);
+    arena_free(&node->requests.replies);
     certificates_close(&node->certificates);
-    tracer_free(node->tracer);
+    tracer_free(node->traces.tracer);
     log_info("stopped", LOG_NUMBER("term", term));
     node->stopped(node->stopped_context);
 }
@@ -670,8 +668,9 @@ static void handle_closed(uv_handle_t *handle)
 }
 
 /* Everybody has been answered, or the time for it is over. */
-static void close_parts(struct node *node)
+static void close_parts(void *context)
 {
+    struct node *node = context;
     if (node->closing > 0) {
         return;
     }
@@ -681,22 +680,18 @@ static void close_parts(struct node *node)
     audits_stop(&node->core);
     node->closing = PARTS + (node->core.works > 0 ? 1 : 0);
     core_abandon(&node->core);
-    cluster_changes_abandon(node);
+    cluster_changes_abandon(&node->cluster.changes);
     rpc_server_close(node->server, part_closed, node);
-    forwarder_close(node->forwarder, part_closed, node);
-    tracer_close(node->tracer, part_closed, node); /* those calls have ended now */
+    forwarder_close(node->peers.forwarder, part_closed, node);
+    tracer_close(node->traces.tracer, part_closed, node); /* those calls have ended now */
     bulk_sender_close(&node->bulk_sender, part_closed);
-    backup_service_close(node, handle_closed);
-    transport_close(node->transport, part_closed, node);
+    backup_service_abandon(&node->backup);
+    uv_close((uv_handle_t *)&node->backup.timer, handle_closed);
+    transport_close(node->peers.transport, part_closed, node);
     log_writer_close(node->log_writer, part_closed, node);
     uv_close((uv_handle_t *)&node->replica_timer, handle_closed);
     uv_close((uv_handle_t *)&node->upkeep_timer, handle_closed);
     uv_close((uv_handle_t *)&node->turn, handle_closed);
-}
-
-static void on_drained(void *context)
-{
-    close_parts(context);
 }
 
 static void on_drain_over(uv_timer_t *timer)
@@ -715,7 +710,7 @@ static void begin_drain(struct node *node)
              LOG_TEXT("message", "draining: rejecting new calls and finishing those in flight"));
     /* The upkeep's timer has nothing left to do: it bounds the drain. */
     uv_timer_start(&node->upkeep_timer, on_drain_over, DRAIN_MS, 0);
-    rpc_server_drain(node->server, on_drained, node);
+    rpc_server_drain(node->server, close_parts, node);
 }
 
 void node_stop(struct node *node, void (*stopped)(void *context), void *context)
@@ -729,11 +724,12 @@ void node_stop(struct node *node, void (*stopped)(void *context), void *context)
         close_parts(node);
         return;
     }
+    node->requests.is_stopping = true;
     node->stopped = stopped;
     node->stopped_context = context;
     log_info("stopping", LOG_TEXT("message", "received a stop signal"));
     tell_health(node, false);
-    if (!stopping_begin(node)) {
+    if (!stopping_begin(&node->stopping, &node->core)) {
         begin_drain(node);
     }
 }

@@ -14,8 +14,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "core/core.h"
-#include "node.h"
+#include "fatal.h"
+#include "join/rejection.h"
+#include "requests/cluster_guard.h"
 
 /* How long a node that nobody connects to waits before it says so: others look for it each second.
  */
@@ -23,78 +24,173 @@
 
 /* ---- the transport's events ---- */
 
-void peers_connected(void *context, uint64_t peer_id, uint64_t incarnation,
-                     const char *client_address)
+static void on_peer_message(void *context, uint64_t peer_id, struct peer_message *message)
 {
-    struct node *node = context;
-    refusals_forget(&node->refusals, peer_id);
+    struct peers *peers = context;
+    struct error error;
+    if (peers->core->is_abandoned) {
+        peer_message_free(message);
+        return;
+    }
+    node_must("replication", core_receive(peers->core, peer_id, message, &error), &error);
+}
+
+static void on_connected(void *context, uint64_t peer_id, uint64_t incarnation,
+                         const char *client_address)
+{
+    struct peers *peers = context;
+    refusals_forget(&peers->refusals, peer_id);
     log_info("peer-connected", LOG_NUMBER("peer", peer_id), LOG_TEXT("client", client_address));
-    if (node->closing == 0) {
-        core_peer_connected(&node->core, peer_id, incarnation);
-        node_follow_leader(node);
+    if (!peers->core->is_abandoned) {
+        core_peer_connected(peers->core, peer_id, incarnation);
+        peers_follow_leader(peers);
     }
 }
 
-void peers_disconnected(void *context, uint64_t peer_id, const char *reason)
+static void on_disconnected(void *context, uint64_t peer_id, const char *reason)
 {
     (void)context;
     log_warning("peer-disconnected", LOG_NUMBER("peer", peer_id), LOG_TEXT("reason", reason));
 }
 
-bool peers_admit(void *context, uint64_t peer_id, uint64_t incarnation, struct error *why)
+static bool on_admit(void *context, uint64_t peer_id, uint64_t incarnation, struct error *why)
 {
-    const struct node *node = context;
-    return core_admits(&node->core, peer_id, incarnation, why);
+    const struct peers *peers = context;
+    return core_admits(peers->core, peer_id, incarnation, why);
 }
 
-uint64_t peers_removed_at(void *context, uint64_t peer_id)
+static uint64_t on_removed_at(void *context, uint64_t peer_id)
 {
-    const struct node *node = context;
-    return core_removed_at(&node->core, peer_id);
+    const struct peers *peers = context;
+    return core_removed_at(peers->core, peer_id);
 }
 
-void peers_told_removed(void *context, uint64_t peer_id, uint64_t removed_index)
+static void on_told_removed(void *context, uint64_t peer_id, uint64_t removed_index)
 {
-    struct node *node = context;
-    (void)peer_id; /* its words follow (peers_refused) */
-    if (node->closing == 0) {
-        core_told_removed(&node->core, removed_index);
+    struct peers *peers = context;
+    (void)peer_id; /* its words follow (on_refused) */
+    if (!peers->core->is_abandoned) {
+        core_told_removed(peers->core, removed_index);
     }
 }
 
 /* A node that so many voters refuse that the rest can't make a majority with it will never take
  * part: it says so and ends. One refusal may be the other's mistake. */
-void peers_refused(void *context, uint64_t peer_id, const char *reason)
+static void on_refused(void *context, uint64_t peer_id, const char *reason)
 {
-    struct node *node = context;
+    struct peers *peers = context;
     struct replica_member members[LIMIT_NODES];
-    size_t count = replica_members(node->core.replica, members, LIMIT_NODES);
+    size_t count = replica_members(peers->core->replica, members, LIMIT_NODES);
     log_error("refused-by-peer", LOG_NUMBER("peer", peer_id), LOG_TEXT("reason", reason));
-    refusals_note(&node->refusals, peer_id, members, count);
-    bool was_removed = node->core.removed_index != 0 || node->core.told_removed_index != 0;
-    if (node->closing == 0 && !was_removed &&
-        !refusals_leave_majority(&node->refusals, members, count)) {
+    refusals_note(&peers->refusals, peer_id, members, count);
+    bool was_removed = peers->core->removed_index != 0 || peers->core->told_removed_index != 0;
+    if (!peers->core->is_abandoned && !was_removed &&
+        !refusals_leave_majority(&peers->refusals, members, count)) {
         log_fatal("refused", reason);
     }
 }
 
 /* Somebody who is not of this cluster, or not the one it says: already limited in rate by the
  * transport. */
-void peers_turned_away(void *context, const char *who, const char *reason)
+static void on_turned_away(void *context, const char *who, const char *reason)
 {
     (void)context;
     log_warning("turned-away", LOG_TEXT("who", who), LOG_TEXT("reason", reason));
 }
 
-/* ---- whom we connect to ---- */
-
-static void note_removal(struct node *node)
+static void on_told_wiped(void *context, uint64_t peer_id, const char *reason)
 {
-    uint64_t index = node->core.removed_index;
-    if (index == node->removed_index) {
+    const struct peers *peers = context;
+    rejection_received(peers->core, peer_id, reason);
+}
+
+bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
+{
+    const char *peer_address = peers->options->advertise_peer != NULL
+                                   ? peers->options->advertise_peer
+                                   : peers->core->address;
+    certificates_note_peer_address(peers->certificates, peer_address);
+    const struct transport_config transport = {
+        .cluster_id = peers->core->cluster_id,
+        .predecessor_id = data_directory_predecessor(peers->core->directory),
+        .node_id = peers->options->id,
+        .incarnation = data_directory_incarnation(peers->core->directory),
+        .listen_address = peers->options->peer_address != NULL ? peers->options->peer_address
+                                                               : peers->core->address,
+        .client_address = peers->options->advertise_client,
+        .peer_address = peer_address,
+        .tls = peers->certificates->peers,
+        .node_hosts = peers->options->node_hosts,
+        .join_hosts = (const char *)peers->options->join_hosts.data,
+        /* Members: when the replica has started (peers_follow). */
+    };
+    const struct transport_events events = {
+        .context = peers,
+        .received = on_peer_message,
+        .connected = on_connected,
+        .disconnected = on_disconnected,
+        .admit = on_admit,
+        .removed_at = on_removed_at,
+        .told_removed = on_told_removed,
+        .told_wiped = on_told_wiped,
+        .refused = on_refused,
+        .turned_away = on_turned_away,
+    };
+    peers->transport = transport_open(loop, &transport, &events, error);
+    if (peers->transport == NULL) {
+        return false;
+    }
+    peers->forwarder = forwarder_new(loop, peers->certificates->client);
+    return true;
+}
+
+/* ---- the leader ---- */
+
+void peers_follow_leader(struct peers *peers)
+{
+    const char *address = NULL;
+    uint64_t leader_id = peers->core->leader_id;
+    if (leader_id != 0 && leader_id != peers->options->id && peers->core->removed_index == 0) {
+        address = transport_client_address(peers->transport, leader_id);
+    }
+    char identity[GUARD_IDENTITY_BYTES];
+    cluster_guard_format_identity(identity, peers->core->cluster_id,
+                                  transport_incarnation(peers->transport, leader_id));
+    forwarder_set_leader(peers->forwarder, address, identity);
+}
+
+void peers_note_leader(struct peers *peers)
+{
+    const struct core *core = peers->core;
+    struct led *led = &peers->led;
+    uint64_t now_ms = core_now_ms(core);
+    if (core->leader_id == 0) {
+        uint64_t silent_ms = 0; /* of this node itself */
+        if (led->leader_id != 0 && led->lost_ms == 0) {
+            (void)contacts_age_ms(&core->contacts, led->leader_id, now_ms, &silent_ms);
+            led->lost_ms = now_ms - silent_ms;
+        }
         return;
     }
-    node->removed_index = index;
+    /* The same one in the same term: a hand-over that nobody took, or a moment's silence. */
+    bool is_another = led->leader_id != core->leader_id || led->term != core->term;
+    if (led->leader_id != 0 && is_another) {
+        log_info("failover", LOG_NUMBER("from", led->leader_id), LOG_NUMBER("to", core->leader_id),
+                 LOG_NUMBER("term", core->term),
+                 LOG_NUMBER("leaderless_ms", led->lost_ms != 0 ? now_ms - led->lost_ms : 0));
+    }
+    *led = (struct led){.leader_id = core->leader_id, .term = core->term};
+}
+
+/* ---- whom we connect to ---- */
+
+static void note_removal(struct peers *peers)
+{
+    uint64_t index = peers->core->removed_index;
+    if (index == peers->removed_index) {
+        return;
+    }
+    peers->removed_index = index;
     if (index != 0) {
         log_error("removed", LOG_NUMBER("index", index),
                   LOG_TEXT("message", "this node was removed from the cluster and no longer serves "
@@ -104,52 +200,52 @@ static void note_removal(struct node *node)
 
 /* It reaches others, and none reaches it: it has moved, or is told a wrong address. Else it would
  * stand for election for ever, and nobody would know why. */
-static void note_unreached(struct node *node, const struct replica_member *members, size_t count)
+static void note_unreached(struct peers *peers, const struct replica_member *members, size_t count)
 {
     bool reaches_one = false;
-    bool is_reached = core_knows_leader(&node->core);
+    bool is_reached = core_knows_leader(peers->core);
     for (size_t i = 0; i < count; i++) {
-        reaches_one |= transport_is_connected(node->transport, members[i].id);
-        is_reached |= transport_is_reached_by(node->transport, members[i].id);
+        reaches_one |= transport_is_connected(peers->transport, members[i].id);
+        is_reached |= transport_is_reached_by(peers->transport, members[i].id);
     }
-    uint64_t now_ms = core_now_ms(&node->core);
+    uint64_t now_ms = core_now_ms(peers->core);
     if (!reaches_one || is_reached) {
-        node->unreached_ms = 0;
-        node->is_unreached = false;
-    } else if (node->unreached_ms == 0) {
-        node->unreached_ms = now_ms;
-    } else if (!node->is_unreached && now_ms - node->unreached_ms >= UNREACHED_MS) {
-        node->is_unreached = true;
-        log_error("unreached", LOG_TEXT("listed", node->core.address),
+        peers->unreached_ms = 0;
+        peers->is_unreached = false;
+    } else if (peers->unreached_ms == 0) {
+        peers->unreached_ms = now_ms;
+    } else if (!peers->is_unreached && now_ms - peers->unreached_ms >= UNREACHED_MS) {
+        peers->is_unreached = true;
+        log_error("unreached", LOG_TEXT("listed", peers->core->address),
                   LOG_TEXT("message",
                            "this node can connect to its peers, but they cannot connect to it. If "
                            "it has moved, restart it with its new address in --peer-address"));
     }
 }
 
-bool peers_miss_us(const struct node *node, struct error *why)
+bool peers_miss_us(const struct peers *peers, struct error *why)
 {
-    if (node->is_unreached) {
-        error_set(why, "the other nodes cannot reach this node at %s", node->core.address);
+    if (peers->is_unreached) {
+        error_set(why, "the other nodes cannot reach this node at %s", peers->core->address);
     }
-    return node->is_unreached;
+    return peers->is_unreached;
 }
 
-bool peers_describe_outsider(const struct node *node, char *text, size_t size)
+bool peers_describe_outsider(const struct peers *peers, char *text, size_t size)
 {
     struct error why;
-    if (peers_miss_us(node, &why)) {
+    if (peers_miss_us(peers, &why)) {
         snprintf(text, size, "%s; nothing was executed, try another node", why.text);
         return true;
     }
-    if (node->core.removed_index != 0) {
+    if (peers->core->removed_index != 0) {
         snprintf(text, size,
                  "this node was removed from the cluster at log index %" PRIu64
                  "; nothing was executed, use a current member",
-                 node->core.removed_index);
+                 peers->core->removed_index);
         return true;
     }
-    if (replica_members_index(node->core.replica) == 0) {
+    if (replica_members_index(peers->core->replica) == 0) {
         snprintf(text, size,
                  "this node is waiting to be added to its cluster (`holdfast cluster add`); "
                  "nothing was executed, use a current member");
@@ -158,34 +254,54 @@ bool peers_describe_outsider(const struct node *node, char *text, size_t size)
     return false;
 }
 
-void peers_follow(struct node *node)
+void peers_refuse_call(const struct peers *peers, struct rpc_call *call, const char *prefix)
+{
+    const char *address = forwarder_leader(peers->forwarder);
+    char outsider[256];
+    if (peers->core->is_abandoned) {
+        rpc_call_fail(call, RPC_UNAVAILABLE, "%sthis node is stopping; nothing was executed",
+                      prefix);
+    } else if (peers_describe_outsider(peers, outsider, sizeof outsider)) {
+        rpc_call_fail(call, RPC_UNAVAILABLE, "%s%s", prefix, outsider);
+    } else if (!core_has_usable_state(peers->core)) {
+        rpc_call_fail(
+            call, RPC_UNAVAILABLE,
+            "%sthe state of this node is being repaired; nothing was executed, try another node",
+            prefix);
+    } else if (address != NULL) {
+        rpc_call_fail(call, RPC_UNAVAILABLE,
+                      "%sleadership has moved to %s; nothing was executed, try again", prefix,
+                      address);
+    } else {
+        rpc_call_fail(
+            call, RPC_UNAVAILABLE,
+            "%sleadership was lost and no new leader is known; nothing was executed, try again",
+            prefix);
+    }
+}
+
+void peers_follow(struct peers *peers)
 {
     struct replica_member members[LIMIT_NODES];
-    const struct replica *replica = node->core.replica;
-    bool was_removed = node->core.removed_index != 0;
+    const struct replica *replica = peers->core->replica;
+    bool was_removed = peers->core->removed_index != 0;
     const struct followed now = {
         .version = replica_members_version(replica),
         .committed_index = replica_committed_members_index(replica),
         .nobody = was_removed,
     };
-    note_removal(node);
-    note_unreached(node, members, replica_members(replica, members, LIMIT_NODES));
-    if (node->is_following && now.version == node->followed.version &&
-        now.committed_index == node->followed.committed_index &&
-        now.nobody == node->followed.nobody) {
+    note_removal(peers);
+    note_unreached(peers, members, replica_members(replica, members, LIMIT_NODES));
+    if (peers->is_following && now.version == peers->followed.version &&
+        now.committed_index == peers->followed.committed_index &&
+        now.nobody == peers->followed.nobody) {
         return;
     }
-    node->is_following = true;
-    node->followed = now;
+    peers->is_following = true;
+    peers->followed = now;
     size_t count = was_removed ? 0 : replica_members(replica, members, LIMIT_NODES);
-    transport_follow(node->transport, members, count);
+    transport_follow(peers->transport, members, count);
     if (count > 0 && now.committed_index == replica_members_index(replica)) {
-        transport_members_committed(node->transport, now.committed_index);
+        transport_members_committed(peers->transport, now.committed_index);
     }
-}
-
-bool peers_is_node(void *context, struct tls_session *session)
-{
-    const struct node *node = context;
-    return transport_is_node(node->transport, session);
 }

@@ -12,21 +12,19 @@
  */
 #include "stopping.h"
 
-#include "node.h"
-#include "services/member_view.h"
+#include "fatal.h"
 
-static void hand_over(struct node *node)
+static void hand_over(struct stopping *stopping, struct core *core)
 {
-    struct stopping *stopping = &node->stopping;
     struct replica_status status;
     struct error why;
     struct error error;
     bool accepted;
-    replica_status_get(node->core.replica, &status);
+    replica_status_get(core->replica, &status);
     if (status.transferring_to == 0) {
-        node_must("replication", core_transfer_leadership(&node->core, 0, &accepted, &why, &error),
+        node_must("replication", core_transfer_leadership(core, 0, &accepted, &why, &error),
                   &error);
-        replica_status_get(node->core.replica, &status);
+        replica_status_get(core->replica, &status);
     }
     if (status.transferring_to != 0 && status.transferring_to != stopping->to) {
         log_info("handing-over", LOG_NUMBER("to", status.transferring_to),
@@ -35,48 +33,47 @@ static void hand_over(struct node *node)
     stopping->to = status.transferring_to;
 }
 
-static size_t other_voters(const struct node *node)
+static size_t other_voters(const struct core *core)
 {
     struct replica_member members[LIMIT_NODES];
-    size_t count = replica_members(node->core.replica, members, LIMIT_NODES);
+    size_t count = replica_members(core->replica, members, LIMIT_NODES);
     size_t voters = 0;
     for (size_t i = 0; i < count; i++) {
-        voters += members[i].role == REPLICA_VOTER && members[i].id != node->core.config.id;
+        voters += members[i].role == REPLICA_VOTER && members[i].id != core->config.id;
     }
     return voters;
 }
 
-bool stopping_begin(struct node *node)
+bool stopping_begin(struct stopping *stopping, struct core *core)
 {
-    if (!core_leads(&node->core) || other_voters(node) == 0) {
+    if (!core_leads(core) || other_voters(core) == 0) {
         return false;
     }
-    node->stopping.state = STOPPING_HANDING_OVER;
-    node->stopping.until_ms = core_now_ms(&node->core) + (uint64_t)STOPPING_HAND_OVER_TIMEOUTS *
-                                                             node->options->election_timeout_ms;
-    hand_over(node);
+    stopping->state = STOPPING_HANDING_OVER;
+    stopping->until_ms = core_now_ms(core) +
+                         (uint64_t)STOPPING_HAND_OVER_TIMEOUTS * core->config.election_timeout_ms;
+    hand_over(stopping, core);
     return true;
 }
 
-bool stopping_look(struct node *node)
+bool stopping_look(struct stopping *stopping, struct core *core)
 {
-    const struct core *core = &node->core;
-    if (core_now_ms(core) >= node->stopping.until_ms) {
+    if (core_now_ms(core) >= stopping->until_ms) {
         log_warning("handing-over",
                     LOG_TEXT("message", "the leadership transfer timed out; the other nodes will "
                                         "elect a leader after this node stops"));
         return true;
     }
     if (core_leads(core)) {
-        hand_over(node);
+        hand_over(stopping, core);
         return false;
     }
     return core->leader_id != 0;
 }
 
-void stopping_pass_on(struct node *node)
+void stopping_pass_on(struct stopping *stopping, struct core *core)
 {
-    if (core_leads(&node->core) && node->stopping.to == 0) {
-        hand_over(node);
+    if (core_leads(core) && stopping->to == 0) {
+        hand_over(stopping, core);
     }
 }

@@ -24,7 +24,7 @@
 /* One for those who are behind to catch up, one for the election. */
 #define STOPPING_HAND_OVER_TIMEOUTS 2
 
-struct node;
+struct core;
 
 enum stopping_state { STOPPING_NOT, STOPPING_HANDING_OVER, STOPPING_DRAINING };
 
@@ -36,11 +36,11 @@ struct stopping {
 
 /* The node is to end. True: it leads, and there is somebody to hand over to; stopping_look tells
  * when that is over. False: nothing to wait for. */
-bool stopping_begin(struct node *node);
+bool stopping_begin(struct stopping *stopping, struct core *core);
 /* At the end of each turn while it hands over. True: it is over, one way or the other. */
-bool stopping_look(struct node *node);
+bool stopping_look(struct stopping *stopping, struct core *core);
 /* At the end of each turn while it drains: it takes no new calls, so if it leads it hands over.
  * Once: others that drain as well would give it back. */
-void stopping_pass_on(struct node *node);
+void stopping_pass_on(struct stopping *stopping, struct core *core);
 
 #endif

@@ -11,10 +11,15 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "config/options.h"
+#include "core/core.h"
 #include "daemon/exposure.h"
+#include "daemon/log.h"
 #include "login.h"
-#include "node.h"
+#include "requests/forwarder.h"
 #include "scope.h"
+#include "services/pages.h"
+#include "services/service.h"
 
 #define UNDECIDED_PER_S 200
 
@@ -93,21 +98,20 @@ bool access_check(const struct node_options *options, struct error *error)
     return is_good;
 }
 
-bool access_open(struct node *node, struct error *error)
+bool access_open(struct access *access, const struct node_options *options,
+                 const struct pages *pages, struct error *error)
 {
-    struct access *access = &node->access;
-    const struct node_options *options = node->options;
-    *access = (struct access){.audit.fd = -1};
-    take_needs(access, &node->service);
+    access->audit.fd = -1;
+    take_needs(access, access->service);
     warn_if_open(options);
     warn_of_audience(options);
     if (!options->access) {
         return true;
     }
-    const struct callers_config config = config_of(options, access_users(node));
+    const struct callers_config config = config_of(options, access_users(access->core));
     access->callers = callers_open(&config, error);
     access->undecided = caller_new(BYTES_LITERAL(""));
-    access->login = find_page(&node->pages, LOGIN_PATH);
+    access->login = find_page(pages, LOGIN_PATH);
     return access->callers != NULL &&
            audit_log_open(&access->audit, options->audit_log, options->id, error);
 }
@@ -120,11 +124,11 @@ void access_close(struct access *access)
     *access = (struct access){.audit.fd = -1};
 }
 
-void access_upkeep(struct node *node, uint64_t now_ms)
+void access_upkeep(struct access *access, uint64_t now_ms)
 {
-    if (access_is_on(&node->access)) {
-        callers_look(node->access.callers, now_ms);
-        audit_log_look(&node->access.audit);
+    if (access_is_on(access)) {
+        callers_look(access->callers, now_ms);
+        audit_log_look(&access->audit);
     }
 }
 
@@ -171,17 +175,17 @@ static const char *via_of(const struct rpc_call *call)
                : NULL;
 }
 
-static void note_refusal(struct node *node, const struct rpc_call *call, const char *who,
+static void note_refusal(struct access *access, const struct rpc_call *call, const char *who,
                          const char *what, enum rpc_status status, const char *why)
 {
     char outcome[sizeof((struct error *)0)->text + 40];
     snprintf(outcome, sizeof outcome, "%s: %s", rpc_status_name(status), why);
-    audit_log_refusal(&node->access.audit, &(struct audit_event){.who = who,
-                                                                 .from = rpc_call_origin(call),
-                                                                 .behalf = behalf_of(call),
-                                                                 .via = via_of(call),
-                                                                 .what = what,
-                                                                 .outcome = outcome});
+    audit_log_refusal(&access->audit, &(struct audit_event){.who = who,
+                                                            .from = rpc_call_origin(call),
+                                                            .behalf = behalf_of(call),
+                                                            .via = via_of(call),
+                                                            .what = what,
+                                                            .outcome = outcome});
 }
 
 /* ---- who it is, and whether that is enough ---- */
@@ -190,9 +194,9 @@ static void note_refusal(struct node *node, const struct rpc_call *call, const c
  * that is not behind has a state of two heartbeats ago, or a younger one. A process that was held
  * up may take itself for the leader though it has long been replaced; while it has heard a majority
  * within an election timeout, nobody else leads. */
-static bool knows_latest(const struct node *node)
+static bool knows_latest(const struct access *access)
 {
-    const struct core *core = &node->core;
+    const struct core *core = access->core;
     uint64_t age_ms;
     return (core_leads(core) ? core_can_serve(core) : core_knows_leader(core)) &&
            core_state_age(core, &age_ms) && age_ms < core->config.election_timeout_ms;
@@ -200,11 +204,11 @@ static bool knows_latest(const struct node *node)
 
 /* False: `denial` has the whole reason, for the audit log. *is_strange: the caller is to hear
  * nothing of it. */
-static bool judge(struct node *node, const struct credential *credential, struct demand demand,
+static bool judge(struct access *access, const struct credential *credential, struct demand demand,
                   struct caller **caller, struct rpc_denial *denial, bool *is_strange)
 {
     *is_strange = false;
-    switch (callers_find(node->access.callers, credential, time(NULL), caller, &denial->why)) {
+    switch (callers_find(access->callers, credential, time(NULL), caller, &denial->why)) {
     case CALLER_FOUND:
         break;
     case CALLER_STRANGE:
@@ -236,26 +240,26 @@ static void choose_words(bool is_strange, struct rpc_denial *denial)
 }
 
 /* Notes it, and leaves the words that the caller hears. */
-static void settle_denial(struct node *node, const struct rpc_call *call, const char *what,
+static void settle_denial(struct access *access, const struct rpc_call *call, const char *what,
                           const struct caller *caller, bool is_strange, struct rpc_denial *denial)
 {
-    if (!knows_latest(node)) {
+    if (!knows_latest(access)) {
         error_set(&denial->why, "this node is starting or catching up, and cannot authenticate "
                                 "callers yet; nothing was executed, try again or use another node");
         denial->status = RPC_UNAVAILABLE;
         return;
     }
-    note_refusal(node, call, caller != NULL ? caller->name : "", what, denial->status,
+    note_refusal(access, call, caller != NULL ? caller->name : "", what, denial->status,
                  denial->why.text);
     choose_words(is_strange, denial);
 }
 
 /* ---- the door ---- */
 
-static const struct service_method *method_of(const struct node *node,
+static const struct service_method *method_of(const struct access *access,
                                               const struct rpc_errand *errand)
 {
-    return errand->method != SIZE_MAX ? &node->service.about[errand->method] : NULL;
+    return errand->method != SIZE_MAX ? &access->service->about[errand->method] : NULL;
 }
 
 /* Pages are for readers; what is not there is told to them, too. Figures are of all stocks
@@ -269,20 +273,19 @@ static struct demand demand_of(const struct service_method *method, const struct
 }
 
 /* The leader's state is the latest, and this one's will be when a Watch has begun. */
-static bool is_leaders_to_judge(struct node *node, const struct service_method *method,
+static bool is_leaders_to_judge(struct access *access, const struct service_method *method,
                                 const struct credential *credential)
 {
     bool can_be_told =
         credential->kind == CREDENTIAL_TOKEN || credential->kind == CREDENTIAL_CERTIFICATE;
-    return method != NULL && method->is_judged_late && can_be_told && !core_leads(&node->core);
+    return method != NULL && method->is_judged_late && can_be_told && !core_leads(access->core);
 }
 
 /* A token that was just made is known here in a moment, so few calls go on undecided, and a
  * stranger must not have each node take in what another refuses. */
-static bool may_go_undecided(struct node *node)
+static bool may_go_undecided(struct access *access)
 {
-    struct access *access = &node->access;
-    uint64_t second = uv_now(node->loop) / 1000;
+    uint64_t second = uv_now(access->loop) / 1000;
     access->undecided_count = second == access->undecided_second ? access->undecided_count + 1 : 1;
     access->undecided_second = second;
     return access->undecided_count <= UNDECIDED_PER_S;
@@ -295,12 +298,10 @@ static const char *what_of(const struct service_method *method, const struct rpc
                                   : "unknown method";
 }
 
-bool access_admit(void *context, struct rpc_call *call, const struct rpc_errand *errand,
+bool access_admit(struct access *access, struct rpc_call *call, const struct rpc_errand *errand,
                   struct rpc_denial *denial)
 {
-    struct node *node = context;
-    struct access *access = &node->access;
-    const struct service_method *method = method_of(node, errand);
+    const struct service_method *method = method_of(access, errand);
     struct credential credential;
     struct caller *caller = NULL;
     bool is_strange;
@@ -312,16 +313,16 @@ bool access_admit(void *context, struct rpc_call *call, const struct rpc_errand 
         return true;
     }
     credential_read(call, &credential);
-    if (judge(node, &credential, demand_of(method, errand), &caller, denial, &is_strange)) {
+    if (judge(access, &credential, demand_of(method, errand), &caller, denial, &is_strange)) {
         rpc_call_set_caller(call, caller_keep(caller));
         if (errand->page == access->login) {
             login_begin(call, &credential, caller->name);
         }
         return true;
     }
-    if (is_leaders_to_judge(node, method, &credential)) {
-        if (!may_go_undecided(node)) {
-            note_refusal(node, call, caller != NULL ? caller->name : "", method->path,
+    if (is_leaders_to_judge(access, method, &credential)) {
+        if (!may_go_undecided(access)) {
+            note_refusal(access, call, caller != NULL ? caller->name : "", method->path,
                          RPC_RESOURCE_EXHAUSTED, denial->why.text);
             error_set(
                 &denial->why,
@@ -335,7 +336,7 @@ bool access_admit(void *context, struct rpc_call *call, const struct rpc_errand 
         rpc_call_set_caller(call, caller_keep(access->undecided));
         return true;
     }
-    settle_denial(node, call, what_of(method, errand), caller, is_strange, denial);
+    settle_denial(access, call, what_of(method, errand), caller, is_strange, denial);
     if (denial->status != RPC_UNAVAILABLE && errand->page != NULL && login_is_for(errand->page)) {
         denial->page = access->login;
         login_forget(call);
@@ -343,26 +344,26 @@ bool access_admit(void *context, struct rpc_call *call, const struct rpc_errand 
     return false;
 }
 
-void access_note_doubted(void *context, const struct rpc_call *call, const struct rpc_denial *doubt)
+void access_note_doubted(struct access *access, const struct rpc_call *call,
+                         const struct rpc_denial *doubt)
 {
-    struct node *node = context;
-    const struct service_method *method = service_method_of(&node->service, call);
+    const struct service_method *method = service_method_of(access->service, call);
     struct credential credential;
     struct caller *caller = NULL;
     struct rpc_denial whole; /* the doubt has only what a stranger may hear */
     bool is_strange;
     credential_read(call, &credential);
-    bool may = judge(node, &credential, (struct demand){method->need, false}, &caller, &whole,
+    bool may = judge(access, &credential, (struct demand){method->need, false}, &caller, &whole,
                      &is_strange);
-    note_refusal(node, call, caller != NULL ? caller->name : "", method->path, doubt->status,
+    note_refusal(access, call, caller != NULL ? caller->name : "", method->path, doubt->status,
                  may ? doubt->why.text : whole.why.text);
 }
 
 /* ---- for handlers ---- */
 
-bool access_is_undecided(const struct node *node, const struct rpc_call *call)
+bool access_is_undecided(const struct access *access, const struct rpc_call *call)
 {
-    return access_is_on(&node->access) && rpc_call_caller(call) == node->access.undecided;
+    return access_is_on(access) && rpc_call_caller(call) == access->undecided;
 }
 
 bool access_is_current(const struct access *access, const struct rpc_call *call)
@@ -371,11 +372,10 @@ bool access_is_current(const struct access *access, const struct rpc_call *call)
            callers_is_current(access->callers, rpc_call_caller(call), time(NULL));
 }
 
-bool access_caller(struct node *node, struct rpc_call *call, const struct caller **caller)
+bool access_caller(struct access *access, struct rpc_call *call, const struct caller **caller)
 {
-    struct access *access = &node->access;
     struct caller *found = rpc_call_caller(call);
-    const struct service_method *method = service_method_of(&node->service, call);
+    const struct service_method *method = service_method_of(access->service, call);
     struct credential credential;
     struct rpc_denial denial;
     bool is_strange;
@@ -385,13 +385,13 @@ bool access_caller(struct node *node, struct rpc_call *call, const struct caller
     }
     found = NULL;
     credential_read(call, &credential);
-    if (judge(node, &credential, (struct demand){method->need, false}, &found, &denial,
+    if (judge(access, &credential, (struct demand){method->need, false}, &found, &denial,
               &is_strange)) {
         rpc_call_set_caller(call, caller_keep(found));
         *caller = found;
         return true;
     }
-    settle_denial(node, call, method->path, found, is_strange, &denial);
+    settle_denial(access, call, method->path, found, is_strange, &denial);
     rpc_call_fail(call, denial.status, "%s", denial.why.text);
     return false;
 }
@@ -405,9 +405,9 @@ static enum rpc_status status_of(enum scope_answer answer)
                                      : RPC_UNAVAILABLE;
 }
 
-static struct ledger *ledger_of(const struct node *node)
+static struct ledger *ledger_of(const struct access *access)
 {
-    return applier_is_busy(&node->core.applier) ? NULL : node->core.applier.ledger;
+    return applier_is_busy(&access->core->applier) ? NULL : access->core->applier.ledger;
 }
 
 bool access_judge(void *context, const struct ledger_command *command, struct error *error)
@@ -417,7 +417,7 @@ bool access_judge(void *context, const struct ledger_command *command, struct er
     if (command->kind == LEDGER_BATCH) {
         return true; /* each of its commands was judged */
     }
-    enum access_need need = judgement->node->access.command_needs[command->kind];
+    enum access_need need = judgement->access->command_needs[command->kind];
     judgement->is_admins |= need == NEED_ADMIN;
     if (caller_may_all(caller, need)) {
         return true;
@@ -430,72 +430,76 @@ bool access_judge(void *context, const struct ledger_command *command, struct er
         return false;
     }
     judgement->status =
-        status_of(scope_command(caller, need, ledger_of(judgement->node), command, error));
+        status_of(scope_command(caller, need, ledger_of(judgement->access), command, error));
     return judgement->status == RPC_OK;
 }
 
-enum rpc_status access_judge_read(struct node *node, const struct caller *caller,
-                                  const ProtobufCMessageDescriptor *type, const void *request,
-                                  struct error *error)
+bool access_may_read(struct access *access, struct rpc_call *call, const struct caller *caller,
+                     const ProtobufCMessageDescriptor *type, const void *request)
 {
-    return caller == NULL || caller_may_all(caller, NEED_READ)
-               ? RPC_OK
-               : status_of(scope_read(caller, ledger_of(node), type, request, error));
+    struct error why;
+    if (caller == NULL || caller_may_all(caller, NEED_READ)) {
+        return true;
+    }
+    enum rpc_status status = status_of(scope_read(caller, ledger_of(access), type, request, &why));
+    if (status != RPC_OK) {
+        access_refuse(access, call, status, &why);
+    }
+    return status == RPC_OK;
 }
 
-void access_refuse(struct node *node, struct rpc_call *call, enum rpc_status status,
+void access_refuse(struct access *access, struct rpc_call *call, enum rpc_status status,
                    const struct error *why)
 {
     const struct caller *caller = rpc_call_caller(call);
-    note_refusal(node, call, caller->name, rpc_call_path(call), status, why->text);
+    note_refusal(access, call, caller->name, rpc_call_path(call), status, why->text);
     rpc_call_fail(call, status, "%s", why->text);
 }
 
 /* ---- what admins do ---- */
 
-static void note_act(struct node *node, const struct rpc_call *call, const char *what,
+static void note_act(struct access *access, const struct rpc_call *call, const char *what,
                      const char *outcome)
 {
     const struct caller *caller = rpc_call_caller(call);
-    audit_log_act(&node->access.audit, &(struct audit_event){.who = caller->name,
-                                                             .from = rpc_call_origin(call),
-                                                             .behalf = behalf_of(call),
-                                                             .via = via_of(call),
-                                                             .what = what,
-                                                             .outcome = outcome});
+    audit_log_act(&access->audit, &(struct audit_event){.who = caller->name,
+                                                        .from = rpc_call_origin(call),
+                                                        .behalf = behalf_of(call),
+                                                        .via = via_of(call),
+                                                        .what = what,
+                                                        .outcome = outcome});
 }
 
-void access_note_batch(struct node *node, const struct rpc_call *call)
+void access_note_batch(struct access *access, const struct rpc_call *call)
 {
-    note_act(node, call, rpc_call_path(call),
+    note_act(access, call, rpc_call_path(call),
              "batch that changes settings or users; see the log for details");
 }
 
-void access_note_outcome(struct node *node, const struct rpc_call_outcome *outcome)
+void access_note_outcome(struct access *access, const struct rpc_call_outcome *outcome,
+                         enum ledger_verdict verdict)
 {
-    const struct service_method *method = &node->service.about[outcome->method];
-    if (!access_is_on(&node->access) || method->need != NEED_ADMIN ||
-        !access_is_act(method->path) || access_is_undecided(node, outcome->call) ||
-        outcome->status == RPC_PERMISSION_DENIED || outcome->status == RPC_UNAUTHENTICATED) {
+    const struct service_method *method = &access->service->about[outcome->method];
+    if (!access_is_on(access) || method->need != NEED_ADMIN || !access_is_act(method->path) ||
+        access_is_undecided(access, outcome->call) || outcome->status == RPC_PERMISSION_DENIED ||
+        outcome->status == RPC_UNAUTHENTICATED) {
         return;
     }
-    enum ledger_verdict verdict =
-        service_verdict(&node->service.methods[outcome->method], outcome->reply);
-    note_act(node, outcome->call, method->path,
+    note_act(access, outcome->call, method->path,
              verdict != LEDGER_VERDICT_UNSPECIFIED ? ledger_verdict_name(verdict)
                                                    : rpc_status_name(outcome->status));
 }
 
 /* ---- for the forwarder ---- */
 
-bool access_can_hand_on(const struct node *node, const struct rpc_call *call)
+bool access_can_hand_on(const struct access *access, const struct rpc_call *call)
 {
     struct credential credential;
-    if (node->certificates.client != NULL) {
+    if (access->forwards_over_tls) {
         return true;
     }
     credential_read(call, &credential);
-    return !access_is_on(&node->access) || credential.kind != CREDENTIAL_CERTIFICATE;
+    return !access_is_on(access) || credential.kind != CREDENTIAL_CERTIFICATE;
 }
 
 size_t access_hand_on(const struct rpc_call *call, struct rpc_metadata *metadata,

@@ -3,21 +3,21 @@
  * read that fails on damage halts the core, and is_busy is true from then on.
  */
 #include "access.h"
-#include "node.h"
+#include "fatal.h"
 
-static const struct node *node_of(const void *context)
+static const struct core *core_of(const void *context)
 {
     return context;
 }
 
 static uint64_t changes(void *context)
 {
-    return node_of(context)->core.applier.facts.users_changed;
+    return core_of(context)->applier.facts.users_changed;
 }
 
 static bool is_busy(void *context)
 {
-    return applier_is_busy(&node_of(context)->core.applier);
+    return applier_is_busy(&core_of(context)->applier);
 }
 
 static enum access_need role_of(enum ledger_role role)
@@ -43,7 +43,7 @@ static bool grant(void *context, struct bytes name, struct caller *to)
     bool found;
     if (!node_has_read(
             context,
-            ledger_get_user(node_of(context)->core.applier.ledger, name, &user, &found, &error) &&
+            ledger_get_user(core_of(context)->applier.ledger, name, &user, &found, &error) &&
                 (!found || ledger_grants_read(&user.grants, grants)),
             &error)) {
         return false;
@@ -55,23 +55,23 @@ static bool grant(void *context, struct bytes name, struct caller *to)
 }
 
 /* Its end stands in ledger time, which goes at its own pace. */
-static int64_t left_ms(const struct node *node, int64_t expires_ms)
+static int64_t left_ms(const struct core *core, int64_t expires_ms)
 {
-    int64_t now_ms = core_ledger_now_ms(&node->core);
-    now_ms = now_ms != 0 ? now_ms : node->core.applier.facts.time_ms;
+    int64_t now_ms = core_ledger_now_ms(core);
+    now_ms = now_ms != 0 ? now_ms : core->applier.facts.time_ms;
     return expires_ms - now_ms;
 }
 
 static bool find(void *context, const char *text, char name[LIMIT_ID_BYTES + 1], int64_t *left)
 {
-    const struct node *node = node_of(context);
+    const struct core *core = core_of(context);
     struct user_record user;
     struct error error;
     bool found;
     struct bytes hash = bytes_of_string(text);
-    if (!node_has_read(
-            context, ledger_get_token_user(node->core.applier.ledger, hash, &user, &found, &error),
-            &error) ||
+    if (!node_has_read(context,
+                       ledger_get_token_user(core->applier.ledger, hash, &user, &found, &error),
+                       &error) ||
         !found) {
         return false;
     }
@@ -81,14 +81,14 @@ static bool find(void *context, const char *text, char name[LIMIT_ID_BYTES + 1],
     for (uint32_t i = 0; i < user.token_count; i++) {
         const struct user_token *token = &user.tokens[i];
         if (bytes_equal(token->hash, hash) && token->expires_ms != 0) {
-            *left = left_ms(node, token->expires_ms);
+            *left = left_ms(core, token->expires_ms);
         }
     }
     return true;
 }
 
-struct users access_users(struct node *node)
+struct users access_users(struct core *core)
 {
     return (struct users){
-        .context = node, .changes = changes, .is_busy = is_busy, .grant = grant, .find = find};
+        .context = core, .changes = changes, .is_busy = is_busy, .grant = grant, .find = find};
 }

@@ -1,7 +1,7 @@
 /*
  * reload.c - a second reading goes the whole way of the first one, and is then held against it
  * (daemon/option_holds.h). What reloads has its row in option_table.c, and its line in take_over
- * and in apply.
+ * and in node_apply_options.
  */
 #include "reload.h"
 
@@ -33,22 +33,6 @@ static void take_over(struct node_options *options, struct node_options *fresh)
     options->scrub_rate_bytes = fresh->scrub_rate_bytes;
 }
 
-static void apply(struct node *node, const struct node_options *options)
-{
-    const struct core_config tuned = {
-        .disk_reserve_bytes = options->disk_reserve_bytes,
-        .snapshot_log_entries = options->snapshot_log_entries,
-        .snapshot_log_bytes = options->snapshot_log_bytes,
-        .held_log_bytes = options->held_log_bytes,
-    };
-    log_configure(options->log_level, options->id);
-    rpc_server_set_host_names(node->server, options->host_names);
-    transport_set_node_hosts(node->transport, options->node_hosts);
-    call_traces_set(node);
-    core_tune(&node->core, &tuned);
-    bulk_sender_set_rate(&node->bulk_sender, options->snapshot_rate_bytes);
-}
-
 /* As a start reads them. */
 static bool read_again(struct node_options *fresh, int argc, char **argv, struct error *error)
 {
@@ -65,12 +49,12 @@ void node_reload(struct node *node, struct node_options *options, int argc, char
 {
     struct node_options fresh;
     struct error error;
-    if (node->stopping.state != STOPPING_NOT) {
+    if (node->requests.is_stopping) {
         return; /* its parts are closing, and another start reads everything */
     }
     if (read_again(&fresh, argc, argv, &error) && log_file_open(fresh.log_file, &error)) {
         take_over(options, &fresh);
-        apply(node, options);
+        node_apply_options(node);
         reload_tell(&options->told, &fresh.told, &fresh.doubts);
     } else {
         reload_refuse(options->log_file, &error);

@@ -6,102 +6,17 @@
  * (replica_env.c): ledger, state store, proposer, the proposal's owner. Of a read: core_read ->
  * reads -> core_end_turn -> replica_read_confirmed -> core_end_turn -> the read's owner. Of a
  * snapshot: core_upkeep -> snapshots -> the pool; of one from another node: replica_fetch_snapshot
- * -> fetching -> the pool -> replica_install_snapshot -> fetching -> core_replace_state.
+ * -> fetching -> the pool -> replica_install_snapshot -> fetching -> replace_state.
  *
  * Possible failures: a failed disk, a broken contract of libraft, or a state that can't be read or
  * written: the call returns false and so does every later one of the replica's.
  */
 #include "core.h"
 
-#include <assert.h>
-#include <inttypes.h>
-#include <string.h>
-
 #include "base/planted.h"
-#include "core/membership/incarnations.h"
 #include "core/membership/members.h"
 #include "core/membership/upgrade.h"
 #include "core/time/timekeeping.h"
-
-uint64_t core_now_ms(const struct core *core)
-{
-    return core->env.monotonic_ms(core->env.context);
-}
-
-int64_t core_ledger_now_ms(const struct core *core)
-{
-    return ledger_clock_now(&core->clock, core_now_ms(core));
-}
-
-bool core_checked(struct core *core, bool ok, struct error *error)
-{
-    if (ok && core->failed) {
-        *error = core->failure;
-        return false;
-    }
-    return ok;
-}
-
-bool core_is_working(const struct core *core)
-{
-    return !core->failed && !core->is_abandoned;
-}
-
-void core_fail(struct core *core, const struct error *error)
-{
-    if (!core->failed) {
-        core->failed = true;
-        core->failure = *error;
-    }
-}
-
-/* ---- the pool ---- */
-
-bool core_work_start(struct core *core, struct pool_work *work, struct error *error)
-{
-    core->works++;
-    if (!core->env.run_in_pool(core->env.context, work, error)) {
-        core->works--;
-        return false;
-    }
-    return true;
-}
-
-void core_work_ended(struct core *core)
-{
-    assert(core->works > 0);
-    core->works--;
-    if (core->works == 0 && core->is_abandoned) {
-        core->env.quiet(core->env.context);
-    }
-}
-
-/* ---- what it is ---- */
-
-bool core_leads(const struct core *core)
-{
-    return core->state == REPLICA_LEADER;
-}
-
-bool core_is_halted(const struct core *core)
-{
-    return core->applier.is_halted;
-}
-
-bool core_has_usable_state(const struct core *core)
-{
-    return applier_is_usable(&core->applier);
-}
-
-uint64_t core_applied_index(const struct core *core)
-{
-    return core->applier.facts.applied_index;
-}
-
-bool core_knows_leader(const struct core *core)
-{
-    return core_leads(core) || (core->leader_id != 0 && core->removed_index == 0);
-}
 
 /* A voter that hears nothing of its leader knows none soon; a standby, which elects nobody, goes on
  * knowing it. */
@@ -113,15 +28,6 @@ static bool hears_leader(const struct core *core)
            age_ms < PEER_SILENCE_MS;
 }
 
-/* A leader tells its time with its appends once its barrier is applied (ledger_clock_told); and who
- * waits for a new cluster shall find all of its commands. */
-bool core_leads_by_latest(const struct core *core)
-{
-    struct replica_status status;
-    replica_status_get(core->replica, &status);
-    return status.barrier_applied;
-}
-
 bool core_can_serve(const struct core *core)
 {
     if (!core_has_usable_state(core)) {
@@ -131,81 +37,6 @@ bool core_can_serve(const struct core *core)
         return hears_leader(core) && core->clock.heard_ms != 0;
     }
     return core_leads_by_latest(core) && core_knows_time(core) && !core_expects_raise(core);
-}
-
-bool core_is_behind(const struct core *core)
-{
-    struct replica_status status;
-    replica_status_get(core->replica, &status);
-    return status.last_index > status.applied_index + LIMIT_READ_LAG;
-}
-
-bool core_state_age(const struct core *core, uint64_t *age_ms)
-{
-    return replica_state_age(core->replica, core_now_ms(core), age_ms);
-}
-
-struct contacts_view core_contacts_view(const struct core *core, struct replica_member *members)
-{
-    return (struct contacts_view){
-        .self_id = core->config.id,
-        .now_ms = core_now_ms(core),
-        .silence_ms = (uint64_t)CONTACTS_SILENCE_TIMEOUTS * core->config.election_timeout_ms,
-        .members = members,
-        .member_count = replica_members(core->replica, members, LIMIT_NODES),
-    };
-}
-
-/* ---- the state ---- */
-
-void core_snapshot_of(const struct replica_snapshot *from, struct snapshot *to)
-{
-    assert(from->configuration.len <= LIMIT_CONFIGURATION_BYTES);
-    *to = (struct snapshot){
-        .index = from->index,
-        .term = from->term,
-        .configuration_index = from->configuration_index,
-        .configuration_len = (uint32_t)from->configuration.len,
-    };
-    memcpy(to->configuration, from->configuration.data, from->configuration.len);
-}
-
-void core_begin_digests(struct core *core)
-{
-    struct lineage lineage;
-    data_directory_lineage(core->directory, &lineage);
-    core->state_generation = data_directory_generation(core->directory);
-    digests_forget(core->digests);
-    digests_set_lineage(core->digests, &lineage);
-}
-
-void core_halt(struct core *core)
-{
-    if (!core_is_halted(core)) {
-        core->applier.is_halted = true;
-        replica_halt(core->replica, true);
-    }
-}
-
-void core_fail_waiting(struct core *core)
-{
-    proposer_abandon(core->proposer);
-    core->registered_count = 0; /* registrations were among the proposals */
-    reads_abandon(core->reads);
-}
-
-bool core_replace_state(struct core *core, const struct state_store *state,
-                        struct state_store *old_state, struct error *error)
-{
-    if (!applier_replace(&core->applier, state, old_state, error)) {
-        return false;
-    }
-    core_begin_digests(core);
-    damage_clear(core, DAMAGE_STATE);
-    if (core_is_working(core) && !incarnations_store_current(core, error)) {
-        core_fail(core, error);
-    }
-    return true;
 }
 
 /* ---- events ---- */
@@ -403,35 +234,5 @@ bool core_change_members(struct core *core, const struct replica_change *change,
            core_checked(core,
                         replica_change_members(core->replica, change, core_now_ms(core), accepted,
                                                why, error),
-                        error);
-}
-
-static uint64_t successor(const struct core *core)
-{
-    struct replica_member members[LIMIT_NODES];
-    uint64_t matches[LIMIT_NODES];
-    const struct contacts_view view = core_contacts_view(core, members);
-    for (size_t i = 0; i < view.member_count; i++) {
-        matches[i] = replica_match_index(core->replica, members[i].id);
-    }
-    return contacts_successor(&core->contacts, &view, matches);
-}
-
-bool core_successor_has_room(const struct core *core, uint64_t to, struct error *why)
-{
-    uint64_t id = to != 0 ? to : successor(core);
-    return contacts_disk(&core->contacts, id) != PEER_DISK_LOW ||
-           error_set(why,
-                     "node %" PRIu64 " has less free disk space than its reserve, and as the "
-                     "leader it would refuse all commands; free some space there first",
-                     id);
-}
-
-bool core_transfer_leadership(struct core *core, uint64_t to, bool *accepted, struct error *why,
-                              struct error *error)
-{
-    return core_checked(core,
-                        replica_transfer_leadership(core->replica, to != 0 ? to : successor(core),
-                                                    core_now_ms(core), accepted, why, error),
                         error);
 }

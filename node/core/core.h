@@ -328,9 +328,5 @@ void core_begin_digests(struct core *core);
  * what waits for the state is failed at the end of the turn, by core_fail_waiting. */
 void core_halt(struct core *core);
 void core_fail_waiting(struct core *core);
-/* This state from now on; the one before is still open, and the caller's. False: it can't be read,
- * and nothing has changed. */
-bool core_replace_state(struct core *core, const struct state_store *state,
-                        struct state_store *old_state, struct error *error);
 
 #endif

@@ -2,6 +2,7 @@
 node_core_sources = files(
   'applier.c',
   'core.c',
+  'core_state.c',
   'digests.c',
   'disk_watch.c',
   'log_queue.c',

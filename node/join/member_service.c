@@ -5,8 +5,7 @@
 #include <inttypes.h>
 
 #include "enrollment.h"
-#include "node.h"
-#include "requests/reply.h"
+#include "services/handlers.h"
 #include "services/member_view.h"
 
 /* Higher than that of every node that is or ever was a member. */
@@ -24,57 +23,55 @@ static uint64_t next_node_id(const struct core *core)
     return id + 1;
 }
 
-static void reply(const struct node *node, struct rpc_call *call)
+static void reply(const struct requests *requests, struct rpc_call *call)
 {
     char cluster_id[CLUSTER_ID_TEXT_BYTES];
-    struct buffer out = {0};
-    Holdfast__V1__EnrollmentResponse response = enrollment_response(node->options);
+    Holdfast__V1__EnrollmentResponse response = enrollment_response(requests->peers->options);
     response.state = HOLDFAST__V1__ENROLLMENT_RESPONSE__STATE__MEMBER;
-    response.cluster_id = cluster_id_text(cluster_id, node->core.cluster_id);
-    response.node_id = node->options->id;
-    response.next_node_id = next_node_id(&node->core);
-    if (node->options->advertise_peer == NULL) {
-        response.peer_address = (char *)(uintptr_t)node->core.address;
+    response.cluster_id = cluster_id_text(cluster_id, requests->core->cluster_id);
+    response.node_id = requests->peers->options->id;
+    response.next_node_id = next_node_id(requests->core);
+    if (requests->peers->options->advertise_peer == NULL) {
+        response.peer_address = (char *)(uintptr_t)requests->core->address;
     }
-    reply_pack(&out, &response.base);
-    rpc_call_reply_take(call, &out);
+    requests_reply(call, &response.base);
 }
 
-static void refuse(const struct node *node, struct rpc_call *call)
+static void refuse(const struct requests *requests, struct rpc_call *call)
 {
     rpc_call_fail(call, RPC_FAILED_PRECONDITION,
-                  "this node is already node %" PRIu64 " of cluster %016" PRIx64, node->options->id,
-                  node->core.cluster_id);
+                  "this node is already node %" PRIu64 " of cluster %016" PRIx64,
+                  requests->peers->options->id, requests->core->cluster_id);
 }
 
 void enrollment_service_get(void *context, struct rpc_call *call, struct bytes message)
 {
-    if (cluster_service_decode(context, call, &holdfast__v1__get_enrollment_request__descriptor,
-                               message) != NULL) {
+    if (requests_decode(context, call, &holdfast__v1__get_enrollment_request__descriptor,
+                        message) != NULL) {
         reply(context, call);
     }
 }
 
 void enrollment_service_prepare(void *context, struct rpc_call *call, struct bytes message)
 {
-    if (cluster_service_decode(context, call, &holdfast__v1__prepare_enrollment_request__descriptor,
-                               message) != NULL) {
+    if (requests_decode(context, call, &holdfast__v1__prepare_enrollment_request__descriptor,
+                        message) != NULL) {
         refuse(context, call);
     }
 }
 
 void enrollment_service_commit(void *context, struct rpc_call *call, struct bytes message)
 {
-    struct node *node = context;
-    const Holdfast__V1__CommitEnrollmentRequest *request = cluster_service_decode(
-        node, call, &holdfast__v1__commit_enrollment_request__descriptor, message);
+    struct requests *requests = context;
+    const Holdfast__V1__CommitEnrollmentRequest *request = requests_decode(
+        requests, call, &holdfast__v1__commit_enrollment_request__descriptor, message);
     if (request == NULL) {
         return;
     }
-    if (request->node_id == node->options->id &&
-        enrollment_cluster_id(request->cluster_id) == node->core.cluster_id) {
-        reply(node, call); /* a retry */
+    if (request->node_id == requests->peers->options->id &&
+        enrollment_cluster_id(request->cluster_id) == requests->core->cluster_id) {
+        reply(requests, call); /* a retry */
     } else {
-        refuse(node, call);
+        refuse(requests, call);
     }
 }

@@ -5,16 +5,16 @@
 
 #include <inttypes.h>
 
-#include "node.h"
+#include "fatal.h"
 
 #define NOTE "rejected"
 
 /* A stranger may belong to a cluster that wiped nodes have created. A node that knows no members
  * yet has nothing to lose by believing it. */
-static bool is_believed(const struct node *node, uint64_t peer_id)
+static bool is_believed(const struct core *core, uint64_t peer_id)
 {
     struct replica_member members[LIMIT_NODES];
-    size_t count = replica_members(node->core.replica, members, LIMIT_NODES);
+    size_t count = replica_members(core->replica, members, LIMIT_NODES);
     bool is_member = false;
     for (size_t i = 0; i < count; i++) {
         is_member |= members[i].id == peer_id;
@@ -22,32 +22,30 @@ static bool is_believed(const struct node *node, uint64_t peer_id)
     return is_member || count == 0;
 }
 
-void rejection_received(void *context, uint64_t peer_id, const char *reason)
+void rejection_received(struct core *core, uint64_t peer_id, const char *reason)
 {
-    struct node *node = context;
     struct error error;
-    if (node->closing > 0 || !is_believed(node, peer_id)) {
+    if (core->is_abandoned || !is_believed(core, peer_id)) {
         return;
     }
     log_error("refused-by-peer", LOG_NUMBER("peer", peer_id), LOG_TEXT("reason", reason));
-    node_must(
-        "refused",
-        data_directory_store_note(node->core.directory, NOTE, bytes_of_string(reason), &error),
-        &error);
+    node_must("refused",
+              data_directory_store_note(core->directory, NOTE, bytes_of_string(reason), &error),
+              &error);
     log_fatal("refused", reason);
 }
 
-bool rejection_check(const struct node *node, struct error *error)
+bool rejection_check(const struct core *core, struct error *error)
 {
     struct buffer reason = {0};
     bool found;
-    bool read = data_directory_load_note(node->core.directory, NOTE, &reason, &found, error);
+    bool read = data_directory_load_note(core->directory, NOTE, &reason, &found, error);
     if (read && found) {
         error_set(error,
                   "a member has rejected node %" PRIu64 " as wiped (see %s/" NOTE
                   "), so it must not vote. Start it with its original data directory, or empty "
                   "this one, start it with --join, and run: holdfast cluster replace %" PRIu64,
-                  node->options->id, node->options->data, node->options->id);
+                  core->config.id, core->config.data, core->config.id);
     }
     buffer_free(&reason);
     return read && !found;

@@ -9,15 +9,11 @@
 #ifndef NODE_JOIN_REJECTION_H
 #define NODE_JOIN_REJECTION_H
 
-#include <stdint.h>
-
-#include "base/error.h"
-
-struct node;
+#include "core/core.h"
 
 /* transport_events.told_wiped. */
-void rejection_received(void *context, uint64_t peer_id, const char *reason);
+void rejection_received(struct core *core, uint64_t peer_id, const char *reason);
 /* Fails if the node's open data directory has been rejected. */
-bool rejection_check(const struct node *node, struct error *error);
+bool rejection_check(const struct core *core, struct error *error);
 
 #endif

@@ -19,7 +19,7 @@
 #include "enrollment.h"
 #include "recovery/new_cluster.h"
 #include "requests/message_check.h"
-#include "requests/reply.h"
+#include "services/handlers.h"
 #include "services/member_view.h"
 #include "services/service.h"
 
@@ -100,7 +100,6 @@ static void on_asked_to_reload(void *context)
 static void reply(const struct waiting *waiting, struct rpc_call *call)
 {
     const enrollment_plan *plan = waiting->plan;
-    struct buffer out = {0};
     Holdfast__V1__EnrollmentResponse response = enrollment_response(waiting->options);
     response.state = HOLDFAST__V1__ENROLLMENT_RESPONSE__STATE__EMPTY;
     if (plan != NULL) {
@@ -112,8 +111,7 @@ static void reply(const struct waiting *waiting, struct rpc_call *call)
         response.replaces_node_id = plan->replaces_node_id;
         response.standby = plan->standby;
     }
-    reply_pack(&out, &response.base);
-    rpc_call_reply_take(call, &out);
+    requests_reply(call, &response.base);
 }
 
 /* NULL: the call is answered. The caller frees the request. */
@@ -353,7 +351,7 @@ static bool start(struct waiting *waiting, struct error *error)
                        waiting)) {
         return error_set(error, "cannot set up the event loop");
     }
-    waiting->service = service_new();
+    waiting->service = service_new(&(struct service_contexts){0});
     replace_handlers(&waiting->service);
     uv_timer_init(&waiting->loop, &waiting->timer);
     waiting->timer.data = waiting;

@@ -10,7 +10,8 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "node.h"
+#include "core/core.h"
+#include "rpc/server.h"
 
 #define LONGEST_BREAK_NS UINT64_C(100000000)
 
@@ -100,7 +101,7 @@ static void cancelled(void *context, struct rpc_call *call)
     atomic_store(&running->read.stop, true);
 }
 
-void view_query_start(struct node *node, struct rpc_call *call, const struct query *query,
+void view_query_start(struct core *core, struct rpc_call *call, const struct query *query,
                       struct buffer *request, const uint64_t *age_ms)
 {
     struct view_query *running = memory_zalloc(sizeof *running);
@@ -115,7 +116,7 @@ void view_query_start(struct node *node, struct rpc_call *call, const struct que
     *request = (struct buffer){0};
     arena_init(&running->arena, LIMIT_DECODE_BYTES);
     arena_init(&running->replies, LIMIT_REPLY_ARENA_BYTES);
-    if (view_read_start(&running->read, &node->core, &error)) {
+    if (view_read_start(&running->read, core, &error)) {
         rpc_call_set_cancelled(call, cancelled, running);
         return;
     }

@@ -7,12 +7,12 @@
 
 #include "query.h"
 
-struct node;
+struct core;
 struct rpc_call;
 
 /* Answers the call, at once if there is no room for it. Takes the request, and leaves it empty.
  * age_ms NULL: nobody asks. */
-void view_query_start(struct node *node, struct rpc_call *call, const struct query *query,
+void view_query_start(struct core *core, struct rpc_call *call, const struct query *query,
                       struct buffer *request, const uint64_t *age_ms);
 
 #endif

@@ -10,9 +10,12 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "access/callers.h"
 #include "base/hash.h"
 #include "core/waiting.h"
-#include "node.h"
+#include "fatal.h"
+#include "peers.h"
+#include "services/service.h"
 #include "token_bucket.h"
 
 /* As many callers as there are connections; each takes some 400 bytes once it is used. */
@@ -46,7 +49,9 @@ struct account {
 };
 
 struct call_limits {
-    struct node *node;
+    const struct peers *peers;
+    const struct service *service;
+    uv_loop_t *loop;
     struct ledger_limit of_address;      /* nothing but 0: there is none */
     size_t methods[LEDGER_CLIENT_KINDS]; /* by kind of command */
     struct account accounts[SETS][WAYS];
@@ -66,20 +71,20 @@ static const struct caller *user_of(const struct rpc_call *call)
 /* Whose call another node has handed on; NULL: nobody has. Whoever else says so makes it up, to be
  * counted as somebody else. A node shows its certificate; where some have none yet, it calls from
  * where one of them has connected to the nodes' port. */
-static const char *handed_on_for(const struct node *node, const struct rpc_call *call)
+static const char *handed_on_for(const struct peers *peers, const struct rpc_call *call)
 {
     const char *client = rpc_call_metadata(call, METADATA_FORWARDED);
     bool is_from_node =
         client != NULL && (rpc_call_is_from_node(call) ||
-                           (node->options->tls != TLS_STEP_REQUIRE &&
-                            transport_is_reached_from(node->transport, rpc_call_origin(call))));
+                           (peers->options->tls != TLS_STEP_REQUIRE &&
+                            transport_is_reached_from(peers->transport, rpc_call_origin(call))));
     return is_from_node ? client : NULL;
 }
 
-uint32_t call_turn_of(const struct node *node, const struct rpc_call *call)
+uint32_t call_turn_of(const struct peers *peers, const struct rpc_call *call)
 {
     const struct caller *user = user_of(call);
-    const char *client = handed_on_for(node, call);
+    const char *client = handed_on_for(peers, call);
     struct bytes who = bytes_of_string(user != NULL     ? user->name
                                        : client != NULL ? client
                                                         : rpc_call_origin(call));
@@ -113,7 +118,7 @@ static struct account *find(struct call_limits *limits, char kind, const char *w
 
 static size_t method_by_name(const struct call_limits *limits, struct bytes name)
 {
-    const struct service *service = &limits->node->service;
+    const struct service *service = limits->service;
     for (size_t i = 0; name.len > 0 && i < service->method_count; i++) {
         const char *own = strrchr(service->about[i].path, '/') + 1;
         if (bytes_equal(name, bytes_of_string(own))) {
@@ -158,7 +163,7 @@ static void set_limits(const struct call_limits *limits, struct account *account
 static void learn_limits(const struct call_limits *limits, struct account *account,
                          const char *name)
 {
-    const struct applier *applier = &limits->node->core.applier;
+    const struct applier *applier = &limits->peers->core->applier;
     struct ledger_limit own[LIMIT_CALL_LIMITS] = {0};
     struct user_record user;
     struct error error = {.text = "cannot decode a user's limits"};
@@ -168,7 +173,7 @@ static void learn_limits(const struct call_limits *limits, struct account *accou
         return;
     }
     if (!node_has_read(
-            limits->node,
+            limits->peers->core,
             ledger_get_user(applier->ledger, bytes_of_string(name), &user, &found, &error) &&
                 (!found || ledger_limits_read(&user.limits, own)),
             &error)) {
@@ -183,7 +188,7 @@ static void learn_limits(const struct call_limits *limits, struct account *accou
 static struct account *account_of(struct call_limits *limits, const struct rpc_call *call)
 {
     const struct caller *user = user_of(call);
-    uint64_t now_ms = uv_now(limits->node->loop);
+    uint64_t now_ms = uv_now(limits->loop);
     struct account *account = NULL;
     if (user != NULL) {
         account = find(limits, 'u', user->name, now_ms);
@@ -196,7 +201,7 @@ static struct account *account_of(struct call_limits *limits, const struct rpc_c
     }
     const struct ledger_limit *common = &limits->of_address;
     if ((common->per_second == 0 && common->at_once == 0) ||
-        handed_on_for(limits->node, call) != NULL) {
+        handed_on_for(limits->peers, call) != NULL) {
         return NULL;
     }
     account = find(limits, 'a', rpc_call_origin(call), now_ms);
@@ -210,7 +215,7 @@ static struct account *account_of(struct call_limits *limits, const struct rpc_c
 
 static const char *name_of(const struct call_limits *limits, size_t method)
 {
-    return method == ALL_METHODS ? "" : strrchr(limits->node->service.about[method].path, '/') + 1;
+    return method == ALL_METHODS ? "" : strrchr(limits->service->about[method].path, '/') + 1;
 }
 
 static bool refuse(const struct call_limits *limits, const struct limit *limit, bool is_at_once,
@@ -262,12 +267,10 @@ static bool has_room(const struct call_limits *limits, const struct account *acc
     return true;
 }
 
-bool call_limits_count_in(void *context, struct rpc_call *call, size_t method,
+bool call_limits_count_in(struct call_limits *limits, struct rpc_call *call, size_t method,
                           struct rpc_denial *denial)
 {
-    const struct node *node = context;
-    struct call_limits *limits = node->call_limits;
-    const struct service_method *about = &node->service.about[method];
+    const struct service_method *about = &limits->service->about[method];
     struct account *account = about->is_judged_late ? account_of(limits, call) : NULL;
     if (account == NULL || account->count == 0) {
         return true;
@@ -306,9 +309,9 @@ void call_limits_count_out(void *context, size_t method)
 
 /* ---- an Execute ---- */
 
-struct call_batch call_batch_of(const struct node *node, const struct rpc_call *call)
+struct call_batch call_batch_of(const struct call_limits *limits, const struct rpc_call *call)
 {
-    return (struct call_batch){.limits = node->call_limits, .account = rpc_call_account(call)};
+    return (struct call_batch){.limits = limits, .account = rpc_call_account(call)};
 }
 
 bool call_batch_count(void *context, enum ledger_command_kind kind, struct error *error)
@@ -345,19 +348,22 @@ void call_batch_take(const struct call_batch *batch)
 
 /* ---- start ---- */
 
-struct call_limits *call_limits_new(struct node *node)
+struct call_limits *call_limits_new(const struct peers *peers, const struct service *service,
+                                    uv_loop_t *loop)
 {
-    const struct node_options *options = node->options;
-    if (!access_is_on(&node->access) && options->call_rate == 0 && options->calls_at_once == 0) {
+    const struct node_options *options = peers->options;
+    if (!options->access && options->call_rate == 0 && options->calls_at_once == 0) {
         return NULL;
     }
     struct call_limits *limits = memory_zalloc(sizeof *limits);
-    limits->node = node;
+    limits->peers = peers;
+    limits->service = service;
+    limits->loop = loop;
     limits->of_address.per_second = (uint32_t)options->call_rate;
     limits->of_address.at_once = (uint32_t)options->calls_at_once;
-    for (size_t i = 0; i < node->service.method_count; i++) {
-        if (node->service.about[i].command != 0) {
-            limits->methods[node->service.about[i].command] = i;
+    for (size_t i = 0; i < service->method_count; i++) {
+        if (service->about[i].command != 0) {
+            limits->methods[service->about[i].command] = i;
         }
     }
     return limits;

@@ -19,15 +19,17 @@
 #include "ledger/command.h"
 #include "rpc/server.h"
 
-struct node;
 struct call_limits;
+struct peers;
+struct service;
 
-/* When the node's options and service stand. NULL: nobody has limits here, nor can have any. */
-struct call_limits *call_limits_new(struct node *node);
+/* NULL: nobody has limits here, nor can have any. */
+struct call_limits *call_limits_new(const struct peers *peers, const struct service *service,
+                                    uv_loop_t *loop);
 void call_limits_free(struct call_limits *limits); /* NULL is fine */
 
 /* rpc_server_config.count_in and .count_out. */
-bool call_limits_count_in(void *context, struct rpc_call *call, size_t method,
+bool call_limits_count_in(struct call_limits *limits, struct rpc_call *call, size_t method,
                           struct rpc_denial *denial);
 void call_limits_count_out(void *account, size_t method);
 
@@ -38,12 +40,12 @@ struct call_batch {
     uint32_t counts[LIMIT_CALL_LIMITS];
     uint64_t wait_ms; /* not 0: it is refused, and may be taken after so long */
 };
-struct call_batch call_batch_of(const struct node *node, const struct rpc_call *call);
+struct call_batch call_batch_of(const struct call_limits *limits, const struct rpc_call *call);
 /* Is there room for it? It may be more than there is, and the next one waits for longer then. */
 bool call_batch_count(void *batch, enum ledger_command_kind kind, struct error *error);
 void call_batch_take(const struct call_batch *batch);
 
 /* Whose turn a command takes (core/proposal.h). */
-uint32_t call_turn_of(const struct node *node, const struct rpc_call *call);
+uint32_t call_turn_of(const struct peers *peers, const struct rpc_call *call);
 
 #endif

@@ -8,7 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "node.h"
+#include "core/core.h"
+#include "raft/transport.h"
 
 static void format_id(char text[GUARD_ID_BYTES], uint64_t id)
 {
@@ -21,34 +22,34 @@ void cluster_guard_format_identity(char text[GUARD_IDENTITY_BYTES], uint64_t clu
     snprintf(text, GUARD_IDENTITY_BYTES, "%016" PRIx64 ".%016" PRIx64, cluster_id, incarnation);
 }
 
-void cluster_guard_open(struct node *node)
+void cluster_guard_open(struct cluster_guard *guard, const struct core *core)
 {
-    struct cluster_guard *guard = &node->guard;
-    uint64_t predecessor_id = data_directory_predecessor(node->core.directory);
-    format_id(guard->cluster, node->core.cluster_id);
-    cluster_guard_format_identity(guard->identity, node->core.cluster_id,
-                                  data_directory_incarnation(node->core.directory));
+    uint64_t predecessor_id = data_directory_predecessor(core->directory);
+    format_id(guard->cluster, core->cluster_id);
+    cluster_guard_format_identity(guard->identity, core->cluster_id,
+                                  data_directory_incarnation(core->directory));
     if (predecessor_id != 0) {
         format_id(guard->predecessor, predecessor_id);
     }
 }
 
-bool cluster_guard_learn(struct node *node, struct error *error)
+bool cluster_guard_learn(struct cluster_guard *guard, struct core *core,
+                         struct transport *transport, struct error *error)
 {
-    if (node->guard.predecessor[0] != '\0') {
+    if (guard->predecessor[0] != '\0') {
         return true;
     }
-    uint64_t predecessor_id = transport_learn_predecessor(node->transport);
+    uint64_t predecessor_id = transport_learn_predecessor(transport);
     if (predecessor_id == 0) {
         return true;
     }
-    format_id(node->guard.predecessor, predecessor_id);
-    return data_directory_store_predecessor(node->core.directory, predecessor_id, error);
+    format_id(guard->predecessor, predecessor_id);
+    return data_directory_store_predecessor(core->directory, predecessor_id, error);
 }
 
-bool cluster_guard_check(void *context, const struct rpc_call *call, struct rpc_denial *denial)
+bool cluster_guard_check(const struct cluster_guard *guard, const struct rpc_call *call,
+                         struct rpc_denial *denial)
 {
-    const struct cluster_guard *guard = &((const struct node *)context)->guard;
     const char *expected = rpc_call_metadata(call, RPC_EXPECT);
     const char *retired = rpc_call_metadata(call, RPC_RETIRED);
     if (retired != NULL && strstr(retired, guard->cluster) != NULL) {
@@ -69,15 +70,15 @@ bool cluster_guard_check(void *context, const struct rpc_call *call, struct rpc_
     return true;
 }
 
-void cluster_guard_label(void *context, struct rpc_call *call, const struct rpc_errand *errand)
+void cluster_guard_label(const struct cluster_guard *guard, struct rpc_call *call,
+                         const struct rpc_errand *errand, bool is_authenticated)
 {
-    const struct node *node = context;
-    if (errand->method != SIZE_MAX && !access_is_undecided(node, call)) {
-        rpc_call_set_metadata(call, RPC_CLUSTER, node->guard.cluster);
-        if (node->guard.predecessor[0] != '\0') {
-            rpc_call_set_metadata(call, RPC_PREDECESSOR, node->guard.predecessor);
+    if (errand->method != SIZE_MAX && is_authenticated) {
+        rpc_call_set_metadata(call, RPC_CLUSTER, guard->cluster);
+        if (guard->predecessor[0] != '\0') {
+            rpc_call_set_metadata(call, RPC_PREDECESSOR, guard->predecessor);
         }
     } else if (errand->is_health && rpc_call_metadata(call, RPC_EXPECT) != NULL) {
-        rpc_call_set_metadata(call, RPC_CLUSTER, node->guard.cluster);
+        rpc_call_set_metadata(call, RPC_CLUSTER, guard->cluster);
     }
 }

@@ -17,7 +17,8 @@
 #define GUARD_ID_BYTES       17
 #define GUARD_IDENTITY_BYTES 34
 
-struct node;
+struct core;
+struct transport;
 
 struct cluster_guard {
     char cluster[GUARD_ID_BYTES];
@@ -28,13 +29,15 @@ struct cluster_guard {
 void cluster_guard_format_identity(char text[GUARD_IDENTITY_BYTES], uint64_t cluster_id,
                                    uint64_t incarnation);
 
-/* Call when the transport is open. */
-void cluster_guard_open(struct node *node);
+void cluster_guard_open(struct cluster_guard *guard, const struct core *core);
 /* Stores a predecessor that a peer has reported. False: the manifest cannot be written. */
-bool cluster_guard_learn(struct node *node, struct error *error);
+bool cluster_guard_learn(struct cluster_guard *guard, struct core *core,
+                         struct transport *transport, struct error *error);
 
-/* The hooks of rpc_server_config; `context` is the node. */
-bool cluster_guard_check(void *context, const struct rpc_call *call, struct rpc_denial *denial);
-void cluster_guard_label(void *context, struct rpc_call *call, const struct rpc_errand *errand);
+/* The hooks of rpc_server_config. A caller that is not authenticated yet learns no id. */
+bool cluster_guard_check(const struct cluster_guard *guard, const struct rpc_call *call,
+                         struct rpc_denial *denial);
+void cluster_guard_label(const struct cluster_guard *guard, struct rpc_call *call,
+                         const struct rpc_errand *errand, bool is_authenticated);
 
 #endif

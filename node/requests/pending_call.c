@@ -12,9 +12,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "node.h"
 #include "query/view_query.h"
 #include "result_reply.h"
+#include "telemetry/call_trace.h"
 
 static void refuse_full(struct rpc_call *call)
 {
@@ -22,20 +22,13 @@ static void refuse_full(struct rpc_call *call)
                   "too many pending requests; nothing was executed, try again later");
 }
 
-static void fail_not_executed(const struct node *node, struct rpc_call *call)
-{
-    char words[256];
-    node_describe_leader(node, words, sizeof words);
-    rpc_call_fail(call, RPC_UNAVAILABLE, "%s", words);
-}
-
 /* The core has not taken the command or read. */
-static void refuse_untaken(const struct node *node, struct rpc_call *call)
+static void refuse_untaken(const struct requests *requests, struct rpc_call *call)
 {
-    if (core_has_usable_state(&node->core)) {
+    if (core_has_usable_state(requests->core)) {
         refuse_full(call);
     } else {
-        fail_not_executed(node, call);
+        peers_refuse_call(requests->peers, call, "");
     }
 }
 
@@ -48,7 +41,7 @@ static void fail_cancelled(struct rpc_call *call)
 
 struct pending_command {
     struct proposal proposal; /* first: what the proposer gives back is this */
-    struct node *node;
+    struct requests *requests;
     struct rpc_call *call;
     enum pending_shape shape;
     struct buffer reply;
@@ -73,7 +66,7 @@ static struct ledger_result shorten(const struct ledger_result *result)
 static void command_result(struct proposal *proposal, const struct ledger_result *result)
 {
     struct pending_command *pending = (struct pending_command *)proposal;
-    struct arena *arena = &pending->node->replies;
+    struct arena *arena = &pending->requests->replies;
     struct buffer *reply = &pending->reply;
     arena_reset(arena);
     if (pending->shape == PENDING_SINGLE) {
@@ -101,15 +94,15 @@ static void command_failed(struct proposal *proposal, enum proposal_failure fail
     struct pending_command *pending = (struct pending_command *)proposal;
     switch (failure) {
     case PROPOSAL_NOT_EXECUTED:
-        fail_not_executed(pending->node, pending->call);
+        peers_refuse_call(pending->requests->peers, pending->call, "");
         break;
     case PROPOSAL_OUTCOME_UNKNOWN:
         rpc_call_fail(pending->call, RPC_UNKNOWN,
                       "%s after the command was proposed: its outcome is unknown. Retry only with "
                       "the same order id or request id",
-                      pending->node->closing > 0         ? "this node stopped"
-                      : core_leads(&pending->node->core) ? "the leader's state was found damaged"
-                                                         : "leadership was lost");
+                      pending->requests->core->is_abandoned ? "this node stopped"
+                      : core_leads(pending->requests->core) ? "the leader's state was found damaged"
+                                                            : "leadership was lost");
         break;
     case PROPOSAL_CANCELLED:
         fail_cancelled(pending->call);
@@ -136,15 +129,8 @@ static void traced_result(struct proposal *proposal, const struct ledger_result 
     command_result(proposal, result);
 }
 
-static void command_cancelled(void *context, struct rpc_call *call)
-{
-    struct pending_command *pending = context;
-    (void)call;
-    pending->proposal.cancelled = true;
-}
-
-void pending_call_propose(struct node *node, struct rpc_call *call, struct admitted *admitted,
-                          enum pending_shape shape)
+void pending_call_propose(struct requests *requests, struct rpc_call *call,
+                          struct admitted *admitted, enum pending_shape shape)
 {
     static const struct proposal_ops ops = {
         .result = command_result,
@@ -168,17 +154,17 @@ void pending_call_propose(struct node *node, struct rpc_call *call, struct admit
                      .command_count = admitted->command_count,
                      .line_count = admitted->line_count,
                      .caller = admitted->turn},
-        .node = node,
+        .requests = requests,
         .call = call,
         .shape = shape,
     };
     admitted->encoded = (struct buffer){0};
     /* The caller has seen that this node leads; nothing has happened since. */
-    if (core_propose(&node->core, &pending->proposal)) {
-        rpc_call_set_cancelled(call, command_cancelled, pending);
+    if (core_propose(requests->core, &pending->proposal)) {
+        requests_note_cancel(call, &pending->proposal.cancelled);
         return;
     }
-    refuse_untaken(node, call);
+    refuse_untaken(requests, call);
     buffer_free(&pending->proposal.data);
     pending_command_free(pending);
 }
@@ -187,9 +173,10 @@ void pending_call_propose(struct node *node, struct rpc_call *call, struct admit
 
 struct early_command {
     struct state_read read; /* first: what the reads give back is this */
-    struct node *node;
+    struct requests *requests;
     struct rpc_call *call;
     rpc_handler go_on;
+    void *context;
     struct buffer message;
 };
 
@@ -202,13 +189,13 @@ static void early_command_free(struct early_command *early)
 static bool early_answer(struct state_read *read, struct error *error)
 {
     struct early_command *early = (struct early_command *)read;
-    const struct core *core = &early->node->core;
+    const struct core *core = early->requests->core;
     (void)error;
     rpc_call_set_cancelled(early->call, NULL, NULL);
     if (core_leads(core) && !core_leads_by_latest(core)) { /* it has lost and won meanwhile */
-        fail_not_executed(early->node, early->call);
+        peers_refuse_call(early->requests->peers, early->call, "");
     } else {
-        early->go_on(early->node, early->call, buffer_bytes(&early->message));
+        early->go_on(early->context, early->call, buffer_bytes(&early->message));
     }
     early_command_free(early);
     return true;
@@ -220,31 +207,27 @@ static void early_failed(struct state_read *read, enum read_failure failure)
     if (failure == READ_CANCELLED) {
         fail_cancelled(early->call);
     } else {
-        fail_not_executed(early->node, early->call);
+        peers_refuse_call(early->requests->peers, early->call, "");
     }
     early_command_free(early);
 }
 
-static void early_cancelled(void *context, struct rpc_call *call)
-{
-    struct early_command *early = context;
-    (void)call;
-    early->read.cancelled = true;
-}
-
-void pending_call_wait_for_latest(struct node *node, struct rpc_call *call, struct bytes message,
-                                  rpc_handler go_on)
+void pending_call_wait_for_latest(struct requests *requests, struct rpc_call *call,
+                                  struct bytes message, rpc_handler go_on, void *context)
 {
     static const struct state_read_ops ops = {.answer = early_answer, .failed = early_failed};
     struct early_command *early = memory_zalloc(sizeof *early);
-    *early = (struct early_command){
-        .read = {.ops = &ops, .bytes = message.len}, .node = node, .call = call, .go_on = go_on};
+    *early = (struct early_command){.read = {.ops = &ops, .bytes = message.len},
+                                    .requests = requests,
+                                    .call = call,
+                                    .go_on = go_on,
+                                    .context = context};
     buffer_append_bytes(&early->message, message);
-    if (core_read(&node->core, &early->read)) {
-        rpc_call_set_cancelled(call, early_cancelled, early);
+    if (core_read(requests->core, &early->read)) {
+        requests_note_cancel(call, &early->read.cancelled);
         return;
     }
-    refuse_untaken(node, call);
+    refuse_untaken(requests, call);
     early_command_free(early);
 }
 
@@ -255,7 +238,7 @@ void pending_call_wait_for_latest(struct node *node, struct rpc_call *call, stru
 
 struct pending_read {
     struct state_read read; /* first: what the reads give back is this */
-    struct node *node;
+    struct requests *requests;
     struct rpc_call *call;
     const struct query *query;
     struct buffer request;
@@ -273,23 +256,18 @@ static void pending_read_free(struct pending_read *pending)
  * waited. False: the call is answered. */
 static bool may_see(struct pending_read *pending)
 {
-    struct node *node = pending->node;
+    struct requests *requests = pending->requests;
     const struct caller *caller;
     const ProtobufCMessageDescriptor *type;
-    struct error why;
-    if (!access_caller(node, pending->call, &caller)) {
+    if (!access_caller(requests->access, pending->call, &caller)) {
         return false;
     }
     if (caller == NULL || caller_may_all(caller, NEED_READ)) {
         return true;
     }
-    const void *request =
-        query_read_request(pending->query, &node->arena, buffer_bytes(&pending->request), &type);
-    enum rpc_status status = access_judge_read(node, caller, type, request, &why);
-    if (status != RPC_OK) {
-        access_refuse(node, pending->call, status, &why);
-    }
-    return status == RPC_OK;
+    const void *request = query_read_request(pending->query, &requests->arena,
+                                             buffer_bytes(&pending->request), &type);
+    return access_may_read(requests->access, pending->call, caller, type, request);
 }
 
 static void step_of_read(const struct pending_read *pending, const char *name)
@@ -303,11 +281,11 @@ static void step_of_read(const struct pending_read *pending, const char *name)
 static bool read_answer(struct state_read *read, struct error *error)
 {
     struct pending_read *pending = (struct pending_read *)read;
-    struct node *node = pending->node;
+    struct requests *requests = pending->requests;
     bool stale = read->consistency == READ_STALE;
     step_of_read(pending, "read");
     uint64_t age_ms = 0;
-    if (stale && !core_state_age(&node->core, &age_ms)) {
+    if (stale && !core_state_age(requests->core, &age_ms)) {
         rpc_call_fail(pending->call, RPC_UNAVAILABLE,
                       "this node has had no contact with a leader since it started, so the age of "
                       "its state is unknown; try again later or use another node");
@@ -319,19 +297,20 @@ static bool read_answer(struct state_read *read, struct error *error)
         return true;
     }
     if (query_needs_view(pending->query)) {
-        view_query_start(node, pending->call, pending->query, &pending->request,
+        view_query_start(requests->core, pending->call, pending->query, &pending->request,
                          stale ? &age_ms : NULL);
         pending_read_free(pending);
         return true;
     }
     const struct query_state state = {
-        .ledger = node->core.applier.ledger,
-        .applied_index = core_applied_index(&node->core),
-        .now_ms = core_ledger_now_ms(&node->core),
+        .ledger = requests->core->applier.ledger,
+        .applied_index = core_applied_index(requests->core),
+        .now_ms = core_ledger_now_ms(requests->core),
         .age_ms = stale ? &age_ms : NULL,
     };
-    enum query_outcome outcome = query_run(pending->query, &node->arena, &node->replies, &state,
-                                           buffer_bytes(&pending->request), &pending->reply, error);
+    enum query_outcome outcome =
+        query_run(pending->query, &requests->arena, &requests->replies, &state,
+                  buffer_bytes(&pending->request), &pending->reply, error);
     switch (outcome) {
     case QUERY_DONE:
         rpc_call_reply_take(pending->call, &pending->reply);
@@ -356,7 +335,7 @@ static void read_failed(struct state_read *read, enum read_failure failure)
     struct pending_read *pending = (struct pending_read *)read;
     switch (failure) {
     case READ_UNANSWERED:
-        fail_not_executed(pending->node, pending->call);
+        peers_refuse_call(pending->requests->peers, pending->call, "");
         break;
     case READ_CANCELLED:
         fail_cancelled(pending->call);
@@ -366,25 +345,18 @@ static void read_failed(struct state_read *read, enum read_failure failure)
                       rpc_call_deadline_ms(pending->call) != UINT64_MAX ? RPC_DEADLINE_EXCEEDED
                                                                         : RPC_UNAVAILABLE,
                       "timed out waiting for log index %" PRIu64 "; this node has applied %" PRIu64,
-                      read->index, core_applied_index(&pending->node->core));
+                      read->index, core_applied_index(pending->requests->core));
         break;
     }
     pending_read_free(pending);
 }
 
-static void read_cancelled(void *context, struct rpc_call *call)
-{
-    struct pending_read *pending = context;
-    (void)call;
-    pending->read.cancelled = true;
-}
-
 /* An index that the client has named may never come: it hears so just before it gives up. Another
  * one is on its way here. */
-static uint64_t index_wait_end_ms(const struct node *node, const struct rpc_call *call,
+static uint64_t index_wait_end_ms(const struct requests *requests, const struct rpc_call *call,
                                   uint64_t min_index)
 {
-    uint64_t now_ms = core_now_ms(&node->core);
+    uint64_t now_ms = core_now_ms(requests->core);
     uint64_t deadline_ms = rpc_call_deadline_ms(call);
     if (deadline_ms == UINT64_MAX) {
         return now_ms + INDEX_WAIT_MS;
@@ -397,7 +369,7 @@ static uint64_t index_wait_end_ms(const struct node *node, const struct rpc_call
     return now_ms + (left_ms > 2 * early_ms ? left_ms - early_ms : left_ms);
 }
 
-void pending_call_read(struct node *node, struct rpc_call *call, const struct query *query,
+void pending_call_read(struct requests *requests, struct rpc_call *call, const struct query *query,
                        const struct query_freshness *freshness, struct bytes request)
 {
     static const struct state_read_ops ops = {.answer = read_answer, .failed = read_failed};
@@ -406,19 +378,19 @@ void pending_call_read(struct node *node, struct rpc_call *call, const struct qu
         .read = {.ops = &ops,
                  .consistency = freshness->consistency,
                  .min_index = freshness->min_index,
-                 .until_ms = index_wait_end_ms(node, call, freshness->min_index),
+                 .until_ms = index_wait_end_ms(requests, call, freshness->min_index),
                  .bytes = request.len},
-        .node = node,
+        .requests = requests,
         .call = call,
         .query = query,
     };
     buffer_append_bytes(&pending->request, request);
     step_of_read(pending, "confirm");
-    if (core_read(&node->core, &pending->read)) {
-        rpc_call_set_cancelled(call, read_cancelled, pending);
+    if (core_read(requests->core, &pending->read)) {
+        requests_note_cancel(call, &pending->read.cancelled);
         return;
     }
-    refuse_untaken(node, call);
+    refuse_untaken(requests, call);
     pending_read_free(pending);
 }
 
@@ -432,19 +404,19 @@ static bool refused_if(struct rpc_call *call, bool is_full)
     return is_full;
 }
 
-bool pending_call_refused_unread(struct node *node, struct rpc_call *call, size_t message_bytes,
-                                 uint32_t turn)
+bool pending_call_refused_unread(struct requests *requests, struct rpc_call *call,
+                                 size_t message_bytes, uint32_t turn)
 {
     struct error why;
-    if (disk_watch_refuses(node->core.disk_watch, &why)) {
+    if (disk_watch_refuses(requests->core->disk_watch, &why)) {
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s; nothing was executed", why.text);
         return true;
     }
-    return refused_if(call, proposer_is_full(node->core.proposer, turn, message_bytes));
+    return refused_if(call, proposer_is_full(requests->core->proposer, turn, message_bytes));
 }
 
-bool pending_call_read_refused_unread(struct node *node, struct rpc_call *call,
+bool pending_call_read_refused_unread(struct requests *requests, struct rpc_call *call,
                                       size_t message_bytes)
 {
-    return refused_if(call, reads_is_full(node->core.reads, message_bytes));
+    return refused_if(call, reads_is_full(requests->core->reads, message_bytes));
 }

@@ -9,28 +9,26 @@
 
 #include "admission.h"
 #include "query/query.h"
-#include "rpc/server.h"
-
-struct node;
+#include "requests.h"
 
 /* SINGLE: one command, answered with its result; BATCH: an Execute. */
 enum pending_shape { PENDING_SINGLE, PENDING_BATCH };
 
 /* Take the call, and leave `admitted` empty; or answer it at once, as a full queue does. */
-void pending_call_propose(struct node *node, struct rpc_call *call, struct admitted *admitted,
-                          enum pending_shape shape);
+void pending_call_propose(struct requests *requests, struct rpc_call *call,
+                          struct admitted *admitted, enum pending_shape shape);
 /* A leader that has just begun has an old state, and does not know yet who may do what, nor whether
  * the ledger is read-only. The command waits until it does, and `go_on` handles it then. */
-void pending_call_wait_for_latest(struct node *node, struct rpc_call *call, struct bytes message,
-                                  rpc_handler go_on);
-void pending_call_read(struct node *node, struct rpc_call *call, const struct query *query,
+void pending_call_wait_for_latest(struct requests *requests, struct rpc_call *call,
+                                  struct bytes message, rpc_handler go_on, void *context);
+void pending_call_read(struct requests *requests, struct rpc_call *call, const struct query *query,
                        const struct query_freshness *freshness, struct bytes request);
 /* True, and the call is answered: the queue would not take so many bytes, or, of a command, the
  * disk is low. Before anything is decoded: under overload most requests come this far only. `turn`
  * as in struct admitted. */
-bool pending_call_refused_unread(struct node *node, struct rpc_call *call, size_t message_bytes,
-                                 uint32_t turn);
-bool pending_call_read_refused_unread(struct node *node, struct rpc_call *call,
+bool pending_call_refused_unread(struct requests *requests, struct rpc_call *call,
+                                 size_t message_bytes, uint32_t turn);
+bool pending_call_read_refused_unread(struct requests *requests, struct rpc_call *call,
                                       size_t message_bytes);
 
 #endif

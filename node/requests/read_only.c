@@ -6,7 +6,7 @@
 
 #include <time.h>
 
-#include "node.h"
+#include "fatal.h"
 
 #define HOW_IT_ENDS "holdfast settings read_only=no"
 
@@ -27,16 +27,16 @@ static void tell_who(const struct settings_record *record, struct error *why)
               reason.len > 0 ? (const char *)reason.data : "", reason.len > 0 ? ")" : "");
 }
 
-bool read_only_is_on(struct node *node, struct error *why)
+bool read_only_is_on(struct core *core, struct error *why)
 {
-    const struct applier *applier = &node->core.applier;
+    const struct applier *applier = &core->applier;
     struct settings_record record;
     struct error error;
     if (!applier->facts.is_read_only) {
         return false;
     }
     if (applier_is_busy(applier) || /* and the state can't be read */
-        !node_has_read(node, ledger_get_settings(applier->ledger, &record, &error), &error)) {
+        !node_has_read(core, ledger_get_settings(applier->ledger, &record, &error), &error)) {
         error_set(why, "the ledger is read-only. To allow writes, run: " HOW_IT_ENDS);
         return true;
     }

@@ -10,9 +10,9 @@
 
 #include "base/error.h"
 
-struct node;
+struct core;
 
 /* True: it is on, and `why` says since when, who has switched it on, and how it ends. */
-bool read_only_is_on(struct node *node, struct error *why);
+bool read_only_is_on(struct core *core, struct error *why);
 
 #endif

@@ -16,40 +16,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "daemon/log.h"
 #include "holdfast/v1/cluster.pb-c.h"
 #include "member_view.h"
-#include "node.h"
-#include "requests/message_check.h"
 #include "requests/proto_time.h"
-#include "requests/reply.h"
-#include "service.h"
 
 #define NAME_TEXT_BYTES 33
-
-/* The request, in the node's arena until the next one; NULL: answered. */
-static void *decode(struct node *node, struct rpc_call *call,
-                    const ProtobufCMessageDescriptor *descriptor, struct bytes message)
-{
-    struct error error;
-    if (!message_check(descriptor, message, &error)) {
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
-        return NULL;
-    }
-    arena_reset(&node->arena);
-    void *request =
-        protobuf_c_message_unpack(descriptor, &node->arena.allocator, message.len, message.data);
-    if (request == NULL) {
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s is malformed", descriptor->short_name);
-    }
-    return request;
-}
-
-static void reply(struct rpc_call *call, const ProtobufCMessage *message)
-{
-    struct buffer out = {0};
-    reply_pack(&out, message);
-    rpc_call_reply_take(call, &out);
-}
 
 /* Any text: what is no name names nothing. */
 static struct hash128 name_of(const char *text)
@@ -75,13 +47,13 @@ static void refuse(struct rpc_call *call, const struct error *why)
 struct backup_call {
     struct state_read read;  /* first: what the reads give back is this */
     struct backup_wait wait; /* after it */
-    struct node *node;
+    struct backup_service *service;
     struct rpc_call *call;
 };
 
 static void reply_begun(const struct backup_call *begin)
 {
-    const struct backups *backups = begin->node->core.backups;
+    const struct backups *backups = begin->service->requests->core->backups;
     struct hash128 name = backups_name(backups);
     const struct backup_description *description = backups_find(backups, name);
     const struct checkpoint_list *list = &description->list;
@@ -105,7 +77,7 @@ static void reply_begun(const struct backup_call *begin)
     response.taken_at = proto_time_to(&taken_at, description->taken_ms);
     response.n_files = list->count;
     response.files = pointers;
-    reply(begin->call, &response.base);
+    requests_reply(begin->call, &response.base);
     free((void *)pointers);
     free(files);
     log_info("backup", LOG_NUMBER("index", description->index),
@@ -130,7 +102,7 @@ static bool begin_answer(struct state_read *read, struct error *error)
     struct error why = {0};
     (void)error;
     begin->wait.ended = begin_ended;
-    if (!backups_begin(begin->node->core.backups, &begin->wait, &why)) {
+    if (!backups_begin(begin->service->requests->core->backups, &begin->wait, &why)) {
         refuse(begin->call, &why);
         free(begin);
     }
@@ -143,33 +115,25 @@ static void begin_failed(struct state_read *read, enum read_failure failure)
     if (failure == READ_CANCELLED) {
         rpc_call_fail(begin->call, RPC_CANCELLED, "cancelled before the backup began");
     } else {
-        char words[256];
-        node_describe_leader(begin->node, words, sizeof words);
-        rpc_call_fail(begin->call, RPC_UNAVAILABLE, "backup failed: %s", words);
+        peers_refuse_call(begin->service->requests->peers, begin->call, "backup failed: ");
     }
     free(begin);
-}
-
-static void begin_cancelled(void *context, struct rpc_call *call)
-{
-    struct backup_call *begin = context;
-    (void)call;
-    begin->read.cancelled = true;
 }
 
 void backup_service_begin(void *context, struct rpc_call *call, struct bytes message)
 {
     static const struct state_read_ops ops = {.answer = begin_answer, .failed = begin_failed};
-    struct node *node = context;
-    if (decode(node, call, &holdfast__v1__begin_backup_request__descriptor, message) == NULL) {
+    struct backup_service *service = context;
+    if (requests_decode(service->requests, call, &holdfast__v1__begin_backup_request__descriptor,
+                        message) == NULL) {
         return;
     }
     struct backup_call *begin = memory_zalloc(sizeof *begin);
     begin->read.ops = &ops;
-    begin->node = node;
+    begin->service = service;
     begin->call = call;
-    if (core_read(&node->core, &begin->read)) {
-        rpc_call_set_cancelled(call, begin_cancelled, begin);
+    if (core_read(service->requests->core, &begin->read)) {
+        requests_note_cancel(call, &begin->read.cancelled);
     } else {
         begin_failed(&begin->read, READ_UNANSWERED);
     }
@@ -179,7 +143,7 @@ void backup_service_begin(void *context, struct rpc_call *call, struct bytes mes
 
 struct backup_part {
     struct backup_wait wait; /* first: what ends is this */
-    struct node *node;
+    struct backup_service *service;
     struct rpc_call *call;
 };
 
@@ -193,8 +157,8 @@ static void send_part(struct backup_part *part)
 {
     Holdfast__V1__ReadBackupResponse response = HOLDFAST__V1__READ_BACKUP_RESPONSE__INIT;
     response.data = (ProtobufCBinaryData){part->wait.data.len, part->wait.data.data};
-    token_bucket_take(&part->node->bulk_sender.bucket, uv_hrtime(), part->wait.data.len);
-    reply(part->call, &response.base);
+    token_bucket_take(part->service->bucket, uv_hrtime(), part->wait.data.len);
+    requests_reply(part->call, &response.base);
     part_free(part);
 }
 
@@ -203,8 +167,8 @@ static void on_timer(uv_timer_t *timer);
 /* Now, or when the bucket allows. */
 static void let_leave(struct backup_part *part)
 {
-    struct backup_service *service = &part->node->backup;
-    uint64_t wait_ns = token_bucket_wait_ns(&part->node->bulk_sender.bucket, uv_hrtime());
+    struct backup_service *service = part->service;
+    uint64_t wait_ns = token_bucket_wait_ns(part->service->bucket, uv_hrtime());
     service->waiting = NULL;
     if (wait_ns == 0) {
         send_part(part);
@@ -217,14 +181,15 @@ static void let_leave(struct backup_part *part)
 
 static void on_timer(uv_timer_t *timer)
 {
-    struct node *node = timer->data;
-    let_leave(node->backup.waiting);
+    struct backup_service *service =
+        (struct backup_service *)(void *)((char *)timer - offsetof(struct backup_service, timer));
+    let_leave(service->waiting);
 }
 
 static void part_ended(struct backup_wait *wait)
 {
     struct backup_part *part = (struct backup_part *)wait;
-    if (wait->ok && !uv_is_closing((uv_handle_t *)&part->node->backup.timer)) {
+    if (wait->ok && !uv_is_closing((uv_handle_t *)&part->service->timer)) {
         let_leave(part);
         return;
     }
@@ -235,15 +200,15 @@ static void part_ended(struct backup_wait *wait)
 
 void backup_service_read(void *context, struct rpc_call *call, struct bytes message)
 {
-    struct node *node = context;
-    struct backups *backups = node->core.backups;
+    struct backup_service *service = context;
+    struct backups *backups = service->requests->core->backups;
     struct error why = {0};
-    const Holdfast__V1__ReadBackupRequest *request =
-        decode(node, call, &holdfast__v1__read_backup_request__descriptor, message);
+    const Holdfast__V1__ReadBackupRequest *request = requests_decode(
+        service->requests, call, &holdfast__v1__read_backup_request__descriptor, message);
     if (request == NULL) {
         return;
     }
-    if (node->backup.waiting != NULL) {
+    if (service->waiting != NULL) {
         rpc_call_set_not_overload(call);
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED,
                       "another part of the backup is already being sent");
@@ -251,7 +216,7 @@ void backup_service_read(void *context, struct rpc_call *call, struct bytes mess
     }
     struct backup_part *part = memory_zalloc(sizeof *part);
     part->wait.ended = part_ended;
-    part->node = node;
+    part->service = service;
     part->call = call;
     if (!backups_read(backups, name_of(request->backup_id), request->file, request->offset,
                       LIMIT_CHECKPOINT_PART_BYTES, &part->wait, &why)) {
@@ -264,44 +229,38 @@ void backup_service_read(void *context, struct rpc_call *call, struct bytes mess
 
 void backup_service_finish(void *context, struct rpc_call *call, struct bytes message)
 {
-    struct node *node = context;
+    struct backup_service *service = context;
     struct bytes description;
     struct error why = {0};
-    const Holdfast__V1__FinishBackupRequest *request =
-        decode(node, call, &holdfast__v1__finish_backup_request__descriptor, message);
+    const Holdfast__V1__FinishBackupRequest *request = requests_decode(
+        service->requests, call, &holdfast__v1__finish_backup_request__descriptor, message);
     if (request == NULL) {
         return;
     }
     Holdfast__V1__FinishBackupResponse response = HOLDFAST__V1__FINISH_BACKUP_RESPONSE__INIT;
     if (request->abandon) {
-        backups_abandon(node->core.backups, name_of(request->backup_id));
-        reply(call, &response.base);
+        backups_abandon(service->requests->core->backups, name_of(request->backup_id));
+        requests_reply(call, &response.base);
         return;
     }
-    if (!backups_finish(node->core.backups, name_of(request->backup_id), &description, &why)) {
+    if (!backups_finish(service->requests->core->backups, name_of(request->backup_id), &description,
+                        &why)) {
         refuse(call, &why);
         return;
     }
     response.description =
         (ProtobufCBinaryData){description.len, (uint8_t *)(uintptr_t)description.data};
-    reply(call, &response.base);
+    requests_reply(call, &response.base);
 }
 
 /* ---- life ---- */
 
-void backup_service_open(struct node *node)
+void backup_service_abandon(struct backup_service *service)
 {
-    uv_timer_init(node->loop, &node->backup.timer);
-    node->backup.timer.data = node;
-}
-
-void backup_service_close(struct node *node, uv_close_cb closed)
-{
-    struct backup_part *waiting = node->backup.waiting;
+    struct backup_part *waiting = service->waiting;
     if (waiting != NULL) {
         rpc_call_fail(waiting->call, RPC_UNAVAILABLE, "backup failed: this node is stopping");
         part_free(waiting);
-        node->backup.waiting = NULL;
+        service->waiting = NULL;
     }
-    uv_close((uv_handle_t *)&node->backup.timer, closed);
 }

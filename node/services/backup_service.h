@@ -5,18 +5,20 @@
 #ifndef NODE_BACKUP_SERVICE_H
 #define NODE_BACKUP_SERVICE_H
 
-#include <uv.h>
-
-struct node;
-struct backup_part;
+#include "requests/requests.h"
+#include "token_bucket.h"
 
 struct backup_service {
+    struct requests *requests;
+    struct token_bucket *bucket; /* shared with the snapshots for other nodes */
     uv_timer_t timer;
     struct backup_part *waiting; /* NULL: none */
 };
 
-void backup_service_open(struct node *node);
-/* Ends what waits; `closed` when the loop has nothing of it any more. */
-void backup_service_close(struct node *node, uv_close_cb closed);
+void backup_service_begin(void *context, struct rpc_call *call, struct bytes message);
+void backup_service_read(void *context, struct rpc_call *call, struct bytes message);
+void backup_service_finish(void *context, struct rpc_call *call, struct bytes message);
+/* Fails the part that waits. The owner initializes and closes the timer. */
+void backup_service_abandon(struct backup_service *service);
 
 #endif

@@ -19,9 +19,10 @@
 #include <stdlib.h>
 
 #include "config/shared_options.h"
+#include "fatal.h"
 #include "member_view.h"
-#include "node.h"
 #include "requests/reply.h"
+#include "requests/requests.h"
 
 enum change_state {
     CHANGE_CONFIRMING, /* a read of ours is under way */
@@ -32,7 +33,8 @@ enum change_state {
 struct cluster_change {
     struct state_read confirmation; /* first: what the reads give back is this */
     struct cluster_change *next;
-    struct node *node;
+    struct cluster_changes *changes;
+    const struct peers *peers;
     struct rpc_call *call;
     enum change_state state;
     struct replica_change asked; /* kind 0: a hand-over to asked.id */
@@ -57,16 +59,15 @@ static void end_failed(struct cluster_change *change, enum rpc_status status, co
 
 static void end_not_leading(struct cluster_change *change)
 {
-    char words[256];
-    forwarder_add_hint(change->node->forwarder, change->call);
-    if (core_leads(&change->node->core)) {
-        snprintf(
-            words, sizeof words,
+    forwarder_add_hint(change->peers->forwarder, change->call);
+    if (core_leads(change->peers->core)) {
+        rpc_call_fail(
+            change->call, RPC_UNAVAILABLE,
             "this node has just become leader or is stepping down; nothing was changed, try again");
     } else {
-        node_describe_leader(change->node, words, sizeof words);
+        peers_refuse_call(change->peers, change->call, "");
     }
-    end_failed(change, RPC_UNAVAILABLE, words);
+    change_free(change);
 }
 
 /* ---- answers ---- */
@@ -74,12 +75,12 @@ static void end_not_leading(struct cluster_change *change)
 /* With the members as they are now. */
 /* A joining node does not know the members yet. It needs their hosts, unless their certificates
  * were made by `holdfast cert node`. */
-static void print_node_hosts(const struct node *node, struct buffer *out)
+static void print_node_hosts(const struct peers *peers, struct buffer *out)
 {
-    const struct tls_context *own = node->certificates.peers.accept;
-    const char *allowed = node->options->node_hosts;
+    const struct tls_context *own = peers->certificates->peers.accept;
+    const char *allowed = peers->options->node_hosts;
     if (own != NULL && !tls_context_is_dedicated_node(own)) {
-        buffer_printf(out, " --node-hosts %s%s%s", transport_member_hosts(node->transport),
+        buffer_printf(out, " --node-hosts %s%s%s", transport_member_hosts(peers->transport),
                       allowed != NULL ? "," : "", allowed != NULL ? allowed : "");
     }
 }
@@ -88,16 +89,16 @@ static void lay_out_members(struct cluster_change *change, uint64_t index, bool 
 {
     char cluster_id[CLUSTER_ID_TEXT_BYTES];
     struct cluster_members members;
-    cluster_members_fill(change->node, &members);
+    cluster_members_fill(change->peers, &members);
     Holdfast__V1__ChangeMembersResponse response = HOLDFAST__V1__CHANGE_MEMBERS_RESPONSE__INIT;
     response.log_index = index;
     response.unchanged = unchanged;
     response.n_members = members.count;
     response.members = members.pointers;
-    response.cluster_id = cluster_id_text(cluster_id, change->node->core.cluster_id);
+    response.cluster_id = cluster_id_text(cluster_id, change->peers->core->cluster_id);
     struct buffer shared = {0};
-    shared_options_print(&change->node->options->told, &shared);
-    print_node_hosts(change->node, &shared);
+    shared_options_print(&change->peers->options->told, &shared);
+    print_node_hosts(change->peers, &shared);
     buffer_append(&shared, "", 1);
     response.shared_options = (char *)shared.data;
     reply_pack(&change->reply, &response.base);
@@ -106,13 +107,13 @@ static void lay_out_members(struct cluster_change *change, uint64_t index, bool 
 
 static void lay_out_leader(struct cluster_change *change, bool unchanged)
 {
-    const struct core *core = &change->node->core;
+    const struct core *core = change->peers->core;
     Holdfast__V1__TransferLeadershipResponse response =
         HOLDFAST__V1__TRANSFER_LEADERSHIP_RESPONSE__INIT;
     response.leader_id = core->leader_id;
     response.term = core->term;
     response.leader_client_address =
-        (char *)(uintptr_t)cluster_client_address(change->node, core->leader_id);
+        (char *)(uintptr_t)cluster_client_address(change->peers, core->leader_id);
     response.unchanged = unchanged;
     reply_pack(&change->reply, &response.base);
 }
@@ -125,16 +126,16 @@ static void end_done(struct cluster_change *change)
 
 /* ---- what is so already ---- */
 
-static bool change_is_pending(const struct node *node)
+static bool change_is_pending(const struct cluster_changes *changes, const struct core *core)
 {
-    return node->changes.proposed_term == node->core.term &&
-           core_applied_index(&node->core) < node->changes.proposed_index;
+    return changes->proposed_term == core->term &&
+           core_applied_index(core) < changes->proposed_index;
 }
 
-static bool members_are_so(const struct node *node, const struct replica_change *asked)
+static bool members_are_so(const struct peers *peers, const struct replica_change *asked)
 {
     struct replica_member members[LIMIT_NODES];
-    size_t count = replica_members(node->core.replica, members, LIMIT_NODES);
+    size_t count = replica_members(peers->core->replica, members, LIMIT_NODES);
     size_t i = 0;
     while (i < count && members[i].id != asked->id) {
         i++;
@@ -152,12 +153,12 @@ static bool members_are_so(const struct node *node, const struct replica_change 
 
 static bool is_so(const struct cluster_change *change)
 {
-    const struct node *node = change->node;
+    const struct peers *peers = change->peers;
     if (change->asked.kind == 0) {
-        return core_leads(&node->core) && change->asked.id == node->core.config.id;
+        return core_leads(peers->core) && change->asked.id == peers->core->config.id;
     }
-    return core_leads(&node->core) && !change_is_pending(node) &&
-           members_are_so(node, &change->asked);
+    return core_leads(peers->core) && !change_is_pending(change->changes, peers->core) &&
+           members_are_so(peers, &change->asked);
 }
 
 static bool on_confirmed(struct state_read *read, struct error *error)
@@ -173,7 +174,7 @@ static bool on_confirmed(struct state_read *read, struct error *error)
     if (change->asked.kind == 0) {
         lay_out_leader(change, true);
     } else {
-        lay_out_members(change, core_applied_index(&change->node->core), true);
+        lay_out_members(change, core_applied_index(change->peers->core), true);
     }
     end_done(change);
     return true;
@@ -189,32 +190,25 @@ static void on_not_confirmed(struct state_read *read, enum read_failure failure)
     }
 }
 
-static void on_confirming_cancelled(void *context, struct rpc_call *call)
-{
-    struct cluster_change *change = context;
-    (void)call;
-    change->confirmation.cancelled = true;
-}
-
 static void confirm(struct cluster_change *change)
 {
     static const struct state_read_ops ops = {.answer = on_confirmed, .failed = on_not_confirmed};
     change->state = CHANGE_CONFIRMING;
     change->confirmation.ops = &ops;
     change->confirmation.consistency = READ_LINEARIZABLE;
-    if (!core_read(&change->node->core, &change->confirmation)) {
+    if (!core_read(change->peers->core, &change->confirmation)) {
         end_failed(change, RPC_RESOURCE_EXHAUSTED,
                    "too many pending requests; nothing was changed, try again later");
         return;
     }
-    rpc_call_set_cancelled(change->call, on_confirming_cancelled, change);
+    requests_note_cancel(change->call, &change->confirmation.cancelled);
 }
 
 /* ---- what waits ---- */
 
 static void unlink_change(struct cluster_change *change)
 {
-    struct cluster_change **link = &change->node->changes.first;
+    struct cluster_change **link = &change->changes->first;
     while (*link != change) {
         link = &(*link)->next;
     }
@@ -232,9 +226,9 @@ static void on_waiting_cancelled(void *context, struct rpc_call *call)
 
 static void wait_for_outcome(struct cluster_change *change, enum change_state state)
 {
-    struct cluster_changes *changes = &change->node->changes;
+    struct cluster_changes *changes = change->changes;
     change->state = state;
-    change->term = change->node->core.term;
+    change->term = change->peers->core->term;
     change->next = changes->first;
     changes->first = change;
     rpc_call_set_cancelled(change->call, on_waiting_cancelled, change);
@@ -243,7 +237,7 @@ static void wait_for_outcome(struct cluster_change *change, enum change_state st
 /* Proposed in this term, and nobody else was leader since: what stands at its index is it. */
 static void look_at_proposed(struct cluster_change *change)
 {
-    const struct core *core = &change->node->core;
+    const struct core *core = change->peers->core;
     if (!core_leads(core) || core->term != change->term) {
         unlink_change(change);
         end_failed(change, RPC_UNKNOWN,
@@ -260,7 +254,7 @@ static void look_at_proposed(struct cluster_change *change)
 
 static void look_at_hand_over(struct cluster_change *change)
 {
-    const struct core *core = &change->node->core;
+    const struct core *core = change->peers->core;
     char words[160];
     struct replica_status status;
     replica_status_get(core->replica, &status);
@@ -286,10 +280,10 @@ static void look_at_hand_over(struct cluster_change *change)
     }
 }
 
-void cluster_changes_look(struct node *node)
+void cluster_changes_look(struct cluster_changes *changes)
 {
     struct cluster_change *next;
-    for (struct cluster_change *change = node->changes.first; change != NULL; change = next) {
+    for (struct cluster_change *change = changes->first; change != NULL; change = next) {
         next = change->next;
         assert(change->state != CHANGE_CONFIRMING);
         if (change->state == CHANGE_PROPOSED) {
@@ -300,11 +294,11 @@ void cluster_changes_look(struct node *node)
     }
 }
 
-void cluster_changes_abandon(struct node *node)
+void cluster_changes_abandon(struct cluster_changes *changes)
 {
-    while (node->changes.first != NULL) {
-        struct cluster_change *change = node->changes.first;
-        node->changes.first = change->next;
+    while (changes->first != NULL) {
+        struct cluster_change *change = changes->first;
+        changes->first = change->next;
         end_failed(
             change, RPC_UNKNOWN,
             "this node stopped, and the outcome is unknown: check the member list, or retry");
@@ -313,40 +307,41 @@ void cluster_changes_abandon(struct node *node)
 
 /* ---- the beginning ---- */
 
-static struct cluster_change *change_new(struct node *node, struct rpc_call *call)
+static struct cluster_change *change_new(struct cluster_changes *changes, struct rpc_call *call)
 {
     struct cluster_change *change = memory_zalloc(sizeof *change);
-    change->node = node;
+    change->changes = changes;
+    change->peers = changes->requests->peers;
     change->call = call;
     return change;
 }
 
 /* Leads, for long enough to judge, and is not about to stop leading. */
-static bool may_judge(const struct node *node)
+static bool may_judge(const struct peers *peers)
 {
     struct replica_status status;
-    replica_status_get(node->core.replica, &status);
-    return core_leads(&node->core) && status.barrier_applied && status.transferring_to == 0;
+    replica_status_get(peers->core->replica, &status);
+    return core_leads(peers->core) && status.barrier_applied && status.transferring_to == 0;
 }
 
 static void propose(struct cluster_change *change)
 {
-    struct node *node = change->node;
+    const struct peers *peers = change->peers;
     struct error why;
     struct error error;
     bool accepted;
     node_must("replication",
-              core_change_members(&node->core, &change->asked, &accepted, &why, &error), &error);
+              core_change_members(peers->core, &change->asked, &accepted, &why, &error), &error);
     if (!accepted) {
         end_failed(change, RPC_FAILED_PRECONDITION, why.text);
         return;
     }
     /* Nothing can have been submitted after it yet. */
     struct replica_status status;
-    replica_status_get(node->core.replica, &status);
+    replica_status_get(peers->core->replica, &status);
     change->index = status.last_index;
-    node->changes.proposed_index = change->index;
-    node->changes.proposed_term = node->core.term;
+    change->changes->proposed_index = change->index;
+    change->changes->proposed_term = peers->core->term;
     log_info("members",
              LOG_TEXT("change", change->asked.kind == REPLICA_ADD_STANDBY ? "add"
                                 : change->asked.kind == REPLICA_PROMOTE   ? "promote"
@@ -356,35 +351,35 @@ static void propose(struct cluster_change *change)
     wait_for_outcome(change, CHANGE_PROPOSED);
 }
 
-void cluster_change_members(struct node *node, struct rpc_call *call,
+void cluster_change_members(struct cluster_changes *changes, struct rpc_call *call,
                             const struct replica_change *asked)
 {
-    struct cluster_change *change = change_new(node, call);
+    struct cluster_change *change = change_new(changes, call);
     struct error why;
     change->asked = *asked;
     if (asked->address != NULL) {
         change->address = memory_strdup(asked->address);
         change->asked.address = change->address;
     }
-    if (!may_judge(node)) {
+    if (!may_judge(change->peers)) {
         end_not_leading(change);
     } else if (is_so(change)) {
         confirm(change);
-    } else if (!cluster_allows_change(node, &change->asked, &why)) {
+    } else if (!cluster_allows_change(change->peers, &change->asked, &why)) {
         end_failed(change, RPC_FAILED_PRECONDITION, why.text);
     } else {
         propose(change);
     }
 }
 
-void cluster_change_leader(struct node *node, struct rpc_call *call, uint64_t to)
+void cluster_change_leader(struct cluster_changes *changes, struct rpc_call *call, uint64_t to)
 {
-    struct cluster_change *change = change_new(node, call);
+    struct cluster_change *change = change_new(changes, call);
     struct error why;
     struct error error;
     bool accepted;
     change->asked.id = to;
-    if (!may_judge(node)) {
+    if (!may_judge(change->peers)) {
         end_not_leading(change);
         return;
     }
@@ -392,12 +387,12 @@ void cluster_change_leader(struct node *node, struct rpc_call *call, uint64_t to
         confirm(change);
         return;
     }
-    if (!core_successor_has_room(&node->core, to, &why)) {
+    if (!core_successor_has_room(change->peers->core, to, &why)) {
         end_failed(change, RPC_FAILED_PRECONDITION, why.text);
         return;
     }
-    node_must("replication", core_transfer_leadership(&node->core, to, &accepted, &why, &error),
-              &error);
+    node_must("replication",
+              core_transfer_leadership(change->peers->core, to, &accepted, &why, &error), &error);
     if (!accepted) {
         end_failed(change, RPC_FAILED_PRECONDITION, why.text);
         return;

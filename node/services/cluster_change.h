@@ -20,25 +20,25 @@
 #include "raft/replica.h"
 #include "rpc/server.h"
 
-struct node;
 struct cluster_change;
 
-/* What waits, and the last change of members that this node proposed. Zero-initialise. */
+/* What waits, and the last change of members that this node proposed. */
 struct cluster_changes {
+    struct requests *requests;
     struct cluster_change *first;
     uint64_t proposed_index;
     uint64_t proposed_term;
 };
 
 /* Judges and begins; takes the call over. The address is copied. */
-void cluster_change_members(struct node *node, struct rpc_call *call,
+void cluster_change_members(struct cluster_changes *changes, struct rpc_call *call,
                             const struct replica_change *change);
 /* `to` 0: the voter that has most of the log. */
-void cluster_change_leader(struct node *node, struct rpc_call *call, uint64_t to);
+void cluster_change_leader(struct cluster_changes *changes, struct rpc_call *call, uint64_t to);
 
 /* At the end of each turn: answers what has its outcome. */
-void cluster_changes_look(struct node *node);
+void cluster_changes_look(struct cluster_changes *changes);
 /* The node stops: answers what waits. */
-void cluster_changes_abandon(struct node *node);
+void cluster_changes_abandon(struct cluster_changes *changes);
 
 #endif

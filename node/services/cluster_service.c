@@ -8,26 +8,14 @@
 
 #include "base/address.h"
 #include "build.h"
-#include "cluster_change.h"
 #include "core/membership/upgrade.h"
 #include "core/time/timekeeping.h"
+#include "handlers.h"
 #include "member_view.h"
-#include "node.h"
-#include "peers.h"
-#include "requests/message_check.h"
+#include "requests/cluster_guard.h"
 #include "requests/proto_time.h"
 #include "requests/read_only.h"
-#include "requests/reply.h"
-#include "service.h"
 #include "snapshot_service.h"
-
-#define DIGEST_TEXT_BYTES 33
-
-static char *digest_text(char text[DIGEST_TEXT_BYTES], struct hash128 digest)
-{
-    snprintf(text, DIGEST_TEXT_BYTES, "%016" PRIx64 "%016" PRIx64, digest.high, digest.low);
-    return text;
-}
 
 /* What a StatusResponse points to. */
 struct damage_description {
@@ -57,90 +45,72 @@ static void describe_damage(const struct core *core, struct damage_description *
 
 void cluster_service_status(void *context, struct rpc_call *call, struct bytes message)
 {
-    struct node *node = context;
-    struct error error;
-    if (!message_check(&holdfast__v1__status_request__descriptor, message, &error)) {
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
+    const struct cluster_service *service = context;
+    const struct peers *peers = service->changes.requests->peers;
+    if (requests_decode(service->changes.requests, call, &holdfast__v1__status_request__descriptor,
+                        message) == NULL) {
         return;
     }
     struct replica_status status;
-    replica_status_get(node->core.replica, &status);
+    replica_status_get(peers->core->replica, &status);
     struct cluster_members members;
-    cluster_members_fill(node, &members);
+    cluster_members_fill(peers, &members);
     char digest[DIGEST_TEXT_BYTES];
     char cluster_id[CLUSTER_ID_TEXT_BYTES];
     char incarnation[CLUSTER_ID_TEXT_BYTES];
     char clock_warning[CLOCK_WARNING_BYTES];
     Google__Protobuf__Timestamp ledger_time;
     Holdfast__V1__StatusResponse response = HOLDFAST__V1__STATUS_RESPONSE__INIT;
-    response.cluster_id = cluster_id_text(cluster_id, node->core.cluster_id);
-    response.predecessor_cluster_id = node->guard.predecessor;
-    response.node_id = node->options->id;
+    response.cluster_id = cluster_id_text(cluster_id, peers->core->cluster_id);
+    response.predecessor_cluster_id = (char *)(uintptr_t)service->guard->predecessor;
+    response.node_id = peers->options->id;
     response.version = (char *)(uintptr_t)HOLDFAST_VERSION;
     response.state = (Holdfast__V1__StatusResponse__State)status.state;
     response.term = status.term;
     response.leader_id = status.leader_id;
     response.leader_client_address =
-        (char *)(uintptr_t)cluster_client_address(node, status.leader_id);
+        (char *)(uintptr_t)cluster_client_address(peers, status.leader_id);
     response.commit_index = status.commit_index;
     response.applied_index = status.applied_index;
     response.last_index = status.last_index;
-    response.digest = digest_text(digest, node->core.applier.facts.digest);
-    response.ledger_time = proto_time_to(&ledger_time, node->core.applier.facts.time_ms);
+    response.digest = digest_text(digest, peers->core->applier.facts.digest);
+    response.ledger_time = proto_time_to(&ledger_time, peers->core->applier.facts.time_ms);
     struct digests_status digests;
-    digests_status_get(node->core.digests, &digests);
+    digests_status_get(peers->core->digests, &digests);
     response.digest_compared_index = digests.compared_index;
     response.digests_agree = digests.agree;
     response.digest_alarm = (char *)(uintptr_t)digests.alarm;
-    response.ledger_version = node->core.applier.facts.version;
-    response.ledger_version_known = node->core.config.ledger_version_known;
-    response.ledger_version_ready = core_version_known_to_all(&node->core);
-    response.history_waits = node->core.applier.facts.history_waits;
-    core_clock_warning(&node->core, clock_warning);
+    response.ledger_version = peers->core->applier.facts.version;
+    response.ledger_version_known = peers->core->config.ledger_version_known;
+    response.ledger_version_ready = core_version_known_to_all(peers->core);
+    response.history_waits = peers->core->applier.facts.history_waits;
+    core_clock_warning(peers->core, clock_warning);
     response.clock_warning = clock_warning;
     response.n_members = members.count;
     response.members = members.pointers;
     struct snapshot_description snapshots;
-    snapshot_service_describe(node, &snapshots, &response);
+    snapshot_service_describe(peers->core, &snapshots, &response);
     response.incarnation =
-        cluster_id_text(incarnation, data_directory_incarnation(node->core.directory));
+        cluster_id_text(incarnation, data_directory_incarnation(peers->core->directory));
     response.transferring_to = status.transferring_to;
-    response.removed_index = node->core.removed_index;
+    response.removed_index = peers->core->removed_index;
 
     struct error refuses = {0};
-    disk_watch_free_bytes(node->core.disk_watch, &response.disk_free_bytes); /* 0: not yet known */
-    (void)(peers_miss_us(node, &refuses) || disk_watch_refuses(node->core.disk_watch, &refuses));
-    response.disk_reserve_bytes = node->options->disk_reserve_bytes;
+    disk_watch_free_bytes(peers->core->disk_watch,
+                          &response.disk_free_bytes); /* 0: not yet known */
+    (void)(peers_miss_us(peers, &refuses) || disk_watch_refuses(peers->core->disk_watch, &refuses));
+    response.disk_reserve_bytes = peers->options->disk_reserve_bytes;
     response.refuses = refuses.text;
     struct error read_only = {0};
-    (void)read_only_is_on(node, &read_only);
+    (void)read_only_is_on(peers->core, &read_only);
     response.read_only = read_only.text;
     struct damage_description damage;
-    describe_damage(&node->core, &damage, &response);
+    describe_damage(peers->core, &damage, &response);
 
-    struct buffer out = {0};
-    reply_pack(&out, &response.base);
-    rpc_call_reply_take(call, &out);
+    requests_reply(call, &response.base);
 }
 
 /* ---- changes ---- */
-
-void *cluster_service_decode(struct node *node, struct rpc_call *call,
-                             const ProtobufCMessageDescriptor *descriptor, struct bytes message)
-{
-    struct error error;
-    if (!message_check(descriptor, message, &error)) {
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
-        return NULL;
-    }
-    arena_reset(&node->arena);
-    void *request =
-        protobuf_c_message_unpack(descriptor, &node->arena.allocator, message.len, message.data);
-    if (request == NULL) {
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s is malformed", descriptor->short_name);
-    }
-    return request;
-}
 
 /* The range of holdfastd's --id. */
 static bool check_node_id(uint64_t id, uint64_t lowest, struct error *error)
@@ -157,7 +127,7 @@ static bool check_peer_address(const char *text, struct error *error)
            error_wrap(error, "peer_address");
 }
 
-static void change_members(struct node *node, struct rpc_call *call,
+static void change_members(struct cluster_service *service, struct rpc_call *call,
                            const struct replica_change *change)
 {
     struct error error;
@@ -166,45 +136,51 @@ static void change_members(struct node *node, struct rpc_call *call,
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
         return;
     }
-    cluster_change_members(node, call, change);
+    cluster_change_members(&service->changes, call, change);
 }
 
 void cluster_service_add_server(void *context, struct rpc_call *call, struct bytes message)
 {
-    const Holdfast__V1__AddServerRequest *request = cluster_service_decode(
-        context, call, &holdfast__v1__add_server_request__descriptor, message);
+    struct cluster_service *service = context;
+    const Holdfast__V1__AddServerRequest *request = requests_decode(
+        service->changes.requests, call, &holdfast__v1__add_server_request__descriptor, message);
     if (request != NULL) {
         const struct replica_change change = {REPLICA_ADD_STANDBY, request->node_id,
                                               request->peer_address};
-        change_members(context, call, &change);
+        change_members(service, call, &change);
     }
 }
 
 void cluster_service_promote_server(void *context, struct rpc_call *call, struct bytes message)
 {
-    const Holdfast__V1__PromoteServerRequest *request = cluster_service_decode(
-        context, call, &holdfast__v1__promote_server_request__descriptor, message);
+    struct cluster_service *service = context;
+    const Holdfast__V1__PromoteServerRequest *request =
+        requests_decode(service->changes.requests, call,
+                        &holdfast__v1__promote_server_request__descriptor, message);
     if (request != NULL) {
         const struct replica_change change = {.kind = REPLICA_PROMOTE, .id = request->node_id};
-        change_members(context, call, &change);
+        change_members(service, call, &change);
     }
 }
 
 void cluster_service_remove_server(void *context, struct rpc_call *call, struct bytes message)
 {
-    const Holdfast__V1__RemoveServerRequest *request = cluster_service_decode(
-        context, call, &holdfast__v1__remove_server_request__descriptor, message);
+    struct cluster_service *service = context;
+    const Holdfast__V1__RemoveServerRequest *request = requests_decode(
+        service->changes.requests, call, &holdfast__v1__remove_server_request__descriptor, message);
     if (request != NULL) {
         const struct replica_change change = {.kind = REPLICA_REMOVE, .id = request->node_id};
-        change_members(context, call, &change);
+        change_members(service, call, &change);
     }
 }
 
 void cluster_service_transfer_leadership(void *context, struct rpc_call *call, struct bytes message)
 {
     struct error error;
-    const Holdfast__V1__TransferLeadershipRequest *request = cluster_service_decode(
-        context, call, &holdfast__v1__transfer_leadership_request__descriptor, message);
+    struct cluster_service *service = context;
+    const Holdfast__V1__TransferLeadershipRequest *request =
+        requests_decode(service->changes.requests, call,
+                        &holdfast__v1__transfer_leadership_request__descriptor, message);
     if (request == NULL) {
         return;
     }
@@ -212,5 +188,5 @@ void cluster_service_transfer_leadership(void *context, struct rpc_call *call, s
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
         return;
     }
-    cluster_change_leader(context, call, request->node_id);
+    cluster_change_leader(&service->changes, call, request->node_id);
 }

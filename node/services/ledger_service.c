@@ -10,20 +10,19 @@
  */
 #include <stdio.h>
 
+#include "handlers.h"
 #include "holdfast/v1/ledger.pb-c.h"
-#include "node.h"
-#include "peers.h"
 #include "requests/call_limits.h"
 #include "requests/message_check.h"
 #include "requests/pending_call.h"
 #include "requests/read_only.h"
-#include "requests/reply.h"
 #include "service.h"
+#include "telemetry/call_trace.h"
 
-static void refuse_leaderless(const struct node *node, struct rpc_call *call)
+static void refuse_leaderless(const struct requests *requests, struct rpc_call *call)
 {
     char words[256];
-    if (!peers_describe_outsider(node, words, sizeof words)) {
+    if (!peers_describe_outsider(requests->peers, words, sizeof words)) {
         snprintf(words, sizeof words,
                  "no leader is known: the cluster has no quorum, or an election is in progress; "
                  "nothing was executed, try again");
@@ -32,47 +31,49 @@ static void refuse_leaderless(const struct node *node, struct rpc_call *call)
 }
 
 /* To the leader, which is another node; once at most. */
-static void pass_on(struct node *node, struct rpc_call *call, struct bytes message, bool is_read)
+static void pass_on(struct requests *requests, struct rpc_call *call, struct bytes message,
+                    bool is_read)
 {
-    const char *leader = forwarder_leader(node->forwarder);
+    const char *leader = forwarder_leader(requests->peers->forwarder);
     if (leader == NULL) {
-        refuse_leaderless(node, call);
+        refuse_leaderless(requests, call);
     } else if (rpc_call_metadata(call, METADATA_FORWARDED) != NULL &&
-               access_is_undecided(node, call)) {
+               access_is_undecided(requests->access, call)) {
         rpc_call_fail(call, RPC_UNAVAILABLE, "this node is not the leader; nothing was executed");
     } else if (rpc_call_metadata(call, METADATA_FORWARDED) != NULL) {
-        forwarder_add_hint(node->forwarder, call);
+        forwarder_add_hint(requests->peers->forwarder, call);
         rpc_call_fail(call, RPC_UNAVAILABLE, "leadership has moved to %s; nothing was executed",
                       leader);
-    } else if (!access_can_hand_on(node, call)) {
-        forwarder_add_hint(node->forwarder, call);
+    } else if (!access_can_hand_on(requests->access, call)) {
+        forwarder_add_hint(requests->peers->forwarder, call);
         rpc_call_fail(
             call, RPC_UNAVAILABLE,
             "cannot forward a certificate identity to the leader %s without TLS. Call the leader "
             "directly, or start the nodes with --tls dial; nothing was executed",
             leader);
     } else {
-        forwarder_forward(node->forwarder, call, message, is_read);
+        forwarder_forward(requests->peers->forwarder, call, message, is_read);
     }
 }
 
 /* True: another node leads, and the command is taken care of. */
-static bool passed_on(struct node *node, struct rpc_call *call, struct bytes message)
+static bool passed_on(struct requests *requests, struct rpc_call *call, struct bytes message)
 {
-    if (core_leads(&node->core)) {
+    if (core_leads(requests->core)) {
         return false;
     }
-    pass_on(node, call, message, false);
+    pass_on(requests, call, message, false);
     return true;
 }
 
 /* A command of a later ledger version may be one of this version in a moment: a leader that has
  * just begun has not applied its log yet, nor raised the ledger of a new cluster. */
-static void refuse_form(const struct node *node, struct rpc_call *call, const struct error *why)
+static void refuse_form(const struct requests *requests, struct rpc_call *call,
+                        const struct error *why)
 {
     if (why->kind != ERROR_PRECONDITION) {
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", why->text);
-    } else if (core_can_serve(&node->core)) {
+    } else if (core_can_serve(requests->core)) {
         rpc_call_fail(call, RPC_FAILED_PRECONDITION, "%s", why->text);
     } else {
         rpc_call_fail(
@@ -85,37 +86,38 @@ typedef bool (*admit_function)(struct admission *admission, enum ledger_command_
                                struct bytes message, struct admitted *admitted,
                                struct error *error);
 
-static void take_commands(struct node *node, struct rpc_call *call, struct bytes message,
-                          admit_function admit, enum pending_shape shape)
+static void take_commands(struct ledger_service *service, struct rpc_call *call,
+                          struct bytes message, admit_function admit, enum pending_shape shape)
 {
-    struct access_judgement judgement = {.node = node};
-    if (passed_on(node, call, message)) {
+    struct requests *requests = service->requests;
+    struct access_judgement judgement = {.access = requests->access};
+    if (passed_on(requests, call, message)) {
         return;
     }
-    if (!core_leads_by_latest(&node->core)) {
-        pending_call_wait_for_latest(node, call, message,
-                                     shape == PENDING_BATCH ? ledger_service_execute
-                                                            : ledger_service_command);
+    if (!core_leads_by_latest(requests->core)) {
+        pending_call_wait_for_latest(
+            requests, call, message,
+            shape == PENDING_BATCH ? ledger_service_execute : ledger_service_command, service);
         return;
     }
-    if (!access_caller(node, call, &judgement.caller)) {
+    if (!access_caller(requests->access, call, &judgement.caller)) {
         return;
     }
-    uint32_t turn = call_turn_of(node, call);
-    if (pending_call_refused_unread(node, call, message.len, turn)) {
+    uint32_t turn = call_turn_of(requests->peers, call);
+    if (pending_call_refused_unread(requests, call, message.len, turn)) {
         return;
     }
-    struct call_batch counting = call_batch_of(node, call);
+    struct call_batch counting = call_batch_of(service->limits, call);
     const struct command_following following =
-        call_trace_follow(node, call, shape == PENDING_SINGLE);
-    struct admitted admitted = {.resent = rpc_call_was_sent_before(call),
-                                .turn = turn,
-                                .ledger_version = node->core.applier.facts.version,
-                                .follower =
-                                    tracer_is_on(node->tracer) ? &following.follower : NULL};
+        call_trace_follow(service->traces, call, shape == PENDING_SINGLE);
+    struct admitted admitted = {
+        .resent = rpc_call_was_sent_before(call),
+        .turn = turn,
+        .ledger_version = requests->core->applier.facts.version,
+        .follower = tracer_is_on(service->traces->tracer) ? &following.follower : NULL};
     struct error error;
     struct error read_only;
-    if (read_only_is_on(node, &read_only)) {
+    if (read_only_is_on(requests->core, &read_only)) {
         admitted.read_only = read_only.text;
     }
     if (counting.account != NULL && shape == PENDING_BATCH) {
@@ -127,21 +129,21 @@ static void take_commands(struct node *node, struct rpc_call *call, struct bytes
         admitted.judge = access_judge;
         admitted.judgement = &judgement;
     }
-    if (admit(node->admission, service_method_of(&node->service, call)->command, message, &admitted,
-              &error)) {
+    if (admit(service->admission, service_method_of(service->methods, call)->command, message,
+              &admitted, &error)) {
         if (judgement.is_admins && shape == PENDING_BATCH) {
-            access_note_batch(node, call);
+            access_note_batch(requests->access, call);
         }
         call_batch_take(&counting);
-        pending_call_propose(node, call, &admitted, shape);
+        pending_call_propose(requests, call, &admitted, shape);
     } else if (counting.wait_ms > 0) {
         rpc_call_set_pause(call, counting.wait_ms);
         rpc_call_set_not_overload(call);
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s", error.text);
     } else if (judgement.status != RPC_OK) {
-        access_refuse(node, call, judgement.status, &error);
+        access_refuse(requests->access, call, judgement.status, &error);
     } else {
-        refuse_form(node, call, &error);
+        refuse_form(requests, call, &error);
     }
     buffer_free(&admitted.encoded);
 }
@@ -165,57 +167,56 @@ void ledger_service_execute(void *context, struct rpc_call *call, struct bytes m
 
 void ledger_service_read(void *context, struct rpc_call *call, struct bytes message)
 {
-    struct node *node = context;
-    const struct query *query = service_method_of(&node->service, call)->query;
+    const struct ledger_service *service = context;
+    struct requests *requests = service->requests;
+    const struct query *query = service_method_of(service->methods, call)->query;
     struct query_freshness freshness;
     struct error error;
-    if (access_is_undecided(node, call) && !core_leads(&node->core)) {
-        pass_on(node, call, message, true);
+    if (access_is_undecided(requests->access, call) && !core_leads(requests->core)) {
+        pass_on(requests, call, message, true);
         return;
     }
     const struct caller *caller;
-    if (!access_caller(node, call, &caller) ||
-        pending_call_read_refused_unread(node, call, message.len)) {
+    if (!access_caller(requests->access, call, &caller) ||
+        pending_call_read_refused_unread(requests, call, message.len)) {
         return;
     }
-    if (!query_check(query, &node->arena, message, &freshness, &error)) {
+    if (!query_check(query, &requests->arena, message, &freshness, &error)) {
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
-    } else if (!core_has_usable_state(&node->core) && !core_leads(&node->core)) {
-        pass_on(node, call, message, true);
+    } else if (!core_has_usable_state(requests->core) && !core_leads(requests->core)) {
+        pass_on(requests, call, message, true);
     } else if (freshness.consistency == READ_STALE) {
-        pending_call_read(node, call, query, &freshness, message);
-    } else if (!core_knows_leader(&node->core)) {
-        refuse_leaderless(node, call);
-    } else if (!core_leads(&node->core) && core_is_behind(&node->core) &&
-               forwarder_leader(node->forwarder) != NULL) {
-        pass_on(node, call, message, true);
+        pending_call_read(requests, call, query, &freshness, message);
+    } else if (!core_knows_leader(requests->core)) {
+        refuse_leaderless(requests, call);
+    } else if (!core_leads(requests->core) && core_is_behind(requests->core) &&
+               forwarder_leader(requests->peers->forwarder) != NULL) {
+        pass_on(requests, call, message, true);
     } else {
-        pending_call_read(node, call, query, &freshness, message);
+        pending_call_read(requests, call, query, &freshness, message);
     }
 }
 
 /* Nothing is read for it: who calls was found out at the door. */
 void ledger_service_identify(void *context, struct rpc_call *call, struct bytes message)
 {
-    struct node *node = context;
+    struct requests *requests = ((struct ledger_service *)context)->requests;
     const struct caller *caller;
     struct error error;
-    if (access_is_undecided(node, call) && !core_leads(&node->core)) {
-        pass_on(node, call, message, true);
+    if (access_is_undecided(requests->access, call) && !core_leads(requests->core)) {
+        pass_on(requests, call, message, true);
         return;
     }
-    if (!access_caller(node, call, &caller)) {
+    if (!access_caller(requests->access, call, &caller)) {
         return;
     }
     if (!message_check(&holdfast__v1__identify_request__descriptor, message, &error)) {
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
         return;
     }
-    struct buffer out = {0};
     Holdfast__V1__IdentifyResponse response = HOLDFAST__V1__IDENTIFY_RESPONSE__INIT;
     if (caller != NULL) {
         response.user = (char *)(uintptr_t)caller->name;
     }
-    reply_pack(&out, &response.base);
-    rpc_call_reply_take(call, &out);
+    requests_reply(call, &response.base);
 }

@@ -10,12 +10,12 @@
 #include "core/membership/contacts.h"
 #include "core/time/timekeeping.h"
 
-const char *cluster_client_address(const struct node *node, uint64_t id)
+const char *cluster_client_address(const struct peers *peers, uint64_t id)
 {
-    if (id == node->core.config.id) {
-        return node->options->advertise_client;
+    if (id == peers->core->config.id) {
+        return peers->options->advertise_client;
     }
-    const char *address = id != 0 ? transport_client_address(node->transport, id) : NULL;
+    const char *address = id != 0 ? transport_client_address(peers->transport, id) : NULL;
     return address != NULL ? address : "";
 }
 
@@ -25,9 +25,15 @@ char *cluster_id_text(char text[CLUSTER_ID_TEXT_BYTES], uint64_t id)
     return text;
 }
 
-static void fill_as_leader(const struct node *node, Holdfast__V1__Member *member)
+char *digest_text(char text[DIGEST_TEXT_BYTES], struct hash128 digest)
 {
-    const struct core *core = &node->core;
+    snprintf(text, DIGEST_TEXT_BYTES, "%016" PRIx64 "%016" PRIx64, digest.high, digest.low);
+    return text;
+}
+
+static void fill_as_leader(const struct peers *peers, Holdfast__V1__Member *member)
+{
+    const struct core *core = peers->core;
     if (member->node_id == core->config.id) {
         struct replica_status status;
         replica_status_get(core->replica, &status);
@@ -40,9 +46,9 @@ static void fill_as_leader(const struct node *node, Holdfast__V1__Member *member
                                     &member->last_contact_ms);
 }
 
-void cluster_members_fill(const struct node *node, struct cluster_members *out)
+void cluster_members_fill(const struct peers *peers, struct cluster_members *out)
 {
-    out->count = replica_members(node->core.replica, out->members, LIMIT_NODES);
+    out->count = replica_members(peers->core->replica, out->members, LIMIT_NODES);
     for (size_t i = 0; i < out->count; i++) {
         const struct replica_member *from = &out->members[i];
         Holdfast__V1__Member *member = &out->messages[i];
@@ -52,24 +58,24 @@ void cluster_members_fill(const struct node *node, struct cluster_members *out)
                                                    : HOLDFAST__V1__MEMBER__ROLE__STANDBY;
         /* protobuf-c's strings are not const; packing does not change them */
         member->peer_address = (char *)(uintptr_t)from->address;
-        member->client_address = (char *)(uintptr_t)cluster_client_address(node, from->id);
-        member->connected =
-            from->id == node->core.config.id || transport_is_connected(node->transport, from->id);
-        if (core_leads(&node->core)) {
-            fill_as_leader(node, member);
+        member->client_address = (char *)(uintptr_t)cluster_client_address(peers, from->id);
+        member->connected = from->id == peers->core->config.id ||
+                            transport_is_connected(peers->transport, from->id);
+        if (core_leads(peers->core)) {
+            fill_as_leader(peers, member);
         }
-        if (core_clock_offset(&node->core, from->id, &member->clock_offset_ms)) {
+        if (core_clock_offset(peers->core, from->id, &member->clock_offset_ms)) {
             member->clock_case = HOLDFAST__V1__MEMBER__CLOCK_CLOCK_OFFSET_MS;
         }
         out->pointers[i] = member;
     }
 }
 
-bool cluster_allows_change(const struct node *node, const struct replica_change *change,
+bool cluster_allows_change(const struct peers *peers, const struct replica_change *change,
                            struct error *why)
 {
     struct replica_member members[LIMIT_NODES];
-    const struct contacts_view view = core_contacts_view(&node->core, members);
-    return contacts_allow_change(&node->core.contacts, &view, change,
-                                 replica_match_index(node->core.replica, change->id), why);
+    const struct contacts_view view = core_contacts_view(peers->core, members);
+    return contacts_allow_change(&peers->core->contacts, &view, change,
+                                 replica_match_index(peers->core->replica, change->id), why);
 }

@@ -6,7 +6,7 @@
 #define NODE_MEMBER_VIEW_H
 
 #include "holdfast/v1/cluster.pb-c.h"
-#include "node.h"
+#include "peers.h"
 
 struct cluster_members {
     size_t count;
@@ -17,14 +17,17 @@ struct cluster_members {
 
 /* The latest members, committed or not. What it points to is valid until the loop runs again, or
  * the replica is asked for its members again. */
-void cluster_members_fill(const struct node *node, struct cluster_members *out);
+void cluster_members_fill(const struct peers *peers, struct cluster_members *out);
 
 /* Where this node's clients connect; "": not heard of yet. Valid until the loop runs again. */
-const char *cluster_client_address(const struct node *node, uint64_t id);
+const char *cluster_client_address(const struct peers *peers, uint64_t id);
 
 /* False, and why: contacts_allow_change, of the members as they are now. */
-bool cluster_allows_change(const struct node *node, const struct replica_change *change,
+bool cluster_allows_change(const struct peers *peers, const struct replica_change *change,
                            struct error *why);
+
+#define DIGEST_TEXT_BYTES 33
+char *digest_text(char text[DIGEST_TEXT_BYTES], struct hash128 digest);
 
 #define CLUSTER_ID_TEXT_BYTES 17
 /* 16 hexadecimal digits. */

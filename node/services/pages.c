@@ -10,7 +10,6 @@
 #include "access/login.h"
 #include "api/files.h"
 #include "base/metrics_text.h"
-#include "telemetry/metrics.h"
 
 extern const struct embedded_file console_files[]; /* console/meson.build */
 
@@ -64,7 +63,7 @@ static void add(struct pages *pages, struct rpc_page page)
     pages->list[pages->count++] = page;
 }
 
-struct pages pages_new(void)
+struct pages pages_new(void (*make_metrics)(void *context, struct buffer *out))
 {
     struct pages pages = {0};
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
@@ -78,7 +77,7 @@ struct pages pages_new(void)
     }
     add(&pages, (struct rpc_page){.path = "/metrics",
                                   .content_type = METRICS_CONTENT_TYPE,
-                                  .make = metrics_page});
+                                  .make = make_metrics});
     return pages;
 }
 

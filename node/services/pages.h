@@ -12,7 +12,7 @@ struct pages {
     size_t count;
 };
 
-struct pages pages_new(void);
+struct pages pages_new(void (*make_metrics)(void *context, struct buffer *out));
 void pages_free(struct pages *pages);
 
 #endif

@@ -9,8 +9,7 @@
 
 #include <stdlib.h>
 
-#include "node.h"
-#include "service.h"
+#include "handlers.h"
 
 struct asker {
     const struct reflection *reflection;
@@ -76,14 +75,13 @@ static void on_cancelled(void *context, struct rpc_call *call)
 
 void reflection_service_begin(void *context, struct rpc_call *call, struct bytes message)
 {
-    const struct node *node = context;
     (void)message; /* none has come yet */
     struct asker *asker = memory_zalloc(sizeof *asker);
     if (!rpc_call_stream(call, on_ready, asker)) {
         free(asker);
         return;
     }
-    asker->reflection = node->reflection;
+    asker->reflection = context;
     rpc_call_set_cancelled(call, on_cancelled, asker);
     rpc_call_receive(call, on_question, on_end, asker);
     rpc_call_want(call, 1);

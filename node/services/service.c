@@ -9,39 +9,43 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "backup_service.h"
 #include "grpc/reflection/v1/reflection.pb-c.h"
+#include "handlers.h"
 #include "holdfast/v1/cluster.pb-c.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "watch/watch.h"
 #include "wire_fields.h"
 
-static const struct cluster_method {
-    const char *name;
-    rpc_handler handler;
-    bool reads;
-} cluster_methods[] = {
-    {"Status", cluster_service_status, true},
-    {"Verify", cluster_service_verify, false}, /* it may write entries, and costs a whole read */
-    {"AddServer", cluster_service_add_server, false},
-    {"PromoteServer", cluster_service_promote_server, false},
-    {"RemoveServer", cluster_service_remove_server, false},
-    {"TransferLeadership", cluster_service_transfer_leadership, false},
-    {"TakeSnapshot", snapshot_service_take, false},
-    {"BeginBackup", backup_service_begin, false},
-    {"ReadBackup", backup_service_read, false},
-    {"FinishBackup", backup_service_finish, false},
-    {"RaiseLedgerVersion", upgrade_service_raise, false},
-    {"GetEnrollment", enrollment_service_get, true},
-    {"PrepareEnrollment", enrollment_service_prepare, false},
-    {"CommitEnrollment", enrollment_service_commit, false},
-};
-
-static void describe_cluster(const char *name, struct rpc_method *out)
+static void describe_cluster(const char *name, const struct service_contexts *contexts,
+                             struct rpc_method *out)
 {
-    for (size_t i = 0; i < sizeof cluster_methods / sizeof cluster_methods[0]; i++) {
-        if (strcmp(cluster_methods[i].name, name) == 0) {
-            out->handler = cluster_methods[i].handler;
-            out->reads = cluster_methods[i].reads;
+    const struct {
+        const char *name;
+        rpc_handler handler;
+        void *context;
+        bool reads;
+    } methods[] = {
+        {"Status", cluster_service_status, contexts->cluster, true},
+        {"Verify", cluster_service_verify, contexts->verify, false}, /* may write entries */
+        {"AddServer", cluster_service_add_server, contexts->cluster, false},
+        {"PromoteServer", cluster_service_promote_server, contexts->cluster, false},
+        {"RemoveServer", cluster_service_remove_server, contexts->cluster, false},
+        {"TransferLeadership", cluster_service_transfer_leadership, contexts->cluster, false},
+        {"TakeSnapshot", snapshot_service_take, contexts->requests, false},
+        {"BeginBackup", backup_service_begin, contexts->backup, false},
+        {"ReadBackup", backup_service_read, contexts->backup, false},
+        {"FinishBackup", backup_service_finish, contexts->backup, false},
+        {"RaiseLedgerVersion", upgrade_service_raise, contexts->requests, false},
+        {"GetEnrollment", enrollment_service_get, contexts->requests, true},
+        {"PrepareEnrollment", enrollment_service_prepare, contexts->requests, false},
+        {"CommitEnrollment", enrollment_service_commit, contexts->requests, false},
+    };
+    for (size_t i = 0; i < sizeof methods / sizeof methods[0]; i++) {
+        if (strcmp(methods[i].name, name) == 0) {
+            out->handler = methods[i].handler;
+            out->context = methods[i].context;
+            out->reads = methods[i].reads;
         }
     }
 }
@@ -119,7 +123,8 @@ enum ledger_verdict service_verdict(const struct rpc_method *method, struct byte
 
 /* ---- all of them ---- */
 
-static void add_methods(struct service *service, const ProtobufCServiceDescriptor *descriptor)
+static void add_methods(struct service *service, const ProtobufCServiceDescriptor *descriptor,
+                        const struct service_contexts *contexts)
 {
     for (unsigned i = 0; i < descriptor->n_methods; i++) {
         const ProtobufCMethodDescriptor *method = &descriptor->methods[i];
@@ -132,8 +137,9 @@ static void add_methods(struct service *service, const ProtobufCServiceDescripto
             .path = about->path, .input = method->input, .output = method->output};
         if (descriptor == &holdfast__v1__ledger__descriptor) {
             describe_ledger(method->input, about, out);
+            out->context = out->streams ? (void *)contexts->watches : contexts->ledger;
         } else {
-            describe_cluster(method->name, out);
+            describe_cluster(method->name, contexts, out);
         }
         out->http_status = has_verdict(method->output) ? verdict_http_status : NULL;
         about->need = access_need_of(about->path);
@@ -142,7 +148,8 @@ static void add_methods(struct service *service, const ProtobufCServiceDescripto
 }
 
 /* Tools ask for it under two names, and say the same. */
-static void add_reflection(struct service *service, const char *version)
+static void add_reflection(struct service *service, const char *version,
+                           struct reflection *reflection)
 {
     struct service_method *about = &service->about[service->method_count];
     snprintf(about->path, sizeof about->path,
@@ -152,6 +159,7 @@ static void add_reflection(struct service *service, const char *version)
     service->methods[service->method_count++] = (struct rpc_method){
         .path = about->path,
         .handler = reflection_service_begin,
+        .context = reflection,
         .input = &grpc__reflection__v1__server_reflection_request__descriptor,
         .output = &grpc__reflection__v1__server_reflection_response__descriptor,
         .takes_many = true,
@@ -160,7 +168,7 @@ static void add_reflection(struct service *service, const char *version)
     };
 }
 
-struct service service_new(void)
+struct service service_new(const struct service_contexts *contexts)
 {
     enum { REFLECTION_METHODS = 2 };
     size_t count = holdfast__v1__ledger__descriptor.n_methods +
@@ -169,10 +177,10 @@ struct service service_new(void)
         .methods = memory_zalloc(count * sizeof *service.methods),
         .about = memory_zalloc(count * sizeof *service.about),
     };
-    add_methods(&service, &holdfast__v1__ledger__descriptor);
-    add_methods(&service, &holdfast__v1__cluster__descriptor);
-    add_reflection(&service, "v1");
-    add_reflection(&service, "v1alpha");
+    add_methods(&service, &holdfast__v1__ledger__descriptor, contexts);
+    add_methods(&service, &holdfast__v1__cluster__descriptor, contexts);
+    add_reflection(&service, "v1", contexts->reflection);
+    add_reflection(&service, "v1alpha", contexts->reflection);
     return service;
 }
 

@@ -1,7 +1,7 @@
 /*
  * service.h - the methods of holdfast.v1.Ledger and holdfast.v1.Cluster, as a table for the rpc
- * server, made from the services of the .proto files, and gRPC's server reflection. A handler's
- * context is the struct node.
+ * server, made from the services of the .proto files, and gRPC's server reflection. Each handler
+ * gets the context of its own service.
  *
  * Of the Ledger a new command or read needs no line here: a method whose request is a member of
  * Command is that command, one whose request is a read's (query.h) is that read.
@@ -30,7 +30,18 @@ struct service {
     struct service_method *about; /* in the same order */
 };
 
-struct service service_new(void);
+/* The handlers' contexts, which outlive the table. */
+struct service_contexts {
+    struct requests *requests;
+    struct ledger_service *ledger;
+    struct watches *watches;
+    struct cluster_service *cluster;
+    struct verify_service *verify;
+    struct backup_service *backup;
+    struct reflection *reflection;
+};
+
+struct service service_new(const struct service_contexts *contexts);
 void service_free(struct service *service);
 
 /* The method of a call to this service. */
@@ -42,38 +53,5 @@ static inline const struct service_method *service_method_of(const struct servic
 
 /* Of a reply of the method; UNSPECIFIED: its replies have none. */
 enum ledger_verdict service_verdict(const struct rpc_method *method, struct bytes reply);
-
-/* ledger_service.c */
-void ledger_service_command(void *context, struct rpc_call *call, struct bytes message);
-void ledger_service_execute(void *context, struct rpc_call *call, struct bytes message);
-void ledger_service_read(void *context, struct rpc_call *call, struct bytes message);
-void ledger_service_identify(void *context, struct rpc_call *call, struct bytes message);
-
-/* cluster_service.c */
-void cluster_service_status(void *context, struct rpc_call *call, struct bytes message);
-void cluster_service_verify(void *context, struct rpc_call *call, struct bytes message);
-void cluster_service_add_server(void *context, struct rpc_call *call, struct bytes message);
-void cluster_service_promote_server(void *context, struct rpc_call *call, struct bytes message);
-void cluster_service_remove_server(void *context, struct rpc_call *call, struct bytes message);
-void cluster_service_transfer_leadership(void *context, struct rpc_call *call,
-                                         struct bytes message);
-void upgrade_service_raise(void *context, struct rpc_call *call, struct bytes message);
-void backup_service_begin(void *context, struct rpc_call *call, struct bytes message);
-void backup_service_read(void *context, struct rpc_call *call, struct bytes message);
-void backup_service_finish(void *context, struct rpc_call *call, struct bytes message);
-void snapshot_service_take(void *context, struct rpc_call *call, struct bytes message);
-
-/* Returns the request, which is valid until the next one, or NULL after failing the call. */
-struct node;
-void *cluster_service_decode(struct node *node, struct rpc_call *call,
-                             const ProtobufCMessageDescriptor *descriptor, struct bytes message);
-
-/* join/member_service.c */
-void enrollment_service_get(void *context, struct rpc_call *call, struct bytes message);
-void enrollment_service_prepare(void *context, struct rpc_call *call, struct bytes message);
-void enrollment_service_commit(void *context, struct rpc_call *call, struct bytes message);
-
-/* reflection_service.c */
-void reflection_service_begin(void *context, struct rpc_call *call, struct bytes message);
 
 #endif

@@ -5,18 +5,16 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "daemon/log.h"
+#include "handlers.h"
 #include "holdfast/v1/cluster.pb-c.h"
-#include "node.h"
-#include "requests/message_check.h"
 #include "requests/proto_time.h"
-#include "requests/reply.h"
-#include "service.h"
 #include "snapshot_service.h"
 
 /* A call while its snapshot is taken. */
 struct take_snapshot {
     struct snapshot_call snapshot; /* first: what ends is this */
-    struct node *node;
+    struct requests *requests;
     struct rpc_call *call;
 };
 
@@ -26,13 +24,11 @@ static void snapshot_ended(struct snapshot_call *ended)
     if (ended->ok) {
         Holdfast__V1__TakeSnapshotResponse response = HOLDFAST__V1__TAKE_SNAPSHOT_RESPONSE__INIT;
         response.snapshot_index = ended->index;
-        response.node_id = take->node->options->id;
-        struct buffer out = {0};
-        reply_pack(&out, &response.base);
-        rpc_call_reply_take(take->call, &out);
+        response.node_id = take->requests->core->config.id;
+        requests_reply(take->call, &response.base);
     } else {
-        bool stopping = take->node->stopping.state != STOPPING_NOT;
-        rpc_call_fail(take->call, stopping ? RPC_UNAVAILABLE : RPC_DEADLINE_EXCEEDED,
+        rpc_call_fail(take->call,
+                      take->requests->is_stopping ? RPC_UNAVAILABLE : RPC_DEADLINE_EXCEEDED,
                       "snapshot failed: %s", ended->error.text);
     }
     free(take);
@@ -40,26 +36,25 @@ static void snapshot_ended(struct snapshot_call *ended)
 
 void snapshot_service_take(void *context, struct rpc_call *call, struct bytes message)
 {
-    struct node *node = context;
+    struct requests *requests = context;
     struct error error;
-    if (!message_check(&holdfast__v1__take_snapshot_request__descriptor, message, &error)) {
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
+    if (requests_decode(requests, call, &holdfast__v1__take_snapshot_request__descriptor,
+                        message) == NULL) {
         return;
     }
     struct take_snapshot *take = memory_zalloc(sizeof *take);
     take->snapshot.ended = snapshot_ended;
-    take->node = node;
+    take->requests = requests;
     take->call = call;
-    if (!snapshots_call(node->core.snapshots, &take->snapshot, &error)) {
+    if (!snapshots_call(requests->core->snapshots, &take->snapshot, &error)) {
         rpc_call_fail(call, RPC_FAILED_PRECONDITION, "snapshot failed: %s", error.text);
         free(take);
     }
 }
 
-void snapshot_service_describe(const struct node *node, struct snapshot_description *description,
+void snapshot_service_describe(const struct core *core, struct snapshot_description *description,
                                Holdfast__V1__StatusResponse *response)
 {
-    const struct core *core = &node->core;
     struct fetching_progress progress;
     response->log_first_index = log_store_first_index(core->log);
     response->log_bytes = log_store_disk_bytes(core->log);
@@ -80,19 +75,18 @@ void snapshot_service_describe(const struct node *node, struct snapshot_descript
     }
 }
 
-void snapshot_service_log(struct node *node)
+void snapshot_service_log(struct snapshot_seen *seen, const struct core *core)
 {
-    struct snapshot_seen *seen = &node->snapshots_seen;
-    uint64_t stored_index = snapshots_stored_index(node->core.snapshots);
+    uint64_t stored_index = snapshots_stored_index(core->snapshots);
     struct fetching_progress progress;
     struct fetching_installed installed;
-    bool fetches = fetching_progress_get(node->core.fetching, &progress);
+    bool fetches = fetching_progress_get(core->fetching, &progress);
     if (fetches &&
         (progress.index != seen->fetched_index || progress.peer_id != seen->fetched_from)) {
         log_info("fetching", LOG_NUMBER("index", progress.index),
                  LOG_NUMBER("from", progress.peer_id));
     }
-    if (fetching_installed_get(node->core.fetching, &installed) &&
+    if (fetching_installed_get(core->fetching, &installed) &&
         installed.count != seen->installed_count) {
         log_info("installed", LOG_NUMBER("index", installed.index),
                  LOG_NUMBER("from", installed.peer_id), LOG_NUMBER("bytes", installed.bytes),
@@ -100,7 +94,7 @@ void snapshot_service_log(struct node *node)
         seen->installed_count = installed.count;
     } else if (stored_index != seen->index) {
         log_debug("snapshot", LOG_NUMBER("index", stored_index),
-                  LOG_NUMBER("log_begins", log_store_first_index(node->core.log)));
+                  LOG_NUMBER("log_begins", log_store_first_index(core->log)));
     }
     seen->index = stored_index;
     seen->fetched_index = fetches ? progress.index : 0;

@@ -8,7 +8,7 @@
 
 #include "holdfast/v1/cluster.pb-c.h"
 
-struct node;
+struct core;
 
 /* What a response points to: valid until it is packed. */
 struct snapshot_description {
@@ -25,9 +25,9 @@ struct snapshot_seen {
 };
 
 /* Says what has changed since: called now and then. */
-void snapshot_service_log(struct node *node);
+void snapshot_service_log(struct snapshot_seen *seen, const struct core *core);
 
-void snapshot_service_describe(const struct node *node, struct snapshot_description *description,
+void snapshot_service_describe(const struct core *core, struct snapshot_description *description,
                                Holdfast__V1__StatusResponse *response);
 
 #endif

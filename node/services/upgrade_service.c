@@ -11,16 +11,13 @@
 #include <stdlib.h>
 
 #include "core/membership/upgrade.h"
+#include "handlers.h"
 #include "holdfast/v1/cluster.pb-c.h"
-#include "node.h"
-#include "requests/message_check.h"
 #include "requests/pending_call.h"
-#include "requests/reply.h"
-#include "service.h"
 
 struct raise_call {
     struct proposal proposal; /* first: what the proposer gives back is this */
-    struct node *node;
+    struct requests *requests;
     struct rpc_call *call;
     enum ledger_verdict verdict;
     bool unchanged;
@@ -38,16 +35,14 @@ static void on_result(struct proposal *proposal, const struct ledger_result *res
 static void on_applied(struct proposal *proposal)
 {
     struct raise_call *raise = (struct raise_call *)proposal;
-    unsigned version = raise->node->core.applier.facts.version;
+    unsigned version = raise->requests->core->applier.facts.version;
     if (raise->verdict == LEDGER_OK) {
         Holdfast__V1__RaiseLedgerVersionResponse response =
             HOLDFAST__V1__RAISE_LEDGER_VERSION_RESPONSE__INIT;
         response.ledger_version = version;
         response.unchanged = raise->unchanged;
         response.log_index = raise->log_index;
-        struct buffer out = {0};
-        reply_pack(&out, &response.base);
-        rpc_call_reply_take(raise->call, &out);
+        requests_reply(raise->call, &response.base);
     } else { /* somebody else was faster, and went further */
         rpc_call_fail(raise->call, RPC_FAILED_PRECONDITION,
                       "the ledger version is %u and cannot be lowered", version);
@@ -58,11 +53,9 @@ static void on_applied(struct proposal *proposal)
 static void on_failed(struct proposal *proposal, enum proposal_failure failure)
 {
     struct raise_call *raise = (struct raise_call *)proposal;
-    char words[256];
     switch (failure) {
     case PROPOSAL_NOT_EXECUTED:
-        node_describe_leader(raise->node, words, sizeof words);
-        rpc_call_fail(raise->call, RPC_UNAVAILABLE, "%s", words);
+        peers_refuse_call(raise->requests->peers, raise->call, "");
         break;
     case PROPOSAL_OUTCOME_UNKNOWN:
         rpc_call_fail(raise->call, RPC_UNKNOWN,
@@ -75,38 +68,23 @@ static void on_failed(struct proposal *proposal, enum proposal_failure failure)
     free(raise);
 }
 
-static void on_cancelled(void *context, struct rpc_call *call)
-{
-    struct raise_call *raise = context;
-    (void)call;
-    raise->proposal.cancelled = true;
-}
-
-static void refuse_not_leading(struct node *node, struct rpc_call *call)
-{
-    char words[256];
-    forwarder_add_hint(node->forwarder, call);
-    node_describe_leader(node, words, sizeof words);
-    rpc_call_fail(call, RPC_UNAVAILABLE, "%s", words);
-}
-
-static void propose(struct node *node, struct rpc_call *call, unsigned version)
+static void propose(struct requests *requests, struct rpc_call *call, unsigned version)
 {
     static const struct proposal_ops ops = {
         .result = on_result, .applied = on_applied, .failed = on_failed};
     struct raise_call *raise = memory_zalloc(sizeof *raise);
     raise->proposal.ops = &ops;
-    raise->node = node;
+    raise->requests = requests;
     raise->call = call;
     core_fill_raise_version(&raise->proposal, version);
-    if (pending_call_refused_unread(node, call, raise->proposal.data.len, 0)) {
+    if (pending_call_refused_unread(requests, call, raise->proposal.data.len, 0)) {
         buffer_free(&raise->proposal.data);
         free(raise);
         return;
     }
-    bool taken = core_propose(&node->core, &raise->proposal);
+    bool taken = core_propose(requests->core, &raise->proposal);
     assert(taken); /* it leads, and what else may stand against it was asked right now */
-    rpc_call_set_cancelled(call, on_cancelled, raise);
+    requests_note_cancel(call, &raise->proposal.cancelled);
 }
 
 /* What is meant where no version is named: the newest that all know; where that can't be told, what
@@ -119,29 +97,26 @@ static unsigned newest(const struct core *core)
 
 void upgrade_service_raise(void *context, struct rpc_call *call, struct bytes message)
 {
-    struct node *node = context;
+    struct requests *requests = context;
     struct error error;
-    if (!message_check(&holdfast__v1__raise_ledger_version_request__descriptor, message, &error)) {
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
+    const Holdfast__V1__RaiseLedgerVersionRequest *request = requests_decode(
+        requests, call, &holdfast__v1__raise_ledger_version_request__descriptor, message);
+    if (request == NULL) {
         return;
     }
-    Holdfast__V1__RaiseLedgerVersionRequest *request =
-        holdfast__v1__raise_ledger_version_request__unpack(NULL, message.len, message.data);
-    unsigned version = request != NULL ? request->to : 0;
-    if (request == NULL || version > UINT16_MAX) {
+    unsigned version = request->to;
+    if (version > UINT16_MAX) {
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "to is %u; the maximum version is %u", version,
                       UINT16_MAX);
-    } else if (!core_leads(&node->core)) {
-        refuse_not_leading(node, call);
+    } else if (!core_leads(requests->core)) {
+        forwarder_add_hint(requests->peers->forwarder, call);
+        peers_refuse_call(requests->peers, call, "");
     } else {
-        version = version != 0 ? version : newest(&node->core);
-        if (core_may_raise_version(&node->core, version, &error)) {
-            propose(node, call, version);
+        version = version != 0 ? version : newest(requests->core);
+        if (core_may_raise_version(requests->core, version, &error)) {
+            propose(requests, call, version);
         } else {
             rpc_call_fail(call, RPC_FAILED_PRECONDITION, "%s", error.text);
         }
-    }
-    if (request != NULL) {
-        holdfast__v1__raise_ledger_version_request__free_unpacked(request, NULL);
     }
 }

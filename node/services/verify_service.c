@@ -11,19 +11,17 @@
 #include <stdlib.h>
 
 #include "build.h"
+#include "handlers.h"
 #include "holdfast/v1/cluster.pb-c.h"
-#include "node.h"
-#include "requests/message_check.h"
-#include "requests/reply.h"
-#include "service.h"
+#include "member_view.h"
+#include "scrub/disk_scan.h"
 
-#define DIGEST_TEXT_BYTES 33
-#define MAX_VIOLATIONS    100
+#define MAX_VIOLATIONS 100
 
 struct verify {
     struct audit audit; /* first */
     struct disk_scan scan;
-    struct node *node;
+    struct verify_service *service;
     struct rpc_call *call;
     bool is_auditing;
     bool is_scanning;
@@ -51,12 +49,6 @@ static void note_damage(struct verify *verify, const char *message)
 
 /* ---- the answer ---- */
 
-static char *digest_text(char text[DIGEST_TEXT_BYTES], struct hash128 digest)
-{
-    snprintf(text, DIGEST_TEXT_BYTES, "%016" PRIx64 "%016" PRIx64, digest.high, digest.low);
-    return text;
-}
-
 static void reply(const struct verify *verify)
 {
     static const struct ledger_audit unread;
@@ -83,9 +75,7 @@ static void reply(const struct verify *verify)
     response.violation_count = result->violation_count + verify->damage_count;
     response.n_violations = count;
     response.violations = violations;
-    struct buffer out = {0};
-    reply_pack(&out, &response.base);
-    rpc_call_reply_take(verify->call, &out);
+    requests_reply(verify->call, &response.base);
 }
 
 static enum rpc_status status_of(enum audit_refusal why)
@@ -113,7 +103,7 @@ static void answer(const struct verify *verify)
         return;
     }
     const char *reason = audit->ok ? verify->unchecked.text : audit->error.text;
-    if (verify->node->stopping.state != STOPPING_NOT) {
+    if (verify->service->requests->is_stopping) {
         rpc_call_fail(verify->call, RPC_UNAVAILABLE, "this node is stopping: %s", reason);
     } else {
         rpc_call_fail(verify->call, audit->ok ? RPC_INTERNAL : status_of(audit->why), "%s", reason);
@@ -124,7 +114,7 @@ static void answer(const struct verify *verify)
  * else would end the finding, and the node would refuse backups and snapshots for good. */
 static void clear_refuted_damage(const struct verify *verify)
 {
-    struct core *core = &verify->node->core;
+    struct core *core = verify->service->requests->core;
     const struct ledger_audit *result = &verify->audit.result;
     bool is_sound = verify->audit.ok && result->violation_count == 0 &&
                     hash128_equal(result->stored_digest, result->recomputed_digest) &&
@@ -142,12 +132,12 @@ static void end_if_done(struct verify *verify)
     }
     clear_refuted_damage(verify);
     for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {
-        const struct damage *known = damage_find(&verify->node->core, kind);
+        const struct damage *known = damage_find(verify->service->requests->core, kind);
         if (known != NULL) {
             note_damage(verify, known->message);
         }
     }
-    verify->node->is_verifying = false;
+    verify->service->is_busy = false;
     answer(verify);
     for (size_t i = 0; i < verify->damage_text_count; i++) {
         free(verify->damage_texts[i]);
@@ -162,8 +152,8 @@ static void audit_ended(struct audit *audit)
 {
     struct verify *verify = (struct verify *)audit;
     if (audit->ok) {
-        verify->node->metrics.audited_ms = build_wall_ms();
-        verify->node->metrics.audit_violations = audit->result.violation_count;
+        verify->service->audited_ms = build_wall_ms();
+        verify->service->violations = audit->result.violation_count;
     }
     verify->is_auditing = false;
     end_if_done(verify);
@@ -175,7 +165,7 @@ static void continue_scan(struct verify *verify)
     if (disk_scan_is_finished(&verify->scan)) {
         return;
     }
-    if (verify->is_cancelled || atomic_load(&verify->node->core.audits_stopped)) {
+    if (verify->is_cancelled || atomic_load(&verify->service->requests->core->audits_stopped)) {
         error_set(&verify->unchecked, "the disk scan was interrupted");
         return;
     }
@@ -202,28 +192,28 @@ static void cancelled(void *context, struct rpc_call *call)
     audit_cancel(&verify->audit);
 }
 
-static void begin(struct node *node, struct rpc_call *call, uint64_t at_index)
+static void begin(struct verify_service *service, struct rpc_call *call, uint64_t at_index)
 {
     struct verify *verify = memory_zalloc(sizeof *verify);
     enum audit_refusal why;
     struct error error;
     verify->audit.ended = audit_ended;
     verify->audit.at_index = at_index;
-    verify->node = node;
+    verify->service = service;
     verify->call = call;
-    verify->was_state_damaged = damage_find(&node->core, DAMAGE_STATE) != NULL;
-    verify->is_auditing = audit_start(&verify->audit, &node->core, &why, &error);
+    verify->was_state_damaged = damage_find(service->requests->core, DAMAGE_STATE) != NULL;
+    verify->is_auditing = audit_start(&verify->audit, service->requests->core, &why, &error);
     /* A node with a damaged state answers with what it knows, even if it cannot be audited. */
     if (!verify->is_auditing &&
-        (why == AUDIT_BEHIND || damage_find(&node->core, DAMAGE_STATE) == NULL)) {
+        (why == AUDIT_BEHIND || damage_find(service->requests->core, DAMAGE_STATE) == NULL)) {
         rpc_call_fail(call, status_of(why), "%s", error.text);
         free(verify);
         return;
     }
-    node->is_verifying = true;
+    service->is_busy = true;
     rpc_call_set_cancelled(call, cancelled, verify);
     if (verify->is_auditing) {
-        disk_scan_begin(&verify->scan, &node->core, NULL, scan_stepped);
+        disk_scan_begin(&verify->scan, service->requests->core, NULL, scan_stepped);
         continue_scan(verify);
     }
     end_if_done(verify);
@@ -231,23 +221,15 @@ static void begin(struct node *node, struct rpc_call *call, uint64_t at_index)
 
 void cluster_service_verify(void *context, struct rpc_call *call, struct bytes message)
 {
-    struct node *node = context;
-    struct error error;
-    if (!message_check(&holdfast__v1__verify_request__descriptor, message, &error)) {
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
-        return;
-    }
-    Holdfast__V1__VerifyRequest *request =
-        holdfast__v1__verify_request__unpack(NULL, message.len, message.data);
+    struct verify_service *service = context;
+    const Holdfast__V1__VerifyRequest *request = requests_decode(
+        service->requests, call, &holdfast__v1__verify_request__descriptor, message);
     if (request == NULL) {
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "cannot decode the request");
         return;
     }
-    uint64_t at_index = request->at_index;
-    holdfast__v1__verify_request__free_unpacked(request, NULL);
-    if (node->is_verifying) {
+    if (service->is_busy) {
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "another audit is running on this node");
         return;
     }
-    begin(node, call, at_index);
+    begin(service, call, request->at_index);
 }

@@ -10,34 +10,21 @@
 
 #include "base/limits.h"
 #include "call_trace_record.h"
+#include "daemon/log.h"
 #include "ledger/command_table.h"
-#include "node.h"
-
-/* ---- the collector ---- */
-
-void call_traces_open(struct node *node, const char *name)
-{
-    node->tracer = tracer_open(node->loop, "holdfastd", name);
-    call_traces_set(node);
-}
-
-void call_traces_set(struct node *node)
-{
-    tracer_set(node->tracer, node->options->trace_to, node->options->trace_sample);
-    rpc_server_follow(node->server, tracer_is_on(node->tracer));
-}
+#include "requests/forwarder.h"
 
 /* ---- a call ---- */
 
-static struct call_trace *new_trace(struct node *node, const struct rpc_call *call)
+static struct call_trace *new_trace(struct call_traces *traces, const struct rpc_call *call)
 {
-    if (node->traced == LIMIT_TRACED_CALLS) {
-        tracer_drop(node->tracer);
+    if (traces->count == LIMIT_TRACED_CALLS) {
+        tracer_drop(traces->tracer);
         return NULL;
     }
-    node->traced++;
+    traces->count++;
     struct call_trace *trace = memory_zalloc(sizeof *trace);
-    trace->node = node;
+    trace->traces = traces;
     trace->path = rpc_call_path(call);
     trace->began_ns = uv_hrtime();
     return trace;
@@ -45,19 +32,19 @@ static struct call_trace *new_trace(struct node *node, const struct rpc_call *ca
 
 /* ---- the server's follower ---- */
 
-static void *begin(void *context, struct rpc_call *call)
+struct call_trace *call_trace_begin(struct call_traces *traces, struct rpc_call *call)
 {
-    struct node *node = context;
     struct trace_context found;
     uint8_t above[TRACE_SPAN_BYTES];
     const char *parent = rpc_call_metadata(call, TRACE_PARENT);
-    if (!tracer_begin(node->tracer, bytes_of_string(parent != NULL ? parent : ""), &found, above)) {
+    if (!tracer_begin(traces->tracer, bytes_of_string(parent != NULL ? parent : ""), &found,
+                      above)) {
         return NULL;
     }
     if (parent == NULL && rpc_call_metadata(call, METADATA_FORWARDED) != NULL) {
         return NULL; /* the node that it came to has decided that */
     }
-    struct call_trace *trace = new_trace(node, call);
+    struct call_trace *trace = new_trace(traces, call);
     if (trace != NULL) {
         trace->context = found;
         memcpy(trace->above, above, sizeof above);
@@ -67,14 +54,14 @@ static void *begin(void *context, struct rpc_call *call)
     return trace;
 }
 
-static void returned(void *context, void *trace)
+void call_trace_returned(void *context, void *trace)
 {
     (void)context;
     (void)trace;
     log_set_trace(NULL);
 }
 
-static void answered(void *context, void *followed, const struct rpc_call_outcome *outcome)
+void call_trace_answered(void *context, void *followed, const struct rpc_call_outcome *outcome)
 {
     struct call_trace *trace = followed;
     (void)context;
@@ -84,23 +71,20 @@ static void answered(void *context, void *followed, const struct rpc_call_outcom
     }
 }
 
-static void end(void *context, void *followed)
+void call_trace_end(void *context, void *followed)
 {
-    struct node *node = context;
     struct call_trace *trace = followed;
+    (void)context;
     call_trace_tell(trace);
     for (size_t i = 0; i < trace->command_count; i++) {
         free(trace->commands[i].order_id);
         free(trace->commands[i].product_id);
         free(trace->commands[i].statement);
     }
-    node->traced -= 1 + trace->command_count;
+    trace->traces->count -= 1 + trace->command_count;
     free(trace->commands);
     free(trace);
 }
-
-const struct rpc_call_follower call_trace_follower = {
-    .begin = begin, .returned = returned, .answered = answered, .end = end};
 
 /* ---- its way ---- */
 
@@ -113,7 +97,7 @@ void call_trace_step(struct call_trace *trace, const char *name)
     }
     trace->steps[trace->step_count++] = (struct trace_step){
         .name = name,
-        .context = tracer_span(trace->node->tracer, &trace->context),
+        .context = tracer_span(trace->traces->tracer, &trace->context),
         .began_ns = uv_hrtime(),
     };
 }
@@ -175,12 +159,12 @@ static void note(struct traced_command *traced, const struct ledger_command *com
 
 static struct traced_command *add_command(struct call_trace *trace)
 {
-    struct node *node = trace->node;
-    if (node->traced == LIMIT_TRACED_CALLS) {
-        tracer_drop(node->tracer);
+    struct call_traces *traces = trace->traces;
+    if (traces->count == LIMIT_TRACED_CALLS) {
+        tracer_drop(traces->tracer);
         return NULL;
     }
-    node->traced++;
+    traces->count++;
     if (trace->command_count == trace->command_capacity) {
         trace->command_capacity = trace->command_capacity * 2 + 1;
         trace->commands =
@@ -205,12 +189,12 @@ static void take_command(const struct command_follower *follower, uint32_t place
                          struct ledger_command *command)
 {
     const struct command_following *following = (const struct command_following *)follower;
-    struct node *node = following->node;
+    struct call_traces *traces = following->traces;
     struct rpc_call *call = following->call;
     struct call_trace *trace = rpc_call_trace(call);
     struct trace_context caller;
     bool apart = is_apart(trace, command->trace_id, &caller);
-    if (trace == NULL && apart && (trace = new_trace(node, call)) != NULL) {
+    if (trace == NULL && apart && (trace = new_trace(traces, call)) != NULL) {
         rpc_call_set_trace(call, trace);
     }
     if (trace == NULL) {
@@ -227,16 +211,17 @@ static void take_command(const struct command_follower *follower, uint32_t place
     note(traced, command);
     traced->role = apart ? TRACED_CALLER : following->is_single ? TRACED_CALL : TRACED_PART;
     const struct trace_context *above = apart ? &caller : &trace->context;
-    traced->context = tracer_span(node->tracer, above);
+    traced->context = tracer_span(traces->tracer, above);
     memcpy(traced->above, above->span_id, TRACE_SPAN_BYTES);
     if (command->trace_id.len == 0) {
         command->trace_id = bytes_of_string(trace->trace_id);
     }
 }
 
-struct command_following call_trace_follow(struct node *node, struct rpc_call *call, bool is_single)
+struct command_following call_trace_follow(struct call_traces *traces, struct rpc_call *call,
+                                           bool is_single)
 {
-    return (struct command_following){{take_command}, node, call, is_single};
+    return (struct command_following){{take_command}, traces, call, is_single};
 }
 
 void call_trace_result(struct call_trace *trace, const struct ledger_result *result)

@@ -23,15 +23,17 @@
 #include "trace/tracer.h"
 
 struct call_trace;
-struct node;
 
-/* Makes the node's tracer. `name` is the node's, and must outlive the call only. */
-void call_traces_open(struct node *node, const char *name);
-/* As the node's options say now. */
-void call_traces_set(struct node *node);
+struct call_traces {
+    struct tracer *tracer;
+    size_t count; /* calls and commands that are being traced */
+};
 
-/* For the server of the node, which is the context. */
-extern const struct rpc_call_follower call_trace_follower;
+/* The hooks of struct rpc_call_follower. Only the first one uses a context. */
+struct call_trace *call_trace_begin(struct call_traces *traces, struct rpc_call *call);
+void call_trace_returned(void *context, void *trace);
+void call_trace_answered(void *context, void *followed, const struct rpc_call_outcome *outcome);
+void call_trace_end(void *context, void *followed);
 
 /* The next part of the call's way begins here, and the one before ends; the same again does
  * nothing. `name` is a literal. */
@@ -43,11 +45,11 @@ void call_trace_parent(const struct call_trace *trace, char out[TRACE_PARENT_BYT
  * trace gets the call's, for the history. */
 struct command_following {
     struct command_follower follower; /* first */
-    struct node *node;
+    struct call_traces *traces;
     struct rpc_call *call;
     bool is_single; /* the call has this command, and no other */
 };
-struct command_following call_trace_follow(struct node *node, struct rpc_call *call,
+struct command_following call_trace_follow(struct call_traces *traces, struct rpc_call *call,
                                            bool is_single);
 /* Of the next command, in their order. */
 void call_trace_result(struct call_trace *trace, const struct ledger_result *result);

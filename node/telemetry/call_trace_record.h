@@ -44,7 +44,7 @@ struct traced_command {
 };
 
 struct call_trace {
-    struct node *node;
+    struct call_traces *traces;
     struct trace_context context; /* not sampled: some of its commands are followed alone */
     uint8_t above[TRACE_SPAN_BYTES];
     char trace_id[TRACE_ID_TEXT_BYTES + 1];

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "call_trace_record.h"
-#include "node.h"
+#include "daemon/log.h"
 
 struct attributes {
     struct trace_attribute items[TRACE_ATTRIBUTES_MOST];
@@ -71,7 +71,7 @@ static void tell(const struct telling *telling, struct trace_span *span,
     span->ended_ns += telling->offset_ns;
     span->attributes = attributes->items;
     span->attribute_count = attributes->count;
-    tracer_add(telling->trace->node->tracer, span);
+    tracer_add(telling->trace->traces->tracer, span);
 }
 
 /* Below the span of this context. `command`: whose statement the state has got; NULL: none. */
@@ -88,7 +88,7 @@ static void tell_steps(const struct telling *telling, const struct trace_context
             add_statement(&attributes, command);
         }
         struct trace_span span = {
-            .context = is_own ? step->context : tracer_span(trace->node->tracer, above),
+            .context = is_own ? step->context : tracer_span(trace->traces->tracer, above),
             .parent = above->span_id,
             .name = step->name,
             .kind = strcmp(step->name, "forward") == 0 ? TRACE_CLIENT : TRACE_INTERNAL,

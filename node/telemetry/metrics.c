@@ -8,67 +8,48 @@
 #include <stdio.h>
 
 #include "build.h"
+#include "call_trace.h"
 #include "core/time/timekeeping.h"
 #include "daemon/process_figures.h"
 #include "holdfast/v1/ledger.pb-c.h"
-#include "node.h"
-#include "peers.h"
+#include "log_writer.h"
+#include "scrub/scrubber.h"
+#include "services/handlers.h"
 #include "services/member_view.h"
-
-void metrics_open(struct node *node)
-{
-    node->metrics = (struct metrics){
-        .call_times =
-            call_times_new(node->service.methods, node->service.method_count, LEDGER_VERDICTS),
-        .started_ms = build_wall_ms(),
-    };
-}
-
-void metrics_close(struct node *node)
-{
-    call_times_free(node->metrics.call_times);
-}
-
-void metrics_count_call(void *context, const struct rpc_call_outcome *outcome)
-{
-    struct node *node = context;
-    const struct rpc_method *method = &node->service.methods[outcome->method];
-    call_times_add(node->metrics.call_times, outcome, service_verdict(method, outcome->reply),
-                   uv_now(node->loop));
-    access_note_outcome(node, outcome);
-}
+#include "storage/state_db.h"
 
 /* ---- the process ---- */
 
-static void tell_process(const struct node *node, struct metrics_text *text)
+static void tell_process(const struct metrics *metrics, struct metrics_text *text)
 {
     char id[24];
     char cluster_id[CLUSTER_ID_TEXT_BYTES];
-    snprintf(id, sizeof id, "%" PRIu64, node->options->id);
+    snprintf(id, sizeof id, "%" PRIu64, metrics->peers->options->id);
     metric_begin(text, METRIC_GAUGE, "holdfast_build_info",
                  "Version and identity of this node; always 1.");
     metric_label(text, "version", HOLDFAST_VERSION);
-    metric_label(text, "cluster", cluster_id_text(cluster_id, node->core.cluster_id));
+    metric_label(text, "cluster", cluster_id_text(cluster_id, metrics->peers->core->cluster_id));
     metric_label(text, "node", id);
     metric_number(text, 1);
-    process_tell(text, node->metrics.started_ms);
+    process_tell(text, metrics->started_ms);
     metric_begin(text, METRIC_COUNTER, "holdfast_loop_cpu_seconds_total",
                  "CPU time used by the event loop thread. A rate of 1 means that it is saturated.");
-    metric_ms(text, (int64_t)(node->turn_cpu_ns / 1000000));
+    metric_ms(text, (int64_t)(metrics->loop_cpu_ns / 1000000));
     metric_begin(
         text, METRIC_HISTOGRAM, "holdfast_loop_turn_duration_seconds",
         "Duration of event loop iterations. Calls and peer messages wait during an iteration.");
-    metric_durations(text, &node->metrics.turns);
-    tracer_tell(node->tracer, text);
+    metric_durations(text, &metrics->turns);
+    tracer_tell(metrics->ledger->traces->tracer, text);
 }
 
 /* ---- Raft ---- */
 
-static void tell_raft(const struct node *node, const struct replica_status *status,
+static void tell_raft(const struct metrics *metrics, const struct replica_status *status,
                       struct metrics_text *text)
 {
     metric_gauge(text, "holdfast_serving",
-                 "1 if this node serves requests, directly or by forwarding them.", node->serving);
+                 "1 if this node serves requests, directly or by forwarding them.",
+                 metrics->is_serving);
     metric_gauge(text, "holdfast_raft_leader", "1 if this node is the leader.",
                  status->state == REPLICA_LEADER);
     metric_gauge(text, "holdfast_raft_leader_id", "Id of the current leader; 0 if unknown.",
@@ -123,7 +104,7 @@ static bool get_silence(const struct replica_status *status, const Holdfast__V1_
     return status->state == REPLICA_LEADER && member->heard;
 }
 
-static void tell_members(const struct node *node, const struct replica_status *status,
+static void tell_members(const struct metrics *metrics, const struct replica_status *status,
                          struct metrics_text *text)
 {
     static const struct {
@@ -132,7 +113,7 @@ static void tell_members(const struct node *node, const struct replica_status *s
         bool (*get)(const struct replica_status *status, const Holdfast__V1__Member *member,
                     int64_t *value);
         bool is_time;
-    } metrics[] = {
+    } gauges[] = {
         {"holdfast_member_voter", "1 if the member is a voter, 0 if it is a standby.", get_voter,
          false},
         {"holdfast_member_connected", "1 if this node is connected to the member.", get_connected,
@@ -147,18 +128,18 @@ static void tell_members(const struct node *node, const struct replica_status *s
          "Time since the last message from the member. Reported by the leader.", get_silence, true},
     };
     struct cluster_members members;
-    cluster_members_fill(node, &members);
-    for (size_t i = 0; i < sizeof metrics / sizeof metrics[0]; i++) {
-        metric_begin(text, METRIC_GAUGE, metrics[i].name, metrics[i].help);
+    cluster_members_fill(metrics->peers, &members);
+    for (size_t i = 0; i < sizeof gauges / sizeof gauges[0]; i++) {
+        metric_begin(text, METRIC_GAUGE, gauges[i].name, gauges[i].help);
         for (size_t j = 0; j < members.count; j++) {
             char id[24];
             int64_t value;
-            if (!metrics[i].get(status, &members.messages[j], &value)) {
+            if (!gauges[i].get(status, &members.messages[j], &value)) {
                 continue;
             }
             snprintf(id, sizeof id, "%" PRIu64, members.messages[j].node_id);
             metric_label(text, "member", id);
-            if (metrics[i].is_time) {
+            if (gauges[i].is_time) {
                 metric_ms(text, value);
             } else {
                 metric_number(text, (uint64_t)value);
@@ -169,9 +150,9 @@ static void tell_members(const struct node *node, const struct replica_status *s
 
 /* ---- log, disk, state ---- */
 
-static void tell_disk(const struct node *node, struct metrics_text *text)
+static void tell_disk(const struct metrics *metrics, struct metrics_text *text)
 {
-    const struct core *core = &node->core;
+    const struct core *core = metrics->peers->core;
     struct error why;
     uint64_t free_bytes;
     int64_t snapshot_ms = snapshots_taken_ms(core->snapshots);
@@ -179,7 +160,7 @@ static void tell_disk(const struct node *node, struct metrics_text *text)
                  log_store_disk_bytes(core->log));
     metric_gauge(text, "holdfast_log_entries", "Number of entries in the Raft log.",
                  log_store_last_index(core->log) + 1 - log_store_first_index(core->log));
-    const struct durations writes = log_writer_times(node->log_writer);
+    const struct durations writes = log_writer_times(metrics->log_writer);
     metric_begin(text, METRIC_HISTOGRAM, "holdfast_log_write_duration_seconds",
                  "Duration of Raft log writes, including the sync to disk.");
     metric_durations(text, &writes);
@@ -195,17 +176,16 @@ static void tell_disk(const struct node *node, struct metrics_text *text)
     }
     metric_gauge(text, "holdfast_disk_reserve_bytes",
                  "Free space below which commands are rejected.",
-                 node->options->disk_reserve_bytes);
+                 metrics->peers->options->disk_reserve_bytes);
     metric_gauge(text, "holdfast_refuses_commands",
                  "1 if this node rejects commands, or would as leader. Status reports the reason.",
-                 peers_miss_us(node, &why) || disk_watch_refuses(core->disk_watch, &why));
+                 peers_miss_us(metrics->peers, &why) || disk_watch_refuses(core->disk_watch, &why));
 }
 
-static void tell_state(const struct node *node, struct metrics_text *text)
+static void tell_state(const struct metrics *metrics, struct metrics_text *text)
 {
-    const struct core *core = &node->core;
+    const struct core *core = metrics->peers->core;
     const struct ledger_facts *facts = &core->applier.facts;
-    const struct metrics *metrics = &node->metrics;
     char clock_warning[CLOCK_WARNING_BYTES];
     struct digests_status digests;
     core_clock_warning(core, clock_warning);
@@ -238,10 +218,10 @@ static void tell_state(const struct node *node, struct metrics_text *text)
         digests.compared_index);
     metric_gauge(text, "holdfast_audit_violations",
                  "Invariant violations found by the last audit of this node's state.",
-                 metrics->audit_violations);
+                 metrics->verify->violations);
     metric_gauge_ms(text, "holdfast_audit_timestamp_seconds",
                     "Unix time of the last state audit by this process; 0 if never.",
-                    metrics->audited_ms);
+                    metrics->verify->audited_ms);
 }
 
 static void tell_by_damage_kind(const uint64_t counts[DAMAGE_KINDS], struct metrics_text *text)
@@ -252,9 +232,9 @@ static void tell_by_damage_kind(const uint64_t counts[DAMAGE_KINDS], struct metr
     }
 }
 
-static void tell_damage(const struct node *node, struct metrics_text *text)
+static void tell_damage(const struct metrics *metrics, struct metrics_text *text)
 {
-    const struct core *core = &node->core;
+    const struct core *core = metrics->peers->core;
     uint64_t is_damaged[DAMAGE_KINDS];
     metric_begin(text, METRIC_GAUGE, "holdfast_damage_info",
                  "The file and the error of damage that is not repaired yet; always 1.");
@@ -277,13 +257,13 @@ static void tell_damage(const struct node *node, struct metrics_text *text)
                  "Times damage was repaired.");
     tell_by_damage_kind(core->damages.repaired, text);
     metric_counter(text, "holdfast_scrub_read_bytes_total", "Bytes that the scrubber has read.",
-                   node->scrubber.read_bytes);
+                   metrics->scrubber->read_bytes);
     metric_gauge_ms(text, "holdfast_scrub_interval_seconds",
                     "The configured time between scrubber passes; 0 if the scrubber is off.",
-                    (int64_t)node->options->scrub_interval_ms);
+                    (int64_t)metrics->peers->options->scrub_interval_ms);
     metric_gauge_ms(text, "holdfast_scrub_timestamp_seconds",
                     "When the scrubber last completed a pass; Unix time, 0 if it never has.",
-                    node->scrubber.record.completed_ms);
+                    metrics->scrubber->record.completed_ms);
 }
 
 /* ---- the shop's own ---- */
@@ -313,11 +293,11 @@ static void tell_kinds(const uint64_t counts[HISTORY_KINDS], bool (*has)(int op)
     }
 }
 
-static void tell_shop(const struct node *node, struct metrics_text *text)
+static void tell_shop(const struct metrics *metrics, struct metrics_text *text)
 {
-    const struct applied_tally *tally = &node->core.applier.tally;
+    const struct applied_tally *tally = &metrics->peers->core->applier.tally;
     const struct hot_sku *hot;
-    size_t hot_count = hot_skus_get(admission_hot_skus(node->admission), &hot);
+    size_t hot_count = hot_skus_get(admission_hot_skus(metrics->ledger->admission), &hot);
     metric_begin(text, METRIC_COUNTER, "holdfast_stock_changes_total",
                  "Stock changes applied by this node, by history kind.");
     tell_kinds(tally->moves.changes, is_change, text);
@@ -340,11 +320,11 @@ static void tell_shop(const struct node *node, struct metrics_text *text)
 
 /* ---- queues ---- */
 
-static void tell_queues(const struct node *node, struct metrics_text *text)
+static void tell_queues(const struct metrics *metrics, struct metrics_text *text)
 {
-    const struct core *core = &node->core;
+    const struct core *core = metrics->peers->core;
     struct transport_statistics peers;
-    transport_statistics_get(node->transport, &peers);
+    transport_statistics_get(metrics->peers->transport, &peers);
     metric_gauge(text, "holdfast_waiting_commands",
                  "Commands waiting for their log entry to be applied.",
                  proposer_waiting(core->proposer));
@@ -371,22 +351,21 @@ static const char *verdict_name(size_t verdict)
     return ledger_verdict_name((enum ledger_verdict)verdict);
 }
 
-void metrics_page(void *context, struct buffer *out)
+void metrics_page(struct metrics *metrics, struct buffer *out)
 {
-    struct node *node = context;
     struct replica_status status;
     struct metrics_text text = metrics_text_begin(out);
-    replica_status_get(node->core.replica, &status);
-    tell_process(node, &text);
-    tell_raft(node, &status, &text);
-    tell_members(node, &status, &text);
-    tell_disk(node, &text);
-    tell_state(node, &text);
-    tell_damage(node, &text);
-    tell_shop(node, &text);
-    call_times_tell(node->metrics.call_times, verdict_name, &text);
-    rpc_server_tell(node->server, &text);
-    tell_queues(node, &text);
-    certificates_tell(&node->certificates, &text);
+    replica_status_get(metrics->peers->core->replica, &status);
+    tell_process(metrics, &text);
+    tell_raft(metrics, &status, &text);
+    tell_members(metrics, &status, &text);
+    tell_disk(metrics, &text);
+    tell_state(metrics, &text);
+    tell_damage(metrics, &text);
+    tell_shop(metrics, &text);
+    call_times_tell(metrics->call_times, verdict_name, &text);
+    rpc_server_tell(metrics->server, &text);
+    tell_queues(metrics, &text);
+    certificates_tell(metrics->peers->certificates, &text);
     metrics_text_end(&text);
 }

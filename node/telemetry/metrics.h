@@ -15,23 +15,23 @@
 #include "base/durations.h"
 #include "rpc/call_times.h"
 
-struct node;
-
-/* What is counted for it, and stands nowhere else. */
 struct metrics {
+    /* The parts that the page reports on. */
+    const struct peers *peers;
+    const struct ledger_service *ledger;
+    const struct verify_service *verify;
+    const struct scrubber *scrubber;
+    struct log_writer *log_writer;
+    struct rpc_server *server;
+
+    /* What the node records only for the page. */
     struct call_times *call_times;
     int64_t started_ms;     /* Unix time */
     struct durations turns; /* of the loop */
-    int64_t audited_ms;     /* when this node's state was audited last; Unix time, 0: never */
-    uint64_t audit_violations;
+    uint64_t loop_cpu_ns;   /* at the end of the last iteration */
+    bool is_serving;
 };
 
-void metrics_open(struct node *node);
-void metrics_close(struct node *node);
-/* An rpc_server's on_outcome. The context is the struct node. */
-void metrics_count_call(void *context, const struct rpc_call_outcome *outcome);
-
-/* An rpc_page's `make`. The context is the struct node. */
-void metrics_page(void *context, struct buffer *out);
+void metrics_page(struct metrics *metrics, struct buffer *out);
 
 #endif

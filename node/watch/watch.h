@@ -18,16 +18,15 @@
 #include "core/reads.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "ledger/ledger.h"
-#include "rpc/server.h"
+#include "requests/requests.h"
 #include "watch_batch.h"
-
-struct node;
 
 TAILQ_HEAD(watch_list, watch);
 
 struct watch {
     struct state_read read; /* first: what the reads give back is this; until it is answered */
-    struct node *node;
+    struct watches *watches;
+    struct requests *requests;
     struct rpc_call *call;
     Holdfast__V1__WatchRequest *request;
     struct watch_list *list; /* that it stands in; NULL: it has not begun */
@@ -40,8 +39,8 @@ struct watch {
     uint64_t told_ms;            /* anything, last; 0: nothing yet */
 };
 
-/* Zero-initialise. */
 struct watches {
+    struct requests *requests;
     size_t count; /* that have begun */
     struct watch_list reading;
     struct watch_list waiting;
@@ -54,7 +53,7 @@ struct watches {
 
 /* ---- watches.c ---- */
 
-void watches_open(struct watches *watches);
+void watches_open(struct watches *watches, struct requests *requests);
 void watches_close(struct watches *watches); /* all calls have ended */
 /* Into this list, at its end, out of the one that it stands in. */
 void watch_put(struct watch *watch, struct watch_list *list);
@@ -66,10 +65,10 @@ void watch_free(struct watch *watch);
 /* Watch: a method of holdfast.v1.Ledger. */
 void watch_service_begin(void *context, struct rpc_call *call, struct bytes message);
 /* The end of a turn of the loop, and whether another one is wanted at once. */
-void watch_service_turn(struct node *node);
-bool watch_service_has_work(const struct node *node);
+void watch_service_turn(struct watches *watches);
+bool watch_service_has_work(const struct watches *watches);
 /* Now and then: wakes those who are to hear how fresh the state is; ends all if nobody knows. */
-void watch_service_upkeep(struct node *node);
+void watch_service_upkeep(struct watches *watches);
 
 /* ---- watch_feed.c ---- */
 

@@ -8,10 +8,10 @@
 #include <stdlib.h>
 
 #include "core/time/timekeeping.h"
-#include "node.h"
 #include "query/page_token.h"
 #include "requests/proto_time.h"
 #include "requests/reply.h"
+#include "watch.h"
 #include "watch_filter.h"
 #include "watch_position.h"
 
@@ -22,8 +22,8 @@
 static bool send_event(struct watch *watch, struct ledger_position next, const char *expiring,
                        struct bytes event)
 {
-    struct watches *watches = &watch->node->watches;
-    const struct watch_position position = {watch->node->core.cluster_id, next, expiring};
+    struct watches *watches = watch->watches;
+    const struct watch_position position = {watch->requests->core->cluster_id, next, expiring};
     Holdfast__V1__WatchEvent head = HOLDFAST__V1__WATCH_EVENT__INIT;
     buffer_clear(&watches->position);
     buffer_clear(&watches->event);
@@ -34,7 +34,7 @@ static bool send_event(struct watch *watch, struct ledger_position next, const c
     if (!rpc_call_send(watch->call, buffer_bytes(&watches->event))) {
         return false;
     }
-    watch->told_ms = core_now_ms(&watch->node->core);
+    watch->told_ms = core_now_ms(watch->requests->core);
     return true;
 }
 
@@ -42,17 +42,17 @@ static bool send_event(struct watch *watch, struct ledger_position next, const c
 
 static bool wants(const struct watch *watch, const struct watch_change *change)
 {
-    const struct watch_batch *batch = &watch->node->watches.batch;
+    const struct watch_batch *batch = &watch->watches->batch;
     return watch_wants_change(watch->request, change->op,
                               watch_batch_text(batch, change->order_at, change->order_len));
 }
 
 static enum watch_fed feed_changes(struct watch *watch, struct error *error)
 {
-    struct node *node = watch->node;
-    struct ledger *ledger = node->core.applier.ledger;
-    struct watch_batch *batch = &node->watches.batch;
-    uint64_t applied_index = core_applied_index(&node->core);
+    struct requests *requests = watch->requests;
+    struct ledger *ledger = requests->core->applier.ledger;
+    struct watch_batch *batch = &watch->watches->batch;
+    uint64_t applied_index = core_applied_index(requests->core);
     if (watch->next.index > applied_index) {
         return WATCH_FED_ALL;
     }
@@ -71,7 +71,7 @@ static enum watch_fed feed_changes(struct watch *watch, struct error *error)
             !watch_wants_stock(watch->request, sku, change->warehouse)) {
             continue;
         }
-        if (!watch_batch_load(batch, ledger, change, &node->replies, &is_kept, error)) {
+        if (!watch_batch_load(batch, ledger, change, &requests->replies, &is_kept, error)) {
             return WATCH_FAILED;
         }
         if (!is_kept) {
@@ -107,7 +107,7 @@ static bool visit_hold(void *context, struct bytes order_id, const struct order_
 {
     struct look *look = context;
     struct watch *watch = look->watch;
-    struct arena *arena = &watch->node->replies;
+    struct arena *arena = &watch->requests->replies;
     arena_reset(arena);
     const char *text = page_token_encode(arena, cursor);
     if (watch_wants_hold(watch->request, order_id, order)) {
@@ -125,17 +125,17 @@ static bool visit_hold(void *context, struct bytes order_id, const struct order_
 
 static enum watch_fed feed_holds(struct watch *watch, struct error *error)
 {
-    struct node *node = watch->node;
+    struct requests *requests = watch->requests;
     struct look look = {.watch = watch};
     struct buffer stopped = {0};
     const struct ledger_order_filter filter = {
         .state = ORDER_ACTIVE,
-        .expires_before_ms = core_ledger_time_ms(&node->core) + watch->ahead_ms,
+        .expires_before_ms = core_ledger_time_ms(requests->core) + watch->ahead_ms,
     };
-    arena_reset(&node->arena);
-    bool listed = ledger_list_orders(node->core.applier.ledger, &filter,
-                                     page_token_decode(&node->arena, watch->expiring), visit_hold,
-                                     &look, &stopped, error);
+    arena_reset(&requests->arena);
+    bool listed = ledger_list_orders(requests->core->applier.ledger, &filter,
+                                     page_token_decode(&requests->arena, watch->expiring),
+                                     visit_hold, &look, &stopped, error);
     bool is_cut = stopped.len > 0 || look.holds == HOLDS_AT_ONCE;
     buffer_free(&stopped);
     if (!listed) {
@@ -147,7 +147,7 @@ static enum watch_fed feed_holds(struct watch *watch, struct error *error)
     if (is_cut) {
         return WATCH_FED_SOME;
     }
-    watch->looked_ms = core_now_ms(&node->core);
+    watch->looked_ms = core_now_ms(requests->core);
     return WATCH_FED_ALL;
 }
 
@@ -176,7 +176,7 @@ static bool tell_place(struct watch *watch, bool has_all)
     Google__Protobuf__Duration age;
     Holdfast__V1__WatchEvent event = HOLDFAST__V1__WATCH_EVENT__INIT;
     struct buffer packed = {0};
-    if (has_all && core_state_age(&watch->node->core, &age_ms)) {
+    if (has_all && core_state_age(watch->requests->core, &age_ms)) {
         event.age = proto_duration_to(&age, age_ms);
     }
     reply_pack(&packed, &event.base);
@@ -187,7 +187,7 @@ static bool tell_place(struct watch *watch, bool has_all)
 
 enum watch_fed watch_feed(struct watch *watch, struct error *error)
 {
-    uint64_t now_ms = core_now_ms(&watch->node->core);
+    uint64_t now_ms = core_now_ms(watch->requests->core);
     enum watch_fed fed = feed_changes(watch, error);
     enum watch_fed holds = WATCH_FED_ALL;
     if ((fed == WATCH_FED_SOME || fed == WATCH_FED_ALL) && looks_for_holds(watch, now_ms)) {

@@ -13,9 +13,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "node.h"
+#include "fatal.h"
 #include "requests/message_check.h"
 #include "services/member_view.h"
+#include "watch.h"
 #include "watch_filter.h"
 #include "watch_position.h"
 
@@ -28,7 +29,7 @@ static void on_ready(void *context, struct rpc_call *call)
 {
     struct watch *watch = context;
     (void)call;
-    watch_put(watch, &watch->node->watches.reading);
+    watch_put(watch, &watch->watches->reading);
 }
 
 static void on_gone(void *context, struct rpc_call *call)
@@ -41,7 +42,7 @@ static void on_gone(void *context, struct rpc_call *call)
 
 static bool refuse_position(const struct watch *watch, const char *why)
 {
-    const struct core *core = &watch->node->core;
+    const struct core *core = watch->requests->core;
     struct buffer ways = {0};
     watch_position_write_ways(&ways, core->cluster_id, core->applier.ledger);
     rpc_call_fail(watch->call, RPC_OUT_OF_RANGE, "%s. %s", why, (const char *)ways.data);
@@ -51,7 +52,7 @@ static bool refuse_position(const struct watch *watch, const char *why)
 
 static bool refuse_gone(const struct watch *watch)
 {
-    return refuse_position(watch, ledger_has_unplaced_changes(watch->node->core.applier.ledger)
+    return refuse_position(watch, ledger_has_unplaced_changes(watch->requests->core->applier.ledger)
                                       ? "The changes after this position are not available yet"
                                       : "The changes after this position have been purged");
 }
@@ -60,7 +61,7 @@ static bool refuse_gone(const struct watch *watch)
 static bool find_beginning(struct watch *watch, const struct ledger_position *oldest)
 {
     const Holdfast__V1__WatchRequest *request = watch->request;
-    const struct core *core = &watch->node->core;
+    const struct core *core = watch->requests->core;
     const struct ledger_position end = {core_applied_index(core) + 1, 0};
     struct watch_position from;
     struct error error;
@@ -100,7 +101,7 @@ static bool find_beginning(struct watch *watch, const struct ledger_position *ol
 static bool refuse_half(const struct watch *watch)
 {
     if (!watch->request->from_oldest ||
-        !ledger_has_unplaced_changes(watch->node->core.applier.ledger)) {
+        !ledger_has_unplaced_changes(watch->requests->core->applier.ledger)) {
         return false;
     }
     rpc_call_fail(watch->call, RPC_FAILED_PRECONDITION,
@@ -110,12 +111,12 @@ static bool refuse_half(const struct watch *watch)
 }
 
 /* True: the ledger has no order of changes yet. */
-static bool refuse_first_version(const struct node *node, struct rpc_call *call)
+static bool refuse_first_version(const struct requests *requests, struct rpc_call *call)
 {
-    if (node->core.applier.facts.version >= 2) {
+    if (requests->core->applier.facts.version >= 2) {
         return false;
     }
-    if (core_can_serve(&node->core)) {
+    if (core_can_serve(requests->core)) {
         rpc_call_fail(call, RPC_FAILED_PRECONDITION,
                       "Watch needs ledger version 2, but the cluster is at version 1. Run: "
                       "holdfast cluster upgrade");
@@ -127,30 +128,23 @@ static bool refuse_first_version(const struct node *node, struct rpc_call *call)
 }
 
 /* May who has made the call see all of this, as things stand now? False: the call is answered. */
-static bool may_see(struct node *node, struct rpc_call *call,
+static bool may_see(struct requests *requests, struct rpc_call *call,
                     const Holdfast__V1__WatchRequest *request)
 {
     const struct caller *caller;
-    struct error why;
-    if (!access_caller(node, call, &caller)) {
-        return false;
-    }
-    enum rpc_status status =
-        access_judge_read(node, caller, &holdfast__v1__watch_request__descriptor, request, &why);
-    if (status != RPC_OK) {
-        access_refuse(node, call, status, &why);
-    }
-    return status == RPC_OK;
+    return access_caller(requests->access, call, &caller) &&
+           access_may_read(requests->access, call, caller, &holdfast__v1__watch_request__descriptor,
+                           request);
 }
 
 static bool begin_answer(struct state_read *read, struct error *error)
 {
     struct watch *watch = (struct watch *)read;
-    struct watches *watches = &watch->node->watches;
-    struct ledger_position oldest = ledger_oldest_change(watch->node->core.applier.ledger);
+    struct watches *watches = watch->watches;
+    struct ledger_position oldest = ledger_oldest_change(watch->requests->core->applier.ledger);
     (void)error;
-    if (!may_see(watch->node, watch->call, watch->request) ||
-        refuse_first_version(watch->node, watch->call) || refuse_half(watch) ||
+    if (!may_see(watch->requests, watch->call, watch->request) ||
+        refuse_first_version(watch->requests, watch->call) || refuse_half(watch) ||
         !find_beginning(watch, &oldest) || !rpc_call_stream(watch->call, on_ready, watch)) {
         watch_free(watch);
         return true;
@@ -164,11 +158,9 @@ static bool begin_answer(struct state_read *read, struct error *error)
 static void begin_failed(struct state_read *read, enum read_failure failure)
 {
     struct watch *watch = (struct watch *)read;
-    char words[256];
     switch (failure) {
     case READ_UNANSWERED:
-        node_describe_leader(watch->node, words, sizeof words);
-        rpc_call_fail(watch->call, RPC_UNAVAILABLE, "%s", words);
+        peers_refuse_call(watch->requests->peers, watch->call, "");
         break;
     case READ_CANCELLED:
         rpc_call_fail(watch->call, RPC_CANCELLED, "cancelled before it started");
@@ -176,23 +168,16 @@ static void begin_failed(struct state_read *read, enum read_failure failure)
     case READ_TOO_EARLY:
         rpc_call_fail(watch->call, RPC_UNAVAILABLE,
                       "this node is behind and has applied only %" PRIu64 "; try another node",
-                      core_applied_index(&watch->node->core));
+                      core_applied_index(watch->requests->core));
         break;
     }
     watch_free(watch);
 }
 
-static void begin_cancelled(void *context, struct rpc_call *call)
-{
-    struct watch *watch = context;
-    (void)call;
-    watch->read.cancelled = true;
-}
-
 /* ---- the request ---- */
 
 /* NULL: the call is answered. Its memory is its own, for it lives as long as the stream. */
-static Holdfast__V1__WatchRequest *decode(struct node *node, struct rpc_call *call,
+static Holdfast__V1__WatchRequest *decode(struct requests *requests, struct rpc_call *call,
                                           struct bytes message, int64_t *ahead_ms)
 {
     const struct caller *caller;
@@ -208,7 +193,7 @@ static Holdfast__V1__WatchRequest *decode(struct node *node, struct rpc_call *ca
         }
     }
     if (request == NULL &&
-        access_caller(node, call, &caller)) { /* a stranger hears that it is one */
+        access_caller(requests->access, call, &caller)) { /* a stranger hears that it is one */
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
     }
     return request;
@@ -217,24 +202,26 @@ static Holdfast__V1__WatchRequest *decode(struct node *node, struct rpc_call *ca
 void watch_service_begin(void *context, struct rpc_call *call, struct bytes message)
 {
     static const struct state_read_ops ops = {.answer = begin_answer, .failed = begin_failed};
-    struct node *node = context;
+    struct watches *watches = context;
+    struct requests *requests = watches->requests;
     int64_t ahead_ms;
-    Holdfast__V1__WatchRequest *request = decode(node, call, message, &ahead_ms);
+    Holdfast__V1__WatchRequest *request = decode(requests, call, message, &ahead_ms);
     if (request == NULL) {
         return;
     }
     struct watch *watch = memory_zalloc(sizeof *watch);
     *watch = (struct watch){
         .read = {.ops = &ops,
-                 .until_ms = core_now_ms(&node->core) + BEGIN_WAIT_MS,
+                 .until_ms = core_now_ms(requests->core) + BEGIN_WAIT_MS,
                  .bytes = message.len},
-        .node = node,
+        .watches = watches,
+        .requests = requests,
         .call = call,
         .request = request,
         .ahead_ms = ahead_ms,
     };
-    if (core_read(&node->core, &watch->read)) {
-        rpc_call_set_cancelled(call, begin_cancelled, watch);
+    if (core_read(requests->core, &watch->read)) {
+        requests_note_cancel(call, &watch->read.cancelled);
     } else {
         begin_failed(&watch->read, READ_UNANSWERED);
     }
@@ -244,7 +231,7 @@ void watch_service_begin(void *context, struct rpc_call *call, struct bytes mess
 
 static void feed(struct watch *watch)
 {
-    struct watches *watches = &watch->node->watches;
+    struct watches *watches = watch->watches;
     struct error error = {0};
     switch (watch_feed(watch, &error)) {
     case WATCH_FED_SOME:
@@ -266,7 +253,7 @@ static void feed(struct watch *watch)
         watch_free(watch);
         break;
     case WATCH_FAILED:
-        node_has_read(watch->node, false, &error);
+        node_has_read(watch->requests->core, false, &error);
         rpc_call_fail(watch->call, RPC_UNAVAILABLE,
                       "this node cannot read its state; resume on another node");
         watch_free(watch);
@@ -275,23 +262,23 @@ static void feed(struct watch *watch)
 }
 
 /* The state is the pool's while it applies an entry that touches much. */
-bool watch_service_has_work(const struct node *node)
+bool watch_service_has_work(const struct watches *watches)
 {
-    const struct watches *watches = &node->watches;
-    return watches->count > 0 && !applier_is_busy(&node->core.applier) &&
+    struct requests *requests = watches->requests;
+    return watches->count > 0 && !applier_is_busy(&requests->core->applier) &&
            (!TAILQ_EMPTY(&watches->reading) ||
             (!TAILQ_EMPTY(&watches->waiting) &&
-             watches->seen_index != core_applied_index(&node->core)));
+             watches->seen_index != core_applied_index(requests->core)));
 }
 
-void watch_service_turn(struct node *node)
+void watch_service_turn(struct watches *watches)
 {
-    struct watches *watches = &node->watches;
-    if (!watch_service_has_work(node)) {
+    struct requests *requests = watches->requests;
+    if (!watch_service_has_work(watches)) {
         return;
     }
-    if (watches->seen_index != core_applied_index(&node->core)) {
-        watches->seen_index = core_applied_index(&node->core);
+    if (watches->seen_index != core_applied_index(requests->core)) {
+        watches->seen_index = core_applied_index(requests->core);
         while (!TAILQ_EMPTY(&watches->waiting)) {
             watch_put(TAILQ_FIRST(&watches->waiting), &watches->reading);
         }
@@ -299,7 +286,7 @@ void watch_service_turn(struct node *node)
     uint64_t begun_ns = uv_hrtime();
     do {
         feed(TAILQ_FIRST(&watches->reading));
-    } while (!TAILQ_EMPTY(&watches->reading) && !core_is_halted(&node->core) &&
+    } while (!TAILQ_EMPTY(&watches->reading) && !core_is_halted(requests->core) &&
              uv_hrtime() - begun_ns < UINT64_C(1000) * TURN_WATCH_US);
 }
 
@@ -315,37 +302,38 @@ static void end_all(struct watch_list *list, const char *words)
 }
 
 /* Who loses a role, or whose token ends, reads no further. */
-static void end_unseeing(struct node *node, struct watch_list *list)
+static void end_unseeing(struct requests *requests, struct watch_list *list)
 {
     struct watch *next;
     for (struct watch *watch = TAILQ_FIRST(list); watch != NULL; watch = next) {
         next = TAILQ_NEXT(watch, link);
-        if (!access_is_current(&node->access, watch->call) &&
-            !may_see(node, watch->call, watch->request)) {
+        if (!access_is_current(requests->access, watch->call) &&
+            !may_see(requests, watch->call, watch->request)) {
             watch_free(watch);
         }
     }
 }
 
-void watch_service_upkeep(struct node *node)
+void watch_service_upkeep(struct watches *watches)
 {
-    struct watches *watches = &node->watches;
+    struct requests *requests = watches->requests;
     uint64_t age_ms;
     const char *why = NULL;
     if (watches->count == 0) {
         return;
     }
-    if (!applier_is_busy(&node->core.applier)) { /* else the next time */
-        end_unseeing(node, &watches->reading);
-        end_unseeing(node, &watches->waiting);
-        end_unseeing(node, &watches->full);
+    if (!applier_is_busy(&requests->core->applier)) { /* else the next time */
+        end_unseeing(requests, &watches->reading);
+        end_unseeing(requests, &watches->waiting);
+        end_unseeing(requests, &watches->full);
     }
-    if (node->core.removed_index != 0) {
+    if (requests->core->removed_index != 0) {
         why = "this node is no longer a member of the cluster";
-    } else if (!core_has_usable_state(&node->core)) {
+    } else if (!core_has_usable_state(requests->core)) {
         why = "the state of this node is being repaired";
-    } else if (!core_state_age(&node->core, &age_ms) ||
-               age_ms > WATCH_PATIENCE_TIMEOUTS * (uint64_t)node->options->election_timeout_ms) {
+    } else if (!core_state_age(requests->core, &age_ms) ||
+               age_ms >
+                   WATCH_PATIENCE_TIMEOUTS * (uint64_t)requests->core->config.election_timeout_ms) {
         why = "this node cannot confirm that it is up to date";
     }
     if (why != NULL) {
@@ -354,7 +342,7 @@ void watch_service_upkeep(struct node *node)
         end_all(&watches->full, why);
         return;
     }
-    uint64_t now_ms = core_now_ms(&node->core);
+    uint64_t now_ms = core_now_ms(requests->core);
     struct watch *next;
     for (struct watch *watch = TAILQ_FIRST(&watches->waiting); watch != NULL; watch = next) {
         next = TAILQ_NEXT(watch, link);

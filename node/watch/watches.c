@@ -4,10 +4,11 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "node.h"
+#include "watch.h"
 
-void watches_open(struct watches *watches)
+void watches_open(struct watches *watches, struct requests *requests)
 {
+    *watches = (struct watches){.requests = requests};
     TAILQ_INIT(&watches->reading);
     TAILQ_INIT(&watches->waiting);
     TAILQ_INIT(&watches->full);
@@ -35,7 +36,7 @@ void watch_put(struct watch *watch, struct watch_list *list)
 void watch_free(struct watch *watch)
 {
     if (watch->list != NULL) {
-        watch->node->watches.count--;
+        watch->watches->count--;
         watch_put(watch, NULL);
     }
     holdfast__v1__watch_request__free_unpacked(watch->request, NULL);

@@ -129,7 +129,8 @@ struct call_registry *call_registry_new(const struct rpc_server_config *config, 
     }
     registry->targets = memory_zalloc(registry->target_slots * sizeof registry->targets[0]);
     for (size_t i = 0; i < config->method_count; i++) {
-        add_method(registry, &config->methods[i], config->context)->number = i;
+        void *own = config->methods[i].context;
+        add_method(registry, &config->methods[i], own != NULL ? own : config->context)->number = i;
     }
     for (size_t i = 0; i < config->page_count; i++) {
         add_page(registry, &config->pages[i], config->context);

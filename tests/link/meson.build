@@ -46,6 +46,15 @@ test('includes-self-test', python,
   suite: 'link',
   timeout: 30)
 
+test('cycles', python,
+  args: [files('check-cycles'), node_lib, node_core_lib],
+  suite: 'link',
+  timeout: 30)
+test('cycles-self-test', python,
+  args: [files('check-cycles'), '--self-test'],
+  suite: 'link',
+  timeout: 30)
+
 test('no-planted', python,
   args: [files('no-planted'), holdfastd],
   suite: 'link',

@@ -11,8 +11,25 @@
 
 #include "base/planted.h"
 #include "core/core.h"
+#include "core/membership/incarnations.h"
 #include "fetching_internal.h"
 #include "snapshots.h"
+
+/* The old state stays open, and is the caller's. False: the new one cannot be read, and nothing has
+ * changed. */
+static bool replace_state(struct core *core, const struct state_store *state,
+                          struct state_store *old_state, struct error *error)
+{
+    if (!applier_replace(&core->applier, state, old_state, error)) {
+        return false;
+    }
+    core_begin_digests(core);
+    damage_clear(core, DAMAGE_STATE);
+    if (core_is_working(core) && !incarnations_store_current(core, error)) {
+        core_fail(core, error);
+    }
+    return true;
+}
 
 static void make_switch(struct pool_work *work)
 {
@@ -58,7 +75,7 @@ static void make_switch_done(struct pool_work *work)
     if (!fetching->ok) {
         core_fail(core, &fetching->error);
     } else if (core_is_working(core)) {
-        if (!core_replace_state(core, &fetching->state, &fetching->old_state, &error)) {
+        if (!replace_state(core, &fetching->state, &fetching->old_state, &error)) {
             core_fail(core, &error); /* each is still where it was, and closed there */
             core_work_ended(core);
             return;

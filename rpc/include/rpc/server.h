@@ -49,6 +49,7 @@ struct rpc_method {
     bool reads;      /* it changes nothing: it may be called by GET, and from any browser */
     /* The HTTP status of a reply, for callers in plain JSON; NULL: 200. */
     int (*http_status)(struct bytes reply);
+    void *context; /* for the handler; NULL: the server's */
 };
 
 /* A path under which a method can be called as well, by HTTP and in common JSON

@@ -80,7 +80,7 @@ static const char *name_verdict(size_t verdict)
 
 static void calls_stand_under_how_they_ended(void **state)
 {
-    struct service service = service_new();
+    struct service service = service_new(&(struct service_contexts){0});
     struct call_times *times =
         call_times_new(service.methods, service.method_count, LEDGER_VERDICTS);
     size_t reserve = method_of(&service, "/holdfast.v1.Ledger/Reserve");

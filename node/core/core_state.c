@@ -1,0 +1,190 @@
+/*
+ * core_state.c - the functions of core.h that the core's parts call. core.c drives the parts.
+ */
+#include <assert.h>
+#include <inttypes.h>
+#include <string.h>
+
+#include "core.h"
+
+uint64_t core_now_ms(const struct core *core)
+{
+    return core->env.monotonic_ms(core->env.context);
+}
+
+int64_t core_ledger_now_ms(const struct core *core)
+{
+    return ledger_clock_now(&core->clock, core_now_ms(core));
+}
+
+bool core_checked(struct core *core, bool ok, struct error *error)
+{
+    if (ok && core->failed) {
+        *error = core->failure;
+        return false;
+    }
+    return ok;
+}
+
+bool core_is_working(const struct core *core)
+{
+    return !core->failed && !core->is_abandoned;
+}
+
+void core_fail(struct core *core, const struct error *error)
+{
+    if (!core->failed) {
+        core->failed = true;
+        core->failure = *error;
+    }
+}
+
+/* ---- the pool ---- */
+
+bool core_work_start(struct core *core, struct pool_work *work, struct error *error)
+{
+    core->works++;
+    if (!core->env.run_in_pool(core->env.context, work, error)) {
+        core->works--;
+        return false;
+    }
+    return true;
+}
+
+void core_work_ended(struct core *core)
+{
+    assert(core->works > 0);
+    core->works--;
+    if (core->works == 0 && core->is_abandoned) {
+        core->env.quiet(core->env.context);
+    }
+}
+
+/* ---- what it is ---- */
+
+bool core_leads(const struct core *core)
+{
+    return core->state == REPLICA_LEADER;
+}
+
+bool core_is_halted(const struct core *core)
+{
+    return core->applier.is_halted;
+}
+
+bool core_has_usable_state(const struct core *core)
+{
+    return applier_is_usable(&core->applier);
+}
+
+uint64_t core_applied_index(const struct core *core)
+{
+    return core->applier.facts.applied_index;
+}
+
+bool core_knows_leader(const struct core *core)
+{
+    return core_leads(core) || (core->leader_id != 0 && core->removed_index == 0);
+}
+
+/* A leader tells its time with its appends once its barrier is applied (ledger_clock_told); and who
+ * waits for a new cluster shall find all of its commands. */
+bool core_leads_by_latest(const struct core *core)
+{
+    struct replica_status status;
+    replica_status_get(core->replica, &status);
+    return status.barrier_applied;
+}
+
+bool core_is_behind(const struct core *core)
+{
+    struct replica_status status;
+    replica_status_get(core->replica, &status);
+    return status.last_index > status.applied_index + LIMIT_READ_LAG;
+}
+
+bool core_state_age(const struct core *core, uint64_t *age_ms)
+{
+    return replica_state_age(core->replica, core_now_ms(core), age_ms);
+}
+
+struct contacts_view core_contacts_view(const struct core *core, struct replica_member *members)
+{
+    return (struct contacts_view){
+        .self_id = core->config.id,
+        .now_ms = core_now_ms(core),
+        .silence_ms = (uint64_t)CONTACTS_SILENCE_TIMEOUTS * core->config.election_timeout_ms,
+        .members = members,
+        .member_count = replica_members(core->replica, members, LIMIT_NODES),
+    };
+}
+
+/* ---- the state ---- */
+
+void core_snapshot_of(const struct replica_snapshot *from, struct snapshot *to)
+{
+    assert(from->configuration.len <= LIMIT_CONFIGURATION_BYTES);
+    *to = (struct snapshot){
+        .index = from->index,
+        .term = from->term,
+        .configuration_index = from->configuration_index,
+        .configuration_len = (uint32_t)from->configuration.len,
+    };
+    memcpy(to->configuration, from->configuration.data, from->configuration.len);
+}
+
+void core_begin_digests(struct core *core)
+{
+    struct lineage lineage;
+    data_directory_lineage(core->directory, &lineage);
+    core->state_generation = data_directory_generation(core->directory);
+    digests_forget(core->digests);
+    digests_set_lineage(core->digests, &lineage);
+}
+
+void core_halt(struct core *core)
+{
+    if (!core_is_halted(core)) {
+        core->applier.is_halted = true;
+        replica_halt(core->replica, true);
+    }
+}
+
+void core_fail_waiting(struct core *core)
+{
+    proposer_abandon(core->proposer);
+    core->registered_count = 0; /* registrations were among the proposals */
+    reads_abandon(core->reads);
+}
+
+/* ---- leadership transfer ---- */
+
+static uint64_t successor(const struct core *core)
+{
+    struct replica_member members[LIMIT_NODES];
+    uint64_t matches[LIMIT_NODES];
+    const struct contacts_view view = core_contacts_view(core, members);
+    for (size_t i = 0; i < view.member_count; i++) {
+        matches[i] = replica_match_index(core->replica, members[i].id);
+    }
+    return contacts_successor(&core->contacts, &view, matches);
+}
+
+bool core_successor_has_room(const struct core *core, uint64_t to, struct error *why)
+{
+    uint64_t id = to != 0 ? to : successor(core);
+    return contacts_disk(&core->contacts, id) != PEER_DISK_LOW ||
+           error_set(why,
+                     "node %" PRIu64 " has less free disk space than its reserve, and as the "
+                     "leader it would refuse all commands; free some space there first",
+                     id);
+}
+
+bool core_transfer_leadership(struct core *core, uint64_t to, bool *accepted, struct error *why,
+                              struct error *error)
+{
+    return core_checked(core,
+                        replica_transfer_leadership(core->replica, to != 0 ? to : successor(core),
+                                                    core_now_ms(core), accepted, why, error),
+                        error);
+}

@@ -1,0 +1,52 @@
+/*
+ * handlers.h - the handlers that service.c registers, each group with its context. The backup and
+ * Watch handlers have headers of their own.
+ */
+#ifndef NODE_HANDLERS_H
+#define NODE_HANDLERS_H
+
+#include "cluster_change.h"
+#include "requests/requests.h"
+
+struct ledger_service {
+    struct requests *requests;
+    const struct service *methods;
+    struct admission *admission;
+    struct call_limits *limits; /* NULL: there are none */
+    struct call_traces *traces;
+};
+void ledger_service_command(void *context, struct rpc_call *call, struct bytes message);
+void ledger_service_execute(void *context, struct rpc_call *call, struct bytes message);
+void ledger_service_read(void *context, struct rpc_call *call, struct bytes message);
+void ledger_service_identify(void *context, struct rpc_call *call, struct bytes message);
+
+struct cluster_service {
+    const struct cluster_guard *guard;
+    struct cluster_changes changes;
+};
+void cluster_service_status(void *context, struct rpc_call *call, struct bytes message);
+void cluster_service_add_server(void *context, struct rpc_call *call, struct bytes message);
+void cluster_service_promote_server(void *context, struct rpc_call *call, struct bytes message);
+void cluster_service_remove_server(void *context, struct rpc_call *call, struct bytes message);
+void cluster_service_transfer_leadership(void *context, struct rpc_call *call,
+                                         struct bytes message);
+
+struct verify_service {
+    struct requests *requests;
+    bool is_busy;
+    int64_t audited_ms;  /* the end of the last audit; Unix time, 0: never */
+    uint64_t violations; /* that it found */
+};
+void cluster_service_verify(void *context, struct rpc_call *call, struct bytes message);
+
+/* The context is the struct requests. */
+void upgrade_service_raise(void *context, struct rpc_call *call, struct bytes message);
+void snapshot_service_take(void *context, struct rpc_call *call, struct bytes message);
+void enrollment_service_get(void *context, struct rpc_call *call, struct bytes message);
+void enrollment_service_prepare(void *context, struct rpc_call *call, struct bytes message);
+void enrollment_service_commit(void *context, struct rpc_call *call, struct bytes message);
+
+/* The context is the struct reflection. */
+void reflection_service_begin(void *context, struct rpc_call *call, struct bytes message);
+
+#endif
