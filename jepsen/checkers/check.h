@@ -100,6 +100,7 @@ void check_batches(struct check *, const struct history *, const struct check_op
 void check_rows(struct check *, const struct history *, const struct check_options *);
 void check_record(struct check *, const struct history *, const struct check_options *);
 void check_counts(struct check *, const struct history *, const struct check_options *);
+void check_shelf(struct check *, const struct history *, const struct check_options *);
 void check_settings(struct check *, const struct history *, const struct check_options *);
 void check_events(struct check *, const struct history *, const struct check_options *);
 void check_set(struct check *, const struct history *, const struct check_options *);

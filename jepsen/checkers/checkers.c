@@ -17,6 +17,7 @@ const struct checker checkers[] = {
     {"rows", check_rows},
     {"record", check_record},
     {"counts", check_counts},
+    {"shelf", check_shelf},
     {"settings", check_settings},
     {"events", check_events},
     {"set", check_set},

@@ -38,6 +38,8 @@ const char *event_function_name(enum event_function function)
         [FUNCTION_CANCEL_COUNT] = "cancel-count",
         [FUNCTION_PUT_WAREHOUSE] = "put-warehouse",
         [FUNCTION_CHANGE_SETTINGS] = "change-settings",
+        [FUNCTION_CONFIRM] = "confirm",
+        [FUNCTION_MARK_STOCK] = "mark-stock",
         [FUNCTION_READ_STOCK] = "read-stock",
         [FUNCTION_CHECK_STOCK] = "check-stock",
         [FUNCTION_READ_ORDER] = "read-order",
@@ -114,6 +116,12 @@ const char *event_history_op_name(hf_history_op op)
         [HF_OP_REJECTED] = "rejected",
     };
     return NAME(names, op);
+}
+
+const char *event_condition_name(int condition)
+{
+    static const char *const names[] = {"none", "sellable", "damaged", "inspection", "discarded"};
+    return NAME(names, condition);
 }
 
 const char *event_name_key(enum event_function function)

@@ -70,14 +70,26 @@ enum event_function {
     FUNCTION_CANCEL_COUNT,
     FUNCTION_PUT_WAREHOUSE,   /* does it take new holds? */
     FUNCTION_CHANGE_SETTINGS, /* one of them */
-    FUNCTION_READ_STOCK,      /* one stock or more, at one index */
-    FUNCTION_CHECK_STOCK,     /* are these quantities available? */
+    FUNCTION_CONFIRM,         /* known only to check_shelf.c, like MARK_STOCK */
+    FUNCTION_MARK_STOCK,
+    FUNCTION_READ_STOCK,  /* one stock or more, at one index */
+    FUNCTION_CHECK_STOCK, /* are these quantities available? */
     FUNCTION_READ_ORDER,
     FUNCTION_READ_HISTORY, /* all rows of one stock */
     FUNCTION_READ_EVENTS,  /* what a consumer was sent since it read last */
     FUNCTION_READ_DIGEST,  /* of one node's state */
     FUNCTION_FAULT,        /* the nemesis' */
     FUNCTION_COUNT
+};
+
+/* What units are, or become. */
+enum event_condition {
+    CONDITION_NONE,
+    CONDITION_SELLABLE,
+    CONDITION_DAMAGED,
+    CONDITION_INSPECTION,
+    CONDITION_DISCARDED, /* thrown away, or lost in transit */
+    CONDITION_COUNT
 };
 
 /* Commands change something and have a place of their own in the log; reads are the rest. */
@@ -97,6 +109,12 @@ static inline bool function_is_order_command(enum event_function function)
 static inline bool function_is_transfer(enum event_function function)
 {
     return function >= FUNCTION_TRANSFER && function <= FUNCTION_CANCEL_TRANSFER;
+}
+
+/* Does `to_warehouse` name where its lines go? */
+static inline bool function_has_destination(enum event_function function)
+{
+    return function_is_transfer(function) || function == FUNCTION_RETURN_ORDER;
 }
 
 static inline bool function_is_count(enum event_function function)
@@ -129,6 +147,7 @@ const char *event_function_name(enum event_function function);
 const char *event_verdict_name(int verdict);
 const char *event_state_name(hf_order_state state);
 const char *event_history_op_name(hf_history_op op);
+const char *event_condition_name(int condition);
 /* What `order` names: "order", "transfer", "count", "setting", "consumer". */
 const char *event_name_key(enum event_function function);
 
@@ -151,6 +170,9 @@ struct event_stock {
     int64_t safety_stock;
     bool retired;
     int64_t backordered;
+    int64_t confirmed;
+    int64_t damaged;
+    int64_t inspection;
 };
 
 struct event_order_line {
@@ -216,7 +238,7 @@ struct event {
     const uint32_t *sources;
     uint32_t source_count;
     bool split;
-    uint32_t to_warehouse; /* Transfer, ShipTransfer; PutWarehouse: which one */
+    uint32_t to_warehouse; /* Transfer, ShipTransfer, ReturnOrder; PutWarehouse: which one */
     bool disabled;         /* PutWarehouse: it takes no new holds */
     bool from_outside;
     bool allow_backorder; /* Reserve */
@@ -225,7 +247,11 @@ struct event {
     bool resumed;         /* READ_EVENTS: by a new stream, from where the last one's reader was */
     bool stale;           /* reads */
     uint64_t min_index;
-    uint32_t node; /* READ_DIGEST */
+    int64_t at_ms; /* as_of or occurred_at, in Unix time; 0: none. Not with an expected version */
+    bool confirm;  /* Reserve */
+    enum event_condition from_condition; /* MarkStock */
+    enum event_condition condition;      /* MarkStock, ReturnOrder, Receive- and CancelTransfer */
+    uint32_t node;                       /* READ_DIGEST */
 
     /* the answer: in completions that have one */
     int verdict; /* hf_verdict, positive; 0: there was no answer */

@@ -105,6 +105,8 @@ static bool read_order_command(struct reading *reading, uint32_t value)
         !reading_flag(reading, value, "reacquire", &event->reacquire) ||
         !reading_flag(reading, value, "allow-backorder", &event->allow_backorder) ||
         !reading_flag(reading, value, "split", &event->split) ||
+        !reading_flag(reading, value, "confirm", &event->confirm) ||
+        !reading_u32(reading, value, "to", &event->to_warehouse) ||
         !reading_warehouses(reading, value, "sources", EVENT_PLACES, &event->sources,
                             &event->source_count) ||
         !reading_text(reading, value,
@@ -201,11 +203,27 @@ static bool read_consistency(struct reading *reading, uint32_t value)
     return reading_u64(reading, value, "min-index", &reading->event->min_index);
 }
 
+static bool read_condition(struct reading *reading, uint32_t value, const char *key,
+                           enum event_condition *condition)
+{
+    uint32_t node = edn_get(reading->edn, value, key);
+    int number = CONDITION_NONE;
+    if (node != EDN_NONE &&
+        !reading_word(reading, node, key, CONDITION_COUNT, event_condition_name, &number)) {
+        return false;
+    }
+    *condition = (enum event_condition)number;
+    return true;
+}
+
 static bool read_asked(struct reading *reading, uint32_t value)
 {
     struct event *event = reading->event;
     if (!reading_text(reading, value, "request-id", &event->request) ||
-        !reading_text(reading, value, "batch", &event->batch)) {
+        !reading_text(reading, value, "batch", &event->batch) ||
+        !reading_integer(reading, value, "at-ms", 0, &event->at_ms) ||
+        !read_condition(reading, value, "from", &event->from_condition) ||
+        !read_condition(reading, value, "as", &event->condition)) {
         return false;
     }
     if (event->batch.len != 0 && event->request.len == 0) {
@@ -228,7 +246,10 @@ static bool read_asked(struct reading *reading, uint32_t value)
     case FUNCTION_CANCEL:
     case FUNCTION_EXTEND:
     case FUNCTION_RETURN_ORDER:
+    case FUNCTION_CONFIRM:
         return read_order_command(reading, value);
+    case FUNCTION_MARK_STOCK:
+        return read_lines(reading, value, "lines", false);
     case FUNCTION_TRANSFER:
     case FUNCTION_SHIP_TRANSFER:
     case FUNCTION_RECEIVE_TRANSFER:

@@ -28,7 +28,10 @@ static bool read_stock_state(struct reading *reading, uint32_t node, struct even
            reading_integer(reading, node, "incoming", INT64_MIN, &stock->incoming) &&
            reading_integer(reading, node, "safety-stock", 0, &stock->safety_stock) &&
            reading_flag(reading, node, "retired", &stock->retired) &&
-           reading_integer(reading, node, "backordered", 0, &stock->backordered);
+           reading_integer(reading, node, "backordered", 0, &stock->backordered) &&
+           reading_integer(reading, node, "confirmed", INT64_MIN, &stock->confirmed) &&
+           reading_integer(reading, node, "damaged", INT64_MIN, &stock->damaged) &&
+           reading_integer(reading, node, "inspection", INT64_MIN, &stock->inspection);
 }
 
 static bool add_stock(struct reading *reading, uint32_t name, uint32_t state)

@@ -90,6 +90,13 @@ static void write_keyword(struct buffer *out, const char *key, const char *keywo
     write_text(out, keyword);
 }
 
+static void write_condition(struct buffer *out, const char *key, enum event_condition condition)
+{
+    if (condition != CONDITION_NONE) {
+        write_keyword(out, key, event_condition_name((int)condition));
+    }
+}
+
 /* ---- what was asked ---- */
 
 static void write_lines(struct buffer *out, const struct event *event)
@@ -130,7 +137,7 @@ static void write_places(struct buffer *out, const struct event *event)
 {
     write_warehouses(out, "sources", event->sources, event->source_count);
     write_flag(out, "split", event->split);
-    write_nonzero(out, "to", function_is_transfer(event->function) ? event->to_warehouse : 0);
+    write_nonzero(out, "to", function_has_destination(event->function) ? event->to_warehouse : 0);
     write_flag(out, "from-outside", event->from_outside);
 }
 
@@ -188,6 +195,10 @@ static void write_asked(struct buffer *out, const struct event *event)
     write_flag(out, "allow-backorder", event->allow_backorder);
     write_flag(out, "strict", event->strict);
     write_flag(out, "resumed", event->resumed);
+    write_flag(out, "confirm", event->confirm);
+    write_nonzero(out, "at-ms", event->at_ms);
+    write_condition(out, "from", event->from_condition);
+    write_condition(out, "as", event->condition);
     write_places(out, event);
     write_nonempty(out, event->function == FUNCTION_RETURN_ORDER ? "hold-again" : "replaces",
                    event->other);
@@ -213,6 +224,9 @@ static void write_stock(struct buffer *out, const struct event_stock *stock)
     write_nonzero(out, "safety-stock", stock->safety_stock);
     write_flag(out, "retired", stock->retired);
     write_nonzero(out, "backordered", stock->backordered);
+    write_nonzero(out, "confirmed", stock->confirmed);
+    write_nonzero(out, "damaged", stock->damaged);
+    write_nonzero(out, "inspection", stock->inspection);
     write_text(out, "}");
 }
 

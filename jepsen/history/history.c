@@ -104,7 +104,7 @@ static uint32_t *running_of(struct history *history, uint32_t process)
 
 static uint32_t places_of(const struct event *event)
 {
-    bool goes = function_is_transfer(event->function) && event->to_warehouse != 0;
+    bool goes = function_has_destination(event->function) && event->to_warehouse != 0;
     return event->source_count + goes;
 }
 
@@ -166,7 +166,7 @@ static bool add_invocation(struct history *history, const struct event *event, s
     struct operation operation = {
         .invoked_ns = event->time_ns,
         .completed_ns = HISTORY_NEVER_NS,
-        .number = asked_number(event),
+        .number = event->at_ms != 0 ? event->at_ms : asked_number(event),
         .invoked = history->events,
         .completed = HISTORY_NEVER,
         .process = event->process,
@@ -193,6 +193,10 @@ static bool add_invocation(struct history *history, const struct event *event, s
         .allow_backorder = event->allow_backorder,
         .strict = event->strict,
         .resumed = event->resumed,
+        .has_time = event->at_ms != 0,
+        .confirm = event->confirm,
+        .from_condition = event->from_condition & 7u,
+        .condition = event->condition & 7u,
     };
     add_asked_lines(history, event);
     LIST_ADD(&history->event_operations, history->operations.count);
@@ -215,7 +219,8 @@ static void add_stocks(struct history *history, struct operation *operation,
         LIST_ADD(&history->stocks,
                  (struct history_stock){name, stock->found, stock->on_hand, stock->reserved,
                                         stock->version, stock->incoming, stock->safety_stock,
-                                        stock->retired, stock->backordered});
+                                        stock->retired, stock->backordered, stock->confirmed,
+                                        stock->damaged, stock->inspection});
     }
 }
 

@@ -34,7 +34,7 @@ struct operation {
     uint64_t log_index;   /* with an answer */
     int64_t number; /* asked: Reserve, Extend: ttl_ms; SetStock, AdjustStock: the expected version;
                        PutWarehouse: which; ChangeSettings: what it becomes; READ_DIGEST: the node;
-                       other reads: min_index */
+                       other reads: min_index; with has_time: at_ms */
     uint32_t log_position;
     uint32_t invoked;   /* events: places in the history */
     uint32_t completed; /* HISTORY_NEVER: never */
@@ -71,6 +71,10 @@ struct operation {
     bool allow_backorder : 1;
     bool strict : 1;  /* OpenCount */
     bool resumed : 1; /* READ_EVENTS */
+    bool has_time : 1;
+    bool confirm : 1;
+    unsigned from_condition : 3; /* enum event_condition */
+    unsigned condition : 3;
 };
 _Static_assert(sizeof(struct operation) <= 96, "a million of them must not matter");
 
@@ -105,6 +109,9 @@ struct history_stock {
     int64_t safety_stock;
     bool retired;
     int64_t backordered;
+    int64_t confirmed;
+    int64_t damaged;
+    int64_t inspection;
 };
 struct history_order_line {
     uint32_t stock;

@@ -13,6 +13,10 @@ static struct bytes text_of(const struct history *history, uint32_t name)
 
 static void set_number(struct event *event, const struct operation *operation)
 {
+    if (operation->has_time) {
+        event->at_ms = operation->number;
+        return;
+    }
     switch (event->function) {
     case FUNCTION_RESERVE:
     case FUNCTION_EXTEND:
@@ -41,7 +45,7 @@ static void set_number(struct event *event, const struct operation *operation)
 static void show_places(const struct history *history, const struct operation *operation,
                         struct event *event, uint32_t *sources)
 {
-    if (function_is_transfer(event->function) && operation->places > 0) {
+    if (function_has_destination(event->function) && operation->places > 0) {
         event->to_warehouse =
             history_warehouse(history, operation_stock_at(history, operation, 0, 0));
         return;
@@ -88,6 +92,9 @@ void history_write_invocation(struct buffer *out, const struct history *history,
         .allow_backorder = operation->allow_backorder,
         .strict = operation->strict,
         .resumed = operation->resumed,
+        .confirm = operation->confirm,
+        .from_condition = (enum event_condition)operation->from_condition,
+        .condition = (enum event_condition)operation->condition,
         .stale = operation->stale && operation->function != FUNCTION_READ_EVENTS,
     };
     set_number(&event, operation);
@@ -113,7 +120,10 @@ static void *show_stocks(const struct history *history, const struct operation *
                                          stock->incoming,
                                          stock->safety_stock,
                                          stock->retired,
-                                         stock->backordered};
+                                         stock->backordered,
+                                         stock->confirmed,
+                                         stock->damaged,
+                                         stock->inspection};
     }
     event->stocks = stocks;
     event->stock_count = operation->answered_count;

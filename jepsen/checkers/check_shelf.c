@@ -1,0 +1,330 @@
+/*
+ * check_shelf.c - late reports, confirmed orders and unsellable units.
+ *
+ * Every read of a stock level must show what the requests granted before it add up to. on_hand is
+ * the newest observation plus the movements that occurred after it, whatever their order in the
+ * log. confirmed, damaged, inspection and incoming are plain sums. The ledger's history is not
+ * used. A read is skipped if a request on its level may lie on either side of it.
+ *
+ * The checker applies to histories whose SetStock commands have times. Their workload must give
+ * every command a request id, every movement a time, and every order and transfer one line and one
+ * client. Stock must be plentiful, so that only a stale observation or an expired cart is refused.
+ */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "check.h"
+#include "linearizability/said_table.h"
+
+enum quantity { ON_HAND, CONFIRMED, DAMAGED, INSPECTION, INCOMING, QUANTITIES };
+static const char *const quantity_names[QUANTITIES] = {"on hand", "confirmed", "damaged",
+                                                       "in inspection", "incoming"};
+
+/* What one request does to one stock level, or what one read shows of it. */
+struct step {
+    uint32_t stock;
+    uint32_t operation;
+    enum { STEP_CHANGE, STEP_OBSERVATION, STEP_STALE, STEP_READ } kind;
+    uint64_t from;  /* it took place after this key in the log, */
+    uint64_t until; /* and at this one at the latest */
+    int64_t at_ms;
+    int64_t units[QUANTITIES];
+};
+
+/* An order or a transfer. */
+struct document {
+    uint32_t stock;
+    uint32_t destination;
+    int64_t units;
+    bool is_confirmed;
+};
+
+struct shelves {
+    struct check *check;
+    const struct history *history;
+    struct document *documents; /* by name */
+    struct buffer steps;
+    int64_t reads;
+    int64_t skipped_reads;
+    int64_t stale_observations;
+};
+
+/* ---- requests become steps ---- */
+
+/* The step is valid until the next one is added. */
+static struct step *add_step(struct shelves *shelves, const struct said *said, uint32_t stock)
+{
+    const struct operation *command = &shelves->history->operations.items[said->first];
+    struct step step = {.stock = stock,
+                        .operation = said->first,
+                        .from = said->from,
+                        .until = said->until,
+                        .at_ms = command->has_time ? command->number : 0};
+    buffer_append(&shelves->steps, &step, sizeof step);
+    return (struct step *)(shelves->steps.data + shelves->steps.len) - 1;
+}
+
+static void mark(struct step *step, unsigned condition, int64_t units)
+{
+    step->units[DAMAGED] += condition == CONDITION_DAMAGED ? units : 0;
+    step->units[INSPECTION] += condition == CONDITION_INSPECTION ? units : 0;
+}
+
+static void arrive(struct step *step, unsigned condition, int64_t units)
+{
+    step->units[ON_HAND] += condition != CONDITION_DISCARDED ? units : 0;
+    mark(step, condition, units);
+}
+
+static void add_order_command(struct shelves *shelves, const struct said *said,
+                              const struct operation *command)
+{
+    const struct history *history = shelves->history;
+    struct document *order = &shelves->documents[command->order];
+    if (command->function == FUNCTION_RESERVE) {
+        *order = (struct document){.stock = operation_stock(history, command),
+                                   .units = operation_quantity(history, command)};
+    }
+    if (command->function == FUNCTION_RETURN_ORDER) {
+        uint32_t stock =
+            command->places != 0 ? operation_stock_at(history, command, 0, 0) : order->stock;
+        arrive(add_step(shelves, said, stock), command->condition,
+               operation_quantity(history, command));
+        return;
+    }
+    struct step *step = add_step(shelves, said, order->stock);
+    bool is_confirmed = command->confirm || command->function == FUNCTION_CONFIRM;
+    step->units[CONFIRMED] = order->units * (is_confirmed - order->is_confirmed);
+    step->units[ON_HAND] = command->function == FUNCTION_DEDUCT ? -order->units : 0;
+    order->is_confirmed = is_confirmed;
+}
+
+static void add_transfer_command(struct shelves *shelves, const struct said *said,
+                                 const struct operation *command)
+{
+    const struct history *history = shelves->history;
+    struct document *transfer = &shelves->documents[command->order];
+    int64_t units =
+        command->asked_count != 0 ? operation_quantity(history, command) : transfer->units;
+    if (command->function == FUNCTION_SHIP_TRANSFER) {
+        *transfer = (struct document){.stock = operation_stock(history, command),
+                                      .destination = operation_stock_at(history, command, 0, 0),
+                                      .units = units};
+        add_step(shelves, said, transfer->stock)->units[ON_HAND] = -units;
+        add_step(shelves, said, transfer->destination)->units[INCOMING] = units;
+        return;
+    }
+    bool is_received = command->function == FUNCTION_RECEIVE_TRANSFER;
+    transfer->units -= units;
+    add_step(shelves, said, transfer->destination)->units[INCOMING] = -units;
+    arrive(add_step(shelves, said, is_received ? transfer->destination : transfer->stock),
+           command->condition, units);
+}
+
+static void add_stock_command(struct shelves *shelves, const struct said *said,
+                              const struct operation *command)
+{
+    struct step *step = add_step(shelves, said, operation_stock(shelves->history, command));
+    int64_t units = operation_quantity(shelves->history, command);
+    if (command->function == FUNCTION_MARK_STOCK) {
+        mark(step, command->from_condition, -units);
+        mark(step, command->condition, units);
+    } else {
+        step->kind = command->function == FUNCTION_SET_STOCK ? STEP_OBSERVATION : STEP_CHANGE;
+        step->units[ON_HAND] = units;
+    }
+}
+
+static void add_refusal(struct shelves *shelves, const struct said *said,
+                        const struct operation *command)
+{
+    unsigned verdict = shelves->history->operations.items[said->told].verdict;
+    bool is_cart = command->function == FUNCTION_CONFIRM ||
+                   (command->function == FUNCTION_RESERVE && !command->confirm);
+    if (command->function == FUNCTION_SET_STOCK && verdict == HF_COUNT_STALE) {
+        add_step(shelves, said, operation_stock(shelves->history, command))->kind = STEP_STALE;
+    } else if (!is_cart || verdict != HF_ORDER_EXPIRED) {
+        check_invalid(shelves->check, CHECK_NAMES(said->told), "refused without a reason");
+    }
+}
+
+static void add_request(struct shelves *shelves, const struct said *said)
+{
+    const struct operation *command = &shelves->history->operations.items[said->first];
+    enum event_function function = (enum event_function)command->function;
+    if (!said_may_be_done(shelves->history, said)) {
+        add_refusal(shelves, said, command);
+    } else if (function_is_transfer(function)) {
+        add_transfer_command(shelves, said, command);
+    } else if (function_is_order_command(function) || function == FUNCTION_CONFIRM) {
+        add_order_command(shelves, said, command);
+    } else {
+        add_stock_command(shelves, said, command);
+    }
+}
+
+static void add_read(struct shelves *shelves, uint32_t at)
+{
+    const struct operation *read = &shelves->history->operations.items[at];
+    for (uint32_t i = 0; i < read->answered_count; i++) {
+        const struct history_stock *stock = &shelves->history->stocks.items[read->answered + i];
+        struct step step = {.stock = stock->stock,
+                            .operation = at,
+                            .kind = STEP_READ,
+                            .from = key_of(read),
+                            .until = key_of(read),
+                            .units = {stock->on_hand, stock->confirmed, stock->damaged,
+                                      stock->inspection, stock->incoming}};
+        buffer_append(&shelves->steps, &step, sizeof step);
+    }
+}
+
+/* ---- steps are replayed ---- */
+
+/* By stock level, then by the earliest place in the log. A read comes before what is after it. */
+static int by_place(const void *left, const void *right)
+{
+    const struct step *a = left;
+    const struct step *b = right;
+    if (a->stock != b->stock) {
+        return a->stock < b->stock ? -1 : 1;
+    }
+    if (a->from != b->from) {
+        return a->from < b->from ? -1 : 1;
+    }
+    return (b->kind == STEP_READ) - (a->kind == STEP_READ);
+}
+
+/* One stock level, after all steps so far. */
+struct level {
+    int64_t units[QUANTITIES];
+    int64_t observed_ms;
+    uint64_t certain_from; /* the key by which all of them have taken place */
+};
+
+static void apply(struct level *level, const struct step *first, const struct step *step)
+{
+    level->certain_from = step->until > level->certain_from ? step->until : level->certain_from;
+    if (step->kind == STEP_CHANGE) {
+        for (int i = 0; i < QUANTITIES; i++) {
+            level->units[i] +=
+                i != ON_HAND || step->at_ms > level->observed_ms ? step->units[i] : 0;
+        }
+    } else if (step->at_ms > level->observed_ms) {
+        level->observed_ms = step->at_ms;
+        level->units[ON_HAND] = step->units[ON_HAND];
+        for (const struct step *earlier = first; earlier < step; earlier++) {
+            if (earlier->kind == STEP_CHANGE && earlier->at_ms > step->at_ms) {
+                level->units[ON_HAND] += earlier->units[ON_HAND];
+            }
+        }
+    }
+}
+
+static void compare(struct shelves *shelves, const struct level *level, const struct step *read)
+{
+    if (level->certain_from > read->until) {
+        shelves->skipped_reads++;
+        return;
+    }
+    shelves->reads++;
+    for (int i = 0; i < QUANTITIES; i++) {
+        if (read->units[i] != level->units[i]) {
+            struct bytes sku = history_sku(shelves->history, read->stock);
+            check_invalid(shelves->check, CHECK_NAMES(read->operation),
+                          "%.*s@%" PRIu32 " has %" PRId64
+                          " %s, but the requests add up to %" PRId64,
+                          (int)sku.len, (const char *)sku.data,
+                          history_warehouse(shelves->history, read->stock), read->units[i],
+                          quantity_names[i], level->units[i]);
+        }
+    }
+}
+
+static void check_stale_refusal(struct shelves *shelves, const struct level *level,
+                                const struct step *refused, const struct step *end)
+{
+    bool has_newer = level->observed_ms > refused->at_ms;
+    for (const struct step *step = refused; !has_newer && step < end && step->from < refused->until;
+         step++) {
+        has_newer = step->kind == STEP_OBSERVATION && step->at_ms > refused->at_ms;
+    }
+    shelves->stale_observations++;
+    if (!has_newer) {
+        check_invalid(shelves->check, CHECK_NAMES(refused->operation),
+                      "refused as stale, but there is no newer observation");
+    }
+}
+
+static void replay_level(struct shelves *shelves, const struct step *first, const struct step *end)
+{
+    struct level level = {0};
+    for (const struct step *step = first; step < end; step++) {
+        if (step->kind == STEP_READ) {
+            compare(shelves, &level, step);
+        } else if (step->kind == STEP_STALE) {
+            check_stale_refusal(shelves, &level, step, end);
+        } else {
+            apply(&level, first, step);
+        }
+    }
+}
+
+static void replay(struct shelves *shelves)
+{
+    struct step *steps = (struct step *)shelves->steps.data;
+    size_t count = shelves->steps.len / sizeof *steps;
+    if (count != 0) {
+        qsort(steps, count, sizeof *steps, by_place);
+    }
+    for (size_t first = 0, end = 0; first < count; first = end) {
+        while (end < count && steps[end].stock == steps[first].stock) {
+            end++;
+        }
+        replay_level(shelves, &steps[first], &steps[end]);
+    }
+}
+
+static bool has_observations(const struct history *history)
+{
+    for (uint32_t i = 0; i < history->operations.count; i++) {
+        const struct operation *operation = &history->operations.items[i];
+        if (operation->function == FUNCTION_SET_STOCK && operation->has_time) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void check_shelf(struct check *check, const struct history *history,
+                 const struct check_options *options)
+{
+    (void)options;
+    if (!has_observations(history)) {
+        return;
+    }
+    struct said *said = said_table(history);
+    struct shelves shelves = {
+        .check = check,
+        .history = history,
+        .documents = memory_zalloc((history->texts.count + 1u) * sizeof *shelves.documents)};
+    check_looked(check);
+    for (uint32_t i = 0; i < history->operations.count; i++) {
+        const struct operation *operation = &history->operations.items[i];
+        if (operation->request != NAME_NONE && said[operation->request].first == i) {
+            add_request(&shelves, &said[operation->request]);
+        } else if (operation->function == FUNCTION_READ_STOCK && operation->outcome == OUTCOME_OK) {
+            add_read(&shelves, i);
+        }
+    }
+    replay(&shelves);
+    if (shelves.reads == 0) {
+        check_unknown(check, CHECK_NAMES_NONE, "no read could be compared");
+    }
+    check_add_fact(check, "reads", shelves.reads);
+    check_add_fact(check, "skipped-reads", shelves.skipped_reads);
+    check_add_fact(check, "stale-observations", shelves.stale_observations);
+    buffer_free(&shelves.steps);
+    free(shelves.documents);
+    free(said);
+}

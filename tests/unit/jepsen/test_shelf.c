@@ -1,0 +1,111 @@
+/*
+ * test_shelf.c - the shelf checker on small histories: it accepts what a correct ledger shows, and
+ * rejects the typical mistakes.
+ */
+#include "../../lib/cmocka_test.h"
+
+#include "history_words.h"
+#include "text_history.h"
+
+#define ASK(act, id, words)                                                                        \
+    "{:type :invoke, :process 1, :f :" act ", :value {" words ", :request-id 'r" #id "'}}\n"
+#define DONE(act, index, words) ASK(act, index, words) OK(1, act, index, "")
+#define OBSERVED(index, units, at)                                                                 \
+    DONE("set-stock", index, ":stock 'A', :on-hand " #units ", :at-ms " #at)
+#define MOVED(index, units, at)                                                                    \
+    DONE("adjust-stock", index, ":stock 'A', :change " #units ", :at-ms " #at)
+#define READ(stock, index, words)                                                                  \
+    "{:type :invoke, :process 0, :f :read-stock, :value {:stocks [" stock "]}}\n"                  \
+    "{:type :ok, :process 0, :f :read-stock, :value {:verdict :ok, :log-index " #index             \
+    ", :stocks {" stock " {" words "}}}}\n"
+#define A(index, words)  READ("'A'", index, words)
+#define A2(index, words) READ("['A' 2]", index, words)
+#define TEN              OBSERVED(1, 10, 100)
+
+static void valid(const char *text)
+{
+    expect(check_shelf, CHECK_VALID, NULL, text);
+}
+
+static void invalid(const char *reason, const char *text)
+{
+    expect(check_shelf, CHECK_INVALID, reason, text);
+}
+
+static void test_late_reports(void **state)
+{
+    (void)state;
+#define LATE_FEED TEN MOVED(2, -2, 300) OBSERVED(3, 9, 200)
+#define LATE_SALE TEN OBSERVED(2, 8, 300) MOVED(3, -2, 200)
+    valid(LATE_FEED A(3, ":on-hand 7"));
+    invalid("has 9 on hand, but the requests add up to 7", LATE_FEED A(3, ":on-hand 9"));
+    valid(LATE_SALE A(3, ":on-hand 8"));
+    invalid("add up to 8", LATE_SALE A(3, ":on-hand 6"));
+    invalid("add up to 3", TEN OBSERVED(2, 3, 300) OBSERVED(3, 9, 200) A(3, ":on-hand 9"));
+    expect(check_shelf, CHECK_SKIPPED, NULL, SET_A(9) READ_A(0, 1, 9, 0, 1));
+}
+
+static void test_refusals(void **state)
+{
+    (void)state;
+#define SET_REFUSED(verdict, at)                                                                   \
+    TEN ASK("set-stock", 2, ":stock 'A', :on-hand 5, :at-ms " #at)                                 \
+        REFUSED(1, "set-stock", verdict, 2, "") A(2, ":on-hand 10")
+    valid(SET_REFUSED("count-stale", 50));
+    invalid("there is no newer observation", SET_REFUSED("count-stale", 150));
+    invalid("refused without a reason", SET_REFUSED("below-reserved", 150));
+}
+
+static void test_orders_and_returns(void **state)
+{
+    (void)state;
+#define PAID        TEN DONE("reserve", 2, ":order 'o', :lines [['A' 3]]") DONE("confirm", 3, ":order 'o'")
+#define SOLD        PAID DONE("deduct", 4, ":order 'o', :at-ms 200")
+#define BACK(words) SOLD DONE("return-order", 5, ":order 'o', :lines [['A' 1]], :at-ms 300, " words)
+    valid(PAID A(3, ":on-hand 10, :confirmed 3"));
+    invalid("has 0 confirmed", PAID A(3, ":on-hand 10"));
+    valid(SOLD A(4, ":on-hand 7"));
+    valid(BACK(":to 2, :as :damaged") A(5, ":on-hand 7") A2(5, ":on-hand 1, :damaged 1"));
+    invalid("has 0 damaged", BACK(":as :damaged") A(5, ":on-hand 8"));
+    invalid("add up to 7", BACK(":as :discarded") A(5, ":on-hand 8"));
+    valid(BACK(":as :inspection")
+              DONE("mark-stock", 6, ":lines [['A' 1]], :from :inspection, :as :damaged")
+                  A(6, ":on-hand 8, :damaged 1"));
+}
+
+static void test_lost_goods(void **state)
+{
+    (void)state;
+#define PARTLY_RECEIVED                                                                            \
+    TEN DONE("ship-transfer", 2, ":transfer 't', :lines [['A' 5]], :to 2, :at-ms 200")             \
+        DONE("receive-transfer", 3, ":transfer 't', :lines [['A' 3]], :at-ms 300")
+#define LOST PARTLY_RECEIVED DONE("cancel-transfer", 4, ":transfer 't', :as :discarded, :at-ms 400")
+    valid(PARTLY_RECEIVED A2(3, ":on-hand 3, :incoming 2"));
+    valid(LOST A(4, ":on-hand 5") A2(4, ":on-hand 3"));
+    invalid("add up to 5", LOST A(4, ":on-hand 7"));
+}
+
+/* A request of unknown outcome has taken place by the time that its retry is answered. */
+static void test_unknown_outcome(void **state)
+{
+    (void)state;
+#define RETRIED(meanwhile)                                                                         \
+    TEN "{:type :invoke, :process 2, :f :adjust-stock, :value {:stock 'A', :change -2, "           \
+        ":at-ms 200, :request-id 'r5'}}\n" INFO(2, "adjust-stock") A(3, meanwhile)                 \
+            ASK("adjust-stock", 5, ":stock 'A', :change -2, :at-ms 200")                           \
+                OK(1, "adjust-stock", 5, ", :replayed true")
+    valid(RETRIED(":on-hand 10") A(5, ":on-hand 8"));
+    valid(RETRIED(":on-hand 8") A(5, ":on-hand 8"));
+    invalid("add up to 8", RETRIED(":on-hand 8") A(5, ":on-hand 6"));
+    expect(check_shelf, CHECK_UNKNOWN, "no read could be compared", RETRIED(":on-hand 8"));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_late_reports),       cmocka_unit_test(test_refusals),
+        cmocka_unit_test(test_orders_and_returns), cmocka_unit_test(test_lost_goods),
+        cmocka_unit_test(test_unknown_outcome),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
