@@ -27,6 +27,7 @@ node_sources = files(
   'config/config_check.c',
   'config/data_path.c',
   'config/identity.c',
+  'config/memory_plan.c',
   'config/option_members.c',
   'config/option_table.c',
   'config/options.c',

@@ -103,8 +103,16 @@ static bool env_open_state(void *context, const char *path, struct state_store *
                            bool *is_foreign, struct error *error)
 {
     const struct node *node = context;
+    const struct memory_plan *memory = &node->options->memory;
     struct state_db_options options = {
-        .path = path, .node_id = node->options->id, .is_foreign = is_foreign};
+        .path = path,
+        .write_buffer_bytes = memory->write_buffer,
+        .stock_cache_bytes = memory->stock_cache,
+        .block_cache_bytes = memory->block_cache,
+        .id_filter_bytes = memory->id_filter,
+        .node_id = node->options->id,
+        .is_foreign = is_foreign,
+    };
     struct state_db *db = state_db_open(&options, error);
     if (db == NULL) {
         return false;
@@ -493,6 +501,7 @@ static bool open_network(struct node *node, struct error *error)
         .name = name,
         .pages = node->pages.list,
         .page_count = node->pages.count,
+        .limits.call_bytes = node->options->memory.calls,
         .needs = json_needs,
         .host_names = node->options->host_names,
         .host_names_option = "--host-names",
@@ -556,7 +565,12 @@ static bool open_core(struct node *node, struct error *error)
         .cluster_id = options->cluster_id,
         .election_timeout_ms = options->election_timeout_ms,
         .heartbeat_ms = options->heartbeat_ms,
-        .state_open_bytes = STATE_WRITE_BUFFER_BYTES,
+        .replica_limits = {.tail_bytes = options->memory.log_tail,
+                           .unsynced_bytes = options->memory.log_unsynced,
+                           .inflight_bytes = options->memory.log_unsynced},
+        .proposer_limits.waiting_bytes = options->memory.waiting_commands,
+        .waiting_read_bytes = options->memory.waiting_reads,
+        .state_open_bytes = options->memory.write_buffer,
         .disk_reserve_bytes = options->disk_reserve_bytes,
         .data = options->data,
         .files = &file_system_posix,
@@ -626,7 +640,7 @@ bool node_start(struct node *node, uv_loop_t *loop, const struct node_options *o
     snprintf(cluster_id, sizeof cluster_id, "%016" PRIx64, node->core.cluster_id);
     log_info("started", LOG_TEXT("version", HOLDFAST_VERSION), LOG_TEXT("cluster", cluster_id),
              LOG_TEXT("client", options->advertise_client), LOG_TEXT("peer", node->core.address),
-             LOG_TEXT("data", options->data),
+             LOG_TEXT("data", options->data), LOG_NUMBER("memory", options->memory_bytes),
              LOG_NUMBER("applied", core_applied_index(&node->core)),
              LOG_NUMBER("last", log_store_last_index(node->core.log)));
     return true;

@@ -119,6 +119,7 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
                                                                : peers->core->address,
         .client_address = peers->options->advertise_client,
         .peer_address = peer_address,
+        .send_bytes = peers->options->memory.peer_queue,
         .tls = peers->certificates->peers,
         .node_hosts = peers->options->node_hosts,
         .join_hosts = (const char *)peers->options->join_hosts.data,

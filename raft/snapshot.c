@@ -373,7 +373,7 @@ bool replica_take_snapshot(struct replica *replica, const struct raft_update *up
             index, install->metadata.term, replica->commit_index, raft_last_index(&replica->raft));
     }
     forget_log(replica);
-    tail_init(&replica->tail, index + 1, LIMIT_LOG_TAIL_ENTRIES, LIMIT_LOG_TAIL_BYTES);
+    tail_init(&replica->tail, index + 1, replica->limits.tail_entries, replica->limits.tail_bytes);
     replica->last_index = index;
     replica->first_index = index + 1;
     return true;

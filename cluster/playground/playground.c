@@ -15,6 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/machine_memory.h"
 #include "cli/subcommand.h"
 #include "output/readable.h"
 #include "playground_directory.h"
@@ -68,6 +69,7 @@ static bool start_nodes(struct playground *playground, const char *program, stru
         !playground->has_tls ||
         playground_tls_prepare(playground->directory.path, playground->authority, &options, error);
     for (int i = 0; done && i < count; i++) {
+        nodes[i].process.memory_bytes = machine_default_memory((unsigned)count);
         done = playground_node_prepare(&nodes[i], program, buffer_bytes(&options), error) &&
                playground_process_start(&nodes[i].process, error);
     }

@@ -82,6 +82,10 @@ static void append_script(struct buffer *out, const struct playground_process *p
                   "echo $$ >",
                   process->title);
     shell_append_quoted(out, process->pid_file);
+    if (process->memory_bytes != 0) { /* not a flag, which an earlier holdfastd would refuse */
+        buffer_printf(out, "\nexport HOLDFAST_MEMORY=\"${HOLDFAST_MEMORY:-%uMiB}\"",
+                      (unsigned)(process->memory_bytes >> 20));
+    }
     buffer_printf(out, "\nexec ");
     buffer_append_bytes(out, command_line);
     buffer_printf(out, " \\\n    >>");

@@ -200,6 +200,15 @@ const struct option_row option_table[OPTION_COUNT] = {
                           .high = 10000,
                           .default_words = "a quarter of the election timeout",
                           .help = "interval between the leader's heartbeats"},
+    [OPTION_MEMORY] =
+        {.name = "memory",
+         .value = "BYTES",
+         .kind = OPTION_BYTES,
+         .low = MIN_MEMORY_BYTES,
+         .high = MAX_MEMORY_BYTES,
+         .default_words =
+             "a quarter of the machine's memory or half of the cgroup's limit, whichever is less",
+         .help = "memory budget of the node, which sizes all caches and buffers"},
     [OPTION_DISK_RESERVE] =
         {.name = "disk-reserve",
          .value = "BYTES",

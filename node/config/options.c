@@ -14,6 +14,7 @@
 #include <strings.h>
 
 #include "base/address.h"
+#include "base/machine_memory.h"
 #include "daemon/host_names.h"
 #include "daemon/log_options.h"
 #include "daemon/option_value.h"
@@ -74,6 +75,21 @@ static bool take_timing(struct node_options *options, struct told *told, struct 
     char text[16];
     snprintf(text, sizeof text, "%u", options->heartbeat_ms);
     told_set(told, OPTION_HEARTBEAT, text, option_table[OPTION_HEARTBEAT].default_words);
+    return true;
+}
+
+static bool take_memory(struct node_options *options, struct told *told, struct error *error)
+{
+    if (told->value[OPTION_MEMORY] == NULL) {
+        char text[32];
+        option_print_number(&option_table[OPTION_MEMORY], machine_default_memory(1), text,
+                            sizeof text);
+        told_set(told, OPTION_MEMORY, text, "default");
+    }
+    if (!take_number(told, OPTION_MEMORY, &options->memory_bytes, error)) {
+        return false;
+    }
+    options->memory = memory_plan_of(options->memory_bytes);
     return true;
 }
 
@@ -396,6 +412,7 @@ static bool take_all(struct node_options *options, struct told *told, struct err
            take_cluster_id(told, OPTION_CLUSTER_ID, &options->cluster_id, error) &&
            take_recovery(options, told, error) && take_restore(options, told, error) &&
            take_join(options, told, error) && take_timing(options, told, error) &&
+           take_memory(options, told, error) &&
            take_number(told, OPTION_DISK_RESERVE, &options->disk_reserve_bytes, error) &&
            log_options_take(told, OPTION_LOG_LEVEL, OPTION_LOG_FILE, &options->log_level,
                             &options->log_file, error) &&

@@ -13,6 +13,7 @@
 #include "base/limits.h"
 #include "daemon/log.h"
 #include "daemon/option_sources.h"
+#include "memory_plan.h"
 #include "raft/replica.h"
 
 /* The steps by which a cluster moves from plain connections to TLS, and back. Each works with the
@@ -63,6 +64,8 @@ struct node_options {
     uint64_t calls_at_once;
     uint32_t election_timeout_ms;
     uint32_t heartbeat_ms;
+    uint64_t memory_bytes;
+    struct memory_plan memory;
     uint64_t disk_reserve_bytes;
     enum log_level log_level;
     char *log_file;                /* NULL: stderr */

@@ -115,6 +115,7 @@ struct core_config {
     uint32_t seed;                        /* random: spreads elections (Raft rule 1) */
     struct replica_limits replica_limits; /* 0: the defaults */
     struct proposer_limits proposer_limits;
+    size_t waiting_read_bytes; /* 0: the default */
 
     /* Snapshots; 0: what base/limits.h says. */
     uint64_t snapshot_log_entries;

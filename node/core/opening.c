@@ -101,7 +101,8 @@ bool core_start(struct core *core, struct error *error)
     core->proposer = proposer_new(&proposer, &core->config.proposer_limits);
     const struct applier_env applier = core_applier_env(core);
     applier_start(&core->applier, &applier, core->config.light_lines);
-    const struct reads_env reads = core_reads_env(core);
+    struct reads_env reads = core_reads_env(core);
+    reads.max_bytes = core->config.waiting_read_bytes;
     core->reads = reads_new(&reads);
     core->snapshots = snapshots_new(core);
     core->backups = backups_new(core);

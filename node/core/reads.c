@@ -29,6 +29,7 @@ struct reads *reads_new(const struct reads_env *env)
 {
     struct reads *reads = memory_zalloc(sizeof *reads);
     reads->env = *env;
+    reads->env.max_bytes = env->max_bytes != 0 ? env->max_bytes : LIMIT_WAITING_READ_BYTES;
     TAILQ_INIT(&reads->asked);
     return reads;
 }
@@ -107,7 +108,7 @@ static struct state_read *due_pop(struct reads *reads)
 
 bool reads_is_full(const struct reads *reads, size_t bytes)
 {
-    return reads->count >= LIMIT_WAITING_READS || reads->bytes + bytes > LIMIT_WAITING_READ_BYTES;
+    return reads->count >= LIMIT_WAITING_READS || reads->bytes + bytes > reads->env.max_bytes;
 }
 
 size_t reads_waiting(const struct reads *reads)

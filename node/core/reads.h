@@ -73,6 +73,7 @@ struct reads_env {
     void *context;
     /* Joins the round that is sent next, whose numbers do not fall. False: no leader is known. */
     bool (*join)(void *context, uint64_t *round);
+    size_t max_bytes; /* of the reads that wait; 0: LIMIT_WAITING_READ_BYTES */
 };
 
 struct reads *reads_new(const struct reads_env *env);

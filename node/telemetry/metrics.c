@@ -32,6 +32,9 @@ static void tell_process(const struct metrics *metrics, struct metrics_text *tex
     metric_label(text, "node", id);
     metric_number(text, 1);
     process_tell(text, metrics->started_ms);
+    metric_gauge(text, "holdfast_memory_budget_bytes",
+                 "The value of the memory option, which the resident memory should stay below.",
+                 metrics->peers->options->memory_bytes);
     metric_begin(text, METRIC_COUNTER, "holdfast_loop_cpu_seconds_total",
                  "CPU time used by the event loop thread. A rate of 1 means that it is saturated.");
     metric_ms(text, (int64_t)(metrics->loop_cpu_ns / 1000000));

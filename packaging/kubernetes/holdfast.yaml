@@ -111,9 +111,10 @@ spec:
             tcpSocket: {port: clients}
             periodSeconds: 10
             failureThreshold: 6
+          # The node's memory budget is half of the limit, unless HOLDFAST_MEMORY is set. Request at least the budget.
           resources:
-            requests: {cpu: '1', memory: 512Mi}
-            limits: {memory: 1Gi}
+            requests: {cpu: '1', memory: 1Gi}
+            limits: {memory: 2Gi}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts:
             - {name: data, mountPath: /var/lib/holdfast}

@@ -249,7 +249,7 @@ bool connection_send(struct connection *connection, struct frame *frame)
     assert(!connection->ended);
     struct transport *transport = connection->transport;
     if (connection->queued_frames >= LIMIT_PEER_SEND_FRAMES ||
-        frame->total_bytes > LIMIT_PEER_SEND_BYTES - connection->queued_bytes) {
+        frame->total_bytes > transport->send_bytes - connection->queued_bytes) {
         frame_free(frame);
         return false;
     }

@@ -197,6 +197,7 @@ struct transport *transport_open(uv_loop_t *loop, const struct transport_config 
     TAILQ_INIT(&transport->strangers);
     TAILQ_INIT(&transport->handshakes);
     transport->tls = config->tls;
+    transport->send_bytes = config->send_bytes != 0 ? config->send_bytes : LIMIT_PEER_SEND_BYTES;
     uv_timer_init(loop, &transport->timer);
     uv_prepare_init(loop, &transport->prepare);
     transport->timer.data = transport;

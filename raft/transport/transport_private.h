@@ -105,6 +105,7 @@ struct transport {
     uv_loop_t *loop;
     struct transport_events events;
     struct hello self; /* to_node_id and connection are filled in for each hello */
+    size_t send_bytes;
 
     uv_tcp_t listeners[LIMIT_LISTEN_ADDRESSES];
     size_t listener_count;

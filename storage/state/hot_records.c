@@ -1,41 +1,67 @@
 /*
- * hot_records.c - two overlays. A record that is found in the older one moves into the younger one;
- * when that is full, the older one is emptied and takes its place.
+ * hot_records.c - shards of two overlays each. A record that is found in the older one moves into
+ * the younger one; when that is full, the older one is emptied and takes its place.
+ *
+ * A shard starts small, so a large cache costs nothing until it is used. It also stays small enough
+ * that growing or emptying it does not stall the caller.
  */
 #include "hot_records.h"
 
 #include <stdlib.h>
 
-struct hot_records {
+struct shard {
     struct overlay *young;
     struct overlay *old;
-    size_t bytes;
+};
+
+struct hot_records {
+    size_t bytes; /* of one overlay */
     uint8_t kind;
     uint64_t expected; /* the hash of the key that hot_records_expect was told last */
+    size_t shard_count;
+    struct shard shards[];
 };
 
 struct hot_records *hot_records_new(uint8_t kind, size_t bytes)
 {
-    struct hot_records *hot = memory_zalloc(sizeof *hot);
-    *hot = (struct hot_records){overlay_new_large(bytes), overlay_new_large(bytes), bytes, kind, 0};
+    size_t count = (bytes + HOT_SHARD_BYTES - 1) / HOT_SHARD_BYTES;
+    struct hot_records *hot = memory_zalloc(sizeof *hot + count * sizeof hot->shards[0]);
+    *hot = (struct hot_records){.bytes = bytes / count, .kind = kind, .shard_count = count};
+    for (size_t i = 0; i < count; i++) {
+        hot->shards[i] = (struct shard){overlay_new(hot->bytes), overlay_new(hot->bytes)};
+    }
     return hot;
 }
 
 void hot_records_free(struct hot_records *hot)
 {
-    overlay_free(hot->young);
-    overlay_free(hot->old);
+    for (size_t i = 0; i < hot->shard_count; i++) {
+        overlay_free(hot->shards[i].young);
+        overlay_free(hot->shards[i].old);
+    }
     free(hot);
 }
 
-static void begin_generation_if_full(struct hot_records *hot)
+/* By bits 32 to 55, which an overlay does not use. */
+static struct shard *shard_of(struct hot_records *hot, uint64_t hash)
 {
-    if (overlay_bytes(hot->young) >= hot->bytes) {
-        struct overlay *emptied = hot->old;
-        overlay_reset(emptied);
-        hot->old = hot->young;
-        hot->young = emptied;
+    return &hot->shards[(hash >> 32 & 0xffffff) * hot->shard_count >> 24];
+}
+
+static bool is_full(const struct hot_records *hot, const struct shard *shard)
+{
+    return overlay_bytes(shard->young) >= hot->bytes;
+}
+
+/* The overlay that takes a change of this key. Ends the views that a find has returned. */
+static struct overlay *overlay_with_room(void *context, uint64_t hash)
+{
+    struct shard *shard = shard_of(context, hash);
+    if (is_full(context, shard)) {
+        overlay_reset(shard->old);
+        *shard = (struct shard){.young = shard->old, .old = shard->young};
     }
+    return shard->young;
 }
 
 enum overlay_found hot_records_find(struct hot_records *hot, const struct overlay_key *key,
@@ -44,11 +70,12 @@ enum overlay_found hot_records_find(struct hot_records *hot, const struct overla
     if (key->kind != hot->kind) {
         return OVERLAY_UNCHANGED;
     }
-    enum overlay_found found = overlay_find(hot->young, key, OVERLAY_NEWEST, value);
+    struct shard *shard = shard_of(hot, key->hash);
+    enum overlay_found found = overlay_find(shard->young, key, OVERLAY_NEWEST, value);
     if (found == OVERLAY_UNCHANGED) {
-        found = overlay_find(hot->old, key, OVERLAY_NEWEST, value);
-        if (found == OVERLAY_PUT) {
-            overlay_put(hot->young, key, *value);
+        found = overlay_find(shard->old, key, OVERLAY_NEWEST, value);
+        if (found == OVERLAY_PUT && !is_full(hot, shard)) {
+            overlay_put(shard->young, key, *value);
         }
     }
     return found;
@@ -59,8 +86,9 @@ bool hot_records_expect(struct hot_records *hot, const struct overlay_key *key)
     if (key->kind != hot->kind) {
         return false;
     }
-    overlay_expect_place(hot->young, key->hash);
-    overlay_expect_entry(hot->young, hot->expected); /* its place has come meanwhile */
+    overlay_expect_place(shard_of(hot, key->hash)->young, key->hash);
+    /* The place of the previous key has arrived meanwhile. */
+    overlay_expect_entry(shard_of(hot, hot->expected)->young, hot->expected);
     hot->expected = key->hash;
     return true;
 }
@@ -68,13 +96,20 @@ bool hot_records_expect(struct hot_records *hot, const struct overlay_key *key)
 void hot_records_note(struct hot_records *hot, const struct overlay_key *key, struct bytes value)
 {
     if (key->kind == hot->kind) {
-        begin_generation_if_full(hot);
-        overlay_put(hot->young, key, value);
+        overlay_put(overlay_with_room(hot, key->hash), key, value);
     }
 }
 
 void hot_records_commit(struct hot_records *hot, const struct overlay *changes)
 {
-    overlay_take_over(hot->young, changes, hot->kind);
-    begin_generation_if_full(hot);
+    overlay_distribute(changes, hot->kind, overlay_with_room, hot);
+}
+
+size_t hot_records_bytes(const struct hot_records *hot)
+{
+    size_t bytes = 0;
+    for (size_t i = 0; i < hot->shard_count; i++) {
+        bytes += overlay_bytes(hot->shards[i].young) + overlay_bytes(hot->shards[i].old);
+    }
+    return bytes;
 }

@@ -13,6 +13,9 @@
 
 #include "overlay.h"
 
+/* The largest overlay: one that holds 100,000 records grows in a few milliseconds. */
+#define HOT_SHARD_BYTES ((size_t)16 << 20)
+
 struct hot_records;
 
 struct hot_records *hot_records_new(uint8_t kind, size_t bytes);
@@ -26,5 +29,7 @@ bool hot_records_expect(struct hot_records *hot, const struct overlay_key *key);
  * Other kinds are ignored. */
 void hot_records_note(struct hot_records *hot, const struct overlay_key *key, struct bytes value);
 void hot_records_commit(struct hot_records *hot, const struct overlay *changes);
+/* The memory that the records take. */
+size_t hot_records_bytes(const struct hot_records *hot);
 
 #endif

@@ -10,7 +10,7 @@
  * what it writes before RocksDB has it. Ids that are forgotten stay, and are counted: when they are
  * too many, it is made anew.
  *
- * Memory: LIMIT_ID_FILTER_BYTES, twice while it is made anew; a state with more ids has no filter,
+ * Memory: `most_bytes`, twice while it is made anew; a state with more ids has no filter,
  * and is slower. Threads: `is_absent`, `expect` and `turn` are the owner's of the database, the
  * files are the flusher's. Errors: a file that can't be read ends the making; whoever reads it next
  * says why.

@@ -293,6 +293,12 @@ void overlay_expect_entry(const struct overlay *overlay, uint64_t hash)
     }
 }
 
+static void copy_entry(struct overlay *overlay, const struct overlay_entry *entry)
+{
+    const struct overlay_key key = {entry->hash, overlay_entry_key(entry), entry->kind_and_key[0]};
+    change(overlay, &key, bytes_of(entry->now.value, entry->now.value_len), entry->now.removed);
+}
+
 /* Where they go is seldom in the processor's cache: it is fetched for all of them at once. */
 static void take_over_run(struct overlay *overlay, const struct order_run *run)
 {
@@ -303,10 +309,7 @@ static void take_over_run(struct overlay *overlay, const struct order_run *run)
         overlay_expect_entry(overlay, run->items[i].entry->hash);
     }
     for (size_t i = 0; i < run->count; i++) {
-        const struct overlay_entry *entry = run->items[i].entry;
-        const struct overlay_key key = {entry->hash, overlay_entry_key(entry),
-                                        entry->kind_and_key[0]};
-        change(overlay, &key, bytes_of(entry->now.value, entry->now.value_len), entry->now.removed);
+        copy_entry(overlay, run->items[i].entry);
     }
 }
 
@@ -321,14 +324,22 @@ static void take_over_kind(struct overlay *overlay, const struct overlay_order *
     }
 }
 
-void overlay_take_over(struct overlay *overlay, const struct overlay *from, uint8_t kind)
+void overlay_take_over(struct overlay *overlay, const struct overlay *from)
 {
-    if (kind != OVERLAY_ALL_KINDS) {
-        take_over_kind(overlay, from->orders[kind]);
-        return;
-    }
     for (size_t each = 0; each < KINDS; each++) {
         take_over_kind(overlay, from->orders[each]);
+    }
+}
+
+void overlay_distribute(const struct overlay *from, uint8_t kind,
+                        struct overlay *(*pick)(void *context, uint64_t hash), void *context)
+{
+    const struct overlay_order *order = from->orders[kind];
+    for (size_t i = 0; order != NULL && i <= order->run_count; i++) {
+        const struct order_run *run = i < order->run_count ? &order->runs[i] : &order->fresh;
+        for (size_t k = 0; k < run->count; k++) {
+            copy_entry(pick(context, run->items[k].entry->hash), run->items[k].entry);
+        }
     }
 }
 

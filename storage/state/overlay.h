@@ -41,9 +41,11 @@ struct overlay_key overlay_key_of(uint8_t kind, struct bytes key);
 
 void overlay_put(struct overlay *overlay, const struct overlay_key *key, struct bytes value);
 void overlay_remove(struct overlay *overlay, const struct overlay_key *key);
-/* Makes the changes of `from`, too: those of a kind, or of all. */
-#define OVERLAY_ALL_KINDS 0
-void overlay_take_over(struct overlay *overlay, const struct overlay *from, uint8_t kind);
+/* Makes the changes of `from`, too. */
+void overlay_take_over(struct overlay *overlay, const struct overlay *from);
+/* Makes each change of one kind in the overlay that `pick` returns for the hash of its key. */
+void overlay_distribute(const struct overlay *from, uint8_t kind,
+                        struct overlay *(*pick)(void *context, uint64_t hash), void *context);
 
 #define OVERLAY_NEWEST UINT32_MAX
 /* Returns the number of the epoch that ends; the first one is 1. Without a change since, the same

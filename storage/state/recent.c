@@ -187,7 +187,7 @@ bool recent_commit(struct recent *recent, const struct overlay *changes, uint64_
     pthread_mutex_lock(&recent->mutex);
     struct recent_table *table = newest->tables[0];
     size_t bytes_before = overlay_bytes(table->changes);
-    overlay_take_over(table->changes, changes, OVERLAY_ALL_KINDS);
+    overlay_take_over(table->changes, changes);
     recent->added_bytes = overlay_bytes(table->changes) - bytes_before;
     table->applied_index = applied_index;
     newest->applied_index = applied_index;

@@ -217,16 +217,23 @@ static bool drop_empty_logs(const struct state_db *db, struct error *error)
     return words == NULL || state_fail(error, db->path, "written", words);
 }
 
-static bool begin_recent(struct state_db *db, size_t write_buffer_bytes, uint64_t node_id,
-                         struct error *error)
+static size_t size_or(size_t given, size_t otherwise)
 {
-    db->recent = recent_new(write_buffer_bytes, node_id, db->applied_index);
+    return given != 0 ? given : otherwise;
+}
+
+static bool begin_recent(struct state_db *db, size_t write_buffer_bytes,
+                         const struct state_db_options *options, struct error *error)
+{
+    db->recent = recent_new(write_buffer_bytes, options->node_id, db->applied_index);
     db->pace.free_bytes = STATE_WRITE_BUFFERS * write_buffer_bytes;
-    db->hot = hot_records_new(LEDGER_KIND_STOCK, STATE_HOT_BYTES);
+    db->hot = hot_records_new(LEDGER_KIND_STOCK,
+                              size_or(options->stock_cache_bytes, STATE_STOCK_CACHE_BYTES) / 2);
     db->reader.front.hot = db->hot;
     db->reader.front.recent = db->recent;
     db->reader.front.view = recent_newest(db->recent);
-    const struct id_filter_options ids = {db->db, ID_FILTER_FIRST_KEYS, LIMIT_ID_FILTER_BYTES};
+    const struct id_filter_options ids = {db->db, ID_FILTER_FIRST_KEYS,
+                                          size_or(options->id_filter_bytes, LIMIT_ID_FILTER_BYTES)};
     db->ids = id_filter_start(&ids);
     db->reader.front.ids = db->ids;
     db->flusher =
@@ -236,8 +243,7 @@ static bool begin_recent(struct state_db *db, size_t write_buffer_bytes, uint64_
 
 struct state_db *state_db_open(const struct state_db_options *options, struct error *error)
 {
-    size_t write_buffer_bytes =
-        options->write_buffer_bytes != 0 ? options->write_buffer_bytes : STATE_WRITE_BUFFER_BYTES;
+    size_t write_buffer_bytes = size_or(options->write_buffer_bytes, STATE_WRITE_BUFFER_BYTES);
     bool nobody_asks;
     bool *is_foreign = options->is_foreign != NULL ? options->is_foreign : &nobody_asks;
     *is_foreign = false;
@@ -250,7 +256,8 @@ struct state_db *state_db_open(const struct state_db_options *options, struct er
     db->is_read_only = options->is_read_only;
     db->pending = overlay_new(STATE_OVERLAY_KEPT_BYTES);
     atomic_init(&db->views, 0);
-    db->options = state_options_new(options->node_id);
+    db->options = state_options_new(options->node_id,
+                                    size_or(options->block_cache_bytes, STATE_BLOCK_CACHE_BYTES));
     db->merging = merging_new(db->options);
     char *words = NULL;
     db->db = db->is_read_only ? rocksdb_open_for_read_only(db->options, db->path, 0, &words)
@@ -269,8 +276,8 @@ struct state_db *state_db_open(const struct state_db_options *options, struct er
     }
     state_reader_open(&db->reader, db->db, db->path, &(struct state_front){.pending = db->pending});
     if (!read_applied_index(&db->reader, &db->applied_index, is_foreign, error) ||
-        !(db->is_read_only || (drop_empty_logs(db, error) &&
-                               begin_recent(db, write_buffer_bytes, options->node_id, error)))) {
+        !(db->is_read_only ||
+          (drop_empty_logs(db, error) && begin_recent(db, write_buffer_bytes, options, error)))) {
         free_db(db);
         return NULL;
     }

@@ -87,9 +87,9 @@ static const char *filter_rule_name(void *context)
 
 /* ---- options ---- */
 
-static void set_table_options(rocksdb_options_t *options)
+static void set_table_options(rocksdb_options_t *options, size_t block_cache_bytes)
 {
-    rocksdb_cache_t *cache = rocksdb_cache_create_lru(STATE_BLOCK_CACHE_BYTES);
+    rocksdb_cache_t *cache = rocksdb_cache_create_lru(block_cache_bytes);
     rocksdb_block_based_table_options_t *table = rocksdb_block_based_options_create();
     rocksdb_block_based_options_set_block_cache(table, cache);
     rocksdb_block_based_options_set_block_size(table, BLOCK_BYTES);
@@ -135,7 +135,7 @@ static void set_levels(rocksdb_options_t *options, uint64_t node_id)
     rocksdb_options_set_compression(options, rocksdb_lz4_compression);
 }
 
-rocksdb_options_t *state_options_new(uint64_t node_id)
+rocksdb_options_t *state_options_new(uint64_t node_id, size_t block_cache_bytes)
 {
     rocksdb_options_t *options = new_options_of_words();
     rocksdb_options_set_create_if_missing(options, 1);
@@ -152,6 +152,6 @@ rocksdb_options_t *state_options_new(uint64_t node_id)
     rocksdb_options_set_keep_log_file_num(options, INFO_LOG_FILES);
     rocksdb_options_set_stats_dump_period_sec(options, 0);
     rocksdb_options_set_stats_persist_period_sec(options, 0);
-    set_table_options(options);
+    set_table_options(options, block_cache_bytes);
     return options;
 }

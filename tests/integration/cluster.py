@@ -27,6 +27,8 @@ _PID = os.getpid()
 HOST = f"127.{64 + (_PID >> 16) % 128}.{(_PID >> 8) & 255}.{_PID & 255}"
 _ports = itertools.count(7001)
 
+CLUSTER_MEMORY_MIB = 3072  # divided among the nodes, so that no test depends on the size of the machine
+
 CHANNEL_OPTIONS = (
     # A channel that lost its node tries again soon: tests kill and restart.
     ("grpc.initial_reconnect_backoff_ms", 50),
@@ -110,7 +112,9 @@ class Node:
         assert not self.running, f"node {self.id} runs already"
         self.paused = False
         with self.log_path.open("ab") as log:
-            self.process = harness.spawn(self.command(), stdout=log, stderr=log, env={**os.environ, **self.environment})
+            memory = {"HOLDFAST_MEMORY": f"{CLUSTER_MEMORY_MIB // max(3, len(self.owner.nodes))}MiB"}
+            environment = {**os.environ, **memory, **self.environment}
+            self.process = harness.spawn(self.command(), stdout=log, stderr=log, env=environment)
 
     @property
     def running(self):

@@ -108,6 +108,7 @@ foreach each : [
     ['shipped_files', 60, 1],
     ['discovery', 60, 1],
     ['texts', 60, 1],
+    ['memory', 240, 1],
     ['failover', 180, 0],
     ['rolling_restart', 180, 0],
     ['overload', 90, 0],

@@ -6,6 +6,7 @@ import fcntl
 import json
 import os
 import pathlib
+import re
 import signal
 import socket
 import subprocess
@@ -56,6 +57,15 @@ class Playground(CommandCase):
                         found.append(int(entry.name))
         return found
 
+    def assert_memory_is_divided(self, directory, nodes):
+        alone = [harness.HOLDFASTD, "--check-config", "--data", directory / "node-1"]
+        options = subprocess.run(alone, capture_output=True, text=True, check=True).stdout
+        number, unit = re.findall(r"^memory = (\d+)([MGT])iB  # default$", options, re.MULTILINE)[0]
+        default_mib = int(number) << 10 * "MGT".index(unit)
+        for node in range(1, nodes + 1):
+            budget = re.findall(r'"memory":(\d+)', (directory / f"node-{node}.log").read_text())[0]
+            self.assertEqual(int(budget) >> 20, max(256, default_mib // nodes))
+
     def test_life(self):
         directory = WORK.new("playground-data")
         with self.free_base() as base:
@@ -64,6 +74,7 @@ class Playground(CommandCase):
             endpoints = ",".join(f"127.0.0.1:{base + number}" for number in range(3))
             self.assertEqual(ready, f"ready: {endpoints}\n", log.read_text())
             self.assertEqual(len(self.processes(directory)), 3)
+            self.assert_memory_is_divided(directory, 3)
             # The three commands that it shows work as they stand.
             wait_until(lambda: log.read_text().count("\n  holdfast ") == 3, log.read_text)
             for text in log.read_text().splitlines():

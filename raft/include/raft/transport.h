@@ -71,6 +71,7 @@ struct transport_config {
     const char *join_hosts;
     const struct replica_member *members; /* to begin with; this node may be among them */
     size_t member_count;
+    size_t send_bytes; /* that may wait for one peer; 0: LIMIT_PEER_SEND_BYTES */
 };
 
 struct transport_events {

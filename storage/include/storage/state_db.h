@@ -6,7 +6,7 @@
  * once committed, and entries after it are applied again. So a commit goes into memory, and is
  * written later, with others and their index, in one file that RocksDB takes over whole or not.
  *
- * Memory: bounded by base/limits.h, but for the changes between two commits. Threads: one at a time
+ * Memory: bounded by the options, but for the changes between two commits. Threads: one at a time
  * for everything but views and checkpoints. A view (a snapshot of the database) may be read and
  * closed by another thread. Errors: a damaged or newer database, and a disk without room for one
  * write buffer, are refused with what to do; any failed write is final: the node must stop.
@@ -23,6 +23,10 @@ struct state_db;
 struct state_db_options {
     const char *path;          /* DATA/state.<generation> */
     size_t write_buffer_bytes; /* 0: the default; tests use 64 KiB to see many flushes */
+    /* 0: as in base/limits.h. */
+    size_t stock_cache_bytes;
+    size_t block_cache_bytes;
+    size_t id_filter_bytes;
     /* Gives the node moments of its own for writing and merging (turn.h); 0: none. */
     uint64_t node_id;
     /* NULL: of a node's own state; what can't be opened is told with how the node gets another one.

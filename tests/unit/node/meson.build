@@ -1,6 +1,6 @@
 foreach path : [
     'answer_first', 'bulk_sender',
-    'config/config_file', 'config/data_path', 'config/options',
+    'config/config_file', 'config/data_path', 'config/memory_plan', 'config/options',
     'core/contacts', 'core/digests', 'core/ledger_clock', 'core/proposer', 'core/reads', 'core/registrations',
     'core/wall_clocks',
     'refusals',

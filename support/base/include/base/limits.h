@@ -401,13 +401,22 @@
 /* Batches that one read of the log looks at, whatever it asks for. */
 #define LIMIT_LOG_READ_BATCHES 256
 
+/* ---- memory ---- */
+
+/* The range of --memory, and the value from which buffers and queues have the sizes in this file.
+ * Below it they shrink in proportion (node/config/memory_plan.h). */
+#define MIN_MEMORY_BYTES          (UINT64_C(256) << 20)
+#define MAX_MEMORY_BYTES          (UINT64_C(1) << 40)
+#define FULL_BUFFERS_MEMORY_BYTES (UINT64_C(1) << 30)
+
 /* ---- state database ---- */
 
 /* The state's memory: this many write buffers at most (one being filled, the others being flushed),
- * two generations of stocks that orders ask for, and RocksDB's cache of blocks. */
+ * the cache of stock levels, and RocksDB's cache of blocks. A running node sizes them by --memory.
+ */
 #define STATE_WRITE_BUFFER_BYTES (32u << 20)
 #define STATE_WRITE_BUFFERS      3
-#define STATE_HOT_BYTES          (12u << 20)
+#define STATE_STOCK_CACHE_BYTES  (24u << 20)
 #define STATE_BLOCK_CACHE_BYTES  (32u << 20)
 /* A filter of ids, ten bits for each: of 25 million. Its first part, for so many, is made at once.
  */

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/machine_memory.h"
 #include "config/options.h"
 #include "config/shared_options.h"
 
@@ -46,6 +47,7 @@ static void test_defaults(void **state)
     assert_int_equal(options.log_segment_bytes, 64 << 20);
     assert_int_equal(options.snapshot_rate_bytes, 64 << 20);
     assert_int_equal(options.disk_reserve_bytes, DISK_RESERVE_BYTES);
+    assert_int_equal(options.memory_bytes, machine_default_memory(1));
     options_free(&options);
 }
 
@@ -110,6 +112,7 @@ static void test_refusals(void **state)
     REFUSED("'0' is out of range (allowed: 1 to 1000000)", GOOD, "--snapshot-log-entries", "0");
     REFUSED("'65535' is out of range (allowed: 64KiB or more)", GOOD, "--snapshot-log-bytes",
             "65535");
+    REFUSED("256MiB", GOOD, "--memory", "255MiB");
     REFUSED("a size such as 64MiB (allowed: 64KiB to 256MiB)", GOOD, "--log-segment-bytes", "1G");
     REFUSED("must be at least --snapshot-log-bytes 268435456", GOOD, "--held-log-bytes", "65536");
     REFUSED("out of range (allowed: 1MiB or more, or 0)", GOOD, "--snapshot-rate", "1048575");

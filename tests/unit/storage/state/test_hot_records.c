@@ -103,12 +103,47 @@ static void test_reads_alone_take_no_more_memory(void **state)
     hot_records_free(hot);
 }
 
+static void test_a_large_cache_starts_small_and_stays_within_its_size(void **state)
+{
+    (void)state;
+    enum { RECORDS = 60000, KEPT = 20000 };
+    static uint64_t record[256];
+    const size_t generation = 3 * HOT_SHARD_BYTES;
+    struct hot_records *hot = hot_records_new('S', generation);
+    struct overlay *changes = overlay_new(0);
+    char text[16];
+    struct bytes value;
+    assert_true(hot_records_bytes(hot) < 1u << 20);
+    for (uint64_t id = 0; id < RECORDS; id++) {
+        const struct overlay_key key = key_of(text, 'S', id);
+        record[0] = id;
+        overlay_put(changes, &key, bytes_of(record, sizeof record));
+        if (id % 100 == 99) {
+            hot_records_commit(hot, changes);
+            overlay_reset(changes);
+        }
+    }
+    /* Reading the older generation moves records, but not beyond the size. */
+    for (uint64_t id = 0; id < RECORDS; id++) {
+        const struct overlay_key key = key_of(text, 'S', id);
+        if (hot_records_find(hot, &key, &value) == OVERLAY_PUT) {
+            assert_memory_equal(value.data, &id, sizeof id);
+        } else {
+            assert_true(id < RECORDS - KEPT);
+        }
+    }
+    assert_in_range(hot_records_bytes(hot), generation, 2 * generation + (1u << 20));
+    overlay_free(changes);
+    hot_records_free(hot);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_against_an_array),
         cmocka_unit_test(test_other_kinds_are_ignored),
         cmocka_unit_test(test_reads_alone_take_no_more_memory),
+        cmocka_unit_test(test_a_large_cache_starts_small_and_stays_within_its_size),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -272,7 +272,7 @@ static void test_take_over(void **state)
     uint64_t stamp = 0;
     for (int round = 0; round < 50; round++) {
         change_some(pending, &expected, &stamp, &random, next_random(&random) % 2000);
-        overlay_take_over(recent, pending, OVERLAY_ALL_KINDS);
+        overlay_take_over(recent, pending);
         overlay_reset(pending);
         check_range(recent, &expected, OVERLAY_NEWEST, &random);
     }

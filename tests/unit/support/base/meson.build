@@ -8,6 +8,8 @@ test('amount', executable('amount_test', 'amount_test.c', dependencies: [base_de
   suite: 'base', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 test('listening', executable('listening_test', 'listening_test.c', dependencies: [base_dep, cmocka], link_args: ['-Wl,--wrap=getaddrinfo']),
   suite: 'base', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
+test('machine-memory', executable('machine_memory_test', 'machine_memory_test.c', dependencies: [base_dep, cmocka]),
+  suite: 'base', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 test('srv', executable('srv_test', 'srv_test.c', dependencies: [base_dep, cmocka], include_directories: test_support),
   suite: 'base', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 test('first-bytes', executable('first_bytes_test', 'first_bytes_test.c', dependencies: [base_dep, cmocka]),

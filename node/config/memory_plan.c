@@ -1,0 +1,37 @@
+/* memory_plan.c - see memory_plan.h. */
+#include "memory_plan.h"
+
+#include <assert.h>
+
+#include "base/limits.h"
+
+/* For the program, its threads and its connections. An eighth of the budget is added for the
+ * indexes of the state's files, and for what the allocator cannot return. */
+#define FIXED_RESERVE_BYTES  (UINT64_C(64) << 20)
+#define MIN_PEER_QUEUE_BYTES (LIMIT_APPEND_TURN_BYTES + LIMIT_PEER_FRAME_BYTES)
+
+struct memory_plan memory_plan_of(uint64_t bytes)
+{
+    assert(bytes >= MIN_MEMORY_BYTES && bytes <= MAX_MEMORY_BYTES);
+    const uint64_t full = FULL_BUFFERS_MEMORY_BYTES;
+    uint64_t scale = bytes < full ? bytes : full;
+    uint64_t caches = bytes - scale / 2 - FIXED_RESERVE_BYTES - bytes / 8;
+    size_t peer_queue = LIMIT_PEER_SEND_BYTES * scale / full;
+    /* A larger budget serves a larger ledger: its id filter grows at the caches' expense. */
+    size_t id_filter = LIMIT_ID_FILTER_BYTES * (bytes >> 20) / (full >> 20);
+    if (bytes > full) {
+        caches -= 2 * (id_filter - LIMIT_ID_FILTER_BYTES);
+    }
+    return (struct memory_plan){
+        .calls = LIMIT_CALL_BYTES * scale / full,
+        .waiting_commands = LIMIT_WAITING_BYTES * scale / full,
+        .waiting_reads = LIMIT_WAITING_READ_BYTES * scale / full,
+        .log_tail = LIMIT_LOG_TAIL_BYTES * scale / full,
+        .log_unsynced = LIMIT_UNSYNCED_BYTES * scale / full,
+        .peer_queue = peer_queue > MIN_PEER_QUEUE_BYTES ? peer_queue : MIN_PEER_QUEUE_BYTES,
+        .write_buffer = STATE_WRITE_BUFFER_BYTES * scale / full,
+        .id_filter = id_filter,
+        .stock_cache = caches / 3 * 2,
+        .block_cache = caches / 3,
+    };
+}

@@ -1,0 +1,88 @@
+/*
+ * machine_memory.c - see machine_memory.h. A file that is missing or holds no number ("max") sets
+ * no limit.
+ */
+#include "base/machine_memory.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/limits.h"
+
+static uint64_t lower(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
+static uint64_t read_limit(const char *path)
+{
+    char text[32];
+    char *end = text;
+    uint64_t limit = 0;
+    FILE *file = fopen(path, "re");
+    if (file != NULL) {
+        limit = fgets(text, sizeof text, file) != NULL ? strtoull(text, &end, 10) : 0;
+        fclose(file);
+    }
+    return end != text ? limit : UINT64_MAX;
+}
+
+/* Looks at the group and at each ancestor. A container may see its own group as the root of the
+ * mount, although /proc names it by its path on the host. */
+static uint64_t lowest_limit(const char *root, const char *mount, const char *group,
+                             const char *name)
+{
+    uint64_t limit = UINT64_MAX;
+    for (const char *end = group + strlen(group); end != NULL;
+         end = memrchr(group, '/', (size_t)(end - group))) {
+        char path[PATH_MAX];
+        int len = snprintf(path, sizeof path, "%s%s%.*s/%s", root, mount, (int)(end - group), group,
+                           name);
+        if (len > 0 && (size_t)len < sizeof path) {
+            limit = lower(limit, read_limit(path));
+        }
+    }
+    return limit;
+}
+
+uint64_t machine_cgroup_limit(const char *root)
+{
+    char line[PATH_MAX];
+    uint64_t limit = UINT64_MAX;
+    snprintf(line, sizeof line, "%s/proc/self/cgroup", root);
+    FILE *file = fopen(line, "re");
+    if (file == NULL) {
+        return limit;
+    }
+    while (fgets(line, sizeof line, file) != NULL) {
+        char *rest = line; /* "ID:CONTROLLERS:GROUP"; v2 names no controllers */
+        strsep(&rest, ":");
+        const char *controllers = strsep(&rest, ":");
+        const char *group = strsep(&rest, "\n");
+        if (group != NULL && controllers[0] == '\0') {
+            limit = lower(limit, lowest_limit(root, "/sys/fs/cgroup", group, "memory.max"));
+            limit = lower(limit, lowest_limit(root, "/sys/fs/cgroup", group, "memory.high"));
+        } else if (group != NULL && strstr(controllers, "memory") != NULL) {
+            limit = lower(
+                limit, lowest_limit(root, "/sys/fs/cgroup/memory", group, "memory.limit_in_bytes"));
+        }
+    }
+    fclose(file);
+    return limit;
+}
+
+uint64_t machine_memory_share(uint64_t machine_bytes, uint64_t cgroup_bytes, unsigned nodes)
+{
+    uint64_t share = lower(lower(machine_bytes / 4, cgroup_bytes / 2) / nodes, MAX_MEMORY_BYTES);
+    return share > MIN_MEMORY_BYTES ? share >> 20 << 20 : MIN_MEMORY_BYTES;
+}
+
+uint64_t machine_default_memory(unsigned nodes)
+{
+    long pages = sysconf(_SC_PHYS_PAGES);
+    uint64_t machine_bytes = pages > 0 ? (uint64_t)pages * (uint64_t)sysconf(_SC_PAGESIZE) : 0;
+    return machine_memory_share(machine_bytes, machine_cgroup_limit(""), nodes);
+}
