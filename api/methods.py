@@ -125,9 +125,27 @@ def _problems(api: Api, method: Method, entry: dict[str, Any]) -> Iterator[str]:
         yield f"{method.request.name} is not a member of the message Command"
 
 
+@dataclass(frozen=True)
+class CommandField:
+    """An entry of [Fields]."""
+
+    number: int
+    type: str
+    descriptor: FieldDescriptorProto
+
+
+def command_fields(methods: list[Method]) -> Iterator[CommandField]:
+    for name, entry in tomllib.loads(TABLE.read_text(encoding="utf-8"))["Fields"].items():
+        found = [field for method in methods if method.command and (field := method.field(name))]
+        if len({(field.type, field.type_name, field.HasField("oneof_index")) for field in found}) != 1:
+            raise SystemExit(f"{TABLE}: [Fields]: {name} must be a field of commands, with the same type in all")
+        yield CommandField(entry["number"], entry["type"], found[0])
+
+
 def load(api: Api, table_file: pathlib.Path = TABLE) -> list[Method]:
     """Returns the methods in the order of the .proto files. Exits with every disagreement if there is one."""
     table = tomllib.loads(table_file.read_text(encoding="utf-8"))
+    del table["Fields"]
     entries = {f"{service}.{name}": entry for service, each in table.items() for name, entry in each.items()}
     methods, problems = [], []
     for service, full_name in SERVICES.items():

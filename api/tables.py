@@ -9,7 +9,20 @@ import sys
 from collections.abc import Iterable, Iterator
 
 import descriptors
-from methods import Method, load
+from methods import Method, command_fields, load
+
+MEMBER_TYPES = {
+    "id": "struct bytes",
+    "text": "struct bytes",
+    "warehouse": "uint32_t",
+    "quantity": "int64_t",
+    "change": "int64_t",
+    "number": "uint64_t",
+    "flag": "bool",
+    "switch": "bool",
+    "time": "int64_t",
+    "duration": "int64_t",
+}
 
 
 def table(signature: str, rows: Iterable[str]) -> str:
@@ -22,15 +35,27 @@ def field_set(names: Iterable[str]) -> str:
     return " | ".join(f"LEDGER_FIELD_SET({name})" for name in names) or "0"
 
 
+def fields(methods: list[Method]) -> Iterator[str]:
+    rows, members = [], []
+    for field in command_fields(methods):
+        name, is_optional = field.descriptor.name, field.descriptor.HasField("oneof_index")
+        member = name + ("_ms" if field.type in ("time", "duration") else "")
+        rows.append(f"{'MAYBE' if is_optional else 'X'}({field.number}, {name}, {field.type.upper()}, {member})")
+        members += [f"bool has_{name};"] * is_optional + [f"{MEMBER_TYPES[field.type]} {member};"]
+    yield " \\\n    ".join(["#define LEDGER_GENERATED_FIELDS(X, MAYBE)", *rows])
+    yield " \\\n    ".join(["#define LEDGER_GENERATED_MEMBERS", *members])
+
+
 def ledger(methods: list[Method]) -> Iterator[str]:
+    yield from fields(methods)
     rows = []
     for method in (method for method in methods if method.command):
-        fields = f"LEDGER_FIELDS_OF_{method.c_name.upper()}"
-        yield f"#define {fields} ({field_set(name for names in method.fields.values() for name in names)})"
+        taken = f"LEDGER_FIELDS_OF_{method.c_name.upper()}"
+        yield f"#define {taken} ({field_set(name for names in method.fields.values() for name in names)})"
         versions = ", ".join(f"{{{version}, {field_set(names)}}}" for version, names in method.fields.items())
         rows.append(
             f"{method.command}, {method.c_name.upper()}, {method.c_name}, BY_{method.identity.upper()}, "
-            f"{field_set(method.required)}, {fields}, {versions}"
+            f"{field_set(method.required)}, {taken}, {versions}"
         )
     yield table("LEDGER_CLIENT_COMMANDS(number, NAME, name, identity, required, fields, {version, fields}...)", rows)
 

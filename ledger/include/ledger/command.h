@@ -145,6 +145,8 @@ struct ledger_command {
     struct ledger_grants grants;
     struct ledger_limits limits;
     struct bytes token_hash; /* RemoveToken: its first digits suffice */
+    /* [Fields] in proto/methods.toml, by name: x, x_ms for a time, has_x if it is optional */
+    LEDGER_GENERATED_MEMBERS
     /* Batch */
     struct ledger_commands commands; /* without request ids and times of their own */
     /* RegisterNode */

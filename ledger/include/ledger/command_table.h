@@ -31,6 +31,7 @@
 /* Number; name, as in ledger.proto; type; member of struct ledger_command. Those of MAYBE tell by a
  * member has_<name> whether they are there, the others by not being 0 or empty. */
 #define LEDGER_FIELDS(X, MAYBE)                                                                    \
+    LEDGER_GENERATED_FIELDS(X, MAYBE) /* [Fields] in proto/methods.toml */                         \
     /* of every command */                                                                         \
     X(0, request_id, ID, request_id)                                                               \
     X(1, resent, FLAG, resent)                                                                     \
