@@ -42,6 +42,7 @@ node_sources = files(
   'query/query_checks.c',
   'query/query_gets.c',
   'query/query_history.c',
+  'query/query_items.c',
   'query/query_lists.c',
   'query/query_settings.c',
   'query/query_sums.c',

@@ -20,6 +20,7 @@
 #include <stdlib.h>
 
 #include "base/codec.h"
+#include "ledger/item.h"
 #include "records/store_access.h"
 
 /* Records are handled a page at a time, since a visitor must not call the store. */
@@ -185,6 +186,48 @@ static bool check_warehouse(struct audit_run *run, struct bytes key, struct byte
     return audit_row(run, &row, "the disabled marker", bytes_of(id, (size_t)length), error);
 }
 
+static bool check_item(struct audit_run *run, struct bytes key, struct bytes value,
+                       struct error *error)
+{
+    struct error why;
+    struct item_record item;
+    struct item_terms terms;
+    struct ledger_key row;
+    if (!audit_is_id(key) || !item_record_decode(value, &item, &why)) {
+        audit_violation(run, "an item has an invalid key or record");
+        return true;
+    }
+    item_terms_of(&item, &terms);
+    bool read = true;
+    for (size_t i = 0; read && i < terms.count; i++) {
+        read = audit_row(run, item_index_key(&row, &terms.items[i], key), "an item index row", key,
+                         error);
+    }
+    return read;
+}
+
+static bool check_item_row(struct audit_run *run, struct bytes key, struct bytes value,
+                           struct error *error)
+{
+    struct error why;
+    struct item_term term;
+    struct bytes sku;
+    struct item_record item;
+    struct item_terms terms;
+    enum store_result result =
+        item_index_key_read(key, &term, &sku)
+            ? run->store.ops->get(run->store.store, LEDGER_KIND_ITEM, sku, &value, error)
+            : STORE_ABSENT;
+    terms.count = 0;
+    if (result == STORE_FOUND && item_record_decode(value, &item, &why)) {
+        item_terms_of(&item, &terms);
+    }
+    if (result != STORE_ERROR && (terms.count == 0 || !item_terms_have(&terms, &term))) {
+        audit_violation(run, "an item index row matches no item");
+    }
+    return result != STORE_ERROR;
+}
+
 static bool count_disabled(struct audit_run *run, struct bytes key, struct bytes value,
                            struct error *error)
 {
@@ -288,6 +331,8 @@ bool ledger_audit_run_until(struct ledger_store store, const atomic_bool *stop,
                 check_kind(&run, LEDGER_KIND_ADJUSTMENT, audit_adjustment, error) &&
                 check_kind(&run, LEDGER_KIND_BACKORDER, audit_backorder, error) &&
                 check_kind(&run, LEDGER_KIND_TO_COVER, audit_backorder, error) &&
+                check_kind(&run, LEDGER_KIND_ITEM, check_item, error) &&
+                check_kind(&run, LEDGER_KIND_ITEM_INDEX, check_item_row, error) &&
                 check_kind(&run, LEDGER_KIND_USER, audit_user, error) &&
                 check_kind(&run, LEDGER_KIND_TOKEN, audit_token, error) &&
                 check_kind(&run, LEDGER_KIND_WAREHOUSE, check_warehouse, error) &&

@@ -125,6 +125,12 @@ static enum scope_answer judge_warehouse(const struct asked *asked)
     return touch_in(asked, ledger_warehouse(asked->command->warehouse));
 }
 
+/* All warehouses share an item. */
+static enum scope_answer judge_item(const struct asked *asked)
+{
+    return touch(asked, asked->command->sku, 0);
+}
+
 static enum scope_answer judge_all(const struct asked *asked)
 {
     return touch(asked, bytes_of(NULL, 0), 0);

@@ -100,6 +100,32 @@ static enum scope_answer see_count(const struct asked *asked)
                        asked->error);
 }
 
+/* An item shows no stock, so a role for any one warehouse is enough. */
+static enum scope_answer see_anywhere(const struct asked *asked, const char *sku)
+{
+    const struct caller *caller = asked->caller;
+    for (size_t i = 0; i < caller->grant_count; i++) {
+        if (caller_may_touch(caller, NEED_READ, bytes_of_string(sku),
+                             caller->grants[i].warehouse)) {
+            return SCOPE_WITHIN;
+        }
+    }
+    return see(asked, sku, 0);
+}
+
+static enum scope_answer see_item(const struct asked *asked)
+{
+    return see_anywhere(asked, text_of(asked, "sku"));
+}
+
+/* The page token of a search holds a key of the index, which may belong to any SKU. */
+static enum scope_answer see_items(const struct asked *asked)
+{
+    const Holdfast__V1__SearchItemsRequest *request = asked->request;
+    bool uses_index = request->query[0] != '\0' || request->barcode[0] != '\0';
+    return see_anywhere(asked, uses_index ? "" : request->sku_prefix);
+}
+
 static enum scope_answer see_keys(const struct asked *asked)
 {
     const Holdfast__V1__BatchGetStockRequest *request = asked->request;

@@ -84,6 +84,9 @@ static void judge_kind(struct model *model, const struct ledger_command *command
     case LEDGER_REJECT_ADJUSTMENT:
         adjustments_judge(model, command, result);
         return;
+    case LEDGER_PUT_ITEM:
+        items_put(model, command, result);
+        return;
     case LEDGER_SET_USER:
     case LEDGER_REMOVE_USER:
     case LEDGER_ADD_TOKEN:
@@ -141,16 +144,25 @@ static bool is_of_version_3(const struct ledger_command *command)
            command->has_read_only;
 }
 
-/* A batch is as new as its newest member. */
-static bool has_member_of_version_3(const struct ledger_command *batch)
+static bool is_of_version_4(const struct ledger_command *command)
 {
+    return command->authenticated || command->kind == LEDGER_PUT_ITEM;
+}
+
+/* A batch is as new as its newest member. */
+static bool is_or_has(const struct ledger_command *batch,
+                      bool (*is_new)(const struct ledger_command *))
+{
+    if (is_new(batch) || batch->kind != LEDGER_BATCH) {
+        return is_new(batch);
+    }
     struct ledger_entry_reader reader = ledger_batch_open(&batch->commands);
     struct ledger_command_lines room = {0};
     struct ledger_command member;
     struct error damage = {0}; /* form_is_good finds it */
     bool found = false;
     while (!found && ledger_entry_next(&reader, &member, &room, &damage)) {
-        found = is_of_version_3(&member);
+        found = is_new(&member);
     }
     ledger_command_lines_free(&room);
     return found;
@@ -164,11 +176,9 @@ static bool judge_form(struct model *model, const struct ledger_command *command
     model->promises.count = 0;
     model->is_to_be_kept = false;
     model->replaced = command->replaces;
-    bool is_early = (model_version(model) < 4 && command->authenticated) ||
+    bool is_early = (model_version(model) < 4 && is_or_has(command, is_of_version_4)) ||
                     (model_version(model) < 2 && is_of_version_2(command)) ||
-                    (model_version(model) < 3 &&
-                     (command->kind == LEDGER_BATCH ? has_member_of_version_3(command)
-                                                    : is_of_version_3(command)));
+                    (model_version(model) < 3 && is_or_has(command, is_of_version_3));
     if (is_early || !form_is_good(command)) {
         result->verdict = LEDGER_MALFORMED_COMMAND;
         return false;

@@ -66,6 +66,7 @@ static void judge_batch(struct model *model, const struct ledger_command *comman
     struct ledger_settings settings = model->settings;
     uint32_t eras_of_requests = model->eras_of_requests.count;
     uint64_t users_changed = model->users_changed;
+    uint32_t item_changes = model->items.count;
     uint32_t user_count = model->users.count;
     struct user_record *users = memory_copy(model->users.items, user_count * sizeof *users);
     uint32_t ordered = model->ordered.count;
@@ -90,6 +91,7 @@ static void judge_batch(struct model *model, const struct ledger_command *comman
         if (user_count > 0) {
             memcpy(model->users.items, users, user_count * sizeof *users);
         }
+        model->items.count = item_changes;
         model->users.count = user_count;
         model->users_changed = users_changed;
         model->settings = settings;

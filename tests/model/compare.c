@@ -514,5 +514,5 @@ bool model_compare_all(const struct model *model, struct ledger *ledger, struct 
            compare_settings(model, ledger, error) && compare_warehouses(model, ledger, error) &&
            compare_shipments(model, ledger, error) && compare_counts(model, ledger, error) &&
            adjustments_compare(model, ledger, error) && compare_users(model, ledger, error) &&
-           model_compare_clock(model, ledger, error);
+           compare_items(model, ledger, error) && model_compare_clock(model, ledger, error);
 }

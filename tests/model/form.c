@@ -96,6 +96,8 @@ bool form_is_good(const struct ledger_command *command)
     case LEDGER_APPROVE_ADJUSTMENT:
     case LEDGER_REJECT_ADJUSTMENT:
         return command->request_id.len > 0 && command->actor.len > 0 && command->adjustment != 0;
+    case LEDGER_PUT_ITEM:
+        return command->request_id.len > 0 && items_form_is_good(command);
     case LEDGER_SET_USER:
     case LEDGER_REMOVE_USER:
     case LEDGER_ADD_TOKEN:
@@ -138,7 +140,8 @@ bool form_is_good(const struct ledger_command *command)
 bool form_needs_request_id(const struct ledger_command *command)
 {
     return stocks_has(command->kind) || users_have(command->kind) ||
-           command->kind == LEDGER_BATCH || command->kind == LEDGER_APPROVE_ADJUSTMENT ||
+           command->kind == LEDGER_PUT_ITEM || command->kind == LEDGER_BATCH ||
+           command->kind == LEDGER_APPROVE_ADJUSTMENT ||
            command->kind == LEDGER_REJECT_ADJUSTMENT || command->kind == LEDGER_CHANGE_SETTINGS ||
            command->kind == LEDGER_SET_STOCK || command->kind == LEDGER_ADJUST_STOCK ||
            command->kind == LEDGER_RETURN_ORDER || command->kind == LEDGER_CANCEL ||

@@ -463,6 +463,8 @@ void generator_fresh_command(struct generator *g, struct ledger_command *command
         settings_command(g, command);
     } else if (chance(g, g->shape.users_chance)) {
         generator_user_command(g, command);
+    } else if (chance(g, g->shape.users_chance)) {
+        generator_item_command(g, command);
     } else if (chance(g, g->shape.stock_chance)) {
         (chance(g, g->shape.care_chance) ? care_command : stock_command)(g, command);
     } else {

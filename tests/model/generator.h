@@ -103,6 +103,10 @@ void generator_note_moment(struct generator *g, int64_t moment_ms, bool hold);
 /* Its lines are those of the generator. */
 void generator_fresh_command(struct generator *g, struct ledger_command *command);
 
+/* ---- generate_items.c ---- */
+
+void generator_item_command(struct generator *g, struct ledger_command *command);
+
 /* ---- generate_users.c ---- */
 
 void generator_user_command(struct generator *g, struct ledger_command *command);

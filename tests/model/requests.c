@@ -117,6 +117,9 @@ bool requests_same(const struct wish *asked, const struct ledger_command *comman
     if (command->kind == LEDGER_CHANGE_SETTINGS) {
         return settings_same(&asked->stocks, command);
     }
+    if (command->kind == LEDGER_PUT_ITEM) {
+        return items_same(&asked->stocks, command);
+    }
     if (users_have(command->kind)) {
         return users_same(&asked->stocks, command);
     }

@@ -142,6 +142,7 @@ static void put_options(struct buffer *out, const struct ledger_command *command
         buffer_printf(out, command->enabled ? " on" : " off");
     }
     put_named(out, "name", command->has_name, command->name);
+    put_named(out, "barcode", command->has_barcode, command->barcode);
     put_named(out, "address", command->has_address, command->address);
     put_named(out, "contact", command->has_contact, command->contact);
     put_named(out, "kind", command->has_kind, command->warehouse_kind);
@@ -214,6 +215,7 @@ static void put_command(struct buffer *out, const struct ledger_command *command
         [LEDGER_BATCH] = "batch",
         [LEDGER_SET_POLICY] = "policy",
         [LEDGER_PUT_WAREHOUSE] = "put",
+        [LEDGER_PUT_ITEM] = "item",
         [LEDGER_TRANSFER] = "transfer",
         [LEDGER_SHIP_TRANSFER] = "ship",
         [LEDGER_RECEIVE_TRANSFER] = "receive",
@@ -246,6 +248,9 @@ static void put_command(struct buffer *out, const struct ledger_command *command
     case LEDGER_APPROVE_ADJUSTMENT:
     case LEDGER_REJECT_ADJUSTMENT:
         buffer_printf(out, "%" PRIu64, command->adjustment);
+        break;
+    case LEDGER_PUT_ITEM:
+        put_text(out, command->sku);
         break;
     case LEDGER_PUT_WAREHOUSE:
         buffer_printf(out, "%" PRIu32, command->warehouse);
@@ -377,22 +382,24 @@ static void put_answer(struct buffer *out, const struct ledger_result *result)
 bool script_can_say(const struct ledger_command *command)
 {
     bool stock = command->kind == LEDGER_SET_STOCK || command->kind == LEDGER_ADJUST_STOCK ||
-                 command->kind == LEDGER_SET_POLICY || command->kind == LEDGER_RETIRE_SKU;
+                 command->kind == LEDGER_PUT_ITEM || command->kind == LEDGER_SET_POLICY ||
+                 command->kind == LEDGER_RETIRE_SKU;
     bool order = (command->kind >= LEDGER_RESERVE && command->kind <= LEDGER_RELEASE) ||
                  (command->kind >= LEDGER_DEDUCT_NOW && command->kind <= LEDGER_RETURN_ORDER);
     bool user = command->kind >= LEDGER_SET_USER && command->kind <= LEDGER_REMOVE_TOKEN;
-    bool can =
-        command->kind != LEDGER_BATCH && is_plain(command->request_id) &&
-        is_plain(command->actor) && is_plain(command->reason) && is_plain(command->remark) &&
-        is_plain(command->sku) && is_plain(command->order_id) && is_plain(command->hold_again) &&
-        is_plain(command->replaces) && is_plain(command->name) && is_plain(command->transfer_id) &&
-        is_plain(command->count_id) && is_plain(command->address) && is_plain(command->contact) &&
-        is_plain(command->warehouse_kind) && command->trace_id.len == 0 &&
-        !command->has_history_exported && /* an index: others have other ones */
-        is_plain(command->user) && is_plain(command->token_hash) &&
-        (!user || command->user.len != 0) && command->limits.count == 0 &&
-        command->line_count <= 32 && (!stock || command->sku.len != 0) &&
-        (!order || command->order_id.len != 0) && command->requested_at_ms >= 0;
+    bool can = command->kind != LEDGER_BATCH && is_plain(command->request_id) &&
+               is_plain(command->actor) && is_plain(command->reason) && is_plain(command->remark) &&
+               is_plain(command->sku) && is_plain(command->order_id) &&
+               is_plain(command->hold_again) && is_plain(command->replaces) &&
+               is_plain(command->name) && is_plain(command->transfer_id) &&
+               is_plain(command->count_id) && is_plain(command->address) &&
+               is_plain(command->contact) && is_plain(command->barcode) &&
+               is_plain(command->warehouse_kind) && command->trace_id.len == 0 &&
+               !command->has_history_exported && /* an index: others have other ones */
+               is_plain(command->user) && is_plain(command->token_hash) &&
+               (!user || command->user.len != 0) && command->limits.count == 0 &&
+               command->line_count <= 32 && (!stock || command->sku.len != 0) &&
+               (!order || command->order_id.len != 0) && command->requested_at_ms >= 0;
     for (uint32_t i = 0; can && i < command->line_count; i++) {
         can = command->lines[i].sku.len != 0 && is_plain(command->lines[i].sku);
     }

@@ -11,6 +11,7 @@
 #ifndef TESTS_MODEL_STATE_H
 #define TESTS_MODEL_STATE_H
 
+#include "ledger/item.h"
 #include "ledger/settings.h"
 #include "model.h"
 
@@ -222,6 +223,11 @@ struct node {
     uint64_t incarnation;
 };
 
+struct item {
+    struct bytes sku;
+    struct item_record record; /* without texts: removed */
+};
+
 struct model {
     struct ledger_settings settings;
     ARRAY_OF(struct request_era) eras_of_requests;
@@ -256,6 +262,7 @@ struct model {
     struct countings countings;              /* open or not, until they are trimmed */
     ARRAY_OF(struct adjustment) adjustments; /* that wait, by number */
     uint64_t last_adjustment;
+    ARRAY_OF(struct item) items;        /* every change, oldest first */
     ARRAY_OF(struct user_record) users; /* in no order */
     uint64_t users_changed;             /* by this entry */
     ARRAY_OF(struct era) eras;          /* never empty */
@@ -519,6 +526,14 @@ void adjustments_judge(struct model *model, const struct ledger_command *command
 /* Nobody has agreed in time. */
 void adjustments_end(struct model *model, uint64_t number);
 bool adjustments_compare(const struct model *model, struct ledger *ledger, struct error *error);
+
+/* ---- items.c ---- */
+
+bool items_form_is_good(const struct ledger_command *command);
+bool items_same(const struct ledger_command *a, const struct ledger_command *b);
+void items_put(struct model *model, const struct ledger_command *command,
+               struct ledger_result *result);
+bool compare_items(const struct model *model, struct ledger *ledger, struct error *error);
 
 /* ---- users.c ---- */
 

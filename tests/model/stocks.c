@@ -94,6 +94,7 @@ struct ledger_command stocks_note(struct model *model, const struct ledger_comma
     noted.transfer_id = state_text(model, command->transfer_id);
     noted.count_id = state_text(model, command->count_id);
     noted.name = state_text(model, command->name);
+    noted.barcode = state_text(model, command->barcode);
     noted.address = state_text(model, command->address);
     noted.contact = state_text(model, command->contact);
     noted.warehouse_kind = state_text(model, command->warehouse_kind);

@@ -218,6 +218,15 @@ static void care_for_stock(struct request *request, size_t place, uint64_t total
         };
         return;
     }
+    if (total % 135 == 0) {
+        *command = (struct ledger_command){
+            .kind = LEDGER_PUT_ITEM,
+            .sku = command->sku,
+            .has_name = true,
+            .name = bytes_of_string(total / 135 % 2 == 0 ? "Green tea" : "Red teapot"),
+        };
+        return;
+    }
     if (total % 27 == 0) { /* mostly it takes holds */
         *command = (struct ledger_command){
             .kind = LEDGER_PUT_WAREHOUSE,

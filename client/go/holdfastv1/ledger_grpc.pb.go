@@ -56,6 +56,7 @@ const (
 	Ledger_RejectAdjustment_FullMethodName       = "/holdfast.v1.Ledger/RejectAdjustment"
 	Ledger_SetPolicy_FullMethodName              = "/holdfast.v1.Ledger/SetPolicy"
 	Ledger_RetireSku_FullMethodName              = "/holdfast.v1.Ledger/RetireSku"
+	Ledger_PutItem_FullMethodName                = "/holdfast.v1.Ledger/PutItem"
 	Ledger_PutWarehouse_FullMethodName           = "/holdfast.v1.Ledger/PutWarehouse"
 	Ledger_Transfer_FullMethodName               = "/holdfast.v1.Ledger/Transfer"
 	Ledger_ShipTransfer_FullMethodName           = "/holdfast.v1.Ledger/ShipTransfer"
@@ -84,6 +85,8 @@ const (
 	Ledger_CheckStock_FullMethodName             = "/holdfast.v1.Ledger/CheckStock"
 	Ledger_ListStock_FullMethodName              = "/holdfast.v1.Ledger/ListStock"
 	Ledger_ListWaitingAdjustments_FullMethodName = "/holdfast.v1.Ledger/ListWaitingAdjustments"
+	Ledger_GetItem_FullMethodName                = "/holdfast.v1.Ledger/GetItem"
+	Ledger_SearchItems_FullMethodName            = "/holdfast.v1.Ledger/SearchItems"
 	Ledger_GetWarehouse_FullMethodName           = "/holdfast.v1.Ledger/GetWarehouse"
 	Ledger_ListWarehouses_FullMethodName         = "/holdfast.v1.Ledger/ListWarehouses"
 	Ledger_GetTransfer_FullMethodName            = "/holdfast.v1.Ledger/GetTransfer"
@@ -120,6 +123,8 @@ type LedgerClient interface {
 	// Retires a SKU in a warehouse. It is not sold or listed until SetStock restores it. Requires request_id and ledger
 	// version 2.
 	RetireSku(ctx context.Context, in *RetireSkuRequest, opts ...grpc.CallOption) (*CommandResult, error)
+	// Sets the name or barcode of a SKU. Requires request_id and ledger version 4.
+	PutItem(ctx context.Context, in *PutItemRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Creates, updates, enables or disables a warehouse. Requires request_id and ledger version 2.
 	PutWarehouse(ctx context.Context, in *PutWarehouseRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Moves units between warehouses atomically. Requires request_id and ledger version 2.
@@ -179,6 +184,10 @@ type LedgerClient interface {
 	ListStock(ctx context.Context, in *ListStockRequest, opts ...grpc.CallOption) (*ListStockResponse, error)
 	// Lists pending adjustments, oldest first.
 	ListWaitingAdjustments(ctx context.Context, in *ListWaitingAdjustmentsRequest, opts ...grpc.CallOption) (*ListWaitingAdjustmentsResponse, error)
+	// Returns the name and barcode of a SKU. Requires ledger version 4.
+	GetItem(ctx context.Context, in *GetItemRequest, opts ...grpc.CallOption) (*GetItemResponse, error)
+	// Finds items by name or barcode, or lists them. Requires ledger version 4.
+	SearchItems(ctx context.Context, in *SearchItemsRequest, opts ...grpc.CallOption) (*SearchItemsResponse, error)
 	// Returns a warehouse.
 	GetWarehouse(ctx context.Context, in *GetWarehouseRequest, opts ...grpc.CallOption) (*GetWarehouseResponse, error)
 	// Lists the warehouses created with PutWarehouse.
@@ -276,6 +285,16 @@ func (c *ledgerClient) RetireSku(ctx context.Context, in *RetireSkuRequest, opts
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(CommandResult)
 	err := c.cc.Invoke(ctx, Ledger_RetireSku_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *ledgerClient) PutItem(ctx context.Context, in *PutItemRequest, opts ...grpc.CallOption) (*CommandResult, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CommandResult)
+	err := c.cc.Invoke(ctx, Ledger_PutItem_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -562,6 +581,26 @@ func (c *ledgerClient) ListWaitingAdjustments(ctx context.Context, in *ListWaiti
 	return out, nil
 }
 
+func (c *ledgerClient) GetItem(ctx context.Context, in *GetItemRequest, opts ...grpc.CallOption) (*GetItemResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(GetItemResponse)
+	err := c.cc.Invoke(ctx, Ledger_GetItem_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *ledgerClient) SearchItems(ctx context.Context, in *SearchItemsRequest, opts ...grpc.CallOption) (*SearchItemsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(SearchItemsResponse)
+	err := c.cc.Invoke(ctx, Ledger_SearchItems_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *ledgerClient) GetWarehouse(ctx context.Context, in *GetWarehouseRequest, opts ...grpc.CallOption) (*GetWarehouseResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(GetWarehouseResponse)
@@ -749,6 +788,8 @@ type LedgerServer interface {
 	// Retires a SKU in a warehouse. It is not sold or listed until SetStock restores it. Requires request_id and ledger
 	// version 2.
 	RetireSku(context.Context, *RetireSkuRequest) (*CommandResult, error)
+	// Sets the name or barcode of a SKU. Requires request_id and ledger version 4.
+	PutItem(context.Context, *PutItemRequest) (*CommandResult, error)
 	// Creates, updates, enables or disables a warehouse. Requires request_id and ledger version 2.
 	PutWarehouse(context.Context, *PutWarehouseRequest) (*CommandResult, error)
 	// Moves units between warehouses atomically. Requires request_id and ledger version 2.
@@ -808,6 +849,10 @@ type LedgerServer interface {
 	ListStock(context.Context, *ListStockRequest) (*ListStockResponse, error)
 	// Lists pending adjustments, oldest first.
 	ListWaitingAdjustments(context.Context, *ListWaitingAdjustmentsRequest) (*ListWaitingAdjustmentsResponse, error)
+	// Returns the name and barcode of a SKU. Requires ledger version 4.
+	GetItem(context.Context, *GetItemRequest) (*GetItemResponse, error)
+	// Finds items by name or barcode, or lists them. Requires ledger version 4.
+	SearchItems(context.Context, *SearchItemsRequest) (*SearchItemsResponse, error)
 	// Returns a warehouse.
 	GetWarehouse(context.Context, *GetWarehouseRequest) (*GetWarehouseResponse, error)
 	// Lists the warehouses created with PutWarehouse.
@@ -868,6 +913,9 @@ func (UnimplementedLedgerServer) SetPolicy(context.Context, *SetPolicyRequest) (
 }
 func (UnimplementedLedgerServer) RetireSku(context.Context, *RetireSkuRequest) (*CommandResult, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method RetireSku not implemented")
+}
+func (UnimplementedLedgerServer) PutItem(context.Context, *PutItemRequest) (*CommandResult, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method PutItem not implemented")
 }
 func (UnimplementedLedgerServer) PutWarehouse(context.Context, *PutWarehouseRequest) (*CommandResult, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method PutWarehouse not implemented")
@@ -952,6 +1000,12 @@ func (UnimplementedLedgerServer) ListStock(context.Context, *ListStockRequest) (
 }
 func (UnimplementedLedgerServer) ListWaitingAdjustments(context.Context, *ListWaitingAdjustmentsRequest) (*ListWaitingAdjustmentsResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method ListWaitingAdjustments not implemented")
+}
+func (UnimplementedLedgerServer) GetItem(context.Context, *GetItemRequest) (*GetItemResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method GetItem not implemented")
+}
+func (UnimplementedLedgerServer) SearchItems(context.Context, *SearchItemsRequest) (*SearchItemsResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method SearchItems not implemented")
 }
 func (UnimplementedLedgerServer) GetWarehouse(context.Context, *GetWarehouseRequest) (*GetWarehouseResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method GetWarehouse not implemented")
@@ -1126,6 +1180,24 @@ func _Ledger_RetireSku_Handler(srv interface{}, ctx context.Context, dec func(in
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(LedgerServer).RetireSku(ctx, req.(*RetireSkuRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Ledger_PutItem_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(PutItemRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).PutItem(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_PutItem_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).PutItem(ctx, req.(*PutItemRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -1634,6 +1706,42 @@ func _Ledger_ListWaitingAdjustments_Handler(srv interface{}, ctx context.Context
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Ledger_GetItem_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(GetItemRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).GetItem(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_GetItem_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).GetItem(ctx, req.(*GetItemRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Ledger_SearchItems_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SearchItemsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).SearchItems(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_SearchItems_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).SearchItems(ctx, req.(*SearchItemsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Ledger_GetWarehouse_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(GetWarehouseRequest)
 	if err := dec(in); err != nil {
@@ -1947,6 +2055,10 @@ var Ledger_ServiceDesc = grpc.ServiceDesc{
 			Handler:    _Ledger_RetireSku_Handler,
 		},
 		{
+			MethodName: "PutItem",
+			Handler:    _Ledger_PutItem_Handler,
+		},
+		{
 			MethodName: "PutWarehouse",
 			Handler:    _Ledger_PutWarehouse_Handler,
 		},
@@ -2057,6 +2169,14 @@ var Ledger_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListWaitingAdjustments",
 			Handler:    _Ledger_ListWaitingAdjustments_Handler,
+		},
+		{
+			MethodName: "GetItem",
+			Handler:    _Ledger_GetItem_Handler,
+		},
+		{
+			MethodName: "SearchItems",
+			Handler:    _Ledger_SearchItems_Handler,
 		},
 		{
 			MethodName: "GetWarehouse",

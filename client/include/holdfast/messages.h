@@ -279,6 +279,34 @@ typedef struct hf_v1_list_waiting_adjustments_response {
     const char *next_page_token;
 } hf_v1_list_waiting_adjustments_response;
 
+/* The description of a SKU, in all warehouses. */
+typedef struct hf_v1_item {
+    const char *sku;
+    const char *name;
+    const char *barcode;
+    int64_t updated_at_ms;
+} hf_v1_item;
+
+typedef struct hf_v1_get_item_response {
+    hf_verdict verdict; /* OK, or SKU_NOT_FOUND if the SKU has no name and no barcode */
+    const char *message;
+    uint32_t attempts;
+    uint64_t log_index;
+    int64_t age_ms;
+    const hf_v1_item *item;
+} hf_v1_get_item_response;
+
+typedef struct hf_v1_search_items_response {
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+    uint64_t log_index;
+    int64_t age_ms;
+    size_t count;
+    const hf_v1_item *const *items; /* by SKU; with `query`, by a matching word first */
+    const char *next_page_token; /* empty on the last page; earlier pages may be short or empty */
+} hf_v1_search_items_response;
+
 typedef struct hf_v1_warehouse {
     uint32_t warehouse;
     const char *name;
@@ -662,6 +690,33 @@ typedef struct hf_v1_list_waiting_adjustments_request {
 HF_API HF_MUST_CHECK hf_verdict hf_v1_list_waiting_adjustments(
     hf_client *client, const hf_v1_list_waiting_adjustments_request *request,
     const hf_call_options *options, hf_v1_list_waiting_adjustments_response **out);
+
+typedef struct hf_v1_get_item_request {
+    size_t size;
+    const char *sku;
+} hf_v1_get_item_request;
+
+/* Returns the name and barcode of a SKU. Requires ledger version 4. */
+HF_API HF_MUST_CHECK hf_verdict hf_v1_get_item(
+    hf_client *client, const hf_v1_get_item_request *request,
+    const hf_call_options *options, hf_v1_get_item_response **out);
+
+/* Items must match all filters that are set. `query` and `barcode` require a role that is not
+ * limited to a SKU prefix. */
+typedef struct hf_v1_search_items_request {
+    size_t size;
+    /* each of these words must begin a word of the name or barcode, ignoring case */
+    const char *query;
+    const char *barcode; /* the exact barcode */
+    const char *sku_prefix; /* only SKUs with this prefix */
+    uint32_t page_size; /* default 100, maximum 1,000 */
+    const char *page_token;
+} hf_v1_search_items_request;
+
+/* Finds items by name or barcode, or lists them. Requires ledger version 4. */
+HF_API HF_MUST_CHECK hf_verdict hf_v1_search_items(
+    hf_client *client, const hf_v1_search_items_request *request,
+    const hf_call_options *options, hf_v1_search_items_response **out);
 
 typedef struct hf_v1_get_warehouse_request {
     size_t size;

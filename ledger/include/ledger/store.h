@@ -37,6 +37,8 @@ enum ledger_kind {
     LEDGER_KIND_ADJUSTMENT = 'J', /* number: what waits for a second person */
     LEDGER_KIND_BACKORDER = 'B',  /* sku NUL warehouse index sub: order lines that wait for units */
     LEDGER_KIND_TO_COVER = 'b',   /* sku NUL warehouse: stocks that have units for those */
+    LEDGER_KIND_ITEM = 'G',       /* sku: its name and barcode */
+    LEDGER_KIND_ITEM_INDEX = 'g', /* term sku: for the search (item.h) */
     LEDGER_KIND_USER = 'U',       /* name */
     LEDGER_KIND_TOKEN = 'K',      /* a token's hash: whose it is */
 };

@@ -22,6 +22,7 @@
  *   post COUNT [SKU...]          => the same
  *   drop COUNT                   => the same: CancelCount
  *   put WAREHOUSE                => VERDICT; options on off name=T address=T contact=T kind=T
+ *   item SKU                     => VERDICT; options name=T barcode=T
  *   reserve ORDER SKU=N...       => VERDICT [replayed] [STATE] [| SKU asked>available WHY]...
  *                                [waits SKU=N...]
  *   deduct ORDER [SKU=N...]      => the same

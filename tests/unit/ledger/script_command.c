@@ -118,6 +118,9 @@ bool script_read_option(struct fixture *fixture, const struct words *words, cons
     } else if ((value = words_option(word, "name=")) != NULL) {
         command->has_name = true;
         command->name = bytes_of_string(value);
+    } else if ((value = words_option(word, "barcode=")) != NULL) {
+        command->has_barcode = true;
+        command->barcode = bytes_of_string(value);
     } else if ((value = words_option(word, "address=")) != NULL) {
         command->has_address = true;
         command->address = bytes_of_string(value);
@@ -230,6 +233,7 @@ enum ledger_command_kind script_command_kind(const char *verb)
         {"approve", LEDGER_APPROVE_ADJUSTMENT},
         {"reject", LEDGER_REJECT_ADJUSTMENT},
         {"put", LEDGER_PUT_WAREHOUSE},
+        {"item", LEDGER_PUT_ITEM},
         {"transfer", LEDGER_TRANSFER},
         {"ship", LEDGER_SHIP_TRANSFER},
         {"receive", LEDGER_RECEIVE_TRANSFER},
@@ -289,6 +293,9 @@ void script_read_command(struct fixture *fixture, struct words *words,
     } else if (ledger_decides_adjustment(kind)) {
         assert_int_equal(rest_count, 1);
         command->adjustment = (uint64_t)words_number(words, rest[0]);
+    } else if (kind == LEDGER_PUT_ITEM) {
+        assert_int_equal(rest_count, 1);
+        command->sku = bytes_of_string(rest[0]);
     } else if (kind == LEDGER_PUT_WAREHOUSE) {
         assert_int_equal(rest_count, 1);
         command->warehouse = (uint32_t)words_number(words, rest[0]);

@@ -1,0 +1,83 @@
+/*
+ * item.h - the name and barcode of a SKU, and the search by them (ledger version 4). Nothing on
+ * the order path reads them.
+ *
+ * The search uses an index whose keys are a term and a SKU. An item has a term for each word of its
+ * name and barcode, and one for its whole barcode. The index is part of the digest, so the rules
+ * for words (commands/items.c) cannot change within a ledger version.
+ */
+#ifndef LEDGER_ITEM_H
+#define LEDGER_ITEM_H
+
+#include "ledger/ledger.h"
+
+/* An item exists as long as it has a name or a barcode. */
+struct item_record {
+    struct bytes name;
+    struct bytes barcode;
+    int64_t updated_ms;
+};
+
+bool item_record_decode(struct bytes value, struct item_record *item, struct error *error);
+
+/* ---- words and terms ---- */
+
+/* A word of a text, in lowercase. */
+struct item_word {
+    size_t len;
+    uint8_t data[LIMIT_TEXT_BYTES];
+};
+
+/* Takes the next word from `text`, which has at most LIMIT_TEXT_BYTES. False: there is none. */
+bool item_next_word(struct bytes *text, struct item_word *word);
+
+/* The beginning of a word, or a hash of a barcode, padded with zeros. With a SKU it fits a key. */
+struct item_term {
+    uint8_t data[15];
+};
+
+struct item_term item_word_term(const struct item_word *word);
+struct item_term item_barcode_term(struct bytes barcode);
+
+/* Sorted and distinct. Words are at least one byte apart, or three bytes long. */
+struct item_terms {
+    size_t count;
+    struct item_term items[LIMIT_TEXT_BYTES + 2];
+};
+
+void item_terms_of(const struct item_record *item, struct item_terms *terms);
+bool item_terms_have(const struct item_terms *terms, const struct item_term *term);
+
+struct ledger_key;
+struct ledger_key *item_index_key(struct ledger_key *key, const struct item_term *term,
+                                  struct bytes sku);
+bool item_index_key_read(struct bytes key, struct item_term *term, struct bytes *sku);
+
+/* ---- reads ---- */
+
+/* The item's texts are valid until the next call on the ledger. */
+bool ledger_get_item(struct ledger *ledger, struct bytes sku, struct item_record *item, bool *found,
+                     struct error *error);
+
+/* An item must match all that is not empty. */
+struct item_filter {
+    struct bytes query; /* each of its words begins a word of the name or the barcode */
+    struct bytes barcode;
+    struct bytes sku_prefix;
+};
+
+/* The items that one call of ledger_search_items loads at most: some 10 ms. */
+#define ITEM_SEARCH_CANDIDATES 2000
+
+/* Returns false to end the search. Must not call the ledger. */
+typedef bool (*ledger_item_visit)(void *context, struct bytes sku, const struct item_record *item,
+                                  struct bytes cursor);
+
+/* Visits the matching items after `cursor`, each once. If the search ends at its limit of work,
+ * `stopped` gets the cursor to continue from. ERROR_ARGUMENT: the query or the cursor is invalid.
+ */
+bool ledger_search_items(struct ledger *ledger, const struct item_filter *filter,
+                         struct bytes cursor, ledger_item_visit visit, void *context,
+                         struct buffer *stopped, struct error *error);
+
+#endif

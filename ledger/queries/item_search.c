@@ -1,0 +1,237 @@
+/*
+ * item_search.c - reads of items. A search walks one range of keys, and loads each candidate to
+ * test it against the whole filter. The range is the index rows of the barcode, or those of the
+ * query's rarest word. Without either, it is the items themselves.
+ *
+ * A cursor is 'i', the number of the chosen word, and the last key that was examined.
+ */
+#include "ledger/item.h"
+
+#include "base/codec.h"
+#include "records/store_access.h"
+
+enum {
+    ITEM_CURSOR = 'i',
+    PROBED_WORDS = 8,  /* the words of a query among which the rarest is chosen */
+    PROBED_ROWS = 500, /* words with more rows than this count as equally common */
+    KEYS_AT_ONCE = 128,
+};
+
+bool ledger_get_item(struct ledger *ledger, struct bytes sku, struct item_record *item, bool *found,
+                     struct error *error)
+{
+    struct ledger_key key;
+    struct bytes value;
+    return ledger_load(ledger, ledger_key_of(&key, LEDGER_KIND_ITEM, sku), &value, found, error) &&
+           (!*found || item_record_decode(value, item, error));
+}
+
+struct search {
+    struct ledger *ledger;
+    const struct item_filter *filter;
+    enum ledger_kind kind;
+    uint8_t word;         /* the number of the query's word whose rows are walked */
+    struct buffer prefix; /* of all keys in the range */
+    struct buffer from;   /* the first key that is not examined yet */
+    struct buffer keys;   /* a batch of them, because a scan must not call the store */
+    uint32_t key_count;
+    uint32_t most_keys;
+};
+
+static bool collect_key(void *context, struct bytes key, struct bytes value)
+{
+    struct search *search = context;
+    (void)value;
+    write_bytes16(&search->keys, key);
+    return ++search->key_count < search->most_keys;
+}
+
+static void collect_keys(struct search *search, uint32_t most_keys)
+{
+    struct buffer end = {0};
+    buffer_append_bytes(&end, buffer_bytes(&search->prefix));
+    write_u8(&end, 0xff); /* UTF-8 has no such byte */
+    buffer_clear(&search->keys);
+    search->key_count = 0;
+    search->most_keys = most_keys;
+    ledger_scan(search->ledger, search->kind, buffer_bytes(&search->from), buffer_bytes(&end),
+                collect_key, search);
+    buffer_free(&end);
+}
+
+static void set_range(struct search *search, enum ledger_kind kind, struct bytes prefix)
+{
+    search->kind = kind;
+    buffer_clear(&search->prefix);
+    buffer_clear(&search->from);
+    buffer_append_bytes(&search->prefix, prefix);
+    buffer_append_bytes(&search->from, prefix);
+}
+
+/* False: the query does not have that many words. */
+static bool select_word(struct search *search, uint8_t number)
+{
+    struct bytes query = search->filter->query;
+    struct item_word word;
+    for (unsigned i = 0; i <= number; i++) {
+        if (!item_next_word(&query, &word)) {
+            return false;
+        }
+    }
+    size_t len = word.len < sizeof(struct item_term) ? word.len : sizeof(struct item_term);
+    search->word = number;
+    set_range(search, LEDGER_KIND_ITEM_INDEX, bytes_of(word.data, len));
+    return true;
+}
+
+static uint8_t rarest_word(struct search *search)
+{
+    uint8_t rarest = 0;
+    uint32_t fewest = PROBED_ROWS;
+    for (uint8_t i = 0; i < PROBED_WORDS && fewest > 1 && select_word(search, i); i++) {
+        collect_keys(search, fewest);
+        if (search->key_count < fewest) {
+            fewest = search->key_count;
+            rarest = i;
+        }
+    }
+    return rarest;
+}
+
+static void continue_after(struct search *search, struct bytes key)
+{
+    buffer_clear(&search->from);
+    buffer_append_bytes(&search->from, key);
+    write_u8(&search->from, 0); /* the least key after it */
+}
+
+static bool begin(struct search *search, struct bytes cursor, struct error *error)
+{
+    const struct item_filter *filter = search->filter;
+    bool is_valid = cursor.len == 0 || (cursor.len > 2 && cursor.data[0] == ITEM_CURSOR);
+    if (filter->query.len > 0 && !select_word(search, 0)) {
+        return error_refuse(error, ERROR_ARGUMENT, "query has no letters or digits");
+    }
+    if (filter->barcode.len > 0) {
+        struct item_term term = item_barcode_term(filter->barcode);
+        set_range(search, LEDGER_KIND_ITEM_INDEX, bytes_of(term.data, sizeof term.data));
+    } else if (filter->query.len > 0) {
+        is_valid =
+            is_valid && select_word(search, cursor.len > 0 ? cursor.data[1] : rarest_word(search));
+    } else {
+        set_range(search, LEDGER_KIND_ITEM, filter->sku_prefix);
+    }
+    if (is_valid && cursor.len > 0) {
+        struct bytes key = bytes_of(cursor.data + 2, cursor.len - 2);
+        is_valid = bytes_begin_with(key, buffer_bytes(&search->prefix));
+        continue_after(search, key);
+    }
+    return is_valid ||
+           error_refuse(error, ERROR_ARGUMENT,
+                        "invalid page token for this search; omit it to start from the first page");
+}
+
+static bool has_word_beginning(const struct item_record *item, const struct item_word *wanted)
+{
+    struct bytes name = item->name;
+    struct bytes barcode = item->barcode;
+    struct item_word word;
+    while (item_next_word(&name, &word) || item_next_word(&barcode, &word)) {
+        if (bytes_begin_with(bytes_of(word.data, word.len), bytes_of(wanted->data, wanted->len))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool matches(const struct item_filter *filter, const struct item_record *item)
+{
+    struct bytes query = filter->query;
+    struct item_word wanted;
+    while (item_next_word(&query, &wanted)) {
+        if (!has_word_beginning(item, &wanted)) {
+            return false;
+        }
+    }
+    return filter->barcode.len == 0 || bytes_equal(filter->barcode, item->barcode);
+}
+
+/* "Tea and teapot" has two rows in the range of "tea", and is listed at the first. */
+static bool is_first_row(const struct search *search, const struct item_record *item,
+                         const struct item_term *term)
+{
+    struct item_terms terms;
+    item_terms_of(item, &terms);
+    for (size_t i = 0; i < terms.count; i++) {
+        if (memcmp(terms.items[i].data, search->prefix.data, search->prefix.len) == 0) {
+            return memcmp(&terms.items[i], term, sizeof *term) == 0;
+        }
+    }
+    return false;
+}
+
+/* Loads the item of a key in the range, if it is to be listed there. */
+static bool load_match(struct search *search, struct bytes key, struct bytes *sku,
+                       struct item_record *item)
+{
+    struct ledger *ledger = search->ledger;
+    bool is_row = search->kind == LEDGER_KIND_ITEM_INDEX;
+    struct item_term term;
+    bool found = false;
+    *sku = key;
+    if (is_row ? !item_index_key_read(key, &term, sku) : key.len > LIMIT_ID_BYTES) {
+        ledger_inconsistent(ledger, "an item has an invalid key");
+        return false;
+    }
+    if (!bytes_begin_with(*sku, search->filter->sku_prefix) ||
+        !ledger_get_item(ledger, *sku, item, &found, &ledger->error)) {
+        return false;
+    }
+    if (!found) {
+        ledger_inconsistent(ledger, "the item index names an item that does not exist");
+    }
+    return found && matches(search->filter, item) && (!is_row || is_first_row(search, item, &term));
+}
+
+/* True if it ended at the limit of work. `cursor` is then that of the last key. */
+static bool walk(struct search *search, ledger_item_visit visit, void *context,
+                 struct buffer *cursor)
+{
+    for (uint32_t left = ITEM_SEARCH_CANDIDATES; left > 0; left -= search->key_count) {
+        collect_keys(search, left < KEYS_AT_ONCE ? left : KEYS_AT_ONCE);
+        struct reader keys = reader_of(buffer_bytes(&search->keys));
+        for (uint32_t i = 0; i < search->key_count && !ledger_failed(search->ledger); i++) {
+            struct bytes key = read_bytes16(&keys);
+            struct bytes sku;
+            struct item_record item;
+            continue_after(search, key);
+            buffer_clear(cursor);
+            write_u8(cursor, ITEM_CURSOR);
+            write_u8(cursor, search->word);
+            buffer_append_bytes(cursor, key);
+            if (load_match(search, key, &sku, &item) &&
+                !visit(context, sku, &item, buffer_bytes(cursor))) {
+                return false;
+            }
+        }
+        if (search->key_count < search->most_keys || ledger_failed(search->ledger)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool ledger_search_items(struct ledger *ledger, const struct item_filter *filter,
+                         struct bytes cursor, ledger_item_visit visit, void *context,
+                         struct buffer *stopped, struct error *error)
+{
+    struct search search = {.ledger = ledger, .filter = filter};
+    bool began = begin(&search, cursor, error);
+    if (began && !walk(&search, visit, context, stopped)) {
+        buffer_clear(stopped);
+    }
+    buffer_free(&search.prefix);
+    buffer_free(&search.from);
+    buffer_free(&search.keys);
+    return ledger_take_error(ledger, error) && began;
+}

@@ -1,0 +1,65 @@
+/*
+ * query_items.c - GetItem and SearchItems.
+ */
+#include "ledger/item.h"
+#include "query_page.h"
+#include "requests/reply_parts.h"
+
+static Holdfast__V1__Item *reply_item(struct arena *arena, struct bytes sku,
+                                      const struct item_record *item)
+{
+    Holdfast__V1__Item *message = NEW_MESSAGE(arena, item);
+    message->sku = copy_text(arena, sku);
+    message->name = copy_text(arena, item->name);
+    message->barcode = copy_text(arena, item->barcode);
+    message->updated_at = timestamp(arena, item->updated_ms);
+    return message;
+}
+
+bool query_run_get_item(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__GetItemRequest *request = decoded;
+    Holdfast__V1__GetItemResponse response = HOLDFAST__V1__GET_ITEM_RESPONSE__INIT;
+    struct bytes sku = bytes_of_string(request->sku);
+    struct item_record item;
+    bool found;
+    if (!ledger_get_item(run->ledger, sku, &item, &found, run->error)) {
+        return false;
+    }
+    response.verdict = found ? HOLDFAST__V1__VERDICT__OK : HOLDFAST__V1__VERDICT__SKU_NOT_FOUND;
+    response.item = found ? reply_item(run->arena, sku, &item) : NULL;
+    response.log_index = run->applied_index;
+    response.age = run->age;
+    reply_pack(run->response, &response.base);
+    return true;
+}
+
+static bool visit_item(void *context, struct bytes sku, const struct item_record *item,
+                       struct bytes cursor)
+{
+    struct page *page = context;
+    if (!page_takes(page, cursor)) {
+        return false;
+    }
+    reply_pack_field(page->run->response, 1, &reply_item(page->run->arena, sku, item)->base);
+    return true;
+}
+
+bool query_run_search_items(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__SearchItemsRequest *request = decoded;
+    Holdfast__V1__SearchItemsResponse response = HOLDFAST__V1__SEARCH_ITEMS_RESPONSE__INIT;
+    const struct item_filter filter = {.query = bytes_of_string(request->query),
+                                       .barcode = bytes_of_string(request->barcode),
+                                       .sku_prefix = bytes_of_string(request->sku_prefix)};
+    struct page page = page_of(run, request->page_size);
+    struct bytes cursor = page_token_decode(run->arena, request->page_token);
+    struct buffer stopped = {0};
+    bool done =
+        ledger_search_items(run->ledger, &filter, cursor, visit_item, &page, &stopped, run->error);
+    if (done) {
+        PAGE_ANSWER(&page, &stopped, &response);
+    }
+    buffer_free(&stopped);
+    return done;
+}
