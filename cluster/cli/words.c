@@ -55,9 +55,23 @@ static char *take_word(char **at)
     return quote == '\0' ? word : NULL;
 }
 
+/* A word processor replaces straight quotes with these. Within a word, they may be apostrophes. */
+static bool begins_with_curly_quote(const char *word)
+{
+    size_t len;
+    size_t option = strncmp(word, "--", 2) == 0 ? strcspn(word, "= \t") : 0;
+    word += option > 0 && word[option] == '=' ? option + 1 : 0;
+    uint32_t first = *word != '\0' ? bytes_character(bytes_of_string(word), &len) : 0;
+    return (first >= 0x2018 && first <= 0x201f) || first == 0xab || first == 0xbb;
+}
+
 static bool split_text(struct words *words, char *line, struct error *error)
 {
     for (char *at = line + strspn(line, " \t"); *at != '\0'; at += strspn(at, " \t")) {
+        if (begins_with_curly_quote(at)) {
+            return error_set(error, "the line has typographic quotes; replace them with straight "
+                                    "ones, or put straight quotes around the word to keep them");
+        }
         char *word = take_word(&at);
         if (word == NULL) {
             return error_set(error, "unterminated quote");

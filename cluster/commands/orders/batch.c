@@ -12,6 +12,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "base/text_reader.h"
 #include "cli/change.h"
 #include "cli/subcommand.h"
 #include "cli/verbs.h"
@@ -157,11 +158,14 @@ static bool read_text(struct batch *batch, const char *path)
 {
     struct error error;
     struct input_file *input = input_file_open(path, &error);
-    long len = input != NULL ? 1 : -1;
+    struct text_reader *text =
+        input != NULL ? text_reader_open(input_file_read, input, NULL, &error) : NULL;
+    long len = text != NULL ? 1 : -1;
     while (len > 0 && batch->text.len <= FILE_BYTES) {
-        len = input_file_read(input, buffer_reserve(&batch->text, 1 << 16), 1 << 16, &error);
+        len = text_reader_read(text, buffer_reserve(&batch->text, 1 << 16), 1 << 16, &error);
         batch->text.len += len > 0 ? (size_t)len : 0;
     }
+    text_reader_close(text);
     input_file_close(input);
     if (len < 0) {
         return verb_fail(batch->verb, EXIT_CODE_USAGE, "%s: %s", batch->file, error.text);
