@@ -32,6 +32,8 @@ if not isal.found()
 endif
 zlib = dependency('zlib')
 jansson = dependency('jansson', version: '>=2.13')
+libzip = dependency('libzip', version: '>=1.7')
+expat = dependency('expat', version: '>=2.4')
 rabbitmq = dependency('librabbitmq', version: '>=0.11')
 rdkafka = dependency('rdkafka', version: '>=2.0.2')
 threads = dependency('threads')

@@ -6,13 +6,14 @@
 const formula = /^[=+\-@\uff1d\uff0b\uff0d\uff20]/;
 const blankAtEnd = /^[\s\u200b]|[\s\u200b]$/;
 // What an import refuses unless it is guarded: an id that a program seems to have taken for a number, a formula's error, a sum of other rows.
-const doubtful = /^\u2212?\d+([.,]0|([.,]\d+)?e\+\d+)$|^#(N\/A|NAME\?|REF!|VALUE!|DIV\/0!|NULL!|NUM!)$/i;
+const doubtful = /^\u2212?(\d+([.,]0|([.,]\d+)?[eE]\+\d+)|\d{8,}[.,]00)$|^#(N\/[ADB]|NV|UNCALCULATED|[^]+[!?]|##[^]*)$|^Err:\d{3}$/;
+const markedDigits = /^'+\d+$/;
 const total = /^(totals?|grandtotal|subtotal|sum)$/i;
 
 /** @param {string} text */
 function needsGuard(text) {
   const bare = text.replace(/^'+/, '');
-  return formula.test(bare) || blankAtEnd.test(bare) || doubtful.test(bare) || total.test(bare.replace(/[\t-\r _-]/g, ''));
+  return formula.test(bare) || blankAtEnd.test(bare) || doubtful.test(bare) || markedDigits.test(text) || total.test(bare.replace(/[\t-\r _-]/g, ''));
 }
 
 /**

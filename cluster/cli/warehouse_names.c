@@ -74,33 +74,47 @@ static size_t find(const char *name, name_comparison compare, uint32_t *number, 
     return found;
 }
 
-static bool take_name(struct verb *verb, const char *what, const char *name, uint32_t *warehouse)
+bool warehouse_find_name(struct verb *verb, const char *name, uint32_t *warehouse,
+                         struct error *error)
 {
-    struct verb *connection = verb->collector != NULL ? verb->collector->verb : verb;
-    if (!read_names(connection)) {
-        verb->exit_code = connection->exit_code;
-        return false;
+    if (!read_names(verb)) {
+        return error_set(error, "cannot read the names of the warehouses");
     }
     struct buffer list = {0};
     uint32_t ignored;
     size_t found = find(name, strcmp, warehouse, &list);
     found = found > 0 ? found : find(name, strcasecmp, warehouse, &list);
     if (found > 1) {
-        verb_fail(verb, EXIT_CODE_USAGE,
-                  "%s: \"%.255s\" matches several warehouses: %s; use the number", what, name,
+        error_set(error, "\"%.100s\" matches several warehouses: %s; use the number", name,
                   (const char *)list.data);
     } else if (found == 0 && find(name, NULL, &ignored, &list) > 0) {
-        verb_fail(verb, EXIT_CODE_USAGE,
-                  "%s: no warehouse is named \"%.255s\"; use a number or one of: %s", what, name,
+        error_set(error, "no warehouse is named \"%.100s\"; use a number or one of: %s", name,
                   (const char *)list.data);
     } else if (found == 0) {
-        verb_fail(verb, EXIT_CODE_USAGE,
-                  "%s: no warehouse is named \"%.255s\"; use a number, or register the name with: "
+        error_set(error,
+                  "no warehouse is named \"%.100s\"; use a number, or register the name with: "
                   "holdfast warehouse put NUMBER --name NAME",
-                  what, name);
+                  name);
     }
     buffer_free(&list);
     return found == 1;
+}
+
+bool warehouse_names_are_unused(void)
+{
+    return registered.is_read && registered.count == 0;
+}
+
+static bool take_name(struct verb *verb, const char *what, const char *name, uint32_t *warehouse)
+{
+    struct verb *connection = verb->collector != NULL ? verb->collector->verb : verb;
+    struct error error;
+    if (!read_names(connection)) {
+        verb->exit_code = connection->exit_code;
+        return false;
+    }
+    return warehouse_find_name(connection, name, warehouse, &error) ||
+           verb_fail(verb, EXIT_CODE_USAGE, "%s: %s", what, error.text);
 }
 
 bool take_warehouse(struct verb *verb, const char *what, const char *text, uint32_t min,

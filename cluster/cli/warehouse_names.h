@@ -14,6 +14,12 @@
 bool take_warehouse(struct verb *verb, const char *what, const char *text, uint32_t min,
                     uint32_t *warehouse);
 
+/* The same for a name in a file. It reports only a cluster that does not answer. */
+bool warehouse_find_name(struct verb *verb, const char *name, uint32_t *warehouse,
+                         struct error *error);
+/* After a search by name: is there no warehouse with a name? */
+bool warehouse_names_are_unused(void);
+
 /* Sets request.sources from the value of --sources, such as "2,Berlin". */
 bool take_sources(struct verb *verb, const char *sources);
 

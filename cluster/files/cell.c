@@ -138,8 +138,87 @@ static bool is_ambiguous(const struct parts *parts)
            parts->whole.data[0] != '0';
 }
 
+/* Room for any number with separators. */
+#define PLAIN_BYTES 64
+
+/* Copies the number in ASCII, with a leading minus, and with '_' for each space or apostrophe
+ * between digits. False: it is too long. */
+static bool transcribe(struct bytes cell, char plain[PLAIN_BYTES])
+{
+    size_t len = 0;
+    take(&cell, "'"); /* keeps a spreadsheet from evaluating -2 */
+    bool in_brackets = cell.len > 2 && cell.data[0] == '(' && cell.data[cell.len - 1] == ')';
+    if (in_brackets || (cell.len > 1 && cell.data[cell.len - 1] == '-')) {
+        plain[len++] = '-';
+        cell = bytes_of(cell.data + in_brackets, cell.len - in_brackets - 1);
+    }
+    for (size_t taken = 0; cell.len > 0 && len < PLAIN_BYTES - 1;
+         cell = bytes_of(cell.data + taken, cell.len - taken)) {
+        uint32_t character = bytes_character(cell, &taken);
+        if (character >= 0xff01 && character <= 0xff5e) { /* full-width forms */
+            character -= 0xfee0;
+        }
+        if (character == ' ' || character == '\'' || character == 0xa0 || character == 0x2009 ||
+            character == 0x2019 || character == 0x202f) {
+            plain[len++] = '_';
+        } else if (character == 0x2212) {
+            plain[len++] = '-';
+        } else {
+            plain[len++] =
+                (char)(character > 0 && character < 0x80 && character != '_' ? character : '?');
+        }
+    }
+    plain[len] = '\0';
+    return cell.len == 0;
+}
+
+/* Removes the separators of 1,234,567, 12,34,567, 1.200,00 and 1_200. Leaves 1,200 as it is, which
+ * may be a fraction, and everything that is not grouped correctly. */
+static void ungroup(char *plain)
+{
+    static const char digits[] = "0123456789";
+    char *first = plain + (*plain == '-' || *plain == '+');
+    size_t len = strspn(first, digits);
+    char separator = first[len];
+    if (len == 0 || len > 3 || *first == '0' || separator == '\0' || !strchr(",._", separator)) {
+        return;
+    }
+    size_t groups = 0;
+    char *end = first + len;
+    for (; *end == separator; end += 1 + len, groups++) {
+        len = strspn(end + 1, digits);
+        if (len != 3 && (len != 2 || separator != ',')) {
+            return;
+        }
+    }
+    if (len != 3 || (groups == 1 && separator != '_' && *end != '.' && *end != ',')) {
+        return;
+    }
+    char *out = first;
+    for (const char *in = first; *in != '\0'; in++) {
+        if (in >= end || *in != separator) {
+            *out++ = *in;
+        }
+    }
+    *out = '\0';
+}
+
+static bool refuse_uncalculated(struct error *error)
+{
+    return error_set(error, "is a formula whose result is not stored; open the workbook in a "
+                            "spreadsheet program and save it");
+}
+
 bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, struct error *error)
 {
+    char plain[PLAIN_BYTES];
+    if (bytes_equal(cell, BYTES_LITERAL(CELL_UNCALCULATED))) {
+        return refuse_uncalculated(error);
+    }
+    if (transcribe(cell, plain)) {
+        ungroup(plain);
+        cell = bytes_of_string(plain);
+    }
     struct parts parts;
     struct bytes moved = {0};
     int64_t sum = 0;
@@ -171,27 +250,48 @@ bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, s
 
 /* ---- ids ---- */
 
-/* 536366.0 and 5.36E+05: numbers, as programs write them that take an id for one. */
+/* 536366.0, 536366,00 and 5.36E+05: numbers, as programs write them that take an id for one. */
 static bool is_rewritten_number(struct bytes cell)
 {
     struct parts parts;
     if (cell.len == 0 || !take_apart(cell, &parts)) {
         return false;
     }
-    return parts.exponent.len > 0 ? memchr(cell.data, '+', cell.len) != NULL
-                                  : bytes_equal(parts.fraction, BYTES_LITERAL("0"));
+    if (parts.exponent.len > 0) {
+        return memchr(cell.data, '+', cell.len) != NULL;
+    }
+    return bytes_equal(parts.fraction, BYTES_LITERAL("0")) ||
+           (parts.whole.len >= 8 && bytes_equal(parts.fraction, BYTES_LITERAL("00")));
 }
 
+/* #N/A and its translations, #NAME? and others that end with ! or ?, ####, and Err:502. */
 static bool is_spreadsheet_error(struct bytes cell)
 {
-    static const char *const errors[] = {"#N/A",    "#NAME?", "#REF!", "#VALUE!",
-                                         "#DIV/0!", "#NULL!", "#NUM!"};
-    for (size_t i = 0; i < sizeof errors / sizeof *errors; i++) {
-        if (bytes_equal(cell, bytes_of_string(errors[i]))) {
+    static const char *const unavailable[] = {"N/A", "NV", "N/D", "N/B"};
+    if (take(&cell, "Err:")) {
+        return take_digits(&cell).len == 3 && cell.len == 0;
+    }
+    if (!take(&cell, "#") || cell.len < 2) {
+        return false;
+    }
+    for (size_t i = 0; i < sizeof unavailable / sizeof *unavailable; i++) {
+        if (bytes_equal(cell, bytes_of_string(unavailable[i]))) {
             return true;
         }
     }
-    return false;
+    uint8_t last = cell.data[cell.len - 1];
+    return last == '!' || last == '?' || bytes_begin_with(cell, BYTES_LITERAL("##"));
+}
+
+bool cell_is_marked_digits(struct bytes cell)
+{
+    return take(&cell, "'") && take_digits(&cell).len > 0 && cell.len == 0;
+}
+
+static bool is_marked_as_text(struct bytes cell)
+{
+    return cell_is_marked_digits(cell) ||
+           (take(&cell, "=\"") && cell.len > 0 && cell.data[cell.len - 1] == '"');
 }
 
 bool cell_id(struct bytes cell, bool as_it_stands, struct error *error)
@@ -210,10 +310,33 @@ bool cell_id(struct bytes cell, bool as_it_stands, struct error *error)
     if (!as_it_stands && is_spreadsheet_error(cell)) {
         return error_set(error, "is a spreadsheet formula error");
     }
+    if (!as_it_stands && bytes_equal(cell, BYTES_LITERAL(CELL_UNCALCULATED))) {
+        return refuse_uncalculated(error);
+    }
+    if (!as_it_stands && is_marked_as_text(cell)) {
+        return error_set(error, "contains a spreadsheet's marks for text; remove them, or use "
+                                "--exact-ids to keep them");
+    }
     if (!as_it_stands && bytes_equal(cell, BYTES_LITERAL("\\N"))) {
         return error_set(error, "is a database NULL marker");
     }
     return true;
+}
+
+bool cell_is_set(struct bytes cell)
+{
+    static const char *const unset[] = {"no", "n", "false", "f", "none", "null"};
+    for (size_t i = 0; i < sizeof unset / sizeof *unset; i++) {
+        if (cell_is_name(cell, unset[i])) {
+            return false;
+        }
+    }
+    for (size_t i = 0; i < cell.len; i++) {
+        if (strchr("0-:. ", cell.data[i]) == NULL) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool cell_is_total(struct bytes cell)
@@ -246,6 +369,9 @@ bool cell_needs_guard(struct bytes text)
 {
     struct error ignored;
     while (text.len > 0 && text.data[0] == '\'') {
+        if (cell_is_marked_digits(text)) {
+            return true;
+        }
         text = bytes_of(text.data + 1, text.len - 1);
     }
     return text.len > 0 && (begins_formula(text) || bytes_trim(text).len != text.len ||

@@ -7,6 +7,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <time.h>
 
@@ -79,7 +80,8 @@ static bool take_zone(const char *text, int64_t *offset_s)
 {
     int hours;
     int minutes = 0;
-    if (strcmp(text, "Z") == 0 || strcmp(text, "z") == 0 || strcmp(text, "UTC") == 0) {
+    if (strcmp(text, "Z") == 0 || strcmp(text, "z") == 0 || strcmp(text, "UTC") == 0 ||
+        strcmp(text, "GMT") == 0) {
         *offset_s = 0;
         return true;
     }
@@ -107,33 +109,96 @@ static bool to_seconds(const struct tm *given, bool has_zone, time_t *seconds)
     return exists;
 }
 
-/* 2026-11-20, 2026/11/20 or 20.11.2026: the last is never written with the month first. NULL: it is
- * none of them. */
-static const char *take_day(const char *text, struct tm *tm)
+static enum date_order date_order;
+
+void cell_time_set_date_order(enum date_order order)
 {
-    const char *at = take_number(text, 4, &tm->tm_year);
-    char separator = at != NULL ? *at : '.';
-    if (separator == '-' || separator == '/') {
-        at = take_short_number(at + 1, &tm->tm_mon);
-        return at != NULL && *at == separator ? take_short_number(at + 1, &tm->tm_mday) : NULL;
-    }
-    at = take_short_number(text, &tm->tm_mday);
-    at = at != NULL && *at == '.' ? take_short_number(at + 1, &tm->tm_mon) : NULL;
-    return at != NULL && *at == '.' ? take_number(at + 1, 4, &tm->tm_year) : NULL;
+    date_order = order;
 }
 
-static bool parse_calendar(const char *text, int64_t *time_ms)
+/* Nov or November. NULL: it is not a month. */
+static const char *take_month_name(const char *text, int *month)
+{
+    static const char *const names[] = {"january",   "february", "march",    "april",
+                                        "may",       "june",     "july",     "august",
+                                        "september", "october",  "november", "december"};
+    size_t len = 0;
+    while (isalpha((unsigned char)text[len])) {
+        len++;
+    }
+    for (int i = 0; len >= 3 && i < 12; i++) {
+        if (strncasecmp(text, names[i], len) == 0) {
+            *month = i + 1;
+            return text + len;
+        }
+    }
+    return NULL;
+}
+
+/* 20.11.2026, 20 Nov 2026, 20/11/2026 or 11/20/2026. With dots, the day always comes first. */
+static const char *take_day_before_year(const char *text, struct tm *tm, bool *is_ambiguous)
+{
+    const char *at = take_short_number(text, &tm->tm_mday);
+    if (at == NULL || *at == '\0' || strchr("./- ", *at) == NULL) {
+        return NULL;
+    }
+    char separator = *at;
+    const char *named = take_month_name(at + 1, &tm->tm_mon);
+    at = named != NULL ? named : take_short_number(at + 1, &tm->tm_mon);
+    if (named == NULL && separator != '.') {
+        int first = tm->tm_mday;
+        bool is_known = date_order != DATE_ORDER_UNKNOWN;
+        *is_ambiguous = !is_known && first <= 12 && tm->tm_mon <= 12 && first != tm->tm_mon;
+        if (is_known ? date_order == DATE_ORDER_MONTH_FIRST : tm->tm_mon > 12) {
+            tm->tm_mday = tm->tm_mon;
+            tm->tm_mon = first;
+        }
+    }
+    return at != NULL && *at == separator ? take_number(at + 1, 4, &tm->tm_year) : NULL;
+}
+
+/* NULL: it is none of the forms in cell_time.h. */
+static const char *take_day(const char *text, struct tm *tm, bool *is_ambiguous)
+{
+    const char *at = take_month_name(text, &tm->tm_mon);
+    if (at != NULL) {
+        at = take_short_number(skip_blanks(at), &tm->tm_mday);
+        return at != NULL ? take_number(skip_blanks(at + (*at == ',')), 4, &tm->tm_year) : NULL;
+    }
+    at = take_number(text, 4, &tm->tm_year);
+    if (at == NULL || (*at != '-' && *at != '/')) {
+        return take_day_before_year(text, tm, is_ambiguous);
+    }
+    char separator = *at;
+    at = take_short_number(at + 1, &tm->tm_mon);
+    return at != NULL && *at == separator ? take_short_number(at + 1, &tm->tm_mday) : NULL;
+}
+
+/* AM or PM, if there is one. NULL: the hour does not go with it. */
+static const char *take_half_of_day(const char *text, int *hour)
+{
+    bool is_pm = strncasecmp(text, "PM", 2) == 0;
+    if (!is_pm && strncasecmp(text, "AM", 2) != 0) {
+        return text;
+    }
+    bool is_valid = *hour >= 1 && *hour <= 12;
+    *hour = *hour % 12 + (is_pm ? 12 : 0);
+    return is_valid ? text + 2 : NULL;
+}
+
+static bool parse_calendar(const char *text, int64_t *time_ms, bool *is_ambiguous)
 {
     struct tm tm = {0};
     int ms = 0;
     int64_t offset_s = 0;
-    const char *at = take_day(text, &tm);
-    if (at == NULL || (*at != ' ' && *at != 'T' && *at != 't')) {
+    const char *at = take_day(text, &tm, is_ambiguous);
+    if (at == NULL || (*at != ' ' && *at != ',' && *at != 'T' && *at != 't')) {
         return false;
     }
     at = take_short_number(skip_blanks(at + 1), &tm.tm_hour);
     at = at != NULL && *at == ':' ? take_number(at + 1, 2, &tm.tm_min) : NULL;
     at = at != NULL ? take_seconds(at, &tm.tm_sec, &ms) : NULL;
+    at = at != NULL ? take_half_of_day(skip_blanks(at), &tm.tm_hour) : NULL;
     if (at == NULL) {
         return false;
     }
@@ -163,7 +228,12 @@ bool cell_time(struct bytes cell, int64_t *time_ms, struct error *error)
         *time_ms = strtoll(text, NULL, 10) * (digits == 10 ? 1000 : 1);
         return true;
     }
-    return parse_calendar(text, time_ms) || refuse(error);
+    bool is_ambiguous = false;
+    if (!parse_calendar(text, time_ms, &is_ambiguous)) {
+        return refuse(error);
+    }
+    return !is_ambiguous || error_set(error, "is ambiguous (day or month first); write the year "
+                                             "first, such as 2026-11-20 07:35");
 }
 
 /* libc takes a name that it does not know for UTC, and says nothing. */

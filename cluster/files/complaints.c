@@ -11,6 +11,9 @@ void complaints_add(struct complaints *complaints, uint64_t line, const char *te
 {
     size_t kept = complaints->count < COMPLAINTS_SHOWN ? complaints->count : COMPLAINTS_SHOWN;
     size_t at = kept;
+    if (complaints->printer != NULL && complaints->count < COMPLAINTS_SHOWN) {
+        verb_note(complaints->printer, "%s", text);
+    }
     complaints->count++;
     while (at > 0 && complaints->first[at - 1].line > line) {
         at--;
@@ -30,7 +33,9 @@ void complaints_print(const struct verb *verb, const struct complaints *complain
 {
     char more[READABLE_BYTES];
     for (size_t i = 0; i < complaints->count && i < COMPLAINTS_SHOWN; i++) {
-        verb_note(verb, "%s", complaints->first[i].text);
+        if (complaints->printer == NULL) {
+            verb_note(verb, "%s", complaints->first[i].text);
+        }
     }
     if (complaints->count > COMPLAINTS_SHOWN) {
         size_t left = complaints->count - COMPLAINTS_SHOWN;

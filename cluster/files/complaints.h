@@ -13,6 +13,8 @@
 
 struct complaints {
     size_t count;
+    const struct verb *printer; /* if set, the first ones are printed as they are added */
+    bool is_partial;            /* the file was not read to its end */
     struct complaint {
         uint64_t line;
         char *text;
@@ -21,7 +23,7 @@ struct complaints {
 
 /* `text` tells the file and the line, as the errors of table_file.h do. */
 void complaints_add(struct complaints *complaints, uint64_t line, const char *text);
-/* On stderr, one a line, and how many more there are. */
+/* On stderr, one a line unless they were printed already, and how many more there are. */
 void complaints_print(const struct verb *verb, const struct complaints *complaints);
 void complaints_free(struct complaints *complaints);
 

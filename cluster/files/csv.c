@@ -121,7 +121,8 @@ static bool add_byte(struct csv_reader *csv, int byte, struct error *error)
 static bool end_field(struct csv_reader *csv, struct error *error)
 {
     if (csv->field_count == CSV_FIELDS) {
-        return fail_at(csv, error, "too many fields");
+        return error_set(error, "line %" PRIu64 ": too many fields; the limit is %d", csv->line,
+                         CSV_FIELDS);
     }
     csv->field[csv->field_count++] =
         bytes_of(csv->record + csv->field_start, csv->record_len - csv->field_start);
@@ -134,7 +135,8 @@ static bool on_quoted(struct csv_reader *csv, int byte, enum field_state *state,
                       struct error *error)
 {
     if (byte != '"') {
-        csv->next_line += byte == '\n';
+        csv->next_line += byte == '\n' && !csv->counts_records;
+        csv->spans_lines = csv->spans_lines || byte == '\n' || byte == '\r';
         return add_byte(csv, byte, error);
     }
     int next = peek_byte(csv, error);
@@ -157,7 +159,7 @@ static bool is_blank(int byte)
 /* One byte outside of quotes that neither ends the field nor the record. */
 static bool on_text(struct csv_reader *csv, int byte, enum field_state *state, struct error *error)
 {
-    if (byte == '"' && *state == FIELD_START) {
+    if (byte == '"' && *state == FIELD_START && !csv->is_unquoted) {
         csv->record_len = csv->field_start; /* blanks before a quote are no text */
         *state = FIELD_QUOTED;
         return true;
@@ -165,10 +167,6 @@ static bool on_text(struct csv_reader *csv, int byte, enum field_state *state, s
     if (*state == FIELD_UNQUOTED) {
         return is_blank(byte) || fail_in_field(csv, error, "unexpected text after the quoted value",
                                                "double any quote inside a quoted value");
-    }
-    if (byte == '"' && csv->separator != '\t') {
-        return fail_in_field(csv, error, "unexpected quote after",
-                             "quote the whole value and double the quote inside it");
     }
     *state = *state == FIELD_START && is_blank(byte) ? FIELD_START : FIELD_PLAIN;
     return add_byte(csv, byte, error);
@@ -251,6 +249,11 @@ static enum csv_outcome read_next(struct csv_reader *csv, struct error *error)
     csv->field_count = 0;
     csv->record_len = 0;
     csv->field_start = 0;
+    csv->spans_lines = false;
+    if (csv->line > CSV_LINES) {
+        error_set(error, "the file exceeds the limit of %u lines", CSV_LINES);
+        return CSV_FAILED;
+    }
     int first = next_byte(csv, error);
     if (first == END_OF_FILE) {
         return CSV_END;

@@ -2,13 +2,12 @@
  * csv.h - cuts text into records and fields: RFC 4180, with any separator.
  *
  * Lines end in LF, CRLF or CR; empty lines are skipped. A quoted field may hold separators, line
- * breaks and doubled quotes, and blanks may stand around its quotes. Everything else that RFC 4180
- * rules out is an error with its line number: a quote inside an unquoted field, text after a
- * closing quote, a NUL, a quote that is never closed. Between tabs a quote inside an unquoted field
- * is text, as databases write it.
+ * breaks and doubled quotes, and blanks may stand around its quotes. A quote inside an unquoted
+ * field is text, such as an inch mark. Everything else that RFC 4180 rules out is an error with its
+ * line number: text after a closing quote, a NUL, a quote that is never closed.
  *
  * Bounds: a record has LIMIT_CSV_RECORD_BYTES and CSV_FIELDS at most, the whole input
- * LIMIT_CSV_BYTES. Ownership: fields point into the reader until the next csv_read.
+ * LIMIT_CSV_BYTES and CSV_LINES. Ownership: fields point into the reader until the next csv_read.
  */
 #ifndef CLUSTER_CSV_H
 #define CLUSTER_CSV_H
@@ -16,7 +15,8 @@
 #include "base/bytes.h"
 #include "base/text_reader.h"
 
-#define CSV_FIELDS 256
+#define CSV_FIELDS 1024
+#define CSV_LINES  (1u << 26) /* including empty ones */
 
 enum csv_outcome { CSV_RECORD, CSV_END, CSV_FAILED };
 
@@ -24,11 +24,14 @@ struct csv_reader {
     text_source source;
     void *user;
     char separator;
-    bool has_escapes; /* to be set once it is open: \t, \n, \\ and \" mean what they do in C, as
-                         databases write text without a header; any other backslash is one */
+    bool has_escapes;    /* to be set once it is open: \t, \n, \\ and \" mean what they do in C, as
+                            databases write text without a header; any other backslash is one */
+    bool is_unquoted;    /* likewise: quotes are text everywhere */
+    bool counts_records; /* likewise: line breaks inside quotes do not advance `line` */
     struct bytes field[CSV_FIELDS]; /* of the record read last */
     size_t field_count;
     uint64_t line;    /* on which that record begins; from 1 */
+    bool spans_lines; /* that record: a quoted field contains a line break */
     bool ends_in_eof; /* that record: no line break closes it */
 
     /* private */

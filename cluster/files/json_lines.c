@@ -51,14 +51,18 @@ void json_lines_close(struct json_lines *lines)
 
 /* ---- lines ---- */
 
+static bool refuse_long_line(struct error *error)
+{
+    return error_set(error, "the line is longer than 64 KiB; expected one JSON object per line");
+}
+
 /* Moves the line under way to the front, and reads on after it. */
 static bool read_more(struct json_lines *lines, struct error *error)
 {
     struct buffer *input = &lines->input;
     size_t left = input->len - lines->input_at;
     if (left > LIMIT_CSV_RECORD_BYTES) {
-        return error_set(error,
-                         "the line is longer than 64 KiB; expected one JSON object per line");
+        return refuse_long_line(error);
     }
     if (lines->input_at > 0) {
         memmove(input->data, input->data + lines->input_at, left);
@@ -88,6 +92,12 @@ static bool cut_line(struct json_lines *lines, struct error *error)
             left.len > searched ? memchr(left.data + searched, '\n', left.len - searched) : NULL;
         if (end != NULL || lines->at_end) {
             size_t len = end != NULL ? (size_t)(end - left.data) : left.len;
+            if (len > LIMIT_CSV_RECORD_BYTES) {
+                return refuse_long_line(error);
+            }
+            if (lines->line == CSV_LINES) {
+                return error_set(error, "the file exceeds the limit of %u lines", CSV_LINES);
+            }
             lines->text = bytes_trim(bytes_of(left.data, len));
             lines->input_at += len + (end != NULL);
             lines->line++;

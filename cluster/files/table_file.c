@@ -3,9 +3,9 @@
  *
  * The happy path: input_file.c hands out bytes, text_reader.c makes UTF-8 of them, table_header.c
  * finds the header, csv.c cuts what follows. Where the text begins with a brace, json_lines.c cuts
- * it, and each object brings its own header. What can fail: the file can't be read, is no text, or
- * has no such header; a row has not the form of the header; a cell has not the form that is asked
- * for.
+ * it, and each object brings its own header. A workbook becomes CSV first (xlsx.c). What can fail:
+ * the file can't be read, is no text, or has no such header; a row has not the form of the header;
+ * a cell has not the form that is asked for.
  */
 #include "table_file.h"
 
@@ -14,14 +14,16 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #include "base/limits.h"
 #include "cell.h"
 #include "input_file.h"
 #include "json_lines.h"
+#include "xlsx.h"
 
-/* The header stands in the first block. */
-#define HEAD_BYTES LIMIT_CSV_RECORD_BYTES
+/* The header is in the first block, which has room for the longest line. */
+#define HEAD_BYTES ((size_t)2 * LIMIT_CSV_RECORD_BYTES)
 
 /* What is shown of a path, whose end tells most, of a value, and of a whole line. */
 #define SHOWN_PATH_BYTES  200
@@ -32,11 +34,25 @@ struct table_file {
     const char *name;
     const struct table_column *columns;
     const struct table_form *form;
+    struct table_layout only; /* for a caller that has no layouts */
     struct table_header header;
     struct column_places places; /* of the columns, in the row read last */
+    bool is_dropped[TABLE_COLUMNS_MOST];
+    bool was_moved_to[CSV_FIELDS];
+
+    struct bytes names[CSV_FIELDS]; /* point into name_text */
+    size_t name_count;
+    struct buffer name_text;
+    uint64_t name_changes;
 
     struct input_file *input; /* NULL: the source is the caller's */
+    text_source source;
+    void *user;
+    uint8_t start[4];
+    struct bytes start_left;
     struct text_reader *text;
+    struct xlsx *workbook; /* then it supplies the text */
+    size_t sheet;
     uint8_t *head; /* the first block; what is before head_at has been read */
     size_t head_at;
     size_t head_len;
@@ -60,7 +76,13 @@ static bool fail_at(const struct table_file *file, uint64_t line, struct error *
     return fail(file, error);
 }
 
-/* ---- opening ---- */
+/* ---- the header ---- */
+
+static long read_on(struct table_file *file, void *into, size_t size, struct error *error)
+{
+    return file->workbook != NULL ? xlsx_read(file->workbook, into, size, error)
+                                  : text_reader_read(file->text, into, size, error);
+}
 
 /* The head, then the rest. */
 static long read_text(void *user, void *into, size_t size, struct error *error)
@@ -68,7 +90,7 @@ static long read_text(void *user, void *into, size_t size, struct error *error)
     struct table_file *file = user;
     size_t left = file->head_len - file->head_at;
     if (left == 0) {
-        return text_reader_read(file->text, into, size, error);
+        return read_on(file, into, size, error);
     }
     size_t len = left < size ? left : size;
     memcpy(into, file->head + file->head_at, len);
@@ -79,154 +101,239 @@ static long read_text(void *user, void *into, size_t size, struct error *error)
 static bool fill_head(struct table_file *file, struct error *error)
 {
     long len = 1;
+    file->head_at = 0;
+    file->head_len = 0;
     while (len > 0 && file->head_len < HEAD_BYTES) {
-        len = text_reader_read(file->text, file->head + file->head_len, HEAD_BYTES - file->head_len,
-                               error);
+        len = read_on(file, file->head + file->head_len, HEAD_BYTES - file->head_len, error);
         file->head_len += len > 0 ? (size_t)len : 0;
     }
-    return len >= 0 || fail(file, error);
+    return len >= 0;
 }
 
-static bool is_spreadsheet(const struct table_file *file)
+static struct bytes head_of(const struct table_file *file)
 {
-    return file->head_len > 4 && (memcmp(file->head, "PK\x03\x04", 4) == 0 /* .xlsx, .ods */ ||
-                                  memcmp(file->head, "\xd0\xcf\x11\xe0", 4) == 0 /* .xls */);
+    return bytes_of(file->head, file->head_len);
 }
 
-/* What the first object has, in place of a header. */
-static bool find_members(struct bytes head, const struct table_column *columns,
-                         struct column_places *places, struct error *error)
+static void keep_names(struct table_file *file, const struct bytes *names, size_t count)
 {
-    struct json_lines *json = memory_alloc(sizeof *json);
+    buffer_clear(&file->name_text);
+    for (size_t i = 0; i < count; i++) {
+        buffer_append_bytes(&file->name_text, bytes_trim(names[i]));
+    }
+    buffer_append(&file->name_text, "", 1);
+    const uint8_t *at = file->name_text.data;
+    for (size_t i = 0; i < count; i++) {
+        file->names[i] = bytes_of(at, bytes_trim(names[i]).len);
+        at += file->names[i].len;
+    }
+    file->name_count = count;
+}
+
+static bool begin_json(struct table_file *file, const struct table_layout *const *layouts,
+                       struct error *error)
+{
+    struct json_lines *json = &file->json;
+    struct bytes head = head_of(file);
+    if (file->form->columns != NULL) {
+        return error_set(error, "--columns cannot be used with JSON lines");
+    }
     json_lines_open(json, bytes_source, &head);
-    enum json_outcome outcome = json_lines_read(json, error);
-    if (outcome == JSON_LINE) {
-        *places = columns_find(columns, json->names, json->count);
-        for (size_t i = 0; columns[i].name != NULL && places->is_missing; i++) {
-            if (!columns[i].optional && places->at[i] == TABLE_NO_CELL) {
-                error_set(error, "the object has no field %s; found \"%.*s\"", columns[i].name,
-                          bytes_shown_len(json->text, SHOWN_LINE_BYTES),
-                          (const char *)json->text.data);
-                break;
-            }
-        }
+    if (json_lines_read(json, error) != JSON_LINE ||
+        !table_header_of_object((struct column_names){json->names, json->count}, json->text,
+                                layouts, &file->form->choices, &file->header, error)) {
+        return error_wrap(error, "line %" PRIu64, json->line);
     }
-    bool found = outcome == JSON_LINE && !places->is_missing;
-    if (!found) {
-        error_wrap(error, "line %" PRIu64, json->line);
-    }
+    keep_names(file, json->names, json->count);
     json_lines_close(json);
-    free(json);
-    return found;
+    json_lines_open(json, read_text, file);
+    return true;
 }
 
-/* Is it this kind of table? What is known of it goes to file->header, either way. */
-static bool find_header(struct table_file *file, const struct table_column *columns,
+static bool find_header(struct table_file *file, const struct table_layout *const *layouts,
                         struct error *error)
 {
-    struct bytes head = bytes_of(file->head, file->head_len);
-    file->columns = columns;
-    file->header = (struct table_header){.offset = 0};
-    if (file->is_json) {
-        return find_members(head, columns, &file->header.places, error);
-    }
-    return file->form->columns != NULL
-               ? table_header_make(file->form->columns, head, columns, &file->header, error)
-               : table_header_find(head, columns, &file->header, error);
+    const struct table_form *form = file->form;
+    return form->columns != NULL
+               ? table_header_make(form->columns, head_of(file), layouts, &form->choices,
+                                   &file->header, error)
+               : table_header_find(head_of(file), layouts, &form->choices, &file->header, error);
 }
 
-/* How many of the columns that are needed the header found last does not name. */
-static size_t count_lacking(const struct table_file *file)
+static bool read_names(struct table_file *file, struct error *error)
 {
-    const struct column_places *places = &file->header.places;
-    size_t lacking = 0;
-    for (size_t i = 0; file->columns[i].name != NULL; i++) {
-        lacking +=
-            !file->columns[i].optional && (places->named == 0 || places->at[i] == TABLE_NO_CELL);
+    const struct table_header *header = &file->header;
+    struct bytes text = bytes_of(file->head + header->offset, file->head_len - header->offset);
+    struct csv_reader *csv = &file->csv;
+    if (file->form->columns != NULL) {
+        text = bytes_of_string(file->form->columns);
+        csv_open(csv, bytes_source, &text, ',');
+    } else {
+        csv_open(csv, bytes_source, &text, header->separator);
     }
-    return lacking;
+    bool is_read = csv_read(csv, error) == CSV_RECORD;
+    keep_names(file, csv->field, is_read ? header->width : 0);
+    csv_close(csv);
+    return is_read;
 }
 
-/* The first kind that fits; else the words of the one that lacks least, of equals the first. */
-static bool find_kind(struct table_file *file, const struct table_column *const *kinds,
+static bool begin_csv(struct table_file *file, const struct table_layout *const *layouts,
                       struct error *error)
 {
-    size_t least = SIZE_MAX;
-    for (; *kinds != NULL; kinds++) {
-        struct error why;
-        if (find_header(file, *kinds, &why)) {
-            return true;
-        }
-        size_t lacking = count_lacking(file);
-        if (lacking < least) {
-            least = lacking;
-            *error = why;
-        }
+    struct csv_reader *csv = &file->csv;
+    const struct table_header *header = &file->header;
+    if (!find_header(file, layouts, error) || !read_names(file, error)) {
+        return false;
     }
+    file->head_at = header->offset;
+    csv_open(csv, read_text, file, header->separator);
+    csv->next_line = header->line;
+    csv->has_escapes = file->form->columns != NULL && file->workbook == NULL;
+    csv->counts_records = file->workbook != NULL;
+    csv->is_unquoted = header->match.layout->is_unquoted && header->separator == '\t' &&
+                       file->head[header->offset] != '"';
+    return file->form->columns != NULL || csv_read(csv, error) == CSV_RECORD;
+}
+
+/* ---- workbooks ---- */
+
+static bool select_sheet(struct table_file *file, size_t sheet, struct error *error)
+{
+    file->sheet = sheet;
+    return xlsx_select(file->workbook, sheet, error) && fill_head(file, error);
+}
+
+static void append_sheet(struct buffer *list, const struct table_file *file, size_t sheet)
+{
+    buffer_printf(list, "%s\"%s\"", list->len > 0 ? ", " : "",
+                  xlsx_sheet_name(file->workbook, sheet));
+}
+
+static bool select_named_sheet(struct table_file *file, struct error *error)
+{
+    struct buffer list = {0};
+    for (size_t i = 0; i < xlsx_sheet_count(file->workbook); i++) {
+        if (strcasecmp(xlsx_sheet_name(file->workbook, i), file->form->sheet) == 0) {
+            buffer_free(&list);
+            return select_sheet(file, i, error);
+        }
+        append_sheet(&list, file, i);
+    }
+    error_set(error, "the workbook has no sheet \"%.60s\"; its sheets are %.*s", file->form->sheet,
+              (int)list.len, (const char *)list.data);
+    buffer_free(&list);
     return false;
 }
 
-/* Finds the header, and reads it, if the file has one, as the first record of all that follow. */
-static bool begin(struct table_file *file, const struct table_column *const *kinds,
-                  struct error *error)
+/* Selects the only visible sheet with a suitable header, or else the nearest miss. */
+static bool select_fitting_sheet(struct table_file *file, const struct table_layout *const *layouts,
+                                 struct error *error)
 {
-    if (is_spreadsheet(file)) {
-        error_set(error, "the file is a spreadsheet or an archive; save the sheet as CSV");
-        return fail(file, error);
+    struct buffer list = {0};
+    size_t fitting = 0;
+    size_t best = 0;
+    size_t least = SIZE_MAX;
+    bool good = true;
+    for (size_t i = 0; good && i < xlsx_sheet_count(file->workbook); i++) {
+        struct error ignored;
+        if (xlsx_sheet_is_hidden(file->workbook, i)) {
+            continue;
+        }
+        good = select_sheet(file, i, error);
+        find_header(file, layouts, &ignored);
+        size_t lacking = file->head_len > 0 && file->header.line > 0
+                             ? file->header.match.places.lacking
+                             : SIZE_MAX;
+        best = lacking < least ? i : best;
+        least = lacking < least ? lacking : least;
+        if (lacking == 0) {
+            fitting++;
+            append_sheet(&list, file, i);
+        }
     }
-    file->is_json = json_lines_begin(bytes_of(file->head, file->head_len));
-    if (file->is_json && file->form->columns != NULL) {
-        error_set(error, "--columns cannot be used with JSON lines");
-        return fail(file, error);
+    if (good && fitting > 1) {
+        good = error_set(error, "several sheets contain a table; choose one with --sheet: %.*s",
+                         (int)list.len, (const char *)list.data);
     }
-    if (!find_kind(file, kinds, error)) {
-        return fail(file, error);
-    }
-    if (file->is_json) {
-        json_lines_open(&file->json, read_text, file);
-        return true;
-    }
-    file->places = file->header.places;
-    file->head_at = file->header.offset;
-    csv_open(&file->csv, read_text, file, file->header.separator);
-    file->csv.next_line = file->header.line;
-    file->csv.has_escapes = file->form->columns != NULL;
-    return file->csv.has_escapes || csv_read(&file->csv, error) == CSV_RECORD || fail(file, error);
+    buffer_free(&list);
+    return good && select_sheet(file, best, error);
 }
 
+/* ---- opening ---- */
+
+/* The first bytes identify a workbook. They are examined before any decoding. */
+static long read_source(void *user, void *into, size_t size, struct error *error)
+{
+    struct table_file *file = user;
+    return file->start_left.len > 0 ? bytes_source(&file->start_left, into, size, error)
+                                    : file->source(file->user, into, size, error);
+}
+
+static bool read_start(struct table_file *file, struct error *error)
+{
+    long len = 1;
+    size_t taken = 0;
+    while (len > 0 && taken < sizeof file->start) {
+        len = file->source(file->user, file->start + taken, sizeof file->start - taken, error);
+        taken += len > 0 ? (size_t)len : 0;
+    }
+    file->start_left = bytes_of(file->start, taken);
+    return len >= 0;
+}
+
+static bool begin(struct table_file *file, const struct table_layout *const *layouts,
+                  struct error *error)
+{
+    if (bytes_equal(file->start_left, BYTES_LITERAL("\xd0\xcf\x11\xe0"))) {
+        return error_set(error, "the file is an .xls or password-protected workbook; save the "
+                                "sheet as CSV, or as .xlsx without a password");
+    }
+    if (bytes_equal(file->start_left, BYTES_LITERAL("PK\x03\x04"))) {
+        file->workbook = xlsx_open(read_source, file, error);
+        return file->workbook != NULL &&
+               (file->form->sheet != NULL ? select_named_sheet(file, error)
+                                          : select_fitting_sheet(file, layouts, error)) &&
+               begin_csv(file, layouts, error);
+    }
+    if (file->form->sheet != NULL) {
+        return error_set(error, "--sheet applies only to an .xlsx file");
+    }
+    file->text = text_reader_open(read_source, file, file->form->encoding, error);
+    if (file->text == NULL || !fill_head(file, error)) {
+        return false;
+    }
+    file->is_json = json_lines_begin(head_of(file));
+    return file->is_json ? begin_json(file, layouts, error) : begin_csv(file, layouts, error);
+}
+
+/* With `layouts` NULL, `columns` is the only layout. */
 static struct table_file *open_source(text_source source, void *user, const char *name,
-                                      const struct table_column *const *kinds,
+                                      const struct table_layout *const *layouts,
+                                      const struct table_column *columns,
                                       const struct table_form *form, struct error *error)
 {
     struct table_file *file = memory_zalloc(sizeof *file);
+    const struct table_layout *const only[] = {&file->only, NULL};
+    layouts = layouts != NULL ? layouts : only;
+    file->only.columns = columns;
     file->name = name;
     file->form = form;
+    file->source = source;
+    file->user = user;
     file->head = memory_alloc(HEAD_BYTES);
-    file->text = text_reader_open(source, user, form->encoding, error);
-    if (file->text != NULL && fill_head(file, error) && begin(file, kinds, error)) {
+    if (column_choices_check(&form->choices, layouts, error) &&
+        ((read_start(file, error) && begin(file, layouts, error)) || fail(file, error))) {
+        file->columns = file->header.match.layout->columns;
+        file->places = file->header.match.places;
         return file;
     }
     table_file_close(file);
     return NULL;
 }
 
-struct table_file *table_file_open_source(text_source source, void *user, const char *name,
-                                          const struct table_column *columns,
-                                          const struct table_form *form, struct error *error)
-{
-    const struct table_column *const kinds[] = {columns, NULL};
-    return open_source(source, user, name, kinds, form, error);
-}
-
-struct table_file *table_file_open(const char *path, const struct table_column *columns,
-                                   const struct table_form *form, struct error *error)
-{
-    const struct table_column *const kinds[] = {columns, NULL};
-    return table_file_open_any(path, kinds, form, error);
-}
-
-struct table_file *table_file_open_any(const char *path, const struct table_column *const *kinds,
-                                       const struct table_form *form, struct error *error)
+static struct table_file *open_path(const char *path, const struct table_layout *const *layouts,
+                                    const struct table_column *columns,
+                                    const struct table_form *form, struct error *error)
 {
     const char *name = strcmp(path, "-") == 0 ? "standard input" : path;
     struct input_file *input = input_file_open(path, error);
@@ -234,13 +341,40 @@ struct table_file *table_file_open_any(const char *path, const struct table_colu
         error_wrap(error, "%.300s", name);
         return NULL;
     }
-    struct table_file *file = open_source(input_file_read, input, name, kinds, form, error);
+    struct table_file *file =
+        open_source(input_file_read, input, name, layouts, columns, form, error);
     if (file == NULL) {
         input_file_close(input);
         return NULL;
     }
     file->input = input;
     return file;
+}
+
+struct table_file *table_file_open_source(text_source source, void *user, const char *name,
+                                          const struct table_column *columns,
+                                          const struct table_form *form, struct error *error)
+{
+    return open_source(source, user, name, NULL, columns, form, error);
+}
+
+struct table_file *table_file_open_any_source(text_source source, void *user, const char *name,
+                                              const struct table_layout *const *layouts,
+                                              const struct table_form *form, struct error *error)
+{
+    return open_source(source, user, name, layouts, NULL, form, error);
+}
+
+struct table_file *table_file_open(const char *path, const struct table_column *columns,
+                                   const struct table_form *form, struct error *error)
+{
+    return open_path(path, NULL, columns, form, error);
+}
+
+struct table_file *table_file_open_any(const char *path, const struct table_layout *const *layouts,
+                                       const struct table_form *form, struct error *error)
+{
+    return open_path(path, layouts, NULL, form, error);
 }
 
 void table_file_close(struct table_file *file)
@@ -250,20 +384,65 @@ void table_file_close(struct table_file *file)
         json_lines_close(&file->json);
         text_reader_close(file->text);
         input_file_close(file->input);
+        xlsx_close(file->workbook);
+        buffer_free(&file->name_text);
         free(file->head);
         free(file);
     }
 }
 
-const struct table_column *table_file_columns(const struct table_file *file)
+const struct table_layout *table_file_layout(const struct table_file *file)
 {
-    return file->columns;
+    return file->header.match.layout;
+}
+
+const char *table_file_sheet(const struct table_file *file)
+{
+    return file->workbook != NULL ? xlsx_sheet_name(file->workbook, file->sheet) : NULL;
 }
 
 const char *table_file_column_name(const struct table_file *file, size_t column)
 {
-    const struct column_places *places = &file->header.places;
-    return places->at[column] != TABLE_NO_CELL ? places->name[column] : NULL;
+    const struct column_places *places = &file->header.match.places;
+    bool is_read = places->at[column] != TABLE_NO_CELL && !file->is_dropped[column];
+    return is_read ? places->name[column] : NULL;
+}
+
+/* ---- positions ---- */
+
+struct column_names table_file_names(const struct table_file *file)
+{
+    return (struct column_names){file->names, file->name_count};
+}
+
+uint64_t table_file_name_changes(const struct table_file *file)
+{
+    return file->name_changes;
+}
+
+size_t table_file_position(const struct table_file *file, size_t column)
+{
+    assert(column < TABLE_COLUMNS_MOST);
+    return file->is_dropped[column] ? TABLE_NO_CELL : file->places.at[column];
+}
+
+void table_file_move(struct table_file *file, size_t column, size_t position)
+{
+    assert(column < TABLE_COLUMNS_MOST && (position < CSV_FIELDS || position == TABLE_NO_CELL));
+    file->places.at[column] = position;
+    file->is_dropped[column] = position == TABLE_NO_CELL;
+    if (position != TABLE_NO_CELL) {
+        file->was_moved_to[position] = true;
+    }
+}
+
+bool table_file_is_read(const struct table_file *file, size_t position)
+{
+    bool is_read = file->was_moved_to[position];
+    for (size_t i = 0; i < TABLE_COLUMNS_MOST; i++) {
+        is_read = is_read || table_file_position(file, i) == position;
+    }
+    return is_read;
 }
 
 /* ---- rows ---- */
@@ -309,9 +488,64 @@ static bool refuse_row(const struct table_file *file, struct error *error, const
     return fail_at(file, table_file_line(file), error);
 }
 
+/* Would each line of the record be a complete row, if its quotes were text? In such a row, the
+ * cells that are numbers in the record are numbers too. */
+static bool lines_are_rows(const struct table_file *file)
+{
+    const struct csv_reader *csv = &file->csv;
+    struct buffer text = {0};
+    struct error ignored;
+    int64_t number;
+    for (size_t i = 0; i < csv->field_count; i++) {
+        buffer_append(&text, &csv->separator, i > 0);
+        buffer_append_bytes(&text, csv->field[i]);
+    }
+    struct bytes left = buffer_bytes(&text);
+    struct csv_reader line;
+    csv_open(&line, bytes_source, &left, csv->separator);
+    line.is_unquoted = true;
+    enum csv_outcome outcome = CSV_END;
+    bool are_rows = true;
+    size_t count = 0;
+    for (; are_rows && (outcome = csv_read(&line, &ignored)) == CSV_RECORD; count++) {
+        are_rows = line.field_count == csv->field_count;
+        for (size_t i = 0; are_rows && csv->separator != '\t' && i < line.field_count; i++) {
+            are_rows = !cell_number(csv->field[i], INT64_MIN, INT64_MAX, &number, &ignored) ||
+                       cell_number(line.field[i], INT64_MIN, INT64_MAX, &number, &ignored);
+        }
+    }
+    csv_close(&line);
+    buffer_free(&text);
+    return are_rows && outcome == CSV_END && count > 1;
+}
+
+/* Some programs do not quote their values. A value that begins with a quote then extends to the
+ * next quote in the file, and hides the rows in between. */
+static bool check_quotes(const struct table_file *file, struct error *error)
+{
+    const struct csv_reader *csv = &file->csv;
+    for (size_t i = 0; csv->spans_lines && i < csv->field_count; i++) {
+        struct bytes value = csv->field[i];
+        bool has_break = memchr(value.data, '\n', value.len) != NULL ||
+                         memchr(value.data, '\r', value.len) != NULL;
+        if (has_break && (csv->separator == '\t' || !table_file_is_read(file, i)) &&
+            lines_are_rows(file)) {
+            error_set(error,
+                      "the quote that opens cell %zu is not closed on this line, and would hide "
+                      "the following rows; remove it, or quote the value and double the quote",
+                      i + 1);
+            return fail_at(file, csv->line, error);
+        }
+    }
+    return true;
+}
+
 static bool check_row(const struct table_file *file, size_t used, struct error *error)
 {
     const struct csv_reader *csv = &file->csv;
+    if (file->workbook != NULL) { /* its cells have addresses, and cannot shift */
+        return true;
+    }
     if (used > file->header.width) {
         return refuse_row(file, error, "; quote any value that contains the separator");
     }
@@ -319,7 +553,7 @@ static bool check_row(const struct table_file *file, size_t used, struct error *
         (csv->field_count < file->header.width && csv->ends_in_eof)) {
         return refuse_row(file, error, csv->ends_in_eof ? "; the file may be truncated" : "");
     }
-    return true;
+    return check_quotes(file, error);
 }
 
 /* One object is as good as another, but for what is nested or there twice. */
@@ -330,7 +564,7 @@ static bool check_members(const struct table_file *file, struct error *error)
         return fail_at(file, file->json.line, error);
     }
     for (size_t i = 0; file->columns[i].name != NULL; i++) {
-        size_t place = file->places.at[i];
+        size_t place = table_file_position(file, i);
         if (place != TABLE_NO_CELL && file->json.values[place].is_nested &&
             !file->columns[i].is_list) {
             return table_file_refuse(file, i, error,
@@ -340,11 +574,26 @@ static bool check_members(const struct table_file *file, struct error *error)
     return true;
 }
 
+/* Most objects have the same names as the previous one. */
+static void match_members(struct table_file *file)
+{
+    const struct json_lines *json = &file->json;
+    bool are_same = json->count == file->name_count;
+    for (size_t i = 0; are_same && i < json->count; i++) {
+        are_same = bytes_equal(bytes_trim(json->names[i]), file->names[i]);
+    }
+    if (!are_same) {
+        keep_names(file, json->names, json->count);
+        file->name_changes++;
+        file->places = columns_find(file->columns, &file->form->choices, table_file_names(file));
+    }
+}
+
 static enum table_outcome next_object(struct table_file *file, struct error *error)
 {
     switch (json_lines_read(&file->json, error)) {
     case JSON_LINE:
-        file->places = columns_find(file->columns, file->json.names, file->json.count);
+        match_members(file);
         return check_members(file, error) ? TABLE_FILE_ROW : TABLE_FILE_BAD_ROW;
     case JSON_LINES_END:
         return TABLE_FILE_END;
@@ -380,19 +629,27 @@ enum table_outcome table_file_next(struct table_file *file, struct error *error)
 /* ---- cells ---- */
 
 /* As it stands; empty where the row, or the file, has none. */
+static struct bytes raw_cell_at(const struct table_file *file, size_t position)
+{
+    if (file->is_json) {
+        return position < file->json.count ? file->json.values[position].text : bytes_of(NULL, 0);
+    }
+    return position < file->csv.field_count ? file->csv.field[position] : bytes_of(NULL, 0);
+}
+
 static struct bytes raw_cell(const struct table_file *file, size_t column)
 {
-    assert(column < TABLE_COLUMNS_MOST);
-    size_t place = file->places.at[column];
-    if (file->is_json) {
-        return place != TABLE_NO_CELL ? file->json.values[place].text : bytes_of(NULL, 0);
-    }
-    return place < file->csv.field_count ? file->csv.field[place] : bytes_of(NULL, 0);
+    return raw_cell_at(file, table_file_position(file, column));
 }
 
 struct bytes table_file_text(const struct table_file *file, size_t column)
 {
-    struct bytes cell = bytes_trim(raw_cell(file, column));
+    return table_file_text_at(file, table_file_position(file, column));
+}
+
+struct bytes table_file_text_at(const struct table_file *file, size_t position)
+{
+    struct bytes cell = bytes_trim(raw_cell_at(file, position));
     bool is_null =
         bytes_equal(cell, BYTES_LITERAL("\\N")) || bytes_equal(cell, BYTES_LITERAL("NULL"));
     return is_null && !file->is_json ? bytes_of(NULL, 0) : cell;
@@ -469,6 +726,14 @@ bool table_file_id(const struct table_file *file, size_t column, struct bytes *i
         return table_file_refuse(file, column, error,
                                  "may contain an escaped backslash; export with mysql --raw, or "
                                  "use --exact-ids to keep both backslashes");
+    }
+    if (!exact && file->workbook != NULL && xlsx_is_date(*id)) {
+        return table_file_refuse(file, column, error,
+                                 "looks like an id that was converted to a date; format the column "
+                                 "as text and enter it again, or use --exact-ids to accept it");
+    }
+    if (!exact && table_file_layout(file)->marks != NULL && cell_is_marked_digits(*id)) {
+        *id = bytes_of(id->data + 1, id->len - 1); /* the exporting program protects zeros so */
     }
     return cell_id(*id, exact, &why) || table_file_refuse(file, column, error, "%s", why.text);
 }

@@ -1,94 +1,26 @@
 /*
  * table_header.c - tries each of the first lines with each separator.
  *
- * What can fail: no line names a column that is needed, or one is named twice.
+ * What can fail: no line has the required columns, or the first that has them is ambiguous.
  */
 #include "table_header.h"
 
 #include <inttypes.h>
 
-#include "cell.h"
-
 /* Titles and notes above a table have fewer. */
 #define HEADER_LINES 64
 /* What is shown of a line. */
-#define SHOWN_LINE_BYTES 120
+#define SHOWN_LINE_BYTES 280
 
 static const char separators[] = {',', ';', '\t', '|'};
 
-/* A line, cut at one separator. */
+/* A line, split at one separator. */
 struct trial {
     struct table_header header;
     struct bytes text;
+    bool is_ambiguous; /* then `why` lists the choices */
+    struct error why;
 };
-
-/* Where a column of this name stands; TABLE_NO_CELL: nowhere. */
-static size_t look_for(const char *name, const struct bytes *names, size_t count, bool *is_twice)
-{
-    size_t place = TABLE_NO_CELL;
-    for (size_t i = 0; i < count; i++) {
-        if (cell_is_name(names[i], name)) {
-            *is_twice = *is_twice || place != TABLE_NO_CELL;
-            place = i;
-        }
-    }
-    return place;
-}
-
-static size_t place_of(const struct table_column *column, const struct bytes *names, size_t count,
-                       const char **name, bool *is_twice)
-{
-    size_t place = look_for(column->name, names, count, is_twice);
-    bool is_found = place != TABLE_NO_CELL;
-    *name = column->name;
-    for (size_t i = 0; !is_found && column->also != NULL && column->also[i] != NULL; i++) {
-        size_t other = look_for(column->also[i], names, count, is_twice);
-        if (other != TABLE_NO_CELL) {
-            *is_twice = *is_twice || place != TABLE_NO_CELL;
-            *name = column->also[i];
-            place = other;
-            is_found = column->is_ranked;
-        }
-    }
-    return place;
-}
-
-struct column_places columns_find(const struct table_column *columns, const struct bytes *names,
-                                  size_t count)
-{
-    struct column_places places = {.named = 0};
-    for (size_t i = 0; columns[i].name != NULL; i++) {
-        bool is_twice = false;
-        size_t place = place_of(&columns[i], names, count, &places.name[i], &is_twice);
-        places.at[i] = place;
-        places.twice = is_twice ? columns[i].name : places.twice;
-        places.named += place != TABLE_NO_CELL;
-        if (!columns[i].optional) {
-            places.is_missing = places.is_missing || place == TABLE_NO_CELL;
-            places.needed =
-                place != TABLE_NO_CELL && place >= places.needed ? place + 1 : places.needed;
-        }
-    }
-    return places;
-}
-
-static struct trial try_line(struct bytes line, char separator, const struct table_column *columns)
-{
-    struct trial trial = {.header.separator = separator, .text = line};
-    struct csv_reader csv;
-    struct error ignored;
-    csv_open(&csv, bytes_source, &line, separator);
-    if (csv_read(&csv, &ignored) == CSV_RECORD) {
-        trial.header.places = columns_find(columns, csv.field, csv.field_count);
-        for (size_t i = 0; i < csv.field_count; i++) {
-            trial.header.width = bytes_trim(csv.field[i]).len > 0 ? i + 1 : trial.header.width;
-        }
-    } else {
-        trial.header.places.is_missing = true;
-    }
-    csv_close(&csv);
-    return trial;
-}
 
 static size_t line_len(struct bytes text)
 {
@@ -99,9 +31,36 @@ static size_t line_len(struct bytes text)
     return len;
 }
 
-/* The first line that names all that is needed, or else the one that names most; line 0: there is
- * no text. */
-static struct trial find_best(struct bytes text, const struct table_column *columns)
+/* Tries the record that `text` begins with. */
+static struct trial try_record(struct bytes text, char separator,
+                               const struct table_layout *const *layouts,
+                               const struct column_choices *choices)
+{
+    struct trial trial = {.header.separator = separator,
+                          .text = bytes_of(text.data, line_len(text))};
+    struct csv_reader csv;
+    csv_open(&csv, bytes_source, &text, separator);
+    bool is_record = csv_read(&csv, &trial.why) == CSV_RECORD;
+    struct column_names names = {csv.field, is_record ? csv.field_count : 0};
+    trial.header.match = layouts_match(layouts, choices, names);
+    trial.is_ambiguous = !layout_match_check(&trial.header.match, names, &trial.why);
+    for (size_t i = 0; i < names.count; i++) {
+        trial.header.width = bytes_trim(names.each[i]).len > 0 ? i + 1 : trial.header.width;
+    }
+    csv_close(&csv);
+    return trial;
+}
+
+static bool is_nearer(const struct trial *trial, const struct trial *best)
+{
+    const struct column_places *a = &trial->header.match.places;
+    const struct column_places *b = &best->header.match.places;
+    return a->lacking != b->lacking ? a->lacking < b->lacking : a->named > b->named;
+}
+
+/* The first line that fits, or else the nearest miss; line 0: the text is blank. */
+static struct trial find_best(struct bytes text, const struct table_layout *const *layouts,
+                              const struct column_choices *choices)
 {
     struct trial best = {.header.line = 0};
     size_t offset = 0;
@@ -110,14 +69,14 @@ static struct trial find_best(struct bytes text, const struct table_column *colu
         size_t len = line_len(left);
         bool is_blank = bytes_trim(bytes_of(left.data, len)).len == 0;
         for (size_t i = 0; !is_blank && i < sizeof separators; i++) {
-            struct trial trial = try_line(bytes_of(left.data, len), separators[i], columns);
+            struct trial trial = try_record(left, separators[i], layouts, choices);
             trial.header.line = line;
             trial.header.offset = offset;
-            if (best.header.line == 0 || trial.header.places.named > best.header.places.named) {
+            if (best.header.line == 0 || is_nearer(&trial, &best)) {
                 best = trial;
             }
-            if (!trial.header.places.is_missing && trial.header.places.named > 0) {
-                return trial;
+            if (best.header.match.places.lacking == 0) {
+                return best;
             }
         }
         bool is_crlf = len + 1 < left.len && memcmp(left.data + len, "\r\n", 2) == 0;
@@ -126,58 +85,74 @@ static struct trial find_best(struct bytes text, const struct table_column *colu
     return best;
 }
 
-/* Those that are needed; with a trial, those that it lacks. */
-static void append_names(struct buffer *out, const struct table_column *columns,
-                         const struct trial *trial)
+/* Appends the missing columns, and the option that would name them. */
+static void list_lacking(const struct layout_match *match, const struct column_choices *choices,
+                         struct buffer *names, struct buffer *advice)
 {
+    const struct table_column *columns = match->layout->columns;
     for (size_t i = 0; columns[i].name != NULL; i++) {
-        if (!columns[i].optional &&
-            (trial == NULL || trial->header.places.at[i] == TABLE_NO_CELL)) {
-            buffer_printf(out, "%s%s", out->len > 0 ? "," : "", columns[i].name);
+        struct bytes name;
+        bool is_mapped = column_is_mapped(choices, columns[i].name, &name);
+        if (match->places.at[i] != TABLE_NO_CELL || (columns[i].optional && !is_mapped)) {
+            continue;
+        }
+        buffer_printf(names, "%s", names->len > 0 ? "," : "");
+        buffer_append_bytes(names, is_mapped ? name : bytes_of_string(columns[i].name));
+        if (!is_mapped && match->layout->name != NULL) {
+            buffer_printf(advice, "%s%s=COLUMN", advice->len > 0 ? "," : "; use --map ",
+                          columns[i].name);
         }
     }
+    buffer_append(names, "", 1);
+    buffer_append(advice, "", 1);
 }
 
-static bool refuse(const struct trial *trial, const struct table_column *columns,
-                   struct error *error)
+static bool check_trial(const struct trial *trial, const struct column_choices *choices,
+                        bool is_object, struct error *error)
 {
-    const struct column_places *places = &trial->header.places;
-    struct buffer names = {0};
-    int shown = bytes_shown_len(trial->text, SHOWN_LINE_BYTES);
-    const char *text = (const char *)trial->text.data;
-    if (places->named > 0 && places->is_missing) {
-        append_names(&names, columns, trial);
-        error_set(error, "the header has no column %.*s; found \"%.*s\"", (int)names.len,
-                  (const char *)names.data, shown, text);
-    } else if (places->named > 0) {
-        error_set(error, "the header has two columns %s; found \"%.*s\"", places->twice, shown,
-                  text);
-    } else {
-        append_names(&names, columns, NULL);
-        error_set(
-            error,
-            "missing header: expected a line with the columns %.*s above the rows; found \"%.*s\"",
-            (int)names.len, (const char *)names.data, shown, text);
+    const struct layout_match *match = &trial->header.match;
+    if (match->places.lacking == 0) {
+        return !trial->is_ambiguous || error_set(error, "%s", trial->why.text);
     }
+    struct buffer names = {0};
+    struct buffer advice = {0};
+    const char *before = is_object ? "the object has no field" : "the header has no column";
+    const char *after = "";
+    if (!is_object && match->places.named == 0) {
+        before = "missing header: expected a line with the columns";
+        after = " above the rows";
+    }
+    list_lacking(match, choices, &names, &advice);
+    error_set(error, "%s %s%s%s; found \"%.*s\"", before, (const char *)names.data, after,
+              (const char *)advice.data, bytes_shown_len(trial->text, SHOWN_LINE_BYTES),
+              (const char *)trial->text.data);
     buffer_free(&names);
+    buffer_free(&advice);
     return false;
 }
 
-static bool is_good(const struct trial *trial)
+bool table_header_find(struct bytes text, const struct table_layout *const *layouts,
+                       const struct column_choices *choices, struct table_header *header,
+                       struct error *error)
 {
-    return !trial->header.places.is_missing && trial->header.places.twice == NULL;
-}
-
-bool table_header_find(struct bytes text, const struct table_column *columns,
-                       struct table_header *header, struct error *error)
-{
-    struct trial best = find_best(text, columns);
+    struct trial best = find_best(text, layouts, choices);
+    *header = best.header;
     if (best.header.line == 0) {
         return error_set(error, "the file is empty");
     }
-    *header = best.header;
-    return is_good(&best) || refuse(&best, columns, error) ||
+    return check_trial(&best, choices, false, error) ||
            error_wrap(error, "line %" PRIu64, best.header.line);
+}
+
+bool table_header_of_object(struct column_names names, struct bytes line,
+                            const struct table_layout *const *layouts,
+                            const struct column_choices *choices, struct table_header *header,
+                            struct error *error)
+{
+    struct trial trial = {.header.match = layouts_match(layouts, choices, names), .text = line};
+    trial.is_ambiguous = !layout_match_check(&trial.header.match, names, &trial.why);
+    *header = trial.header;
+    return check_trial(&trial, choices, true, error);
 }
 
 /* By which the first row, if there is one, has as many cells; 0: none. */
@@ -198,15 +173,17 @@ static char separator_for(struct bytes text, size_t cells)
     return found;
 }
 
-bool table_header_make(const char *names, struct bytes text, const struct table_column *columns,
-                       struct table_header *header, struct error *error)
+bool table_header_make(const char *names, struct bytes text,
+                       const struct table_layout *const *layouts,
+                       const struct column_choices *choices, struct table_header *header,
+                       struct error *error)
 {
-    struct trial trial = try_line(bytes_of_string(names), ',', columns);
+    struct trial trial = try_record(bytes_of_string(names), ',', layouts, choices);
     trial.header.line = 1;
     trial.header.separator = separator_for(text, trial.header.width);
     *header = trial.header;
-    if (!is_good(&trial)) {
-        return refuse(&trial, columns, error) || error_wrap(error, "--columns");
+    if (!check_trial(&trial, choices, false, error)) {
+        return error_wrap(error, "--columns");
     }
     return header->separator != 0 ||
            error_set(error,

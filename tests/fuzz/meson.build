@@ -14,6 +14,15 @@ if has_fuzzer and not sanitized
     'libraries': [llhttp_fuzzed, '-lnghttp2', '-luv', '-lprotobuf-c', '-lssl', '-lcrypto', '-lisal', '-lm'],
     'seeds': base_dep,
   }
+  table = {
+    'suite': 'cluster',
+    'sources': files('../../cluster/files/cell.c', '../../cluster/files/csv.c', '../../cluster/files/input_file.c', '../../cluster/output/json.c', '../../cluster/files/json_lines.c',
+      '../../cluster/files/sheet.c', '../../cluster/files/table_columns.c', '../../cluster/files/table_file.c', '../../cluster/files/table_header.c', '../../cluster/files/xlsx.c',
+      '../../cluster/files/xlsx_cells.c', '../../cluster/files/xlsx_part.c') + base_parsers,
+    'generated': [],
+    'libraries': ['-ljansson', '-lzip', '-lexpat', '-lisal', '-lz', '-lm'],
+    'seeds': base_dep,
+  }
   fuzzers = {
     'message_json': {
       'suite': 'rpc',
@@ -39,14 +48,8 @@ if has_fuzzer and not sanitized
       'libraries': [],
       'seeds': declare_dependency(dependencies: rpc_dep, include_directories: rpc_private),
     },
-    'table': {
-      'suite': 'cluster',
-      'sources': files('../../cluster/files/cell.c', '../../cluster/files/csv.c', '../../cluster/files/input_file.c', '../../cluster/output/json.c', '../../cluster/files/json_lines.c',
-        '../../cluster/files/sheet.c', '../../cluster/files/table_file.c', '../../cluster/files/table_header.c') + base_parsers,
-      'generated': [],
-      'libraries': ['-ljansson', '-lisal', '-lz', '-lm'],
-      'seeds': base_dep,
-    },
+    'table': table,
+    'xlsx': table,
     'value': {
       'suite': 'cluster',
       'sources': files('../../cluster/files/cell.c', '../../cluster/files/cell_time.c', '../../cluster/output/json.c', '../../cluster/cli/moment.c', '../../cluster/cli/spelling.c',
@@ -159,3 +162,6 @@ if has_fuzzer and not sanitized
 elif not sanitized
   test('fuzz', skip, args: ['all fuzzers', 'clang with libFuzzer is not installed: apt-get install clang libclang-rt-dev'])
 endif
+
+# clang-tidy takes its flags from the compilation database, which has no entries for custom targets.
+static_library('linted_fuzzers', 'xlsx_fuzz.c', dependencies: cluster_dep, build_by_default: false)

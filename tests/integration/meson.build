@@ -63,6 +63,7 @@ foreach each : [
     ['power_cut', 240, 3],
     ['replay', 120, 2],
     ['files', 120, 2],
+    ['import', 120, 2],
     ['against', 180, 1],
     ['membership_verbs', 120, 1],
     ['expiry', 60, 1],

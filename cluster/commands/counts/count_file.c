@@ -18,6 +18,7 @@
 #include "base/limits.h"
 #include "commands/import/import.h"
 #include "commands/import/import_send.h"
+#include "commands/import/shop_columns.h"
 #include "counted_time.h"
 #include "files/cell.h"
 #include "files/cell_time.h"
@@ -30,23 +31,24 @@ enum column { COLUMN_SKU, COLUMN_COUNTED, COLUMN_COUNTED_AT, COLUMN_WAREHOUSE };
 
 /* The aliases are also listed in docs/reference/file-formats.md. */
 static const struct table_column columns[] = {
-    [COLUMN_SKU] = {.name = "sku",
-                    .also = (const char *const[]){"stock_code", "item", "article", NULL}},
+    [COLUMN_SKU] = {.name = "sku", .also = COLUMN_NAMES(SKU_NAMES), SHOP_COLUMN(RARE_SKU_NAMES)},
     [COLUMN_COUNTED] = {.name = "counted",
-                        .also = (const char *const[]){"quantity", "qty", "count", NULL}},
-    [COLUMN_COUNTED_AT] = {.name = "counted_at",
-                           .optional = true,
-                           .also = (const char *const[]){"time", NULL}},
-    [COLUMN_WAREHOUSE] = {.name = "warehouse", .optional = true},
+                        .also = COLUMN_NAMES("quantity", "qty", "count", "counted_quantity",
+                                             "counted_qty")},
+    [COLUMN_COUNTED_AT] = {.name = "counted_at", .optional = true, .also = COLUMN_NAMES("time")},
+    [COLUMN_WAREHOUSE] = SHOP_WAREHOUSE,
     {.name = NULL},
 };
+static const struct table_layout layout = {
+    .name = "a count", .columns = columns, .kind = FILE_COUNT};
+static const struct table_layout *const layouts[] = {&layout, NULL};
 
 struct row {
     uint32_t sku; /* in skus */
     uint64_t line;
     int64_t counted;
     int64_t counted_at_ms;
-    int64_t warehouse; /* 0: not said */
+    uint32_t warehouse; /* 0: not said */
 };
 
 /* Rows of one moment, from `first` on. */
@@ -96,8 +98,7 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
     struct bytes sku;
     if (!table_file_id(file, COLUMN_SKU, &sku, error) ||
         !table_file_number(file, COLUMN_COUNTED, 0, LIMIT_QUANTITY, &row.counted, error) ||
-        (table_file_text(file, COLUMN_WAREHOUSE).len != 0 &&
-         !table_file_number(file, COLUMN_WAREHOUSE, 1, UINT32_MAX, &row.warehouse, error)) ||
+        !locations_read(run->import.locations, file, COLUMN_WAREHOUSE, &row.warehouse, error) ||
         !take_moment(run, file, &row.counted_at_ms, error)) {
         return false;
     }
@@ -109,6 +110,12 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
     row.sku = id_table_add(&run->skus, sku);
     if (row.sku < run->row_count) {
         struct row *first = &run->rows[row.sku];
+        if (row.warehouse != 0 && first->warehouse != 0 && row.warehouse != first->warehouse) {
+            return table_file_refuse(file, COLUMN_WAREHOUSE, error,
+                                     "differs from line %" PRIu64 "; a count is for one warehouse",
+                                     first->line);
+        }
+        first->warehouse = row.warehouse != 0 ? row.warehouse : first->warehouse;
         if (row.counted > LIMIT_QUANTITY - first->counted) {
             return table_file_refuse(file, COLUMN_COUNTED, error,
                                      "exceeds the maximum quantity when added to line %" PRIu64,
@@ -131,12 +138,16 @@ static bool read_file(struct run *run)
 {
     struct error error;
     struct complaints bad = {0};
-    struct table_file *file = table_file_open(run->file->path, columns, &run->file->form, &error);
+    struct table_file *file =
+        table_file_open_any(run->file->path, layouts, &run->file->form, &error);
     if (file == NULL) {
         return verb_fail(run->file->verb, EXIT_CODE_USAGE, "%s", error.text);
     }
-    bool good = import_read_rows(file, take_row, run, &bad);
-    if (!good) {
+    import_tell_columns(&run->import, file, NULL);
+    bool good = import_read_rows(&run->import, file, take_row, run, &bad);
+    if (good) {
+        locations_report(run->import.locations);
+    } else {
         import_refuse_file(&run->import, &bad);
     }
     complaints_free(&bad);
@@ -152,7 +163,7 @@ static bool check_warehouses(const struct run *run)
         const struct row *row = &run->rows[i];
         if (row->warehouse != 0 && row->warehouse != run->warehouse) {
             return verb_fail(run->file->verb, EXIT_CODE_USAGE,
-                             "%s: line %" PRIu64 " is for warehouse %" PRId64
+                             "%s: line %" PRIu64 " is for warehouse %" PRIu32
                              ", but the count is for warehouse %" PRIu32 "; nothing was submitted",
                              run->import.name, row->line, row->warehouse, run->warehouse);
         }
@@ -358,9 +369,12 @@ static void tell(struct run *run)
 
 void count_file_submit(const struct counted_file *file)
 {
+    struct locations locations = {.verb = file->verb};
     struct run run = {
         .file = file,
         .import = {.verb = file->verb,
+                   .form = &file->form,
+                   .locations = &locations,
                    .name = strcmp(file->path, "-") == 0 ? "standard input" : file->path}};
     if (read_file(&run) && verb_connect(file->verb) && check_count(&run)) {
         make_parts(&run);
@@ -369,6 +383,7 @@ void count_file_submit(const struct counted_file *file)
         }
     }
     complaints_free(&run.refused);
+    locations_free(&locations);
     id_table_free(&run.skus);
     free(run.rows);
     free(run.lines);

@@ -203,7 +203,7 @@ const struct subcommand count_submit_subcommand = {
             "Time of counting, such as 14:05, 14:05:30 or \"2026-11-20 14:05\" (default: now)"),
         FLAG_OPTION("add", &request.add,
                     "Add to the quantities already submitted, such as for another shelf"),
-        FORM_OPTION_TABLE(form)),
+        COLUMN_OPTION_TABLE(form), FORM_OPTION_TABLE(form)),
     .id = {"the count id", &request.count_id},
     .sends = HF_SUBMIT_COUNT,
     .run = run_submit,

@@ -48,9 +48,12 @@ bool held_units_read(struct held_units *held, const struct import *import, const
     struct hold_list list;
     struct error error;
     as_holds.name = path;
-    form.columns = NULL; /* they are the stock list's */
+    form.columns = NULL; /* these describe the stock list */
+    form.choices.map = NULL;
+    form.sheet = NULL;
+    as_holds.form = &form;
     *held = (struct held_units){.name = path};
-    struct table_file *file = table_file_open_any(path, hold_kinds, &form, &error);
+    struct table_file *file = table_file_open_any(path, hold_layouts, &form, &error);
     if (file == NULL) {
         complaints_add(complaints, 0, error.text);
         return false;

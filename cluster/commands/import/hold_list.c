@@ -19,6 +19,8 @@
 
 /* Clocks of two machines may be so far apart. */
 #define AHEAD_MS 300000
+/* Of one order, before those of the same stock level are summed. */
+#define ORDER_ROWS_MAX (10 * LIMIT_LINES)
 
 struct row {
     uint32_t order;
@@ -148,22 +150,27 @@ static bool take_line(struct reader *reader, const struct head *head, const stru
 {
     struct row row = {0};
     struct bytes sku;
-    int64_t warehouse = 0;
     int64_t backordered = 0;
     if (!table_file_id(file, first + LINE_SKU, &sku, error) ||
         !table_file_number(file, first + LINE_QUANTITY, 1, LIMIT_QUANTITY, &row.quantity, error) ||
-        (table_file_text(file, first + LINE_WAREHOUSE).len > 0 &&
-         !table_file_number(file, first + LINE_WAREHOUSE, 0, UINT32_MAX, &warehouse, error)) ||
+        !locations_read(reader->import->locations, file, first + LINE_WAREHOUSE, &row.warehouse,
+                        error) ||
         (table_file_text(file, first + LINE_BACKORDERED).len > 0 &&
          !table_file_number(file, first + LINE_BACKORDERED, 0, row.quantity, &backordered,
                             error))) {
         return false;
     }
-    row.warehouse = warehouse == 0 ? 1 : (uint32_t)warehouse;
+    row.warehouse = row.warehouse == 0 ? 1 : row.warehouse;
     row.sku = id_table_add(&reader->list->skus, sku);
     struct held_order *of = add_row(reader, head->order, head->line, head->span, row);
     of->may_wait |= backordered > 0;
     of->may_be_old |= table_file_text(file, first + LINE_BACKORDERED).len > 0;
+    if (++of->row_count > ORDER_ROWS_MAX) {
+        error_refuse(error, ERROR_BROKEN, "order %.*s exceeds the limit of %d rows; split it",
+                     bytes_shown_len(head->order, 100), (const char *)head->order.data,
+                     ORDER_ROWS_MAX);
+        return table_file_place(file, error);
+    }
     return true;
 }
 
@@ -279,7 +286,7 @@ static void tell(const struct import *import, const struct table_file *file)
     struct error words;
     error_set(&words, "times without a zone are read as %s (change this with --zone)",
               strrchr(readable_time(import->now_ms, now), ' ') + 1);
-    import_tell_columns(import, file, "open holds", has_times ? words.text : NULL);
+    import_tell_columns(import, file, has_times ? words.text : NULL);
 }
 
 bool hold_list_read(struct hold_list *list, const struct import *import, struct table_file *file,
@@ -287,10 +294,8 @@ bool hold_list_read(struct hold_list *list, const struct import *import, struct 
 {
     struct reader reader = {.list = list, .import = import};
     *list = (struct hold_list){.row_count = 0};
-    if (!hold_table_is_ours(file)) {
-        tell(import, file);
-    }
-    if (import_read_rows(file, take_row, &reader, complaints) && list->row_count > 0) {
+    tell(import, file);
+    if (import_read_rows(import, file, take_row, &reader, complaints) && list->row_count > 0) {
         qsort_r(reader.rows, list->row_count, sizeof *reader.rows, compare_rows, list);
         list->lines = memory_alloc(list->row_count * sizeof *list->lines);
         for (size_t i = 0; i < list->row_count; i++) {

@@ -14,6 +14,7 @@ struct held_order {
     uint64_t line; /* of the file: its first */
     size_t first_line;
     size_t line_count;
+    uint32_t row_count;
     int64_t end_ms;  /* when the last of its lines ends, of those that tell; 0: none does */
     int64_t ttl_ms;  /* of the others, from the import on; 0: there is none */
     bool is_assumed; /* the file does not tell the end of some: --ttl does */

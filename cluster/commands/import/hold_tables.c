@@ -8,28 +8,7 @@
 #include "shop_columns.h"
 
 /* The aliases are also listed in docs/reference/file-formats.md. */
-static const struct table_column our_columns[] = {
-    [HOLD_ORDER] = {.name = "order",
-                    .also = COLUMN_NAMES("order_id", "order_number", "invoice", "invoice_no")},
-    [HOLD_SINCE] = {.name = "since",
-                    .optional = true,
-                    .also = COLUMN_NAMES("created_at", "reserved_at")},
-    [HOLD_UNTIL] = {.name = "until", .optional = true, .also = COLUMN_NAMES("expires_at")},
-    [HOLD_TTL] = {.name = "ttl", .optional = true},
-    [HOLD_STATUS] = {.name = "status", .optional = true},
-    [HOLD_DELETED] = {.name = "deleted_at", .optional = true},
-    [HOLD_CHANGE] = {.name = "operation_type", .optional = true},
-    [HOLD_LINE + LINE_SKU] = {.name = "sku", .also = COLUMN_NAMES("stock_code", "item", "article")},
-    [HOLD_LINE +
-        LINE_QUANTITY] = {.name = "quantity", .also = COLUMN_NAMES("qty", "reserved", "held")},
-    [HOLD_LINE + LINE_WAREHOUSE] = {.name = "warehouse", .optional = true},
-    [HOLD_LINE + LINE_BACKORDERED] = {.name = "backordered", .optional = true},
-    {.name = NULL},
-};
-
-/* The same as shops' databases call it: */
-#define SHOP_ROW                                                                                   \
-    [HOLD_ORDER] = {.name = "order", SHOP_COLUMN("order_id", "order_sn", "order_no")},             \
+#define ORDER_DETAILS                                                                              \
     [HOLD_SINCE] = {.name = "since",                                                               \
                     .optional = true,                                                              \
                     SHOP_COLUMN("lock_time", "reserved_at", "created_at")},                        \
@@ -37,6 +16,26 @@ static const struct table_column our_columns[] = {
     [HOLD_TTL] = {.name = "ttl", .optional = true},                                                \
     [HOLD_STATUS] = {.name = "status", .optional = true}, [HOLD_DELETED] = SHOP_DELETED,           \
     [HOLD_CHANGE] = {.name = "operation_type", .optional = true, SHOP_COLUMN("change_type")}
+
+static const struct table_column our_columns[] = {
+    [HOLD_ORDER] = {.name = "order",
+                    .also = COLUMN_NAMES("order_id", "order_number", "invoice", "invoice_no"),
+                    SHOP_COLUMN("order_sn", "order_no")},
+    ORDER_DETAILS,
+    [HOLD_LINE + LINE_SKU] = OUR_SKU,
+    [HOLD_LINE +
+        LINE_QUANTITY] = {.name = "quantity", .also = COLUMN_NAMES("qty", "reserved", "held")},
+    [HOLD_LINE + LINE_WAREHOUSE] = SHOP_WAREHOUSE,
+    [HOLD_LINE + LINE_BACKORDERED] = {.name = "backordered", .optional = true},
+    {.name = NULL},
+};
+
+/* The same as shops' databases call it: */
+#define SHOP_ROW                                                                                   \
+    [HOLD_ORDER] = {.name = "order",                                                               \
+                    SHOP_COLUMN("order_id", "order_sn", "order_no", "order_number", "invoice",     \
+                                "invoice_no")},                                                    \
+    ORDER_DETAILS
 #define SHOP_QUANTITY {.name = "quantity", SHOP_COLUMN("qty", "num")}
 
 /* a table of reservations, */
@@ -63,17 +62,17 @@ const struct table_column hold_line_columns[] = {
     {.name = NULL},
 };
 
-const struct table_column *const hold_kinds[IMPORT_TABLES_MOST] = {our_columns, reservation_columns,
-                                                                   order_columns};
+#define HOLDS(its_columns)                                                                         \
+    &(const struct table_layout)                                                                   \
+    {                                                                                              \
+        .name = "open holds", .columns = (its_columns), .kind = FILE_HOLDS                         \
+    }
+const struct table_layout *const hold_layouts[] = {HOLDS(our_columns), HOLDS(reservation_columns),
+                                                   HOLDS(order_columns), NULL};
 
 bool hold_table_has_lists(const struct table_file *file)
 {
-    return table_file_columns(file) == order_columns;
-}
-
-bool hold_table_is_ours(const struct table_file *file)
-{
-    return table_file_columns(file) == our_columns;
+    return table_file_layout(file)->columns == order_columns;
 }
 
 /* ---- status ---- */
@@ -88,6 +87,8 @@ static const struct status {
     {"open", true},      {"confirmed", false}, {"deducted", false},  {"sold", false},
     {"paid", false},     {"completed", false}, {"cancelled", false}, {"canceled", false},
     {"released", false}, {"returned", false},  {"unlocked", false},  {"expired", false},
+    {"shipped", false},  {"fulfilled", false}, {"delivered", false}, {"refunded", false},
+    {"closed", false},
 };
 
 static const struct status *find_status(struct bytes word)
@@ -104,7 +105,7 @@ bool hold_table_is_open(const struct table_file *file, bool *is_open, struct err
 {
     struct bytes word = table_file_text(file, HOLD_STATUS);
     const struct status *status = find_status(word);
-    bool is_deleted = table_file_text(file, HOLD_DELETED).len > 0;
+    bool is_deleted = cell_is_set(table_file_text(file, HOLD_DELETED));
     *is_open = !is_deleted && (status == NULL || status->is_open);
     if (table_file_text(file, HOLD_CHANGE).len > 0) {
         return table_file_refuse(file, HOLD_CHANGE, error,

@@ -26,8 +26,6 @@ extern const struct table_column hold_line_columns[];
 
 /* Has the file a list in each row? */
 bool hold_table_has_lists(const struct table_file *file);
-/* Are the columns called as ours are? */
-bool hold_table_is_ours(const struct table_file *file);
 
 /* Does the row still hold anything? False: that can't be told. */
 bool hold_table_is_open(const struct table_file *file, bool *is_open, struct error *error);

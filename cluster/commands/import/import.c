@@ -9,173 +9,101 @@
  */
 #include "import.h"
 
-#include <inttypes.h>
+#include <assert.h>
 #include <limits.h>
-#include <stdarg.h>
-#include <stdio.h>
 
 #include "base/limits.h"
 #include "cli/subcommand.h"
 #include "files/cell_time.h"
-#include "output/readable.h"
 
-/* ---- rows ---- */
-
-bool import_read_rows(struct table_file *file, row_taker take, void *user,
-                      struct complaints *complaints)
-{
-    struct error error;
-    enum table_outcome outcome;
-    uint32_t count = 0;
-    while ((outcome = table_file_next(file, &error)) != TABLE_FILE_END) {
-        bool good = outcome == TABLE_FILE_ROW && take(user, file, &error);
-        if (outcome != TABLE_FILE_FAILED && ++count > LIMIT_CSV_ROWS) {
-            error_set(&error, "the file has more than %u rows", LIMIT_CSV_ROWS);
-            outcome = TABLE_FILE_FAILED;
-            good = false;
-        }
-        if (!good) {
-            complaints_add(complaints, table_file_line(file), error.text);
-        }
-        if (outcome == TABLE_FILE_FAILED) {
-            break;
-        }
-    }
-    return complaints->count == 0;
-}
-
-void import_complain(const struct import *import, struct complaints *complaints, uint64_t line,
-                     const char *format, ...)
-{
-    struct error text;
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(text.text, sizeof text.text, format, arguments);
-    va_end(arguments);
-    error_wrap(&text, "%s: line %" PRIu64, import->name, line);
-    complaints_add(complaints, line, text.text);
-}
-
-void import_refuse_file(const struct import *import, const struct complaints *complaints)
-{
-    char count[READABLE_BYTES];
-    if (complaints->count == 1) {
-        verb_fail(import->verb, EXIT_CODE_USAGE, "%s; nothing was changed",
-                  complaints->first[0].text);
-        return;
-    }
-    complaints_print(import->verb, complaints);
-    verb_fail(import->verb, EXIT_CODE_USAGE, "%s invalid lines; nothing was changed",
-              readable_number((int64_t)complaints->count, count));
-}
-
-void import_tell_refused(const struct import *import, const struct complaints *complaints)
-{
-    struct verb *verb = import->verb;
-    enum exit_code before = verb->exit_code;
-    char count[READABLE_BYTES];
-    if (complaints->count == 0) {
-        return;
-    }
-    stdout_flush();
-    complaints_print(verb, complaints);
-    verb_fail(verb, before != EXIT_CODE_DONE ? before : EXIT_CODE_REFUSED,
-              import->dry_run ? "%s would be refused"
-                              : "%s refused; fix the errors and import the same file again "
-                                "(imported lines are not applied twice)",
-              readable_number((int64_t)complaints->count, count));
-}
-
-void import_tell_columns(const struct import *import, const struct table_file *file,
-                         const char *what, const char *more)
-{
-    const struct table_column *columns = table_file_columns(file);
-    struct buffer text = {0};
-    for (size_t i = 0; columns[i].name != NULL; i++) {
-        const char *name = table_file_column_name(file, i);
-        if (name != NULL && strcmp(name, columns[i].name) != 0) {
-            buffer_printf(&text, "%s%s as %s", text.len > 0 ? ", " : ", with ", name,
-                          columns[i].name);
-        }
-    }
-    verb_note(import->verb, "%s is read as %s%.*s%s%s", import->name, what, (int)text.len,
-              (const char *)text.data, more != NULL ? "; " : "", more != NULL ? more : "");
-    buffer_free(&text);
-}
-
-/* ---- the verb ---- */
-
-/* Holds come first: they name a SKU and a quantity, as a stock list may. */
+/* Stock lists come first: a header that fits nothing is compared with theirs. */
 static const struct import_kind {
-    const struct table_column *const *tables;
+    const struct table_layout *const *layouts;
     void (*run)(const struct import *import, struct table_file *file);
-    bool takes_held; /* --held is for it */
-} kinds[] = {{hold_kinds, import_holds, false},
-             {stock_kinds, import_stocks, true},
-             {warehouse_kinds, import_warehouses, false}};
-enum { KINDS = sizeof kinds / sizeof *kinds };
+} kinds[] = {
+    [FILE_STOCK] = {stock_layouts, import_stocks},
+    [FILE_HOLDS] = {hold_layouts, import_holds},
+    [FILE_WAREHOUSES] = {warehouse_layouts, import_warehouses},
+};
 
-/* Ours of all kinds, then the next of each: what other systems call their columns takes nothing
- * from a file that has our names. */
-static void list_tables(const struct table_column *tables[KINDS * IMPORT_TABLES_MOST + 1])
+#define LAYOUTS_MAX 32
+
+static void list_layouts(const struct table_layout *layouts[LAYOUTS_MAX + 1])
 {
     size_t count = 0;
-    for (size_t row = 0; row < IMPORT_TABLES_MOST; row++) {
-        for (size_t i = 0; i < KINDS; i++) {
-            if (kinds[i].tables[row] != NULL) {
-                tables[count++] = kinds[i].tables[row];
-            }
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        for (const struct table_layout *const *each = kinds[i].layouts; *each != NULL; each++) {
+            assert(count < LAYOUTS_MAX);
+            layouts[count++] = *each;
         }
     }
-    tables[count] = NULL;
+    layouts[count] = NULL;
 }
 
-static const struct import_kind *kind_of(const struct table_column *table)
+/* One of the given options that apply only to stock lists; NULL: there is none. */
+static const char *stock_option(const struct import *import)
 {
-    for (size_t i = 0; i < (size_t)KINDS * IMPORT_TABLES_MOST; i++) {
-        if (kinds[i % KINDS].tables[i / KINDS] == table) {
-            return &kinds[i % KINDS];
+    const struct {
+        bool is_given;
+        const char *name;
+    } options[] = {
+        {import->held != NULL, "--held"},
+        {import->skip_empty, "--skip-empty"},
+        {import->negative_as_zero, "--negative-as-zero"},
+    };
+    for (size_t i = 0; i < sizeof options / sizeof *options; i++) {
+        if (options[i].is_given) {
+            return options[i].name;
         }
     }
-    return NULL; /* never: it is one of them */
+    return NULL;
 }
 
 static void run(struct import *import, const char *path, const struct table_form *form)
 {
-    const struct table_column *tables[KINDS * IMPORT_TABLES_MOST + 1];
+    const struct table_layout *layouts[LAYOUTS_MAX + 1];
     struct error error;
-    list_tables(tables);
+    list_layouts(layouts);
     import->name = strcmp(path, "-") == 0 ? "standard input" : path;
     import->now_ms = clock_wall_ms();
     import->form = form;
-    struct table_file *file = table_file_open_any(path, tables, form, &error);
+    struct table_file *file = table_file_open_any(path, layouts, form, &error);
     if (file == NULL) {
         verb_fail(import->verb, EXIT_CODE_USAGE, "%s", error.text);
         return;
     }
-    const struct import_kind *kind = kind_of(table_file_columns(file));
-    if (import->held != NULL && !kind->takes_held) {
+    const struct table_layout *layout = table_file_layout(file);
+    if (layout->kind != FILE_STOCK && stock_option(import) != NULL) {
         verb_fail(import->verb, EXIT_CODE_USAGE,
-                  "--held applies only to a stock list, and %s is not one", import->name);
+                  "%s applies only to a stock list, but %s is read as %s", stock_option(import),
+                  import->name, layout->name);
     } else {
-        kind->run(import, file);
+        kinds[layout->kind].run(import, file);
     }
     table_file_close(file);
 }
 
-static struct import import = {.ttl_ms = DEFAULT_TTL_MINUTES * INT64_C(60000)};
+static struct locations locations;
+static struct import import = {.ttl_ms = DEFAULT_TTL_MINUTES * INT64_C(60000),
+                               .locations = &locations};
 static struct table_form form = {.guarded_ids = true};
 static const char *zone;
+static int date_order;
 
 static void run_import(struct verb *verb)
 {
     struct error error;
     import.verb = verb;
-    if (zone == NULL || cell_time_set_zone(zone, &error)) {
-        run(&import, verb->arguments.operands[0], &form);
-    } else {
+    locations.verb = verb;
+    cell_time_set_date_order((enum date_order)date_order);
+    if (zone != NULL && !cell_time_set_zone(zone, &error)) {
         verb_fail(verb, EXIT_CODE_USAGE, "--zone: %s", error.text);
+    } else if (!locations_check_given(locations.given, &error)) {
+        verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);
+    } else {
+        run(&import, verb->arguments.operands[0], &form);
     }
+    locations_free(&locations);
 }
 
 const struct subcommand import_subcommand = {
@@ -184,8 +112,11 @@ const struct subcommand import_subcommand = {
     .operands = "FILE",
     .summary = "Import stock levels, open holds or warehouses from a file.",
     .details =
-        "The file is CSV or JSON lines (see Files in holdfast(1)). Its columns determine what "
-        "is imported.\n\n"
+        "The file is CSV, JSON lines or .xlsx (see Files in holdfast(1)). Its columns determine "
+        "what "
+        "is imported. The command first prints how it reads the file. It stops if the header is "
+        "ambiguous, or if a column that it does not read would change the result; then use --map "
+        "or --ignore.\n\n"
         "A file of stock levels needs the columns sku and on_hand. Optional columns are "
         "warehouse, low_stock_threshold, safety_stock and backorder_limit (see stock policy). "
         "Each row creates a stock level. An existing stock level is reported if it differs, "
@@ -197,8 +128,8 @@ const struct subcommand import_subcommand = {
         "the latest applies. Expired holds are skipped and reported. A hold without an expiry "
         "time or duration lasts for --ttl, from its start time if it has one, otherwise from "
         "now.\n\n"
-        "Common column names from shop databases, such as product_id and available_stock, are "
-        "recognized, and the mapping is printed first (see docs/guides/migrating.md). If a "
+        "Exports of Shopify, Magento, WooCommerce, Square and Amazon are recognized, as are common "
+        "column names of shop databases. Locations are matched to warehouses by name. If a "
         "stock list has only available quantities, use --held to add the units of open holds. "
         "Confirmed, cancelled and deleted holds are skipped.\n\n"
         "A file of warehouses needs the columns warehouse (a number) and enabled. Optional "
@@ -211,6 +142,7 @@ const struct subcommand import_subcommand = {
         "Refused rows are listed at the end and the exit status is 1. Fix them and import the "
         "same file again.",
     .examples = "holdfast import stock.csv --dry-run\n"
+                "holdfast import products.xlsx --map sku=Reference,on_hand=Qty\n"
                 "holdfast import holds.csv --ttl 30m\n",
     .options = OPTIONS(
         FLAG_OPTION("dry-run", &import.dry_run,
@@ -223,6 +155,15 @@ const struct subcommand import_subcommand = {
             "held", &import.held, "FILE", PATH_MAX,
             "File of open holds whose units are added, if the stock list has only available "
             "quantities"),
+        COLUMN_OPTION_TABLE(form),
+        TEXT_OPTION("location", &locations.given, "NAME=N,...", 16384,
+                    "Warehouse numbers for the file's locations (default: match by name)"),
+        FLAG_OPTION("skip-empty", &import.skip_empty, "Skip stock rows without a quantity"),
+        FLAG_OPTION("negative-as-zero", &import.negative_as_zero,
+                    "Import a negative stock quantity as 0"),
+        CHOICE_OPTION("dates", &date_order, "ORDER",
+                      COLUMN_NAMES("unambiguous", "day-first", "month-first"),
+                      "Order of day and month in dates such as 01/02/2026"),
         TEXT_OPTION("columns", &form.columns, "NAME,...", 4096,
                     "Column names for a file without a header"),
         TEXT_OPTION(

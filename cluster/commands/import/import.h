@@ -8,6 +8,8 @@
 
 #include "files/complaints.h"
 #include "files/table_file.h"
+#include "locations.h"
+#include "unread_columns.h"
 
 /* Of all that an import does. */
 #define IMPORT_REASON "IMPORT"
@@ -17,17 +19,21 @@ struct import {
     const char *name; /* of the file, for people */
     bool overwrite;   /* stocks that are there already */
     bool dry_run;
+    bool skip_empty;       /* rows without a quantity */
+    bool negative_as_zero; /* a negative quantity */
     const struct table_form *form;
+    struct locations *locations;
     const char *held; /* a file with what orders hold, which the stock list lacks; NULL: none */
     int64_t ttl_ms;   /* of holds whose end the file does not tell */
     int64_t now_ms;   /* when it began, by this machine's clock */
 };
 
-/* Reads rows to the end of the file. `take` uses one, or refuses it, with a text that tells file
- * and line. False: there were complaints. */
+/* Reads the rows of the file, and prints the first faults as it finds them. `take` uses a row, or
+ * refuses it with a message that names the file and the line; an error of the kind ERROR_BROKEN
+ * ends the reading, as do a limit and an unread column that matters. False: there were faults. */
 typedef bool (*row_taker)(void *user, const struct table_file *file, struct error *error);
-bool import_read_rows(struct table_file *file, row_taker take, void *user,
-                      struct complaints *complaints);
+bool import_read_rows(const struct import *import, struct table_file *file, row_taker take,
+                      void *user, struct complaints *complaints);
 /* "FILE: line 5: " and the rest. */
 void import_complain(const struct import *import, struct complaints *complaints, uint64_t line,
                      const char *format, ...) __attribute__((format(printf, 4, 5)));
@@ -36,16 +42,15 @@ void import_refuse_file(const struct import *import, const struct complaints *co
 /* Says what the ledger refused, or would refuse, if it is anything. */
 void import_tell_refused(const struct import *import, const struct complaints *complaints);
 
-/* By which names the file has the columns, where they are not ours: what is wrong with that is seen
- * at once. `more` follows them; NULL: nothing does. */
+/* Prints what the file is read as, which column is what, and which columns are not read. `more`
+ * is added to the first line, unless it is NULL. */
 void import_tell_columns(const struct import *import, const struct table_file *file,
-                         const char *what, const char *more);
+                         const char *more);
 
-/* The tables that a kind of list may be; they end with NULL, and the first one is in our words. */
-#define IMPORT_TABLES_MOST 4
-extern const struct table_column *const stock_kinds[IMPORT_TABLES_MOST];
-extern const struct table_column *const hold_kinds[IMPORT_TABLES_MOST];
-extern const struct table_column *const warehouse_kinds[IMPORT_TABLES_MOST];
+/* The layouts of each kind of file. They end with NULL, and the first has our names. */
+extern const struct table_layout *const stock_layouts[];
+extern const struct table_layout *const hold_layouts[];
+extern const struct table_layout *const warehouse_layouts[];
 
 /* From the rows on; they say all that there is to say, and set the verb's exit code. */
 void import_stocks(const struct import *import, struct table_file *file);

@@ -265,6 +265,7 @@ void import_holds(const struct import *import, struct table_file *file)
         complaints_free(&bad);
         return;
     }
+    locations_report(import->locations);
     uint64_t start_ns = clock_now_ns();
     uint64_t log_index;
     sort_out(&run);

@@ -14,11 +14,11 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "commands/stock/stock_list.h"
 #include "import_send.h"
 #include "output/readable.h"
 #include "output/summary.h"
 #include "output/table.h"
+#include "stock_list.h"
 
 /* What has become of a row's stock. */
 enum outcome { OUTCOME_OPEN, OUTCOME_CREATED, OUTCOME_CHANGED, OUTCOME_UNCHANGED };
@@ -28,6 +28,7 @@ struct stocks_import {
     struct stock_list list;
     enum outcome *outcomes; /* by row; one that is not open waits for its policy */
     bool knows_policies;    /* the ledger does */
+    bool was_empty;         /* the ledger had no stock levels */
     uint64_t created;
     uint64_t changed;
     uint64_t unchanged;
@@ -79,7 +80,9 @@ static void refuse_held(struct stocks_import *run, size_t row, const hf_stock *s
 static void refuse_newer(struct stocks_import *run, size_t row, const hf_stock *stock)
 {
     if (stock == NULL) {
-        note(run, &run->refused, row, "has no stock level; to create it, leave its version empty");
+        note(run, &run->refused, row,
+             "has a version, but no such stock level exists; check that a spreadsheet has not "
+             "changed the SKU. To create it, leave its version empty or use --ignore version");
     } else {
         note(run, &run->refused, row,
              "has changed since the export and now has %" PRId64 " on hand; to set it to %" PRId64
@@ -112,9 +115,16 @@ static void refuse_retired(struct stocks_import *run, size_t row)
 
 /* ---- sending ---- */
 
+/* An overwriting row with a version refers to an existing stock level, unless the export is loaded
+ * into an empty ledger. */
+static bool must_exist(const struct stocks_import *run, size_t item)
+{
+    return run->import->overwrite && run->list.rows[item].version > 0 && !run->was_empty;
+}
+
 static bool is_as_new(const struct stocks_import *run, struct turn turn)
 {
-    return !run->import->overwrite || turn.try == 1;
+    return !run->import->overwrite || (turn.try == 1 && !must_exist(run, turn.item));
 }
 
 static struct hash128 make_policy(const struct stocks_import *run, struct turn turn,
@@ -257,7 +267,8 @@ static bool settle(void *user, struct turn turn, const hf_result *result)
         refuse_existing(run, turn.item, stock);
     } else if (result->verdict == HF_BELOW_RESERVED && stock != NULL) {
         refuse_held(run, turn.item, stock);
-    } else if (result->verdict == HF_VERSION_MISMATCH || result->verdict == HF_ALREADY_EXISTS) {
+    } else if (result->verdict == HF_VERSION_MISMATCH || result->verdict == HF_ALREADY_EXISTS ||
+               (result->verdict == HF_SKU_NOT_FOUND && must_exist(run, turn.item))) {
         refuse_newer(run, turn.item, stock);
     } else {
         refuse_for(run, turn.item, result);
@@ -291,6 +302,10 @@ static void foresee(struct stocks_import *run, size_t item, const hf_stock_item 
     const struct stock_row *row = &run->list.rows[item];
     const hf_stock *stock = &found->stock;
     bool names_version = run->import->overwrite && row->version >= 0;
+    if (found->verdict != HF_OK && must_exist(run, item)) {
+        refuse_newer(run, item, NULL);
+        return;
+    }
     if (found->verdict != HF_OK) {
         run->created++;
         return;
@@ -313,8 +328,8 @@ static void foresee(struct stocks_import *run, size_t item, const hf_stock_item 
     }
 }
 
-/* Reads the stocks of so many rows, and has `foresee` look at each. */
-static bool look_at(struct stocks_import *run, size_t first, size_t count, bool foresees)
+/* Reads the stock levels of so many rows, and has `foresee` look at each. */
+static bool look_at(struct stocks_import *run, size_t first, size_t count)
 {
     struct verb *verb = run->import->verb;
     hf_stock_key *keys = memory_alloc(count * sizeof *keys);
@@ -327,7 +342,7 @@ static bool look_at(struct stocks_import *run, size_t first, size_t count, bool 
     if (verdict != HF_OK) {
         verb_fail_unanswered(verb, verdict, list->message, NULL);
     }
-    for (size_t i = 0; foresees && verdict == HF_OK && i < count; i++) {
+    for (size_t i = 0; verdict == HF_OK && i < count; i++) {
         foresee(run, first + i, &list->items[i], hf_stock_list_details(list, i));
     }
     hf_free(list);
@@ -340,7 +355,7 @@ static bool look(struct stocks_import *run)
     size_t count = stock_list_count(&run->list);
     for (size_t first = 0; first < count; first += LIMIT_QUERY_ITEMS) {
         size_t left = count - first;
-        if (!look_at(run, first, left < LIMIT_QUERY_ITEMS ? left : LIMIT_QUERY_ITEMS, true)) {
+        if (!look_at(run, first, left < LIMIT_QUERY_ITEMS ? left : LIMIT_QUERY_ITEMS)) {
             return false;
         }
     }
@@ -369,10 +384,26 @@ static bool check_policies(struct stocks_import *run)
                      run->import->name, first_set->line, IMPORT_POLICY_VERSION, version);
 }
 
-/* The first look is for whoever waits for a cluster that is not there: it knows what to say. */
+/* This is the first call, so it also reports a cluster that does not answer. A user who may not
+ * list all stock levels cannot tell that the ledger is empty. */
+static bool check_empty(struct stocks_import *run)
+{
+    struct verb *verb = run->import->verb;
+    hf_stock_list *page;
+    verb_wait(verb);
+    hf_verdict verdict = verb_waited(verb, hf_list_stock(verb->client, 1, "", NULL, &page));
+    bool is_answered = verdict >= 0 || verdict == HF_DENIED;
+    run->was_empty = verdict == HF_OK && page->count == 0 && page->next_page_token[0] == '\0';
+    if (!is_answered) {
+        verb_fail_unanswered(verb, verdict, page->message, NULL);
+    }
+    hf_free(page);
+    return is_answered;
+}
+
 static bool begin(struct stocks_import *run)
 {
-    return stock_list_count(&run->list) == 0 || (look_at(run, 0, 1, false) && check_policies(run));
+    return stock_list_count(&run->list) == 0 || (check_empty(run) && check_policies(run));
 }
 
 static bool send(struct stocks_import *run)

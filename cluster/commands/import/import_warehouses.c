@@ -40,7 +40,11 @@ static const struct table_column warehouse_list_columns[] = {
     {.name = NULL},
 };
 
-const struct table_column *const warehouse_kinds[IMPORT_TABLES_MOST] = {warehouse_list_columns};
+static const struct table_layout warehouse_list = {.name = "a list of warehouses",
+                                                   .columns = warehouse_list_columns,
+                                                   .kind = FILE_WAREHOUSES,
+                                                   .is_fallback = true};
+const struct table_layout *const warehouse_layouts[] = {&warehouse_list, NULL};
 
 struct warehouse_row {
     uint64_t line;
@@ -233,7 +237,8 @@ void import_warehouses(const struct import *import, struct table_file *file)
 {
     struct warehouses_import run = {.import = import};
     struct complaints bad = {0};
-    if (import_read_rows(file, take_row, &run, &bad)) {
+    import_tell_columns(import, file, NULL);
+    if (import_read_rows(import, file, take_row, &run, &bad)) {
         run_import(&run);
     } else {
         import_refuse_file(import, &bad);

@@ -351,7 +351,7 @@ class Reads(unittest.TestCase):
     def test_times_as_people_type_them(self):
         for time in ("9:00", "23:59:59", "2h", "1h30m", "now", "today", "yesterday", "2020-11-20", "20.11.2020", "2020-11-20 07:35", "2020-11-20T07:35:00Z", "1605857700"):
             self.assertEqual(holdfast("stock", "history", "--since", time).returncode, 0, time)
-        for time in ("25:00", "9:60", "nine", "5", "2026-13-01", "2026-02-30", "11/20/2026", "-2h", "9:00x", "99999d"):
+        for time in ("25:00", "9:60", "nine", "5", "2026-13-01", "2026-02-30", "11/10/2026", "-2h", "9:00x", "99999d"):
             result = holdfast("stock", "history", f"--since={time}")
             self.assertEqual(result.returncode, 2, time)
             self.assertIn(b"--since: '" + time.encode(), result.stderr)

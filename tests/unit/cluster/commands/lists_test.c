@@ -9,23 +9,30 @@
 
 #include "base/limits.h"
 #include "commands/import/hold_list.h"
-#include "commands/stock/stock_list.h"
+#include "commands/import/stock_list.h"
 #include "memory_source.h"
 
 #define NOW_MS INT64_C(1795160100000) /* 2026-11-20T07:35:00Z */
 #define MINUTE INT64_C(60000)
 
 static const struct table_form usual = {.guarded_ids = true};
-static const struct import import = {
-    .name = "x", .form = &usual, .now_ms = NOW_MS, .ttl_ms = 30 * MINUTE};
+static const struct command_syntax syntax = {.verb = "import"};
+static struct verb verb = {.syntax = &syntax};
+static struct locations locations = {.verb = &verb};
+static const struct import import = {.verb = &verb,
+                                     .locations = &locations,
+                                     .name = "x",
+                                     .form = &usual,
+                                     .now_ms = NOW_MS,
+                                     .ttl_ms = 30 * MINUTE};
 
 static struct table_file *open_text(struct memory_source *source, const char *text,
-                                    const struct table_column *columns)
+                                    const struct table_layout *const *layouts)
 {
     struct error error;
     *source = (struct memory_source){bytes_of_string(text), 9};
     struct table_file *file =
-        table_file_open_source(memory_source_read, source, "x", columns, &usual, &error);
+        table_file_open_any_source(memory_source_read, source, "x", layouts, &usual, &error);
     if (file == NULL) {
         fail_msg("%s", error.text);
     }
@@ -40,7 +47,7 @@ static struct hash128 assert_stocks(const char *text, const char *expected)
     struct stock_list list;
     struct complaints complaints = {0};
     struct buffer rows = {0};
-    struct table_file *file = open_text(&source, text, stock_kinds[0]);
+    struct table_file *file = open_text(&source, text, stock_layouts);
     if (!stock_list_read(&list, &import, file, &complaints)) {
         fail_msg("%s", complaints.first[0].text);
     }
@@ -86,16 +93,16 @@ static void stock_lists_in_many_forms(void **state)
                   "=1+1@1=1  a @1=2 '-5@1=3 536366.0@1=4 'tis@1=5 ");
 }
 
-static void assert_complaints(const char *text, const struct table_column *columns, size_t count,
-                              const char *words)
+static void assert_complaints(const char *text, const struct table_layout *const *layouts,
+                              size_t count, const char *words)
 {
     struct memory_source source;
     struct stock_list stocks;
     struct hold_list holds;
     struct complaints complaints = {0};
-    struct table_file *file = open_text(&source, text, columns);
-    assert_false(columns == stock_kinds[0] ? stock_list_read(&stocks, &import, file, &complaints)
-                                           : hold_list_read(&holds, &import, file, &complaints));
+    struct table_file *file = open_text(&source, text, layouts);
+    assert_false(layouts == stock_layouts ? stock_list_read(&stocks, &import, file, &complaints)
+                                          : hold_list_read(&holds, &import, file, &complaints));
     if (complaints.count != count || strstr(complaints.first[count - 1].text, words) == NULL) {
         fail_msg("%zu, not %zu; \"%s\" does not say \"%s\"", complaints.count, count,
                  complaints.first[0].text, words);
@@ -105,26 +112,25 @@ static void assert_complaints(const char *text, const struct table_column *colum
 }
 
 #define BAD_STOCKS(rows, count, words)                                                             \
-    assert_complaints("sku,on_hand,warehouse,safety_stock\n" rows, stock_kinds[0], count, words)
+    assert_complaints("sku,on_hand,warehouse,safety_stock\n" rows, stock_layouts, count, words)
 
 static void stocks_that_are_none(void **state)
 {
     (void)state;
-    BAD_STOCKS("A,-1,,\n", 1, "x: line 2: on_hand \"-1\" is not between 0 and 9007199254740991");
-    BAD_STOCKS("A,1,,\nB,six,,\nC,1,north,\n", 2,
-               "x: line 4: warehouse \"north\" is not a whole number");
+    BAD_STOCKS("A,-1,,\n", 1, "x: line 2: on_hand \"-1\" is negative; correct it, or use");
+    BAD_STOCKS("A,1,,\nB,six,,\nC,1,-1,\n", 2, "x: line 4: warehouse \"-1\" is not between 0 and");
     BAD_STOCKS("A,1,,\nB,1,,\nTotal,2,,\n", 1, "x: line 4: sku \"Total\" looks like a total row");
     BAD_STOCKS("A,1,,\nB,1,,\nA,2,1,\n", 1, "x: line 4: sku \"A\" is a duplicate of line 2");
     BAD_STOCKS("A,1,,\nB,1,,-3\n", 1, "x: line 3: safety_stock \"-3\" is not between");
     BAD_STOCKS("A,1\n\"B,2\n", 1, "unterminated quote");
     assert_complaints("{\"sku\":\"A\",\"stock\":1}\n{\"sku\":\"B\"}\n{\"sku\":\"B\"\n[1]\n",
-                      stock_kinds[0], 3, "x: line 4: expected one JSON object per line");
+                      stock_layouts, 3, "x: line 4: expected one JSON object per line");
     assert_complaints("{\"sku\":\"A\",\"stock\":1}\n{\"sku\":{\"id\":1},\"stock\":1}\n",
-                      stock_kinds[0], 1, "line 2: sku \"{\"id\":1}\" is an object or array");
-    assert_complaints("{\"sku\":\" A\",\"stock\":1}\n", stock_kinds[0], 1,
+                      stock_layouts, 1, "line 2: sku \"{\"id\":1}\" is an object or array");
+    assert_complaints("{\"sku\":\" A\",\"stock\":1}\n", stock_layouts, 1,
                       "sku \"A\" has leading or trailing spaces");
-    assert_complaints("{\"sku\":\"A\",\"stock\":1,\"qty\":1}\n", stock_kinds[0], 1,
-                      "line 1: two fields map to the column on_hand");
+    assert_complaints("{\"sku\":\"B\",\"qty\":1}\n{\"sku\":\"A\",\"stock\":1,\"qty\":1}\n",
+                      stock_layouts, 1, "line 2: two fields map to the column on_hand");
 }
 
 static void many_mistakes_are_counted_and_the_first_are_kept(void **state)
@@ -153,7 +159,7 @@ static void assert_holds(const char *text, const char *expected)
     struct hold_list list;
     struct complaints complaints = {0};
     struct buffer orders = {0};
-    struct table_file *file = open_text(&source, text, hold_kinds[0]);
+    struct table_file *file = open_text(&source, text, hold_layouts);
     if (!hold_list_read(&list, &import, file, &complaints)) {
         fail_msg("%s", complaints.first[0].text);
     }
@@ -203,21 +209,21 @@ static void rows_are_joined_to_orders(void **state)
 }
 
 #define BAD_HOLDS(rows, words)                                                                     \
-    assert_complaints("order,sku,quantity,since,until,ttl\n" rows, hold_kinds[0], 1, words)
+    assert_complaints("order,sku,quantity,since,until,ttl\n" rows, hold_layouts, 1, words)
 
 static void holds_that_are_none(void **state)
 {
     (void)state;
     BAD_HOLDS("1,A,0,,,\n", "quantity \"0\" is not between 1 and");
-    BAD_HOLDS("1,A,1,11/20/2026 07:00,,\n", "since \"11/20/2026 07:00\" is not a valid time");
+    BAD_HOLDS("1,A,1,11/10/2026 07:00,,\n", "since \"11/10/2026 07:00\" is ambiguous");
     BAD_HOLDS("1,A,1,2026-11-20 10:00Z,,\n", "since \"2026-11-20 10:00Z\" is in the future");
     BAD_HOLDS("1,A,1,2026-11-20 07:00Z,2026-11-20 06:00Z,\n",
               "until \"2026-11-20 06:00Z\" is earlier than");
     BAD_HOLDS("1,A,1,,2027-12-20 06:00Z,\n", "is more than 366 days ahead");
     BAD_HOLDS("1,A,1,,,soon\n", "ttl \"soon\" is not a duration such as");
-    assert_complaints("order,sku,quantity,status\n1,A,1,odd\n", hold_kinds[0], 1,
+    assert_complaints("order,sku,quantity,status\n1,A,1,odd\n", hold_layouts, 1,
                       "status \"odd\" is not a known hold status");
-    assert_complaints("order,sku,quantity,operation_type\n1,A,1,lock\n", hold_kinds[0], 1,
+    assert_complaints("order,sku,quantity,operation_type\n1,A,1,lock\n", hold_layouts, 1,
                       "operation_type \"lock\" indicates a change log");
     BAD_HOLDS("1,A,9007199254740991,,,\n1,A,1,,,\n1,A,1,,,\n",
               "line 2: order 1: the total quantity");
@@ -227,7 +233,7 @@ static void holds_that_are_none(void **state)
         buffer_printf(&text, "1,sku-%d,1\n", i);
     }
     buffer_append(&text, "", 1);
-    assert_complaints((const char *)text.data, hold_kinds[0], 1,
+    assert_complaints((const char *)text.data, hold_layouts, 1,
                       "line 2: order 1 has more than 10000 lines");
     buffer_free(&text);
 }

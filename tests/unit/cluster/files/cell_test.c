@@ -42,6 +42,19 @@ static void numbers(void **state)
         {"12,00", 12},
         {"12345.000", 12345}, /* no thousands: they would come in threes */
         {"0.000", 0},
+        {"1,200.00", 1200},
+        {"1.200,00", 1200},
+        {"1,234,567", 1234567},
+        {"-1.234.567", -1234567},
+        {"12,34,567", 1234567},
+        {"1 000", 1000},
+        {"1\u00a0500", 1500},
+        {"1\u202f500,0", 1500},
+        {"1'500", 1500},
+        {"(2)", -2},
+        {"2-", -2},
+        {"'-2", -2},
+        {"\uff11\uff16", 16},
         {"6E+00", 6},
         {"1.2E+01", 12},
         {"1.20e1", 12},
@@ -72,16 +85,19 @@ static void what_is_no_number(void **state)
         {"1.", "is not a whole number"},
         {".5", "is not a whole number"},
         {"- 2", "is not a whole number"},
-        {"(2)", "is not a whole number"},
-        {"2-", "is not a whole number"},
-        {"1 000", "is not a whole number"},
-        {"1,234,567", "is not a whole number"},
+        {"(-2)", "is not a whole number"},
+        {"-2-", "is not a whole number"},
+        {"1 00", "is not a whole number"},
+        {"1_000", "is not a whole number"},
+        {"1234 567", "is not a whole number"},
+        {"1,234,56", "is not a whole number"},
+        {"1,234.567", "is not a whole number"},
+        {"1.234,567.000", "is not a whole number"},
         {"NaN", "is not a whole number"},
         {"1.25E+01", "is not a whole number"},
         {"5E-1", "is not a whole number"},
         {"1E", "is not a whole number"},
         {"0x10", "is not a whole number"},
-        {"\xef\xbc\x96", "is not a whole number"},
         {"1,000", "is ambiguous (1000 or 1.000)"},
         {"-12.500", "is ambiguous (12500 or 12.500)"},
         {"5.36E+05", "has lost digits"},
@@ -107,8 +123,9 @@ static void ids(void **state)
     struct error error;
     static const char *const good[] = {"85123A", "00427", "BANK CHARGES", "536366", "12E5", "1.5",
                                        "v1.0",   "1.00",  "\xc3\xa9",     "#1",     "-"};
-    static const char *const changed[] = {"536366.0", "5.36E+05", "1,5E+10",
-                                          "#NAME?",   "#N/A",     "\\N"};
+    static const char *const changed[] = {
+        "536366.0",   "5.36E+05",         "1,5E+10", "#NAME?", "#N/A",    "\\N", "'00417",
+        "=\"00418\"", "4006381333931,00", "#NV",     "#WERT!", "Err:502", "####"};
     for (size_t i = 0; i < sizeof good / sizeof *good; i++) {
         assert_true(cell_id(bytes_of_string(good[i]), false, &error));
     }
@@ -132,6 +149,8 @@ static void guards(void **state)
                                          "536366.0",
                                          "'=x",
                                          "''=1+1",
+                                         "'0012",
+                                         "''0012",
                                          "#N/A",
                                          "-",
                                          "Total",
@@ -173,6 +192,14 @@ static void times(void **state)
         {"2026-11-20 7:35Z", 1795160100000},
         {"1.7.2026 2:00", 1782864000000},
         {"2026/7/1 2:00", 1782864000000},
+        {"11/20/2026 8:35", 1795160100000},
+        {"20/11/2026 7:35 GMT", 1795160100000},
+        {"20-11-2026 8:35:00 AM", 1795160100000},
+        {"20 Nov 2026 8:35", 1795160100000},
+        {"20-NOV-2026 8:35", 1795160100000},
+        {"November 20, 2026, 8:35 am", 1795160100000},
+        {"Jul 1 2026 12:00 AM Z", 1782864000000},
+        {"6/30/2026 8:00 PM -04:00", 1782864000000},
     };
     static const char *const none[] = {
         "",
@@ -180,12 +207,13 @@ static void times(void **state)
         "20.11.26 07:35",
         "2026-11/20 07:35",
         "2026.11.20 07:35",
-        "11/20/2026 7:35",
+        "13/20/2026 7:35",
+        "20 No 2026 7:35",
         "2026-11-20 :35",
         "2026-11-20 7:5",
         "2026-11- 07:35",
         "7/1/2026 2:00",
-        "1.7.2026 2:00 PM",
+        "1.7.2026 14:00 PM",
         "2026-11-31 07:35",
         "2026-02-29 07:35",
         "2026-13-01 07:35",
@@ -213,6 +241,13 @@ static void times(void **state)
             fail_msg("%s is taken", none[i]);
         }
     }
+    cell_time_set_date_order(DATE_ORDER_MONTH_FIRST);
+    assert_true(cell_time(BYTES_LITERAL("7/1/2026 2:00"), &time_ms, &error));
+    assert_int_equal(time_ms, 1782864000000);
+    assert_false(cell_time(BYTES_LITERAL("20/11/2026 2:00"), &time_ms, &error));
+    cell_time_set_date_order(DATE_ORDER_DAY_FIRST);
+    assert_true(cell_time(BYTES_LITERAL("1/7/2026 2:00"), &time_ms, &error));
+    assert_int_equal(time_ms, 1782864000000);
     assert_true(cell_span(BYTES_LITERAL("1h30m"), &time_ms, &error));
     assert_int_equal(time_ms, 5400000);
     assert_true(cell_span(BYTES_LITERAL("90"), &time_ms, &error));

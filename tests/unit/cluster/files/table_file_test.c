@@ -68,6 +68,9 @@ static void one_table_in_many_forms(void **state)
     /* rows that are none */
     ROWS("Orders of December,\n,\nstock_code,quantity\nMUG,6\n,\n   \nCUP,-2\n,\n,\n");
     ROWS("Exported: \"today\"\n\nstock_code,quantity\nMUG,6\nCUP,-2\n");
+    /* quotes and line breaks that hide no row */
+    ROWS("stock_code,remark,quantity\nMUG,12\" high,6\nCUP,\"red, big\nnew, boxed\",-2\n");
+    ROWS("\"Stock\nCode\",Quantity *\nMUG,6\nCUP,-2\n");
     /* cells */
     ROWS("stock_code,quantity\n MUG ,6.0\nCUP\xc2\xa0,-2E+00\n");
     /* objects */
@@ -150,7 +153,8 @@ static void headers_that_are_none(void **state)
                       "--columns: the header has no column");
     assert_refused_in(BYTES_LITERAL("{\"quantity\": 1}\n"), &named,
                       "--columns cannot be used with JSON");
-    REFUSED("PK\x03\x04rubbish", "save the sheet as CSV");
+    REFUSED("PK\x03\x04rubbish",
+            "the workbook is damaged (Not a zip archive); save it again, or save the sheet as CSV");
     REFUSED("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", "save the sheet as CSV");
 }
 
@@ -176,7 +180,10 @@ static void rows_that_are_none(void **state)
             "line 2: stock_code \"1.5E+06\" looks like an id that was converted");
     REFUSED(HEADER "caf\xe9,1,\n", "line 2: stock_code \"caf\xe9\" is not valid UTF-8");
     REFUSED(HEADER "M\0G,1,\n", "line 2: NUL byte after \"M\"");
-    REFUSED(HEADER "M\"G,1,\n", "line 2: unexpected quote after \"M\"; quote the whole value");
+    REFUSED(HEADER "MUG,1,\"big\nCUP,2,\nPIPE,3,12\"\n",
+            "line 2: the quote that opens cell 3 is not closed");
+    REFUSED("stock_code\tquantity\n\"MUG\t1\nPIPE 12\"\t3\n",
+            "line 2: the quote that opens cell 1");
     REFUSED(HEADER "\"M\"G,1,\n",
             "line 2: unexpected text after the quoted value \"M\"; double any quote");
     REFUSED(HEADER "\"M\nG,1,\n", "line 2: unterminated quote in this record");
@@ -257,7 +264,7 @@ static void records_are_bounded(void **state)
     assert_refused(buffer_bytes(&text), "line 2: the record is longer than 64 KiB");
     buffer_clear(&text);
     buffer_printf(&text, HEADER);
-    for (int i = 0; i < 300; i++) {
+    for (int i = 0; i < CSV_FIELDS; i++) {
         buffer_append(&text, ",", 1);
     }
     assert_refused(buffer_bytes(&text), "line 2: too many fields");

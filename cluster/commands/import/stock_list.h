@@ -7,9 +7,9 @@
 #define CLUSTER_STOCK_LIST_H
 
 #include "base/hash.h"
-#include "commands/import/import.h"
-#include "commands/import/import_policy.h"
 #include "files/stock_keys.h"
+#include "import.h"
+#include "import_policy.h"
 
 struct stock_row {
     uint64_t line;
@@ -21,7 +21,7 @@ struct stock_row {
 struct stock_list {
     struct id_table keys; /* stock_keys.h; in the order of the rows */
     struct stock_row *rows;
-    uint64_t left_out;      /* rows of the file that are marked as deleted */
+    uint64_t left_out;      /* rows of the file that were skipped */
     struct hash128 content; /* the same for the same rows, however they are sorted or written */
 };
 

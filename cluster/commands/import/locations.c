@@ -1,0 +1,156 @@
+/*
+ * locations.c - see locations.h.
+ */
+#include "locations.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#include "cli/warehouse_names.h"
+#include "files/cell.h"
+
+#define SHOWN_NAME_BYTES 60
+#define REPORTED_NAMES   20
+
+/* Takes "NAME=N" from the list. A name may contain commas. */
+static bool next_given(const char **list, struct bytes *name, uint32_t *warehouse)
+{
+    const char *sign = strchr(*list, '=');
+    if (sign == NULL || !isdigit((unsigned char)sign[1])) {
+        return false;
+    }
+    char *end;
+    unsigned long long number = strtoull(sign + 1, &end, 10);
+    *name = bytes_trim(bytes_of(*list, (size_t)(sign - *list)));
+    *warehouse = (uint32_t)number;
+    *list = end + (*end == ',');
+    return name->len > 0 && number >= 1 && number <= UINT32_MAX && (*end == ',' || *end == '\0');
+}
+
+bool locations_check_given(const char *given, struct error *error)
+{
+    struct bytes name;
+    uint32_t warehouse;
+    while (given != NULL && *given != '\0') {
+        if (!next_given(&given, &name, &warehouse)) {
+            return error_set(error, "--location: expected names and warehouse numbers, such as "
+                                    "North=1,South=2");
+        }
+    }
+    return true;
+}
+
+static bool find_given(const char *given, struct bytes wanted, uint32_t *warehouse)
+{
+    struct bytes name;
+    while (given != NULL && next_given(&given, &name, warehouse)) {
+        if (name.len == wanted.len &&
+            strncasecmp((const char *)name.data, (const char *)wanted.data, name.len) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The advice comes first, because a long list of warehouses is cut off. */
+static bool refuse(const struct table_file *file, const char *name, const char *why,
+                   struct error *error)
+{
+    int len = bytes_shown_len(bytes_of_string(name), SHOWN_NAME_BYTES);
+    error_refuse(error, ERROR_BROKEN,
+                 "cannot match \"%.*s\" to a warehouse without --location \"%.*s=NUMBER\": %s", len,
+                 name, len, name, why);
+    return table_file_place(file, error);
+}
+
+/* In a platform's export, a location may be named like a number. */
+static bool is_number(const char *name, uint32_t *warehouse)
+{
+    struct error ignored;
+    int64_t number = 0;
+    bool is = cell_number(bytes_of_string(name), 0, UINT32_MAX, &number, &ignored);
+    *warehouse = number == 0 ? 1 : (uint32_t)number;
+    return is;
+}
+
+static bool resolve(struct locations *locations, const struct table_file *file, const char *name,
+                    uint32_t *warehouse, struct error *error)
+{
+    struct error why;
+    if (locations->assumed_first) {
+        error_set(&why,
+                  "the file has a second location, \"%.60s\"; register their names with: "
+                  "holdfast warehouse put NUMBER --name NAME",
+                  name);
+        return refuse(file, id_table_text(&locations->seen, 0), why.text, error);
+    }
+    if (find_given(locations->given, bytes_of_string(name), warehouse) ||
+        warehouse_find_name(locations->verb, name, warehouse, &why) || is_number(name, warehouse)) {
+        return true;
+    }
+    *warehouse = 1;
+    locations->assumed_first = table_file_layout(file)->marks != NULL &&
+                               locations->seen.count == 1 && locations->given == NULL &&
+                               (warehouse_names_are_unused() || strcmp(name, "default") == 0);
+    return locations->assumed_first || refuse(file, name, why.text, error);
+}
+
+bool locations_find(struct locations *locations, const struct table_file *file, struct bytes name,
+                    uint32_t *warehouse, struct error *error)
+{
+    uint32_t known = locations->seen.count;
+    uint32_t number = id_table_add(&locations->seen, name);
+    if (number < known) {
+        memcpy(warehouse, locations->warehouses.data + number * sizeof *warehouse,
+               sizeof *warehouse);
+        return true;
+    }
+    *warehouse = 0;
+    bool found =
+        resolve(locations, file, id_table_text(&locations->seen, number), warehouse, error);
+    buffer_append(&locations->warehouses, warehouse, sizeof *warehouse);
+    return found;
+}
+
+bool locations_read(struct locations *locations, const struct table_file *file, size_t column,
+                    uint32_t *warehouse, struct error *error)
+{
+    struct bytes cell = table_file_text(file, column);
+    struct error ignored;
+    int64_t number = 0;
+    bool is_name = cell.len > 0 && (table_file_layout(file)->marks != NULL ||
+                                    find_given(locations->given, cell, warehouse) ||
+                                    !cell_number(cell, INT64_MIN, INT64_MAX, &number, &ignored));
+    if (is_name) {
+        return locations_find(locations, file, cell, warehouse, error);
+    }
+    *warehouse = (uint32_t)number;
+    return cell.len == 0 || table_file_number(file, column, 0, UINT32_MAX, &number, error);
+}
+
+void locations_report(const struct locations *locations)
+{
+    const uint32_t *warehouses = (const void *)locations->warehouses.data;
+    uint32_t count = locations->seen.count;
+    struct buffer text = {0};
+    for (uint32_t i = 0; i < count && i < REPORTED_NAMES; i++) {
+        buffer_printf(&text, "%s\"%.60s\" is warehouse %" PRIu32, i > 0 ? ", " : "",
+                      id_table_text(&locations->seen, i), warehouses[i]);
+    }
+    if (count > REPORTED_NAMES) {
+        buffer_printf(&text, ", and %" PRIu32 " more", count - REPORTED_NAMES);
+    }
+    if (count > 0) {
+        verb_note(locations->verb, "%.*s%s", (int)text.len, (const char *)text.data,
+                  locations->assumed_first ? ", because it is the only location in the file" : "");
+    }
+    buffer_free(&text);
+}
+
+void locations_free(struct locations *locations)
+{
+    id_table_free(&locations->seen);
+    buffer_free(&locations->warehouses);
+}

@@ -1,0 +1,203 @@
+/*
+ * read_rows.c - what all kinds of file have in common: the report of how the file is read, the loop
+ * over its rows with its limits, and the messages about its lines.
+ */
+#include <inttypes.h>
+#include <malloc.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/resource.h>
+
+#include "base/limits.h"
+#include "import.h"
+#include "output/readable.h"
+
+/* Reading stops after so many invalid lines. */
+#define FAULTS_MAX 1000
+/* The rows of a file are held in memory. */
+#define MEMORY_BYTES_MAX  (UINT64_C(4) << 30)
+#define MEMORY_CHECK_ROWS 64
+#define SHOWN_NAME_BYTES  60
+#define NOTE_BYTES        1500
+
+/* ---- the report ---- */
+
+static void append_heading(struct buffer *text, struct bytes name)
+{
+    buffer_append(text, name.data, (size_t)bytes_shown_len(name, SHOWN_NAME_BYTES));
+}
+
+static void report_names(const struct import *import, const struct table_file *file, bool read)
+{
+    struct column_names names = table_file_names(file);
+    struct buffer text = {0};
+    for (size_t i = 0; i < names.count; i++) {
+        if (table_file_is_read(file, i) == read && names.each[i].len > 0) {
+            buffer_printf(&text, "%s", text.len > 0 ? ", " : "");
+            append_heading(&text, names.each[i]);
+        }
+        if (text.len > NOTE_BYTES || (text.len > 0 && i + 1 == names.count)) {
+            verb_note(import->verb, "columns %s: %.*s", read ? "read" : "not read", (int)text.len,
+                      (const char *)text.data);
+            buffer_clear(&text);
+        }
+    }
+    buffer_free(&text);
+}
+
+void import_tell_columns(const struct import *import, const struct table_file *file,
+                         const char *more)
+{
+    const struct table_layout *layout = table_file_layout(file);
+    const char *between = ", with ";
+    struct buffer text = {0};
+    buffer_printf(&text, "%s", import->name);
+    if (table_file_sheet(file) != NULL) {
+        buffer_printf(&text, " (sheet \"%s\")", table_file_sheet(file));
+    }
+    buffer_printf(&text, " is read as %s", layout->name);
+    for (size_t i = 0; layout->columns[i].name != NULL; i++) {
+        if (table_file_column_name(file, i) == NULL) {
+            continue;
+        }
+        struct bytes heading = table_file_names(file).each[table_file_position(file, i)];
+        if (!column_is_named(heading, layout->columns[i].name)) {
+            buffer_printf(&text, "%s", between);
+            append_heading(&text, heading);
+            buffer_printf(&text, " as %s", layout->columns[i].name);
+            between = ", ";
+        }
+    }
+    verb_note(import->verb, "%.*s%s%s", (int)text.len, (const char *)text.data,
+              more != NULL ? "; " : "", more != NULL ? more : "");
+    buffer_free(&text);
+    report_names(import, file, true);
+    report_names(import, file, false);
+}
+
+/* ---- memory ---- */
+
+static uint64_t container_memory_bytes(void)
+{
+    char text[32] = "";
+    FILE *file = fopen("/sys/fs/cgroup/memory.max", "re");
+    bool is_read = file != NULL && fgets(text, sizeof text, file) != NULL;
+    if (file != NULL) {
+        fclose(file);
+    }
+    uint64_t bytes = is_read ? strtoull(text, NULL, 10) : 0; /* "max" gives 0 */
+    return bytes > 0 ? bytes : UINT64_MAX;
+}
+
+/* A third of what the process may use, because arrays grow by doubling. */
+static uint64_t memory_budget(void)
+{
+    static const int resources[] = {RLIMIT_AS, RLIMIT_DATA};
+    uint64_t allowed = container_memory_bytes();
+    for (size_t i = 0; i < sizeof resources / sizeof *resources; i++) {
+        struct rlimit limit;
+        if (getrlimit(resources[i], &limit) == 0 && limit.rlim_cur < allowed) {
+            allowed = limit.rlim_cur;
+        }
+    }
+    return allowed / 3 < MEMORY_BYTES_MAX ? allowed / 3 : MEMORY_BYTES_MAX;
+}
+
+static bool check_limits(const struct table_file *file, uint32_t rows, uint64_t budget,
+                         struct error *error)
+{
+    if (rows > LIMIT_CSV_ROWS) {
+        error_set(error, "the file exceeds the limit of %u rows; split it", LIMIT_CSV_ROWS);
+        return table_file_place(file, error);
+    }
+    if (rows % MEMORY_CHECK_ROWS != 0) {
+        return true;
+    }
+    struct mallinfo2 heap = mallinfo2();
+    if (heap.uordblks + heap.hblkhd > budget) {
+        error_set(error,
+                  "the rows exceed the limit of %" PRIu64 " MiB of memory (a third of what the "
+                  "process may use, at most 4 GiB); split the file",
+                  budget >> 20);
+        return table_file_place(file, error);
+    }
+    return true;
+}
+
+/* ---- rows ---- */
+
+bool import_read_rows(const struct import *import, struct table_file *file, row_taker take,
+                      void *user, struct complaints *complaints)
+{
+    struct unread_columns unread = {.is_started = false};
+    uint64_t budget = memory_budget();
+    struct error error;
+    enum table_outcome outcome;
+    uint32_t rows = 0;
+    bool stop = false;
+    complaints->printer = import->verb;
+    while (!stop && (outcome = table_file_next(file, &error)) != TABLE_FILE_END) {
+        bool is_row = outcome == TABLE_FILE_ROW;
+        stop = outcome == TABLE_FILE_FAILED || !check_limits(file, ++rows, budget, &error) ||
+               (is_row && !unread_columns_check(&unread, file, &import->form->choices, &error));
+        if (!stop && is_row && take(user, file, &error)) {
+            continue;
+        }
+        if (import->verb->exit_code != EXIT_CODE_DONE) {
+            complaints->printer = NULL; /* not a fault of the file */
+        }
+        stop = stop || error.kind == ERROR_BROKEN || complaints->count + 1 == FAULTS_MAX;
+        if (stop && complaints->count >= COMPLAINTS_SHOWN && complaints->count + 1 < FAULTS_MAX) {
+            verb_note(import->verb, "%s", error.text); /* the reason for stopping is always shown */
+        }
+        complaints_add(complaints, table_file_line(file), error.text);
+    }
+    complaints->is_partial = stop;
+    unread_columns_free(&unread);
+    return complaints->count == 0;
+}
+
+/* ---- messages ---- */
+
+void import_complain(const struct import *import, struct complaints *complaints, uint64_t line,
+                     const char *format, ...)
+{
+    struct error text;
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(text.text, sizeof text.text, format, arguments);
+    va_end(arguments);
+    error_wrap(&text, "%s: line %" PRIu64, import->name, line);
+    complaints_add(complaints, line, text.text);
+}
+
+void import_refuse_file(const struct import *import, const struct complaints *complaints)
+{
+    char count[READABLE_BYTES];
+    if (import->verb->exit_code != EXIT_CODE_DONE) {
+        return; /* the cluster did not answer, and that has been reported */
+    }
+    complaints_print(import->verb, complaints);
+    verb_fail(import->verb, EXIT_CODE_USAGE, "%s%s invalid %s; nothing was changed",
+              complaints->is_partial ? "stopped reading after " : "",
+              readable_number((int64_t)complaints->count, count),
+              readable_words(complaints->count, "line", "lines"));
+}
+
+void import_tell_refused(const struct import *import, const struct complaints *complaints)
+{
+    struct verb *verb = import->verb;
+    enum exit_code before = verb->exit_code;
+    char count[READABLE_BYTES];
+    if (complaints->count == 0) {
+        return;
+    }
+    stdout_flush();
+    complaints_print(verb, complaints);
+    verb_fail(verb, before != EXIT_CODE_DONE ? before : EXIT_CODE_REFUSED,
+              import->dry_run ? "%s would be refused"
+                              : "%s refused; fix the errors and import the same file again "
+                                "(imported lines are not applied twice)",
+              readable_number((int64_t)complaints->count, count));
+}

@@ -1,0 +1,313 @@
+/*
+ * stock_layouts.c - see stock_layouts.h. The names are also listed in
+ * docs/reference/file-formats.md.
+ */
+#include "stock_layouts.h"
+
+#include <strings.h>
+
+#include "files/cell.h"
+#include "import.h"
+#include "shop_columns.h"
+
+/* clang-format off */
+#define NONE                {.name = "", .optional = true}
+#define REQUIRED(own, ...)  {.name = (own), SHOP_COLUMN(__VA_ARGS__)}
+#define OPTIONAL(own, ...)  {.name = (own), .optional = true, SHOP_COLUMN(__VA_ARGS__)}
+#define PLAIN(own)          {.name = (own), .optional = true}
+#define SKU                 {.name = "sku"}
+
+/* The arguments are the columns from STOCK_SKU to STOCK_OTHER_EXTRA. */
+#define COLUMNS(...)                                                                               \
+    (const struct table_column[]){                                                                 \
+        __VA_ARGS__,                                                                               \
+        [STOCK_LOW_STOCK_THRESHOLD] = OPTIONAL("low_stock_threshold", "alert_threshold"),          \
+        [STOCK_SAFETY_STOCK] = PLAIN("safety_stock"),                                              \
+        [STOCK_BACKORDER_LIMIT] = PLAIN("backorder_limit"),                                        \
+        [STOCK_DELETED] = SHOP_DELETED,                                                            \
+        {.name = NULL}}
+#define THREE_COLUMNS(...) COLUMNS(__VA_ARGS__, NONE, NONE, NONE, NONE, NONE)
+/* clang-format on */
+
+static bool is_one_of(struct bytes text, const char *const *words)
+{
+    while (*words != NULL && !column_is_named(text, *words)) {
+        words++;
+    }
+    return *words != NULL;
+}
+
+static bool has_units(const struct table_file *file, enum stock_column column)
+{
+    struct error ignored;
+    int64_t units;
+    return cell_number(table_file_text(file, column), 1, INT64_MAX, &units, &ignored);
+}
+
+/* ---- Holdfast and shop databases ---- */
+
+static const struct stock_layout ours = {
+    .table = {.name = "a stock list",
+              .columns = COLUMNS(OUR_SKU,
+                                 {.name = "on_hand",
+                                  .also = COLUMN_NAMES("quantity", "qty", "stock"),
+                                  SHOP_COLUMN("in_stock")},
+                                 SHOP_WAREHOUSE, PLAIN("version"), NONE, NONE, NONE, NONE)}};
+
+static const struct stock_layout our_history = {
+    .table = {.name = "a history export",
+              .marks = COLUMN_NAMES("op", "on_hand_change"),
+              .columns = THREE_COLUMNS(SKU, PLAIN("on_hand"), NONE)},
+    .refusal = "this is a history export, which lists changes and cannot be imported; use a file "
+               "from holdfast export stock"};
+
+/* A version in these tables is that of the shop's own row. */
+static const struct stock_layout shop_total = {
+    .table = {.name = "a stock list",
+              .columns = THREE_COLUMNS(SHOP_SKU,
+                                       REQUIRED("on_hand", "total_quantity", "total_stock",
+                                                "stocks", "quantity", "stock", "qty",
+                                                "quantity_on_hand", "qty_on_hand",
+                                                "on_hand_quantity", "on_hand_qty", "stock_on_hand"),
+                                       SHOP_WAREHOUSE)}};
+
+static const struct stock_layout shop_available = {
+    .table = {.name = "a stock list",
+              .columns = COLUMNS(
+                  SHOP_SKU, REQUIRED("available", "available_stock", "available_quantity"),
+                  SHOP_WAREHOUSE, NONE,
+                  OPTIONAL("held", "reserved_stock", "reserved_quantity", "locked_stock",
+                           "lock_stocks", "reserved", "reserved_qty", "committed", "allocated"),
+                  NONE, NONE, NONE)}};
+
+/* ---- Shopify ---- */
+
+static bool has_committed(const struct table_file *file)
+{
+    return has_units(file, STOCK_EXTRA);
+}
+
+static bool has_unavailable(const struct table_file *file)
+{
+    return has_units(file, STOCK_OTHER_EXTRA);
+}
+
+#define SHOPIFY_STATES(...)                                                                        \
+    {                                                                                              \
+        .table = {.name = "a Shopify inventory export",                                            \
+                  .marks = COLUMN_NAMES(__VA_ARGS__),                                              \
+                  .columns = COLUMNS(SKU, REQUIRED("on_hand", "on hand (current)"),                \
+                                     OPTIONAL("warehouse", "location"), NONE, NONE,                \
+                                     OPTIONAL("new_quantity", "on hand (new)"),                    \
+                                     OPTIONAL("committed", "committed (not editable)"),            \
+                                     OPTIONAL("unavailable", "unavailable (not editable)"))},      \
+        .warnings = {                                                                              \
+            {has_committed, "on_hand includes Committed units, which are for sale until you "      \
+                            "import the open orders"},                                             \
+            {has_unavailable, "on_hand includes Unavailable units, which are for sale until you "  \
+                              "set them aside with holdfast stock mark"},                          \
+        }                                                                                          \
+    }
+static const struct stock_layout shopify_states = SHOPIFY_STATES("on hand (current)");
+static const struct stock_layout shopify_older_states = SHOPIFY_STATES("handle", "location");
+
+static const struct stock_layout shopify_available = {
+    .table = {.name = "a Shopify inventory export",
+              .marks = COLUMN_NAMES("handle", "location"),
+              .columns = COLUMNS(SKU, REQUIRED("available", "available (not editable)"),
+                                 OPTIONAL("warehouse", "location"), NONE,
+                                 OPTIONAL("held", "committed", "committed (not editable)"), NONE,
+                                 NONE, NONE)}};
+
+/* The locations follow COO, the country of origin. */
+static bool is_shopify_location(struct column_names names, struct location_column *column)
+{
+    size_t origin = 0;
+    while (origin < names.count && !column_is_named(names.each[origin], "coo")) {
+        origin++;
+    }
+    column->name = names.each[column->position];
+    return column->position > origin && column->name.len > 0 &&
+           !bytes_begin_with(column->name, BYTES_LITERAL("Variant "));
+}
+
+static const struct stock_layout shopify_locations = {
+    .table = {.name = "a Shopify inventory export with a column per location",
+              .marks = COLUMN_NAMES("handle", "coo"),
+              .is_fallback = true,
+              .columns = THREE_COLUMNS(SKU, PLAIN("available"), NONE)},
+    .is_location = is_shopify_location};
+
+static bool has_no_tracker(const struct table_file *file)
+{
+    return table_file_column_name(file, STOCK_EXTRA) != NULL &&
+           table_file_text(file, STOCK_EXTRA).len == 0;
+}
+
+#define SHOPIFY_PRODUCTS(handle)                                                                   \
+    {.table = {.name = "a Shopify product export",                                                 \
+               .marks = COLUMN_NAMES(handle),                                                      \
+               .columns =                                                                          \
+                   COLUMNS(REQUIRED("sku", "variant_sku"),                                         \
+                           {.name = "available",                                                   \
+                            SHOP_COLUMN("variant_inventory_qty", "inventory_quantity")},           \
+                           SHOP_WAREHOUSE, NONE, NONE, NONE,                                       \
+                           OPTIONAL("inventory_tracker", "variant_inventory_tracker"), NONE)},     \
+     .is_untracked = has_no_tracker}
+static const struct stock_layout shopify_products = SHOPIFY_PRODUCTS("url_handle");
+static const struct stock_layout shopify_older_products = SHOPIFY_PRODUCTS("variant_sku");
+
+/* ---- Magento ---- */
+
+static bool is_switched_off(const struct table_file *file)
+{
+    return bytes_equal(table_file_text(file, STOCK_EXTRA), BYTES_LITERAL("0")) &&
+           has_units(file, STOCK_QUANTITY);
+}
+
+static const struct stock_layout magento_sources = {
+    .table = {.name = "a Magento stock sources export",
+              .marks = COLUMN_NAMES("source_code"),
+              .columns = COLUMNS(SKU, REQUIRED("on_hand", "quantity"),
+                                 OPTIONAL("warehouse", "warehouse_id", "source_code"), NONE, NONE,
+                                 NONE, PLAIN("status"), NONE)},
+    .warnings = {{is_switched_off, "units with status 0 (out of stock) will be for sale"}}};
+
+/* A row for a store view repeats its product. */
+static bool is_view_or_parent(const struct table_file *file)
+{
+    return (table_file_text(file, STOCK_EXTRA).len > 0 &&
+            table_file_text(file, STOCK_QUANTITY).len == 0) ||
+           is_one_of(table_file_text(file, STOCK_OTHER_EXTRA),
+                     COLUMN_NAMES("configurable", "bundle", "grouped"));
+}
+
+static const struct stock_layout magento_products = {
+    .table = {.name = "a Magento product export",
+              .marks = COLUMN_NAMES("attribute_set_code"),
+              .columns = COLUMNS(SKU, REQUIRED("on_hand", "qty"), SHOP_WAREHOUSE, NONE, NONE, NONE,
+                                 PLAIN("store_view_code"), PLAIN("product_type"))},
+    .is_untracked = is_view_or_parent};
+
+/* ---- WooCommerce ---- */
+
+static bool uses_parent_stock(const struct table_file *file)
+{
+    return column_is_named(table_file_text(file, STOCK_QUANTITY), "parent");
+}
+
+static const struct stock_layout woocommerce = {
+    .table = {.name = "a WooCommerce product export",
+              .marks = COLUMN_NAMES("in stock?"),
+              .columns = THREE_COLUMNS(SKU, REQUIRED("on_hand", "stock"), SHOP_WAREHOUSE)},
+    .is_untracked = uses_parent_stock};
+
+/* ---- Square ---- */
+
+static bool take_prefix(struct bytes *name, const char *prefix)
+{
+    size_t len = strlen(prefix);
+    if (name->len <= len || strncasecmp((const char *)name->data, prefix, len) != 0) {
+        return false;
+    }
+    *name = bytes_trim(bytes_of(name->data + len, name->len - len));
+    return true;
+}
+
+static bool is_square_location(struct column_names names, struct location_column *column)
+{
+    column->name = names.each[column->position];
+    if (!take_prefix(&column->name, "Current Quantity ")) {
+        return false;
+    }
+    for (size_t i = 0; i < names.count; i++) {
+        struct bytes name = names.each[i];
+        if (take_prefix(&name, "New Quantity ") && bytes_equal(name, column->name)) {
+            column->new_position = i;
+        }
+    }
+    return true;
+}
+
+static const struct stock_layout square = {
+    .table = {.name = "a Square item library",
+              .marks = COLUMN_NAMES("item_name", "variation_name"),
+              .is_fallback = true,
+              .columns = COLUMNS(SKU, PLAIN("on_hand"), NONE, NONE, NONE, PLAIN("new_quantity"),
+                                 NONE, NONE)},
+    .is_location = is_square_location};
+
+/* ---- Amazon ---- */
+
+static const struct stock_layout amazon_listings = {
+    .table = {.name = "an Amazon listings report",
+              .marks = COLUMN_NAMES("seller-sku"),
+              .is_unquoted = true,
+              .columns = THREE_COLUMNS(REQUIRED("sku", "seller-sku"),
+                                       REQUIRED("available", "quantity"), SHOP_WAREHOUSE)}};
+
+static const struct stock_layout amazon_inventory = {
+    .table = {.name = "an Amazon inventory report",
+              .marks = COLUMN_NAMES("asin", "price", "quantity"),
+              .is_unquoted = true,
+              .columns = THREE_COLUMNS(SKU, REQUIRED("on_hand", "quantity"), SHOP_WAREHOUSE)}};
+
+static bool is_unsellable(const struct table_file *file)
+{
+    return column_is_named(table_file_text(file, STOCK_EXTRA), "unsellable");
+}
+
+static const struct stock_layout amazon_fulfilled = {
+    .table = {.name = "an Amazon fulfilled inventory report",
+              .marks = COLUMN_NAMES("warehouse-condition-code"),
+              .is_unquoted = true,
+              .columns = COLUMNS(REQUIRED("sku", "seller-sku"),
+                                 REQUIRED("available", "quantity available"), SHOP_WAREHOUSE, NONE,
+                                 NONE, NONE, PLAIN("warehouse-condition-code"), NONE)},
+    .is_untracked = is_unsellable};
+
+/* Fulfilled by Amazon, and fulfilled by the merchant. */
+static bool is_amazon_location(struct column_names names, struct location_column *column)
+{
+    bool is_amazon = column_is_named(names.each[column->position], "afn-fulfillable-quantity");
+    column->name = bytes_of_string(is_amazon ? "FBA" : "FBM");
+    return is_amazon || column_is_named(names.each[column->position], "mfn-fulfillable-quantity");
+}
+
+static const struct stock_layout amazon_fba = {
+    .table = {.name = "an Amazon FBA inventory report",
+              .marks = COLUMN_NAMES("afn-fulfillable-quantity"),
+              .is_unquoted = true,
+              .columns = THREE_COLUMNS(SKU, PLAIN("available"), NONE)},
+    .is_location = is_amazon_location};
+
+/* ---- all of them ---- */
+
+const struct table_layout *const stock_layouts[] = {
+    &ours.table,
+    &our_history.table,
+    &shop_total.table,
+    &shop_available.table,
+    &shopify_states.table,
+    &shopify_older_states.table,
+    &shopify_available.table,
+    &shopify_locations.table,
+    &shopify_products.table,
+    &shopify_older_products.table,
+    &magento_sources.table,
+    &magento_products.table,
+    &woocommerce.table,
+    &square.table,
+    &amazon_fulfilled.table,
+    &amazon_fba.table,
+    &amazon_listings.table,
+    &amazon_inventory.table,
+    NULL,
+};
+
+_Static_assert(FILE_STOCK == 0, "the layouts above leave their kind at 0");
+
+const struct stock_layout *stock_layout_of(const struct table_file *file)
+{
+    return (const struct stock_layout *)table_file_layout(file); /* its first member */
+}

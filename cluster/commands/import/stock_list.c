@@ -1,0 +1,436 @@
+/*
+ * stock_list.c - from the rows of a table to stocks.
+ *
+ * The happy path: the table tells what is on hand; or what is left of it, and then what orders hold
+ * is added, from a column beside it or from another file. A row gives one stock level, or one for
+ * each location column. Rows that are skipped or adjusted are reported at the end.
+ * What can fail: a cell; a stock level that occurs twice.
+ */
+#include "stock_list.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "files/cell.h"
+#include "held_units.h"
+#include "output/readable.h"
+#include "stock_layouts.h"
+
+/* Each of these names says that the quantity includes what orders hold. */
+static const char *const whole_names[] = {
+    "on_hand",     "total_quantity",   "total_stock", "on hand (current)", "quantity_on_hand",
+    "qty_on_hand", "on_hand_quantity", "on_hand_qty", "stock_on_hand",     NULL};
+
+#define NOTED_LINES 5
+
+/* The rows to which one remark applies. */
+struct noted_rows {
+    uint64_t count;
+    uint64_t lines[NOTED_LINES]; /* the first ones */
+};
+
+/* While rows are read. */
+struct reader {
+    struct stock_list *list;
+    size_t capacity;
+    const struct import *import;
+    struct table_file *file;
+    const struct stock_layout *layout;
+    bool is_export;          /* of a shop platform, which is taken as it is */
+    bool adds_held;          /* its column of what is held is to be added */
+    struct held_units *held; /* to be added; NULL: nothing is */
+    struct location_column *locations;
+    size_t location_count; /* 0: the file has one column of quantities */
+    struct noted_rows deleted;
+    struct noted_rows without_quantity;
+    struct noted_rows without_sku;
+    struct noted_rows negative;
+    struct noted_rows warned[2];
+};
+
+static void note_row(struct noted_rows *rows, const struct table_file *file)
+{
+    uint64_t line = table_file_line(file);
+    if (rows->count < NOTED_LINES) {
+        rows->lines[rows->count] = line;
+    }
+    rows->count++;
+}
+
+static void report_rows(const struct reader *reader, const struct noted_rows *rows,
+                        const char *what)
+{
+    char count[READABLE_BYTES];
+    struct buffer lines = {0};
+    for (size_t i = 0; i < rows->count && i < NOTED_LINES; i++) {
+        buffer_printf(&lines, "%s%" PRIu64, i > 0 ? ", " : "", rows->lines[i]);
+    }
+    if (rows->count > NOTED_LINES) {
+        buffer_printf(&lines, " and %s more",
+                      readable_number((int64_t)(rows->count - NOTED_LINES), count));
+    }
+    if (rows->count > 0) {
+        verb_note(reader->import->verb, "%s: %s %.*s: %s", reader->import->name,
+                  readable_words(rows->count, "line", "lines"), (int)lines.len,
+                  (const char *)lines.data, what);
+    }
+    buffer_free(&lines);
+}
+
+/* ---- one stock level ---- */
+
+/* An empty cell leaves the number as it is. */
+static bool take_optional(const struct table_file *file, enum stock_column column, int64_t max,
+                          int64_t *number, struct error *error)
+{
+    return table_file_text(file, column).len == 0 ||
+           table_file_number(file, column, 0, max, number, error);
+}
+
+/* A row without a policy has the hash that programs before there were any gave it: an import that
+ * one of them began is known. */
+static struct hash128 hash_of_row(const struct stock_row *row, struct bytes key)
+{
+    const int64_t numbers[] = {row->on_hand, row->version, row->policy.low_stock_threshold,
+                               row->policy.safety_stock, row->policy.backorder_limit};
+    size_t count = import_policy_is_set(row->policy) ? 5 : 2;
+    return hash128_of_pair(key, bytes_of(numbers, count * sizeof *numbers));
+}
+
+static bool is_blank(struct bytes quantity)
+{
+    return quantity.len == 0 || cell_is_name(quantity, "not_stocked");
+}
+
+static enum stock_column quantity_column(const struct table_file *file)
+{
+    return is_blank(table_file_text(file, STOCK_NEW_QUANTITY)) ? STOCK_QUANTITY
+                                                               : STOCK_NEW_QUANTITY;
+}
+
+/* What is there, held units included, however the list gives it. */
+static bool take_on_hand(struct reader *reader, struct bytes sku, uint32_t warehouse,
+                         int64_t *on_hand, struct error *error)
+{
+    const struct table_file *file = reader->file;
+    enum stock_column column = quantity_column(file);
+    int64_t held = 0;
+    if (!table_file_number(file, column, -LIMIT_QUANTITY, LIMIT_QUANTITY, on_hand, error) ||
+        (reader->adds_held && !take_optional(file, STOCK_HELD, LIMIT_QUANTITY, &held, error))) {
+        return false;
+    }
+    held += reader->held != NULL ? held_units_of(reader->held, sku, warehouse) : 0;
+    *on_hand += held;
+    if (*on_hand < 0 && (reader->is_export || reader->import->negative_as_zero)) {
+        note_row(&reader->negative, file);
+        *on_hand = 0;
+    }
+    if (*on_hand < 0 && held == 0) {
+        return table_file_refuse(file, column, error,
+                                 "is negative; correct it, or use --negative-as-zero to import "
+                                 "oversold stock as 0");
+    }
+    return (*on_hand >= 0 && *on_hand <= LIMIT_QUANTITY) ||
+           table_file_refuse(file, column, error,
+                             "plus %" PRId64 " reserved gives %" PRId64
+                             " on hand, which is out of range; correct the quantity",
+                             held, *on_hand);
+}
+
+static bool add_level(struct reader *reader, struct bytes sku, uint32_t warehouse,
+                      const struct stock_row *row, struct error *error)
+{
+    struct stock_list *list = reader->list;
+    uint32_t known = list->keys.count;
+    uint32_t number = stock_keys_add(&list->keys, sku, warehouse);
+    if (number < known) {
+        return table_file_refuse(
+            reader->file, STOCK_SKU, error,
+            "is a duplicate of line %" PRIu64
+            "; keep only one row. If the rows are for different warehouses, "
+            "use --map warehouse=COLUMN; if for different shelves, add them up",
+            list->rows[number].line);
+    }
+    if (number == reader->capacity) {
+        reader->capacity = reader->capacity == 0 ? 4096 : reader->capacity * 2;
+        list->rows = memory_realloc(list->rows, reader->capacity * sizeof *list->rows);
+    }
+    list->rows[number] = *row;
+    list->content = hash128_add(
+        list->content, hash_of_row(row, bytes_of_string(id_table_text(&list->keys, number))));
+    return true;
+}
+
+/* `location` is NULL if the warehouse is in a cell. */
+static bool take_level(struct reader *reader, const struct location_column *location,
+                       struct error *error)
+{
+    const struct table_file *file = reader->file;
+    struct locations *locations = reader->import->locations;
+    struct stock_row row = {
+        .line = table_file_line(file), .version = -1, .policy = IMPORT_POLICY_NONE};
+    struct bytes sku;
+    uint32_t warehouse;
+    if (!table_file_id(file, STOCK_SKU, &sku, error) ||
+        !(location != NULL ? locations_find(locations, file, location->name, &warehouse, error)
+                           : locations_read(locations, file, STOCK_WAREHOUSE, &warehouse, error)) ||
+        !take_on_hand(reader, sku, warehouse, &row.on_hand, error) ||
+        !take_optional(file, STOCK_VERSION, INT64_MAX, &row.version, error) ||
+        !take_optional(file, STOCK_LOW_STOCK_THRESHOLD, LIMIT_QUANTITY,
+                       &row.policy.low_stock_threshold, error) ||
+        !take_optional(file, STOCK_SAFETY_STOCK, LIMIT_QUANTITY, &row.policy.safety_stock, error) ||
+        !take_optional(file, STOCK_BACKORDER_LIMIT, LIMIT_QUANTITY, &row.policy.backorder_limit,
+                       error)) {
+        return false;
+    }
+    if (cell_is_total(table_file_text(file, STOCK_SKU)) && !reader->import->form->exact_ids) {
+        return table_file_refuse(
+            file, STOCK_SKU, error,
+            "looks like a total row; remove it, or use --exact-ids if it is a SKU");
+    }
+    return add_level(reader, sku, warehouse, &row, error);
+}
+
+/* ---- one row ---- */
+
+static void select_location(struct reader *reader, const struct location_column *location)
+{
+    table_file_move(reader->file, STOCK_QUANTITY, location->position);
+    table_file_move(reader->file, STOCK_NEW_QUANTITY, location->new_position);
+}
+
+static bool has_quantity(const struct table_file *file)
+{
+    return !is_blank(table_file_text(file, quantity_column(file)));
+}
+
+static bool has_any_quantity(struct reader *reader)
+{
+    for (size_t i = 0; i < reader->location_count; i++) {
+        select_location(reader, &reader->locations[i]);
+        if (has_quantity(reader->file)) {
+            break;
+        }
+    }
+    return has_quantity(reader->file) &&
+           (reader->layout->is_untracked == NULL || !reader->layout->is_untracked(reader->file));
+}
+
+static bool skip_row(struct reader *reader, struct noted_rows *reason)
+{
+    note_row(reason, reader->file);
+    reader->list->left_out++;
+    return true;
+}
+
+static bool take_locations(struct reader *reader, struct error *error)
+{
+    if (table_file_name_changes(reader->file) > 0) {
+        error_refuse(error, ERROR_BROKEN,
+                     "the object has other fields than the first; export the file as CSV");
+        return table_file_place(reader->file, error);
+    }
+    for (size_t i = 0; i < reader->location_count; i++) {
+        select_location(reader, &reader->locations[i]);
+        if (has_quantity(reader->file) && !take_level(reader, &reader->locations[i], error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool take_row(void *user, const struct table_file *file, struct error *error)
+{
+    struct reader *reader = user;
+    bool has_sku = table_file_text(file, STOCK_SKU).len > 0;
+    if (cell_is_set(table_file_text(file, STOCK_DELETED))) {
+        return skip_row(reader, &reader->deleted);
+    }
+    if (!has_any_quantity(reader)) {
+        if (reader->is_export || reader->import->skip_empty) {
+            return skip_row(reader, &reader->without_quantity);
+        }
+        if (has_sku) {
+            return table_file_refuse(
+                file, STOCK_SKU, error,
+                "has no quantity; fill it in, or use --skip-empty to leave out such rows");
+        }
+    }
+    if (!has_sku && reader->is_export) {
+        return skip_row(reader, &reader->without_sku);
+    }
+    for (size_t i = 0; i < sizeof reader->warned / sizeof *reader->warned; i++) {
+        const struct stock_warning *warning = &reader->layout->warnings[i];
+        if (warning->applies != NULL && warning->applies(file)) {
+            note_row(&reader->warned[i], file);
+        }
+    }
+    return reader->location_count > 0 ? take_locations(reader, error)
+                                      : take_level(reader, NULL, error);
+}
+
+/* ---- the header ---- */
+
+static void find_locations(struct reader *reader)
+{
+    struct column_names names = table_file_names(reader->file);
+    if (reader->layout->is_location == NULL ||
+        table_file_column_name(reader->file, STOCK_QUANTITY) != NULL) {
+        return;
+    }
+    reader->locations = memory_alloc(names.count * sizeof *reader->locations);
+    for (size_t i = 0; i < names.count; i++) {
+        struct location_column column = {.position = i, .new_position = TABLE_NO_CELL};
+        if (!table_file_is_read(reader->file, i) &&
+            !column_is_ignored(&reader->import->form->choices, names.each[i]) &&
+            reader->layout->is_location(names, &column)) {
+            if (column.new_position != TABLE_NO_CELL &&
+                column_is_ignored(&reader->import->form->choices,
+                                  names.each[column.new_position])) {
+                column.new_position = TABLE_NO_CELL;
+            }
+            select_location(reader, &column);
+            reader->locations[reader->location_count++] = column;
+        }
+    }
+}
+
+/* A shop's table, which has row ids and its own name for on_hand, counts its own versions. */
+static bool has_foreign_version(const struct reader *reader)
+{
+    struct column_names names = table_file_names(reader->file);
+    struct bytes heading;
+    bool has_id = false;
+    for (size_t i = 0; i < names.count; i++) {
+        has_id = has_id || column_is_named(names.each[i], "id");
+    }
+    return has_id && !column_is_mapped(&reader->import->form->choices, "version", &heading) &&
+           table_file_column_name(reader->file, STOCK_VERSION) != NULL &&
+           !column_is_named(names.each[table_file_position(reader->file, STOCK_QUANTITY)],
+                            "on_hand");
+}
+
+static void choose_columns(struct reader *reader)
+{
+    struct bytes heading;
+    const struct column_choices *choices = &reader->import->form->choices;
+    if (has_foreign_version(reader)) {
+        table_file_move(reader->file, STOCK_VERSION, TABLE_NO_CELL);
+    }
+    if (column_is_mapped(choices, "on_hand", &heading) &&
+        !column_is_mapped(choices, "new_quantity", &heading)) {
+        table_file_move(reader->file, STOCK_NEW_QUANTITY, TABLE_NO_CELL);
+    }
+    find_locations(reader);
+}
+
+static bool is_whole(const char *name)
+{
+    const char *const *whole = whole_names;
+    while (*whole != NULL && strcmp(*whole, name) != 0) {
+        whole++;
+    }
+    return *whole != NULL;
+}
+
+static const char *quantity_name(const struct reader *reader)
+{
+    const char *name = table_file_column_name(reader->file, STOCK_QUANTITY);
+    return name != NULL ? name : reader->layout->table.columns[STOCK_QUANTITY].name;
+}
+
+/* Explains how on_hand is computed, so that the user can check it. */
+static void tell(const struct reader *reader)
+{
+    const char *name = quantity_name(reader);
+    struct buffer text = {0};
+    if (reader->held != NULL) {
+        buffer_printf(&text, "on_hand is %s plus the units held in %s", name, reader->held->name);
+    } else if (reader->adds_held) {
+        buffer_printf(&text, "on_hand is %s plus %s", name,
+                      table_file_column_name(reader->file, STOCK_HELD));
+    } else if (!is_whole(name) && &reader->layout->table != stock_layouts[0]) {
+        buffer_printf(&text,
+                      "on_hand is %s; if that excludes reserved units, pass the file of open holds "
+                      "with --held",
+                      name);
+    }
+    buffer_append(&text, "", 1);
+    import_tell_columns(reader->import, reader->file, text.len > 1 ? (char *)text.data : NULL);
+    buffer_free(&text);
+}
+
+static bool check_header(const struct reader *reader, struct complaints *complaints)
+{
+    const struct import *import = reader->import;
+    const struct table_file *file = reader->file;
+    uint64_t line = table_file_line(file) > 0 ? table_file_line(file) : 1;
+    if (reader->layout->refusal != NULL) {
+        import_complain(import, complaints, line, "%s", reader->layout->refusal);
+    } else if (table_file_position(file, STOCK_QUANTITY) == TABLE_NO_CELL) {
+        import_complain(import, complaints, line,
+                        "this looks like %s, but it has no quantities; use --map on_hand=COLUMN",
+                        reader->layout->table.name);
+    } else if (import->held != NULL && (reader->adds_held || is_whole(quantity_name(reader)))) {
+        import_complain(
+            import, complaints, line, "%s already accounts for reserved units; omit --held",
+            reader->adds_held ? table_file_column_name(file, STOCK_HELD) : quantity_name(reader));
+    }
+    return complaints->count == 0;
+}
+
+/* ---- the list ---- */
+
+static void report(const struct reader *reader)
+{
+    locations_report(reader->import->locations);
+    report_rows(reader, &reader->deleted, "skipped, because the row is marked as deleted");
+    report_rows(reader, &reader->without_quantity,
+                "skipped, because the row has no stock quantity");
+    report_rows(reader, &reader->without_sku, "skipped, because the row has no SKU");
+    report_rows(reader, &reader->negative, "a negative quantity is imported as 0");
+    for (size_t i = 0; i < sizeof reader->warned / sizeof *reader->warned; i++) {
+        report_rows(reader, &reader->warned[i], reader->layout->warnings[i].text);
+    }
+}
+
+bool stock_list_read(struct stock_list *list, const struct import *import, struct table_file *file,
+                     struct complaints *complaints)
+{
+    struct held_units held = {.name = NULL};
+    struct reader reader = {
+        .list = list,
+        .import = import,
+        .file = file,
+        .layout = stock_layout_of(file),
+        .is_export = table_file_layout(file)->marks != NULL,
+        .adds_held = table_file_column_name(file, STOCK_HELD) != NULL,
+    };
+    *list = (struct stock_list){.rows = NULL};
+    choose_columns(&reader);
+    if (check_header(&reader, complaints) &&
+        (import->held == NULL || held_units_read(&held, import, import->held, complaints))) {
+        reader.held = import->held != NULL ? &held : NULL;
+        tell(&reader);
+        import_read_rows(import, file, take_row, &reader, complaints);
+        if (!complaints->is_partial) {
+            held_units_check(&held, complaints);
+        }
+    }
+    if (complaints->count > 0) {
+        stock_list_free(list);
+    } else {
+        report(&reader);
+    }
+    held_units_free(&held);
+    free(reader.locations);
+    return complaints->count == 0;
+}
+
+void stock_list_free(struct stock_list *list)
+{
+    id_table_free(&list->keys);
+    free(list->rows);
+    *list = (struct stock_list){.rows = NULL};
+}

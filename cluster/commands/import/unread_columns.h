@@ -1,0 +1,31 @@
+/*
+ * unread_columns.h - stops an import when a column that is not read would change its result.
+ *
+ * Such a column is recognized by its name and its values: a location column is harmless while all
+ * rows have the same location, and a state column while no row is cancelled. The user decides with
+ * --map or --ignore.
+ */
+#ifndef CLUSTER_UNREAD_COLUMNS_H
+#define CLUSTER_UNREAD_COLUMNS_H
+
+#include "files/id_table.h"
+#include "files/table_file.h"
+
+/* The `kind` of a layout. */
+enum file_kind { FILE_STOCK, FILE_HOLDS, FILE_WAREHOUSES, FILE_COUNT };
+
+/* Starts zeroed. All members are private. */
+struct unread_columns {
+    bool is_started;
+    uint64_t name_changes; /* of the file, when `suspects` was made */
+    struct buffer suspects;
+    struct id_table location_columns;
+    struct id_table locations; /* the first value of each such column */
+};
+
+/* Checks the file's current row. */
+bool unread_columns_check(struct unread_columns *unread, const struct table_file *file,
+                          const struct column_choices *choices, struct error *error);
+void unread_columns_free(struct unread_columns *unread);
+
+#endif

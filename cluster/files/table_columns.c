@@ -1,0 +1,359 @@
+/*
+ * table_columns.c - see table_columns.h.
+ *
+ * Of the layouts that fit, one with marks wins. Otherwise the first of each kind competes, and the
+ * winner must read every cell that the others require: order,sku,quantity is a file of holds,
+ * because a stock list does not explain `order`. If no layout does, the file is ambiguous.
+ */
+#include "table_columns.h"
+
+#include <assert.h>
+#include <ctype.h>
+
+#define SHOWN_NAME_BYTES 60
+
+/* ---- names ---- */
+
+const char *column_key(struct bytes name, char key[COLUMN_KEY_BYTES])
+{
+    size_t len = 0;
+    name = bytes_trim(name);
+    for (size_t i = 0; i < name.len && len + 2 < COLUMN_KEY_BYTES; i++) {
+        uint8_t byte = name.data[i];
+        if (byte == '#') {
+            key[len++] = 'n';
+            key[len++] = 'o';
+        } else if (!isspace(byte) && strchr("_-.,*", byte) == NULL) {
+            key[len++] = (char)tolower(byte);
+        }
+    }
+    key[len] = '\0';
+    return key;
+}
+
+static bool are_same(struct bytes name, struct bytes other)
+{
+    char key[COLUMN_KEY_BYTES];
+    char other_key[COLUMN_KEY_BYTES];
+    return *column_key(name, key) != '\0' && strcmp(key, column_key(other, other_key)) == 0;
+}
+
+bool column_is_named(struct bytes name, const char *wanted)
+{
+    return are_same(name, bytes_of_string(wanted));
+}
+
+/* ---- --map and --ignore ---- */
+
+/* Takes the next item of a comma-separated list. */
+static bool next_item(const char **list, struct bytes *item)
+{
+    if (*list == NULL) {
+        return false;
+    }
+    size_t len = strcspn(*list, ",");
+    *item = bytes_of(*list, len);
+    *list = (*list)[len] == ',' ? *list + len + 1 : NULL;
+    return true;
+}
+
+/* "sku=Item". Without '=', the heading is empty. */
+static void split_pair(struct bytes pair, struct bytes *column, struct bytes *heading)
+{
+    const uint8_t *sign = memchr(pair.data, '=', pair.len);
+    *column = bytes_of(pair.data, sign != NULL ? (size_t)(sign - pair.data) : pair.len);
+    size_t taken = column->len + (sign != NULL);
+    *heading = bytes_trim(bytes_of(pair.data + taken, pair.len - taken));
+}
+
+bool column_is_ignored(const struct column_choices *choices, struct bytes name)
+{
+    struct bytes item;
+    for (const char *list = choices->ignore; next_item(&list, &item);) {
+        if (are_same(name, item)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool column_is_mapped(const struct column_choices *choices, const char *column,
+                      struct bytes *heading)
+{
+    struct bytes pair;
+    struct bytes left;
+    for (const char *list = choices->map; next_item(&list, &pair);) {
+        split_pair(pair, &left, heading);
+        if (column_is_named(left, column)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Has the user said what this cell is? */
+static bool is_spoken_for(const struct column_choices *choices, struct bytes name)
+{
+    struct bytes pair;
+    struct bytes column;
+    struct bytes heading;
+    for (const char *list = choices->map; next_item(&list, &pair);) {
+        split_pair(pair, &column, &heading);
+        if (are_same(name, heading)) {
+            return true;
+        }
+    }
+    return column_is_ignored(choices, name);
+}
+
+static bool has_column(const struct table_layout *layout, struct bytes name)
+{
+    const struct table_column *column = layout->columns;
+    while (column->name != NULL && !column_is_named(name, column->name)) {
+        column++;
+    }
+    return column->name != NULL;
+}
+
+static bool has_mapped_columns(const struct table_layout *layout,
+                               const struct column_choices *choices)
+{
+    struct bytes pair;
+    struct bytes column;
+    struct bytes heading;
+    for (const char *list = choices->map; next_item(&list, &pair);) {
+        split_pair(pair, &column, &heading);
+        if (!has_column(layout, column)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool check_pair(const struct column_choices *choices,
+                       const struct table_layout *const *layouts, struct bytes pair,
+                       struct error *error)
+{
+    struct bytes column;
+    struct bytes heading;
+    struct bytes first;
+    char key[COLUMN_KEY_BYTES];
+    int shown = bytes_shown_len(pair, SHOWN_NAME_BYTES);
+    split_pair(pair, &column, &heading);
+    while (*layouts != NULL && !has_column(*layouts, column)) {
+        layouts++;
+    }
+    if (heading.len == 0 || *layouts == NULL) {
+        return error_set(error,
+                         "--map: \"%.*s\" is invalid; write a column that this command reads, then "
+                         "its name in the file, such as sku=Article",
+                         shown, (const char *)pair.data);
+    }
+    return (column_is_mapped(choices, column_key(column, key), &first) &&
+            first.data == heading.data) ||
+           error_set(error, "--map: \"%.*s\" maps a column for the second time", shown,
+                     (const char *)pair.data);
+}
+
+bool column_choices_check(const struct column_choices *choices,
+                          const struct table_layout *const *layouts, struct error *error)
+{
+    struct bytes pair;
+    for (const char *list = choices->map; next_item(&list, &pair);) {
+        if (!check_pair(choices, layouts, pair, error)) {
+            return false;
+        }
+    }
+    while (*layouts != NULL && !has_mapped_columns(*layouts, choices)) {
+        layouts++;
+    }
+    return *layouts != NULL ||
+           error_set(error, "--map: these columns do not occur together in any kind of file");
+}
+
+/* ---- the columns of one layout ---- */
+
+struct search {
+    const struct column_choices *choices;
+    struct column_names names;
+    struct column_places places;
+};
+
+static void place(struct column_places *places, size_t index, const struct table_column *column,
+                  const char *name, size_t cell)
+{
+    if (places->at[index] != TABLE_NO_CELL) {
+        places->twice = column->name;
+        places->twice_at[0] = places->at[index];
+        places->twice_at[1] = cell;
+        return;
+    }
+    places->at[index] = cell;
+    places->name[index] = name;
+}
+
+static void look_for(struct search *search, size_t index, const struct table_column *column,
+                     const char *name)
+{
+    for (size_t cell = 0; cell < search->names.count; cell++) {
+        struct bytes heading = search->names.each[cell];
+        if (column_is_named(heading, name) && !is_spoken_for(search->choices, heading)) {
+            place(&search->places, index, column, name, cell);
+        }
+    }
+}
+
+static void look_for_any_name(struct search *search, size_t index,
+                              const struct table_column *column)
+{
+    const size_t *at = &search->places.at[index];
+    look_for(search, index, column, column->name);
+    bool is_found = *at != TABLE_NO_CELL;
+    for (const char *const *name = column->also; !is_found && name != NULL && *name != NULL;
+         name++) {
+        look_for(search, index, column, *name);
+    }
+    for (const char *const *name = column->ranked;
+         *at == TABLE_NO_CELL && name != NULL && *name != NULL; name++) {
+        look_for(search, index, column, *name);
+    }
+}
+
+struct column_places columns_find(const struct table_column *columns,
+                                  const struct column_choices *choices, struct column_names names)
+{
+    struct search search = {.choices = choices, .names = names};
+    struct column_places *places = &search.places;
+    for (size_t i = 0; i < TABLE_COLUMNS_MOST; i++) {
+        places->at[i] = TABLE_NO_CELL;
+    }
+    for (size_t i = 0; columns[i].name != NULL; i++) {
+        assert(i < TABLE_COLUMNS_MOST);
+        struct bytes heading;
+        bool is_mapped = column_is_mapped(choices, columns[i].name, &heading);
+        for (size_t cell = 0; is_mapped && cell < names.count; cell++) {
+            if (are_same(names.each[cell], heading)) {
+                place(places, i, &columns[i], columns[i].name, cell);
+            }
+        }
+        if (!is_mapped) {
+            look_for_any_name(&search, i, &columns[i]);
+        }
+        size_t cell = places->at[i];
+        places->named += cell != TABLE_NO_CELL;
+        places->lacking += cell == TABLE_NO_CELL && (is_mapped || !columns[i].optional);
+        if (cell != TABLE_NO_CELL && !columns[i].optional && cell >= places->needed) {
+            places->needed = cell + 1;
+        }
+    }
+    return *places;
+}
+
+/* ---- the best layout ---- */
+
+static bool has_marks(const struct table_layout *layout, struct column_names names)
+{
+    for (const char *const *mark = layout->marks; mark != NULL && *mark != NULL; mark++) {
+        size_t cell = 0;
+        while (cell < names.count && !column_is_named(names.each[cell], *mark)) {
+            cell++;
+        }
+        if (cell == names.count) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A cell that `match` requires and `other` does not read; TABLE_NO_CELL: there is none. */
+static size_t unexplained_cell(const struct layout_match *match, const struct layout_match *other)
+{
+    for (size_t i = 0; match->layout->columns[i].name != NULL; i++) {
+        bool is_read = match->layout->columns[i].optional;
+        for (size_t k = 0; k < TABLE_COLUMNS_MOST; k++) {
+            is_read = is_read || other->places.at[k] == match->places.at[i];
+        }
+        if (!is_read) {
+            return match->places.at[i];
+        }
+    }
+    return TABLE_NO_CELL;
+}
+
+static int rank_of(const struct table_layout *layout)
+{
+    return layout->is_fallback ? 0 : 1 + (layout->marks != NULL);
+}
+
+/* Both fit, and `best` is listed first. */
+static void compete(struct layout_match *best, const struct layout_match *next)
+{
+    int lead = rank_of(next->layout) - rank_of(best->layout);
+    if (lead > 0) {
+        *best = *next;
+    }
+    if (lead != 0 || best->layout->marks != NULL || next->layout->kind == best->layout->kind ||
+        best->rival != NULL) {
+        return;
+    }
+    size_t own_cell = unexplained_cell(best, next);
+    size_t rival_cell = unexplained_cell(next, best);
+    if (rival_cell != TABLE_NO_CELL && own_cell == TABLE_NO_CELL) {
+        *best = *next;
+    } else if (rival_cell != TABLE_NO_CELL) {
+        best->rival = next->layout;
+        best->own_cell = own_cell;
+        best->rival_cell = rival_cell;
+    }
+}
+
+struct layout_match layouts_match(const struct table_layout *const *layouts,
+                                  const struct column_choices *choices, struct column_names names)
+{
+    struct layout_match best = {.layout = *layouts, .places.lacking = SIZE_MAX};
+    for (; *layouts != NULL; layouts++) {
+        if (!has_marks(*layouts, names) || !has_mapped_columns(*layouts, choices)) {
+            continue;
+        }
+        struct layout_match next = {.layout = *layouts,
+                                    .places = columns_find((*layouts)->columns, choices, names)};
+        if (next.places.lacking == 0 && best.places.lacking == 0) {
+            compete(&best, &next);
+        } else if (next.places.lacking < best.places.lacking) {
+            best = next;
+        }
+    }
+    return best;
+}
+
+bool layout_match_check(const struct layout_match *match, struct column_names names,
+                        struct error *error)
+{
+    const char *twice = match->places.twice;
+    if (match->rival == NULL && twice == NULL) {
+        return true;
+    }
+    bool has_rival = match->rival != NULL;
+    struct bytes a =
+        bytes_trim(names.each[has_rival ? match->own_cell : match->places.twice_at[0]]);
+    struct bytes b =
+        bytes_trim(names.each[has_rival ? match->rival_cell : match->places.twice_at[1]]);
+    int a_len = bytes_shown_len(a, SHOWN_NAME_BYTES);
+    int b_len = bytes_shown_len(b, SHOWN_NAME_BYTES);
+    const char *a_text = (const char *)a.data;
+    const char *b_text = (const char *)b.data;
+    if (has_rival) {
+        return error_set(error,
+                         "the header is ambiguous; to read the file as %s, use --ignore \"%.*s\", "
+                         "and to read it as %s, use --ignore \"%.*s\"",
+                         match->layout->name, b_len, b_text, match->rival->name, a_len, a_text);
+    }
+    if (match->layout->name == NULL || are_same(a, b)) {
+        return error_set(error, "the header has two columns %s, \"%.*s\" and \"%.*s\"; rename one",
+                         twice, a_len, a_text, b_len, b_text);
+    }
+    return error_set(error,
+                     "the header has two columns %s; choose one with --map %s=\"%.*s\" or --map "
+                     "%s=\"%.*s\"",
+                     twice, twice, a_len, a_text, twice, b_len, b_text);
+}

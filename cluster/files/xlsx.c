@@ -1,0 +1,221 @@
+/*
+ * xlsx.c - see xlsx.h. xl/workbook.xml lists the sheets, and its relationships give the paths of
+ * the sheets, the shared strings and the styles.
+ */
+#include "xlsx.h"
+
+#include <assert.h>
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "xlsx_cells.h"
+
+#define WORKBOOK      "xl/workbook.xml"
+#define RELATIONSHIPS "xl/_rels/workbook.xml.rels"
+#define SHEETS_MAX    256
+#define NAME_BYTES    256
+#define BLOCK_BYTES   (64u << 10)
+
+struct worksheet {
+    char name[NAME_BYTES];
+    char relationship[NAME_BYTES];
+    char path[NAME_BYTES];
+    bool is_hidden;
+};
+
+struct xlsx {
+    struct buffer data;
+    struct xlsx_archive *archive;
+    struct worksheet sheets[SHEETS_MAX];
+    size_t sheet_count;
+    char strings_path[NAME_BYTES]; /* "": there is no such part */
+    char styles_path[NAME_BYTES];
+    struct xlsx_cells cells;
+    struct xlsx_part *part; /* the selected sheet */
+    bool is_done;
+    size_t taken; /* of cells.csv */
+};
+
+/* ---- the list of sheets ---- */
+
+static bool is_true(const char *value)
+{
+    return strcmp(value, "1") == 0 || strcmp(value, "true") == 0;
+}
+
+static bool start_in_workbook(void *user, const char *name, const char **attributes,
+                              struct error *error)
+{
+    struct xlsx *xlsx = user;
+    if (strcmp(name, "workbookPr") == 0 && is_true(xml_attribute(attributes, "date1904"))) {
+        xlsx->cells.counts_from_1904 = true;
+    } else if (strcmp(name, "calcPr") == 0) {
+        xlsx->cells.is_uncalculated = is_true(xml_attribute(attributes, "fullCalcOnLoad"));
+    } else if (strcmp(name, "sheet") == 0) {
+        if (xlsx->sheet_count == SHEETS_MAX) {
+            return error_set(error, "the workbook exceeds the limit of %d sheets", SHEETS_MAX);
+        }
+        struct worksheet *sheet = &xlsx->sheets[xlsx->sheet_count++];
+        const char *state = xml_attribute(attributes, "state");
+        snprintf(sheet->name, NAME_BYTES, "%s", xml_attribute(attributes, "name"));
+        snprintf(sheet->relationship, NAME_BYTES, "%s", xml_attribute(attributes, "id"));
+        sheet->is_hidden = *state != '\0' && strcmp(state, "visible") != 0;
+    }
+    return true;
+}
+
+static void copy_path(char path[NAME_BYTES], const char *target)
+{
+    bool is_absolute = *target == '/';
+    snprintf(path, NAME_BYTES, "%s%s", is_absolute ? "" : "xl/", target + is_absolute);
+}
+
+static bool start_relationship(void *user, const char *name, const char **attributes,
+                               struct error *error)
+{
+    struct xlsx *xlsx = user;
+    const char *target = xml_attribute(attributes, "Target");
+    const char *type = strrchr(xml_attribute(attributes, "Type"), '/');
+    const char *id = xml_attribute(attributes, "Id");
+    (void)error;
+    if (strcmp(name, "Relationship") != 0 || type == NULL) {
+        return true;
+    }
+    if (strcmp(type, "/sharedStrings") == 0) {
+        copy_path(xlsx->strings_path, target);
+    } else if (strcmp(type, "/styles") == 0) {
+        copy_path(xlsx->styles_path, target);
+    }
+    for (size_t i = 0; i < xlsx->sheet_count; i++) {
+        if (strcmp(xlsx->sheets[i].relationship, id) == 0) {
+            copy_path(xlsx->sheets[i].path, target);
+        }
+    }
+    return true;
+}
+
+/* ---- opening ---- */
+
+static bool read_all(struct buffer *data, text_source source, void *user, struct error *error)
+{
+    long len = 1;
+    while (len > 0 && data->len <= XLSX_MEMORY_BYTES) {
+        len = source(user, buffer_reserve(data, BLOCK_BYTES), BLOCK_BYTES, error);
+        data->len += len > 0 ? (size_t)len : 0;
+    }
+    return len == 0 ||
+           (len > 0 &&
+            error_set(error, "the workbook exceeds the limit of %u MiB; save the sheet as CSV",
+                      XLSX_MEMORY_BYTES >> 20));
+}
+
+/* Some writers list shared strings without storing any. */
+static bool parse_optional(struct xlsx *xlsx, const char *path, const struct xml_handlers *handlers,
+                           struct error *error)
+{
+    return *path == '\0' || !xlsx_archive_has(xlsx->archive, path) ||
+           xlsx_part_parse(xlsx->archive, path, handlers, &xlsx->cells, error);
+}
+
+static bool load(struct xlsx *xlsx, struct error *error)
+{
+    static const struct xml_handlers workbook = {.start = start_in_workbook};
+    static const struct xml_handlers relationships = {.start = start_relationship};
+    xlsx->archive = xlsx_archive_open(buffer_bytes(&xlsx->data), error);
+    if (xlsx->archive == NULL) {
+        return false;
+    }
+    if (!xlsx_archive_has(xlsx->archive, WORKBOOK)) {
+        return error_set(error, "the file is a zip archive, but not an .xlsx workbook; unpack it, "
+                                "or save the sheet as CSV or .xlsx");
+    }
+    return xlsx_part_parse(xlsx->archive, WORKBOOK, &workbook, xlsx, error) &&
+           (xlsx->sheet_count > 0 || error_set(error, "the workbook has no sheets")) &&
+           xlsx_part_parse(xlsx->archive, RELATIONSHIPS, &relationships, xlsx, error) &&
+           parse_optional(xlsx, xlsx->styles_path, &xlsx_style_handlers, error) &&
+           parse_optional(xlsx, xlsx->strings_path, &xlsx_string_handlers, error);
+}
+
+struct xlsx *xlsx_open(text_source source, void *user, struct error *error)
+{
+    struct xlsx *xlsx = memory_zalloc(sizeof *xlsx);
+    if (read_all(&xlsx->data, source, user, error) && load(xlsx, error)) {
+        return xlsx;
+    }
+    xlsx_close(xlsx);
+    return NULL;
+}
+
+void xlsx_close(struct xlsx *xlsx)
+{
+    if (xlsx != NULL) {
+        xlsx_part_close(xlsx->part);
+        xlsx_archive_close(xlsx->archive);
+        xlsx_cells_free(&xlsx->cells);
+        buffer_free(&xlsx->data);
+        free(xlsx);
+    }
+}
+
+/* ---- sheets ---- */
+
+size_t xlsx_sheet_count(const struct xlsx *xlsx)
+{
+    return xlsx->sheet_count;
+}
+
+const char *xlsx_sheet_name(const struct xlsx *xlsx, size_t sheet)
+{
+    assert(sheet < xlsx->sheet_count);
+    return xlsx->sheets[sheet].name;
+}
+
+bool xlsx_sheet_is_hidden(const struct xlsx *xlsx, size_t sheet)
+{
+    assert(sheet < xlsx->sheet_count);
+    return xlsx->sheets[sheet].is_hidden;
+}
+
+bool xlsx_select(struct xlsx *xlsx, size_t sheet, struct error *error)
+{
+    assert(sheet < xlsx->sheet_count);
+    xlsx_part_close(xlsx->part);
+    xlsx_cells_rewind(&xlsx->cells);
+    xlsx->is_done = false;
+    xlsx->taken = 0;
+    xlsx->part = xlsx_part_open(xlsx->archive, xlsx->sheets[sheet].path, &xlsx_sheet_handlers,
+                                &xlsx->cells, error);
+    return xlsx->part != NULL;
+}
+
+long xlsx_read(void *user, void *into, size_t size, struct error *error)
+{
+    struct xlsx *xlsx = user;
+    struct buffer *csv = &xlsx->cells.csv;
+    assert(xlsx->part != NULL);
+    while (xlsx->taken == csv->len) {
+        if (xlsx->is_done) {
+            return 0;
+        }
+        buffer_clear(csv);
+        xlsx->taken = 0;
+        if (!xlsx_part_step(xlsx->part, &xlsx->is_done, error)) {
+            return -1;
+        }
+    }
+    size_t len = csv->len - xlsx->taken < size ? csv->len - xlsx->taken : size;
+    memcpy(into, csv->data + xlsx->taken, len);
+    xlsx->taken += len;
+    return (long)len;
+}
+
+bool xlsx_is_date(struct bytes cell)
+{
+    static const char form[] = "0000-00-00 00:00:00";
+    bool matches = cell.len == strlen("0000-00-00") || cell.len == strlen(form);
+    for (size_t i = 0; matches && i < cell.len; i++) {
+        matches = form[i] == '0' ? isdigit(cell.data[i]) != 0 : cell.data[i] == (uint8_t)form[i];
+    }
+    return matches;
+}

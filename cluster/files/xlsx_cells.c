@@ -1,0 +1,345 @@
+/*
+ * xlsx_cells.c - see xlsx_cells.h.
+ *
+ * What can fail: a limit, cells that are out of order, a reference to a missing shared string.
+ */
+#include "xlsx_cells.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "base/limits.h"
+#include "cell.h"
+#include "csv.h"
+#include "xlsx.h"
+
+#define ROWS_MAX    (1u << 20) /* of a sheet, by the standard */
+#define FORMATS_MAX 4096
+#define STYLES_MAX  (1u << 16)
+
+/* A positive style is the number of digits of a format such as 00000. */
+enum { STYLE_GENERAL = 0, STYLE_DAY = -1, STYLE_TIME = -2 };
+
+struct number_format {
+    unsigned long id;
+    int8_t style;
+};
+
+static bool is(const char *name, const char *wanted)
+{
+    return strcmp(name, wanted) == 0;
+}
+
+/* ---- text ---- */
+
+/* Phonetic hints have text elements of their own, which are not part of the value. */
+static void track_text(struct xlsx_cells *cells, const char *name, bool is_start)
+{
+    if (is(name, "rPh")) {
+        cells->in_phonetics = is_start;
+    }
+    cells->in_text = is_start && !cells->in_phonetics && (is(name, "t") || is(name, "v"));
+}
+
+static bool on_text(void *user, struct bytes text, struct error *error)
+{
+    struct xlsx_cells *cells = user;
+    if (cells->in_text) {
+        buffer_append_bytes(&cells->text, text);
+    }
+    return cells->text.len <= (size_t)2 * LIMIT_CSV_RECORD_BYTES ||
+           error_set(error, "a cell exceeds the limit of 128 KiB");
+}
+
+/* _x000D_ stands for a character that XML cannot contain, and _x005F_ for the underscore. */
+static bool is_escape(struct bytes text, size_t at)
+{
+    return text.len - at >= 7 && memcmp(text.data + at, "_x00", 4) == 0 &&
+           text.data[at + 4] >= '0' && text.data[at + 4] < '8' && isxdigit(text.data[at + 5]) &&
+           text.data[at + 6] == '_';
+}
+
+static void append_quoted(struct buffer *csv, struct bytes text)
+{
+    buffer_append(csv, "\"", 1);
+    for (size_t i = 0; i < text.len; i++) {
+        uint8_t byte = text.data[i];
+        if (byte == '_' && is_escape(text, i)) {
+            byte = (uint8_t)strtoul((const char *)text.data + i + 2, NULL, 16);
+            i += 6;
+        }
+        buffer_append(csv, "\"", byte == '"');
+        buffer_append(csv, &byte, 1);
+    }
+    buffer_append(csv, "\"", 1);
+}
+
+/* ---- shared strings ---- */
+
+static bool start_string(void *user, const char *name, const char **attributes, struct error *error)
+{
+    (void)attributes;
+    (void)error;
+    track_text(user, name, true);
+    return true;
+}
+
+static bool end_string(void *user, const char *name, struct error *error)
+{
+    struct xlsx_cells *cells = user;
+    track_text(cells, name, false);
+    if (!is(name, "si")) {
+        return true;
+    }
+    buffer_append_bytes(&cells->strings, buffer_bytes(&cells->text));
+    buffer_clear(&cells->text);
+    uint32_t end = (uint32_t)cells->strings.len;
+    buffer_append(&cells->string_ends, &end, sizeof end);
+    return cells->strings.len + cells->string_ends.len <= XLSX_MEMORY_BYTES ||
+           error_set(error,
+                     "the workbook's texts exceed the limit of %u MiB; save the sheet as CSV",
+                     XLSX_MEMORY_BYTES >> 20);
+}
+
+const struct xml_handlers xlsx_string_handlers = {start_string, end_string, on_text};
+
+static bool find_string(const struct xlsx_cells *cells, const char *number, struct bytes *text)
+{
+    char *rest;
+    unsigned long index = strtoul(number, &rest, 10);
+    const uint32_t *ends = (const void *)cells->string_ends.data;
+    if (*rest != '\0' || index >= cells->string_ends.len / sizeof *ends) {
+        return false;
+    }
+    uint32_t start = index > 0 ? ends[index - 1] : 0;
+    *text = ends[index] > start ? bytes_of(cells->strings.data + start, ends[index] - start)
+                                : bytes_of(NULL, 0);
+    return true;
+}
+
+/* ---- number formats ---- */
+
+static int8_t style_of_code(const char *code)
+{
+    size_t zeros = strspn(code, "0");
+    if (code[zeros] == '\0') {
+        return (int8_t)(zeros <= 32 ? zeros : 0);
+    }
+    int8_t style = STYLE_GENERAL;
+    char closer = '\0'; /* of a literal text, a color or a locale */
+    for (; *code != '\0'; code++) {
+        if (closer != '\0') {
+            closer = (char)(*code == closer ? '\0' : closer);
+        } else if (*code == '"' || *code == '[') {
+            closer = *code == '"' ? '"' : ']';
+        } else if (strchr("\\_*", *code) != NULL) {
+            code += code[1] != '\0';
+        } else if (strchr("hHsS", *code) != NULL) {
+            return STYLE_TIME;
+        } else if (strchr("yYdDmM", *code) != NULL) {
+            style = STYLE_DAY;
+        }
+    }
+    return style;
+}
+
+static int8_t style_of_format(const struct xlsx_cells *cells, unsigned long id)
+{
+    const struct number_format *formats = (const void *)cells->formats.data;
+    for (size_t i = 0; i < cells->formats.len / sizeof *formats; i++) {
+        if (formats[i].id == id) {
+            return formats[i].style;
+        }
+    }
+    /* The built-in formats; those from 27 to 36 and from 50 on are East Asian dates. */
+    if ((id >= 18 && id <= 22) || (id >= 45 && id <= 47)) {
+        return STYLE_TIME;
+    }
+    bool is_day = (id >= 14 && id <= 17) || (id >= 27 && id <= 36) || (id >= 50 && id <= 58);
+    return is_day ? STYLE_DAY : STYLE_GENERAL;
+}
+
+static bool start_style(void *user, const char *name, const char **attributes, struct error *error)
+{
+    struct xlsx_cells *cells = user;
+    unsigned long id = strtoul(xml_attribute(attributes, "numFmtId"), NULL, 10);
+    if (is(name, "numFmt")) {
+        struct number_format format = {id, style_of_code(xml_attribute(attributes, "formatCode"))};
+        buffer_append(&cells->formats, &format, sizeof format);
+    } else if (is(name, "xf") && cells->in_styles) {
+        int8_t style = style_of_format(cells, id);
+        buffer_append(&cells->styles, &style, 1);
+    }
+    cells->in_styles = cells->in_styles || is(name, "cellXfs");
+    return (cells->formats.len <= FORMATS_MAX * sizeof(struct number_format) &&
+            cells->styles.len <= STYLES_MAX) ||
+           error_set(error, "the workbook exceeds the limit of %d number formats or %u styles",
+                     FORMATS_MAX, STYLES_MAX);
+}
+
+static bool end_style(void *user, const char *name, struct error *error)
+{
+    struct xlsx_cells *cells = user;
+    (void)error;
+    cells->in_styles = cells->in_styles && !is(name, "cellXfs");
+    return true;
+}
+
+const struct xml_handlers xlsx_style_handlers = {start_style, end_style, NULL};
+
+/* A date is a number of days since 1899-12-30, or since 1904-01-01. */
+static void append_date(struct xlsx_cells *cells, double days)
+{
+    char text[32];
+    struct tm tm;
+    time_t seconds = (time_t)llround((days - (cells->counts_from_1904 ? 24107 : 25569)) * 86400);
+    gmtime_r(&seconds, &tm);
+    size_t len = strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S", &tm);
+    bool has_time = cells->style == STYLE_TIME || seconds % 86400 != 0;
+    buffer_append(&cells->csv, text, has_time ? len : strlen("2026-11-20"));
+}
+
+static void append_number(struct xlsx_cells *cells, const char *text)
+{
+    char *rest;
+    double value = strtod(text, &rest);
+    if (*rest != '\0' || !isfinite(value)) {
+        append_quoted(&cells->csv, bytes_of_string(text));
+    } else if (cells->style < 0 && value >= 0 && value < 2900000) {
+        append_date(cells, value);
+    } else {
+        /* From 16 digits on, this gives an exponent, and the reader refuses the lost digits. */
+        int width = cells->style > 0 && value == floor(value) ? cells->style : 0;
+        buffer_printf(&cells->csv, "%0*.15G", width, value);
+    }
+}
+
+/* ---- sheets ---- */
+
+static bool refuse_cell(const struct xlsx_cells *cells, struct error *error, const char *what)
+{
+    return error_set(error, "line %" PRIu64 ": %s", cells->row, what);
+}
+
+static bool start_row(struct xlsx_cells *cells, const char *address, struct error *error)
+{
+    uint64_t row = *address != '\0' ? strtoull(address, NULL, 10) : cells->row + 1;
+    if (row <= cells->row || row > ROWS_MAX) {
+        return refuse_cell(cells, error,
+                           "the next row is out of order or beyond the limit of 1,048,576 rows");
+    }
+    size_t skipped = (size_t)(row - cells->row - 1);
+    memset(buffer_reserve(&cells->csv, skipped + 1), '\n', skipped);
+    cells->csv.len += skipped;
+    cells->row = row;
+    cells->row_bytes = 0;
+    cells->column = 0;
+    cells->written_column = 1;
+    return true;
+}
+
+static bool start_cell(struct xlsx_cells *cells, const char **attributes, struct error *error)
+{
+    const char *address = xml_attribute(attributes, "r");
+    const char *type = xml_attribute(attributes, "t");
+    unsigned long style = strtoul(xml_attribute(attributes, "s"), NULL, 10);
+    size_t column = 0;
+    for (size_t i = 0; i < 3 && address[i] >= 'A' && address[i] <= 'Z'; i++) {
+        column = column * 26 + (size_t)(address[i] - 'A') + 1;
+    }
+    column = column != 0 ? column : cells->column + 1;
+    if (column <= cells->column) {
+        return refuse_cell(cells, error, "the cells are out of order; save the workbook again");
+    }
+    cells->column = column;
+    cells->type = (char)(is(type, "str") ? 'i' : *type != '\0' ? *type : 'n');
+    cells->style = (int8_t)(style < cells->styles.len ? cells->styles.data[style] : 0);
+    cells->has_formula = false;
+    buffer_clear(&cells->text);
+    return true;
+}
+
+static bool append_value(struct xlsx_cells *cells, const char *text, struct error *error)
+{
+    struct bytes value = bytes_of_string(text);
+    if (cells->type == 'n' && cells->has_formula &&
+        (*text == '\0' || (cells->is_uncalculated && is(text, "0")))) {
+        buffer_printf(&cells->csv, CELL_UNCALCULATED);
+    } else if (cells->type == 'n') {
+        append_number(cells, text);
+    } else if (cells->type == 'b') {
+        buffer_printf(&cells->csv, "%s", is(text, "0") ? "FALSE" : "TRUE");
+    } else if (cells->type == 's' && !find_string(cells, text, &value)) {
+        return refuse_cell(cells, error, "a cell's text is missing; save the workbook again");
+    } else {
+        append_quoted(&cells->csv, value);
+    }
+    return true;
+}
+
+static bool end_cell(struct xlsx_cells *cells, struct error *error)
+{
+    size_t before = cells->csv.len;
+    if (cells->text.len == 0 && !cells->has_formula) {
+        return true;
+    }
+    if (cells->column > CSV_FIELDS) {
+        return error_set(error, "line %" PRIu64 ": too many fields; the limit is %d", cells->row,
+                         CSV_FIELDS);
+    }
+    for (; cells->written_column < cells->column; cells->written_column++) {
+        buffer_append(&cells->csv, ",", 1);
+    }
+    buffer_append(&cells->text, "", 1);
+    if (!append_value(cells, (const char *)cells->text.data, error)) {
+        return false;
+    }
+    buffer_clear(&cells->text);
+    cells->row_bytes += cells->csv.len - before;
+    return cells->row_bytes <= LIMIT_CSV_RECORD_BYTES ||
+           refuse_cell(cells, error, "the row exceeds the limit of 64 KiB");
+}
+
+static bool start_in_sheet(void *user, const char *name, const char **attributes,
+                           struct error *error)
+{
+    struct xlsx_cells *cells = user;
+    track_text(cells, name, true);
+    cells->has_formula = cells->has_formula || is(name, "f");
+    if (is(name, "row")) {
+        return start_row(cells, xml_attribute(attributes, "r"), error);
+    }
+    return !is(name, "c") || start_cell(cells, attributes, error);
+}
+
+static bool end_in_sheet(void *user, const char *name, struct error *error)
+{
+    struct xlsx_cells *cells = user;
+    track_text(cells, name, false);
+    buffer_append(&cells->csv, "\n", is(name, "row"));
+    return !is(name, "c") || end_cell(cells, error);
+}
+
+const struct xml_handlers xlsx_sheet_handlers = {start_in_sheet, end_in_sheet, on_text};
+
+void xlsx_cells_rewind(struct xlsx_cells *cells)
+{
+    buffer_clear(&cells->csv);
+    buffer_clear(&cells->text);
+    cells->row = 0;
+    cells->in_text = false;
+    cells->in_phonetics = false;
+}
+
+void xlsx_cells_free(struct xlsx_cells *cells)
+{
+    buffer_free(&cells->csv);
+    buffer_free(&cells->strings);
+    buffer_free(&cells->string_ends);
+    buffer_free(&cells->formats);
+    buffer_free(&cells->styles);
+    buffer_free(&cells->text);
+}

@@ -1,0 +1,43 @@
+/*
+ * xlsx_part.h - parses one XML part of a workbook's zip archive, with libzip and expat.
+ *
+ * Handlers receive names without their namespace prefix. Bounds: the parts of an archive may
+ * expand to 100 times its size (at least 16 MiB, at most LIMIT_CSV_BYTES). Elements are nested at
+ * most 64 deep, a tag has at most 1 MiB, and document types, which define entities, are refused.
+ */
+#ifndef CLUSTER_XLSX_PART_H
+#define CLUSTER_XLSX_PART_H
+
+#include "base/bytes.h"
+#include "base/error.h"
+
+struct xlsx_archive;
+struct xlsx_part;
+
+/* `data` must outlive the archive. */
+struct xlsx_archive *xlsx_archive_open(struct bytes data, struct error *error);
+bool xlsx_archive_has(const struct xlsx_archive *archive, const char *path);
+void xlsx_archive_close(struct xlsx_archive *archive); /* NULL is fine */
+
+/* A handler that returns false has set `error`, and parsing stops. `end` and `text` may be NULL. */
+struct xml_handlers {
+    bool (*start)(void *user, const char *name, const char **attributes, struct error *error);
+    bool (*end)(void *user, const char *name, struct error *error);
+    bool (*text)(void *user, struct bytes text, struct error *error);
+};
+
+/* "" if the element lacks the attribute. */
+const char *xml_attribute(const char **attributes, const char *name);
+
+struct xlsx_part *xlsx_part_open(struct xlsx_archive *archive, const char *path,
+                                 const struct xml_handlers *handlers, void *user,
+                                 struct error *error);
+/* Parses the next block. */
+bool xlsx_part_step(struct xlsx_part *part, bool *is_done, struct error *error);
+void xlsx_part_close(struct xlsx_part *part); /* NULL is fine */
+
+/* Opens, parses and closes a part. */
+bool xlsx_part_parse(struct xlsx_archive *archive, const char *path,
+                     const struct xml_handlers *handlers, void *user, struct error *error);
+
+#endif
