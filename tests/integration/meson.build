@@ -130,6 +130,13 @@ foreach each : [
   endforeach
 endforeach
 
+foreach name, script : faults_tests
+  foreach part : [1, 2]
+    test('@0@_@1@'.format(name, part), python, args: [script, holdfast_faults, '--part', '@0@/2'.format(part)], suite: 'cluster',
+      env: integration_environment, depends: [holdfastd, holdfastd_next, holdfast, integration_stubs], timeout: 180)
+  endforeach
+endforeach
+
 # Needs no node, so that it is quick to build while you work on the ledger.
 test('released_digests', python, args: files('test_released_digests.py'), suite: ['integration', 'full'],
   env: integration_environment, depends: [ledger_transcript, integration_stubs], timeout: 600)

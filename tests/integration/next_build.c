@@ -1,7 +1,8 @@
 /*
  * next_build.c - in place of node/build.c: a release that knows one ledger version more than this
  * one, with the same rules, on a machine whose wall clock is wrong by HOLDFAST_TEST_CLOCK_FILE's
- * number of milliseconds, read each time: the test sets it while the node runs.
+ * number of milliseconds, read each time: the test sets it while the node runs. With
+ * HOLDFAST_TEST_SAME_VERSION, only the clock differs.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,7 +13,7 @@
 
 uint16_t build_ledger_version_known(void)
 {
-    return LEDGER_VERSION + 1;
+    return getenv("HOLDFAST_TEST_SAME_VERSION") != NULL ? LEDGER_VERSION : LEDGER_VERSION + 1;
 }
 
 static long long wrong_by_ms(void)

@@ -3,11 +3,26 @@
 usage: cluster_verbs_test.py PROGRAM [unittest argument]...
 """
 import contextlib
+import json
+import os
 import re
 import socket
+import subprocess
+import sys
 import unittest
 
-from stand_in import holdfast, lines_of
+from terminal import run_on_terminal
+
+PROGRAM = sys.argv.pop(1)
+CLEAN = {name: value for name, value in os.environ.items() if not name.startswith(("HOLDFAST_", "STAND_IN_"))}
+
+
+def holdfast(*args, **env):
+    return subprocess.run([PROGRAM, *args], env=CLEAN | env, capture_output=True, timeout=60, check=False, stdin=subprocess.DEVNULL)
+
+
+def lines_of(result):
+    return [json.loads(line) for line in result.stdout.decode().splitlines()]
 
 
 class Cluster(unittest.TestCase):
@@ -21,6 +36,28 @@ class Cluster(unittest.TestCase):
         if leader:
             environment["STAND_IN_LEADER"] = str(leader)
         return self.run_on("verify", 2, 3, form=form, **environment)
+
+    def test_unreachable(self):
+        result = holdfast("stock", "set", "x", "1", "--endpoints", "127.0.0.1:2")
+        self.assertEqual((result.returncode, result.stdout), (3, b""))
+        self.assertEqual(result.stderr.decode(), "holdfast stock set: cannot reach any node at 127.0.0.1:2: connection refused; "
+                                                 "is a cluster running? start one with: holdfast playground\n")
+
+        # Somebody is there, so it is no use to start another cluster.
+        result = holdfast("stock", "set", "x", "1", "--endpoints", "127.0.0.1:2,127.0.0.1:3")
+        self.assertEqual(result.returncode, 3)
+        self.assertNotIn(b"playground", result.stderr)
+        self.assertIn(b"see: holdfast cluster status", result.stderr)
+        result = holdfast("stock", "set", "x", "1", "--endpoints", "127.0.0.1:1", STAND_IN_MEMBERS="1,2,4")
+        self.assertEqual(result.stderr.decode(), "holdfast stock set: the cluster is unavailable; nothing was changed. "
+                                                 "No quorum: 1 of 3 voters reachable, 2 needed; see: holdfast cluster status\n")
+
+    def test_verify(self):
+        environment = {"STAND_IN_SLOW": "1500", "STAND_IN_MEMBERS": "1,3,17", "STAND_IN_LEADER": "1"}
+        status, shown = run_on_terminal([PROGRAM, "cluster", "verify", "--endpoints", "127.0.0.1:1", "--timeout", "1m"], CLEAN | environment)
+        self.assertEqual(status, 0)
+        self.assertRegex(shown, r"\r1 s: \d of 3 nodes verified\x1b\[K")
+        self.assertEqual(holdfast("cluster", "verify", "--endpoints", "127.0.0.1:1", **environment).stderr, b"")
 
     def test_status_asks_each(self):
         result = self.run_on("status", 1, 2, 3)
@@ -160,7 +197,7 @@ class Cluster(unittest.TestCase):
             verify = self.run_on("verify", 1, form="table", **environment)
             self.assertEqual((verify.returncode, verify.stdout), (3, b""))
             self.assertIn(word, verify.stderr)
-            result = holdfast("stock", "set", "x", "1", "--endpoints", "127.0.0.1:1", STAND_IN_FAULT="UNREACHABLE:1", **environment)
+            result = holdfast("stock", "set", "x", "1", "--endpoints", "127.0.0.1:1", **environment)
             self.assertEqual(result.returncode, 3)
             self.assertIn(word, result.stderr)
 

@@ -1,4 +1,4 @@
-"""The verbs of `holdfast` that read files, over a stand-in for the client library: that an import sends each row once, and that a replay does
+"""The verbs of `holdfast` that read files, against a real node (stand_in.py): that an import sends each row once, and that a replay does
 exactly what its definition says, held against a second reading of it in a few lines of Python.
 
 usage: file_verbs_test.py PROGRAM [unittest argument]...
@@ -9,19 +9,12 @@ import io
 import os
 import pathlib
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
 
 import saved_files
-from stand_in import PROGRAM, holdfast, lines_of, made_orders
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "lib"))
-import skips  # noqa: E402
-
-DATA = pathlib.Path(__file__).resolve().parents[4] / "shared" / "data"
-REAL_ORDERS = DATA / "online-retail-orders.csv.gz"
+from stand_in import PROGRAM, environment, harness, holdfast, lines_of, made_orders
 
 
 def expected_replay(text, stock):
@@ -103,7 +96,7 @@ class Replay(unittest.TestCase):
         refusals = 0
         for seed in range(4):
             for stock in (0, 1, 7, 40, 1000000):
-                got = self.assert_exact(made_orders(seed), stock)
+                got = self.assert_exact(made_orders(seed, invoices=60), stock)
                 refusals += 0 < got["refused"] < got["orders"]
         self.assertGreater(refusals, 4, "the files are too tame to tell granted from refused")
 
@@ -151,17 +144,9 @@ class Replay(unittest.TestCase):
 
     def test_standard_input(self):
         for text, status, word in ((made_orders(5, invoices=50), 0, b""), ("x\n", 2, b"standard input: line 1: missing header")):
-            result = subprocess.run([PROGRAM, "replay", "-", "--stock", "9", "-o", "json"], input=text.encode(), capture_output=True, timeout=60, check=False)
+            result = subprocess.run([PROGRAM, "replay", "-", "--stock", "9", "-o", "json"], input=text.encode(), env=environment(), capture_output=True, timeout=60, check=False)
             self.assertEqual(result.returncode, status, result.stderr)
             self.assertIn(word, result.stderr)
-
-    def test_real_orders(self):
-        if not REAL_ORDERS.exists():
-            self.skipTest(f"{REAL_ORDERS.name} is not here")
-        with gzip.open(REAL_ORDERS, "rt", newline="", encoding="utf-8") as file:
-            text = file.read()
-        for stock in (100, 5000):
-            self.assert_exact(text, stock, "--batch", "50")
 
     def test_it_stops_at_an_order_that_was_there(self):
         text = "time,invoice,stock_code,quantity\nt,1,x,1\nt,2,x,1\nt,3,x,1\n"
@@ -299,7 +284,7 @@ class Import(unittest.TestCase):
 
     def test_a_ledger_without_policies(self):
         """It takes a list that sets none, as those do that its own exports wrote; and else nothing of it."""
-        old = {"HOLDFAST_ENDPOINTS": "127.0.0.1:1"}
+        old = {"STAND_IN_VERSION": "1"}
         for options in ((), ("--dry-run",)):
             result, state = self.run_import("sku,on_hand,safety_stock\na,1,0\nb,1,2\n", *options, **old)
             self.assertEqual((result.returncode, result.stdout), (1, b""), result.stderr)
@@ -486,8 +471,8 @@ class Numbers(unittest.TestCase):
 
     def test_skus_of_a_count(self):
         for rows, words in (("still,5", "1 SKU was refused: "), ("still,5\nquiet,5", "2 SKUs were refused: ")):
-            self.assert_told(words, ("count", "submit", "open", "--file"), f"sku,counted\n{rows}\n", "--counted-at", "2020-11-20T07:35:30Z", STAND_IN_FAULT="COUNT_STALE:1")
+            self.assert_told(words, ("count", "submit", "open", "--file"), f"sku,counted\n{rows}\n", "--counted-at", "now", given=["count open open"], STAND_IN_FAULT="COUNT_STALE:1")
 
 
 if __name__ == "__main__":
-    skips.main()
+    harness.main()

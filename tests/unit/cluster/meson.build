@@ -1,4 +1,4 @@
-# What needs no cluster: parsers, the plan, output, figures; and the verbs over a stand-in for the client library.
+# What needs no cluster: parsers, the plan, output, figures.
 foreach path : [
     'cli/arguments', 'cli/moment', 'cli/words',
     'commands/lists',
@@ -12,13 +12,19 @@ foreach path : [
     suite: 'cluster', protocol: 'tap', env: {'CMOCKA_MESSAGE_OUTPUT': 'TAP'}, timeout: 60)
 endforeach
 
-# The same program over a ledger in its own memory.
-holdfast_stand_in = executable('holdfast_stand_in', cluster_main, 'stand_in_backup.c', 'stand_in_client.c', 'stand_in_cluster.c', 'stand_in_ledger.c',
-  'stand_in_names.c', 'stand_in_reads.c', 'stand_in_watch.c',
-  dependencies: [cluster_dep, client_dep.partial_dependency(includes: true), base_dep, threads])
-python3 = find_program('/usr/bin/python3', 'python3')
-foreach name : ['cluster_verbs', 'file_verbs', 'verbs']
-  test(name, python3, args: [files(name + '_test.py'), holdfast_stand_in], suite: 'cluster', protocol: 'exitcode', timeout: 120)
+# The same program with injected faults. tests/integration/meson.build runs its tests, which need a node.
+faulty_calls = []
+foreach call : ['call_request', 'client_close', 'execute', 'execute_requests', 'find_history', 'get_status', 'submit', 'submit_requests']
+  faulty_calls += '-Wl,--wrap=hf_' + call
 endforeach
+holdfast_faults = executable('holdfast_faults', cluster_main, 'faults.c', link_args: faulty_calls, link_with: holdfast_shared,
+  dependencies: [cluster_dep, client_dep.partial_dependency(includes: true)])
+faults_tests = {'verbs': files('verbs_test.py'), 'file_verbs': files('file_verbs_test.py')}
+
+# And with scripted nodes, for states of a cluster that real ones do not reach on demand. The library has all other calls.
+holdfast_stand_in = executable('holdfast_stand_in', cluster_main, 'stand_in_backup.c', 'stand_in_cluster.c', link_with: holdfast_shared,
+  dependencies: [cluster_dep, client_dep.partial_dependency(includes: true)])
+python3 = find_program('/usr/bin/python3', 'python3')
+test('cluster_verbs', python3, args: [files('cluster_verbs_test.py'), holdfast_stand_in], suite: 'cluster', protocol: 'exitcode', timeout: 120)
 test('backup_verb', python3, args: [files('backup_test.py'), holdfast_stand_in], suite: 'cluster', protocol: 'exitcode', timeout: 60)
 test('command_line', python3, args: [files('command_line_test.py'), holdfast, manual_page], suite: 'cluster', protocol: 'exitcode', timeout: 120)

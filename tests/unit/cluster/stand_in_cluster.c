@@ -19,10 +19,48 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/bytes.h"
 #include "base/limits.h"
-#include "stand_in.h"
+
+/* ---- the client, which connects to nothing ---- */
+
+hf_client *hf_client_open_tls(const hf_options *options, const hf_tls *tls)
+{
+    (void)options;
+    (void)tls;
+    return memory_alloc(1);
+}
+
+void hf_client_set_leader_hints(hf_client *client, bool follow)
+{
+    (void)client;
+    (void)follow;
+}
+
+void hf_client_close(hf_client *client)
+{
+    free(client);
+}
+
+void hf_free(void *object)
+{
+    free(object);
+}
+
+/* No command gets through. */
+hf_verdict hf_call_request(hf_client *client, const hf_request *request,
+                           const hf_call_options *options, hf_result **out)
+{
+    const hf_result result = {.verdict = HF_UNREACHABLE,
+                              .message = "no node answered at 127.0.0.1:1: connection refused"};
+    (void)client;
+    (void)request;
+    (void)options;
+    *out = memory_copy(&result, sizeof result);
+    return HF_UNREACHABLE;
+}
 
 /* ---- members ---- */
 
@@ -373,10 +411,11 @@ hf_verdict hf_verify_at(hf_client *client, const char *endpoint, uint64_t at_ind
 {
     (void)client;
     (void)options;
-    bool open = stand_in_pause(client);
+    const char *slow_ms = getenv("STAND_IN_SLOW");
+    usleep(slow_ms != NULL ? (useconds_t)atoi(slow_ms) * 1000 : 0);
     static const char *const texts[] = {"on_hand of \"x\" is -1"};
     int port = port_of(endpoint);
-    hf_verdict verdict = !open ? HF_CLOSED : port % 2 == 1 ? HF_OK : HF_UNREACHABLE;
+    hf_verdict verdict = port % 2 == 1 ? HF_OK : HF_UNREACHABLE;
     const char *digest = port == 5 ? "bb" : "aa";
     if (port == 13 && at_index != 0 && at_index < 100) {
         verdict = HF_INVALID_ARGUMENT;

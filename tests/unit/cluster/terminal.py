@@ -3,14 +3,10 @@ import contextlib
 import fcntl
 import os
 import pty
+import shutil
 import struct
 import subprocess
 import termios
-
-
-def take_terminal():
-    """In the program's process: only then is Ctrl-C a signal to it."""
-    fcntl.ioctl(0, termios.TIOCSCTTY, 0)
 
 
 def run_on_terminal(command, env, press=None, columns=80):
@@ -18,7 +14,8 @@ def run_on_terminal(command, env, press=None, columns=80):
     the keys that are pressed then."""
     terminal, theirs = pty.openpty()
     fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack("HHHH", 24, columns, 0, 0))
-    with subprocess.Popen(command, env=env, stdin=theirs, stdout=theirs, stderr=theirs, start_new_session=True, preexec_fn=take_terminal) as process:
+    # Only on its controlling terminal is Ctrl-C a signal to the program.
+    with subprocess.Popen([shutil.which("setsid"), "--ctty", *command], env=env, stdin=theirs, stdout=theirs, stderr=theirs) as process:
         os.close(theirs)
         shown = b""
         with contextlib.suppress(OSError):  # EIO: the last one has closed it

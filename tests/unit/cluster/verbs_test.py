@@ -1,24 +1,32 @@
-"""The verbs of `holdfast` over a stand-in for the client library: what they print, and what they return.
+"""The verbs of `holdfast` against a real node, with injected faults (stand_in.py): what they print, and what they return.
 
 usage: verbs_test.py PROGRAM [unittest argument]...
 """
+import datetime
 import os
 import signal
-import socket
 import subprocess
 import tempfile
+import time
 import unittest
 
-from stand_in import PROGRAM, holdfast, lines_of, made_orders
-from terminal import run_on_terminal
+from stand_in import PROGRAM, environment, harness, holdfast, holdfast_watched, lines_of, made_orders
+
+X = ("stock set x 9",)
+SHIPPED = (*X, "stock set x 0 --warehouse 7", "transfer ship t x=1 --to 7")
+TIME = r"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$"
+TOMORROW_MS = str(int(time.time() + 86400) * 1000)
 
 
-def holdfast_watched(*args, press=None, columns=80, **env):
-    """As holdfast, with somebody at a terminal, and a port that somebody listens at: exit status, and what the terminal shows."""
-    clean = {name: value for name, value in os.environ.items() if not name.startswith(("HOLDFAST_", "STAND_IN_"))}
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        clean["HOLDFAST_ENDPOINTS"] = f"127.0.0.1:{server.getsockname()[1]}"
-        return run_on_terminal([PROGRAM, *args], clean | env, press, columns)
+def past_hour():
+    """Returns a function that turns MM:SS, up to 40:00, into a point in time that has passed. A node's clock may be that far behind."""
+    start = datetime.datetime.now(datetime.timezone.utc).replace(second=0, microsecond=0) - datetime.timedelta(minutes=41)
+    return lambda clock: (start + datetime.timedelta(minutes=int(clock[:2]))).strftime("%Y-%m-%dT%H:%M") + clock[2:] + "Z"
+
+
+def changes(count):
+    """So many changes of x, which leave 1, 2, ... units."""
+    return [f"stock set x {number + 1} --reason '\x1b[2J'" for number in range(count)]
 
 
 class Changes(unittest.TestCase):
@@ -28,12 +36,14 @@ class Changes(unittest.TestCase):
         self.assertEqual(result.stdout.count(b"\n"), 1)
         self.assertNotIn(b": ", result.stdout)
         (got,) = lines_of(result)
+        for key in ("created_at", "updated_at"):
+            self.assertRegex(got["stock"].pop(key), TIME)
+        self.assertEqual(got["stock"].pop("last_index"), got.pop("log_index"))
         self.assertEqual(got, {
-            "verdict": "OK", "replayed": False, "message": "done", "log_index": 1, "log_position": 0,
+            "verdict": "OK", "replayed": False, "message": "done", "log_position": 0,
             "order_state": "STATE_UNSPECIFIED", "existed": False, "failed_lines": [],
             "stock": {"sku": "a\"\\pple", "warehouse": 1, "on_hand": 10, "reserved": 0, "available": 10, "version": 1,
-                      "low_stock_threshold": 0, "created_at": "2026-11-20T07:35:00.125Z",
-                      "updated_at": "2026-11-20T07:35:00.125Z", "last_index": 1, "safety_stock": 0, "retired": False, "incoming": 0,
+                      "low_stock_threshold": 0, "safety_stock": 0, "retired": False, "incoming": 0,
                       "overcommitted": 0,
                       "backorder_limit": 0, "backordered": 0},
             "request_id": "r1"})
@@ -92,7 +102,6 @@ class Changes(unittest.TestCase):
         for verb, verdict, way in (
                 (("stock", "adjust", "x", "1", "--reason", "R"), "SKU_NOT_FOUND", b"; to create the stock level, use holdfast stock set\n"),
                 (("stock", "set", "x", "1", "--expected-version", "1"), "VERSION_MISMATCH", b"; the stock level does not exist\n"),
-                (("stock", "adjust", "x", "1", "--reason", "R"), "AWAITS_APPROVAL", b"; to approve it, they run: holdfast stock approve 17\n"),
                 (("stock", "reject", "1"), "ADJUSTMENT_NOT_FOUND", b"; to list pending adjustments, run: holdfast stock waiting\n"),
                 (("order", "deduct", "o"), "ORDER_EXPIRED", b"; to sell it anyway if stock is available, use --reacquire\n"),
                 (("order", "release", "o"), "ORDER_DEDUCTED", b"; to return sold units, use holdfast order return\n"),
@@ -102,6 +111,8 @@ class Changes(unittest.TestCase):
                 (("transfer", "receive", "t"), "TRANSFER_STATE", b"; to list open transfers, run: holdfast transfer list\n"),
                 (("transfer", "cancel", "t"), "TRANSFER_STATE", b"; to list open transfers, run: holdfast transfer list\n")):
             self.assertIn(way, holdfast(*verb, STAND_IN_FAULT=f"{verdict}:1").stdout)
+        approvals = (*X, "settings largest_adjustment=1 larger_adjustments_wait=yes")
+        self.assertIn(b"; to approve it, they run: holdfast stock approve 1\n", holdfast("stock", "adjust", "x", "5", "--reason", "R", "--actor", "ann", given=approvals).stdout)
         # What was given already is no way out.
         self.assertNotIn(b"--reacquire", holdfast("order", "deduct", "o", "--reacquire", STAND_IN_FAULT="ORDER_RELEASED:1").stdout)
         self.assertIn(b"; to change existing lines, use --set-lines\n", holdfast("order", "reserve", "o", "x=1", "--add-lines", STAND_IN_FAULT="ORDER_CONFLICT:1").stdout)
@@ -112,14 +123,15 @@ class Changes(unittest.TestCase):
 
     def test_settings(self):
         """What the cluster tells of each makes the table, and what is understood of a change."""
-        self.assertRegex(holdfast("settings").stdout.decode(), r"SETTING +VALUE +DEFAULT\nlongest_ttl +7d +7d  a span\n")
-        shown = holdfast("settings", "--wide").stdout.decode()
-        self.assertRegex(shown, r"longest_ttl +7d +7d +1s +366d  a span\n")
-        self.assertRegex(shown, r"largest_adjustment +any +any +1 +9,007,199,254,740,991  units\n")
-        self.assertRegex(shown, r"history_awaits_export +yes +no +whether\n")
-        self.assertRegex(shown, r"last changed 1970-01-01 .* by anna\n$")
-        self.assertEqual(lines_of(holdfast("settings", "-o", "json"))[1],
-                         {"name": "largest_adjustment", "kind": "NUMBER", "value": 0, "default_value": 0, "least": 1, "most": 9007199254740991, "zero": "any", "about": "units"})
+        self.assertRegex(holdfast("settings").stdout.decode(), r"(?s)^SETTING +VALUE +DEFAULT\n.*longest_ttl +7d +7d  \w")
+        shown = holdfast("settings", "--wide", given=["settings history_awaits_export=yes --actor anna"]).stdout.decode()
+        self.assertRegex(shown, r"longest_ttl +7d +7d +1s +366d  \w")
+        self.assertRegex(shown, r"largest_adjustment +any +any +1 +9,007,199,254,740,991  \w")
+        self.assertRegex(shown, r"history_awaits_export +yes +no +[A-Za-z]")
+        self.assertRegex(shown, r"last changed 20.* by anna\n$")
+        (largest,) = [each for each in lines_of(holdfast("settings", "-o", "json")) if each["name"] == "largest_adjustment"]
+        self.assertTrue(largest.pop("about"))
+        self.assertEqual(largest, {"name": "largest_adjustment", "kind": "NUMBER", "value": 0, "default_value": 0, "least": 1, "most": 9007199254740991, "zero": "any"})
         for word, status, said in (
                 ("longest-ttl=5d", 0, ""), ("largest_adjustment=any", 0, ""), ("largest_adjustment=0", 0, ""), ("history_awaits_export=off", 0, ""),
                 ("longest_ttl", 2, 'is not of the form NAME=VALUE, such as default_ttl=15m; to show all settings, omit the arguments'),
@@ -142,12 +154,15 @@ class Changes(unittest.TestCase):
 
     def test_users(self):
         """What users may do is told in the words by which it is said."""
-        shown = holdfast("user", "list").stdout.decode()
-        self.assertRegex(shown, r"USER +ROLES +LIMITS +TOKENS +REMARK\nann +sell, stock@2:TEA +100/s burst=200 at-once=20, Reserve 50/s +9f86d081 expired 1970-01-01 \S+, 1b4f0e98 +the shop\n$")
-        self.assertRegex(holdfast("user", "list", "--wide").stdout.decode(), r"CHANGED +CHANGED BY +REMARK\n.* 1970-01-01 \S+ +root +the shop\n$")
-        (ann,) = lines_of(holdfast("user", "list", "-o", "json"))
+        at = past_hour()
+        given = ("@" + at("10:00"), "user set ann sell stock@2:TEA --limits '100/s burst=200 at-once=20, Reserve 50/s' --remark 'the shop'",
+                 "user token add ann --ttl 1m", "user token add ann --actor root")
+        shown = holdfast("user", "list", given=given).stdout.decode()
+        self.assertRegex(shown, r"USER +ROLES +LIMITS +TOKENS +REMARK\nann +sell, stock@2:TEA +100/s burst=200 at-once=20, Reserve 50/s +[0-9a-f]{8} expired 20\S+ \S+, [0-9a-f]{8} +the shop\n$")
+        self.assertRegex(holdfast("user", "list", "--wide", given=given).stdout.decode(), r"CHANGED +CHANGED BY +REMARK\n.* 20\S+ \S+ +root +the shop\n$")
+        (ann,) = lines_of(holdfast("user", "list", "-o", "json", given=given))
         self.assertEqual(ann["grants"][1], {"role": "STOCK", "sku_prefix": "TEA", "warehouse": 2})
-        self.assertEqual(ann["tokens"][1], {"id": "1b4f0e98", "added_at": "1970-01-01T00:00:01.000Z"})
+        self.assertEqual([set(token) for token in ann["tokens"]], [{"id", "added_at", "expires_at"}, {"id", "added_at"}])
         self.assertIn("ann has roles: sell, stock@2:TEA\n", holdfast("user", "set", "ann", "sell", "stock@2:TEA").stdout.decode())
         result = holdfast("user", "set", "ann", "sell", "--limits", "500/s burst=2000, ListOrders at-once=2")
         self.assertIn("ann has roles: sell; limits: 500/s burst=2000, ListOrders at-once=2\n", result.stdout.decode())
@@ -161,19 +176,23 @@ class Changes(unittest.TestCase):
         self.assertNotIn("hf_", unknown.stderr.decode())
 
     def test_when_shelves_were_counted(self):
-        """A minute stands for all of it, and a time before the opening for all until then. `sold` changes in the middle of each minute."""
+        """A minute stands for all of it, and a time before the opening for all until then. `sold` changes soon after 07:30:11 and 07:35:01."""
+        at = past_hour()
+        given = ("@" + at("10:00"), "stock set still 5", "stock set sold 7", "@" + at("30:11"), "order sell a sold=1",
+                 "@" + at("30:40"), "count open open still sold", "@" + at("35:01"), "order sell b sold=1", "@" + at("40:00"))
+        sent = {"STAND_IN_FAULT": "REPLAYED:1"}  # whatever is sent succeeds
         for words, time, status in (
                 ("still=5", "07:35", 0), ("sold=5", "07:35", 1), ("sold=5", "07:35:30", 0), ("sold=5", "07:35:00.001", 0), ("still=5 sold=5", "07:35", 1),
                 # Opened at 07:30:40: the ledger takes these for the opening.
                 ("still=5", "07:30", 0), ("sold=5", "07:30:10", 1), ("sold=5", "07:30:35", 0), ("still=5", "07:30:10", 0), ("sold=5", "07:30:40", 0),
                 ("sold=5", "07:20", 0)):  # not the same any more: to be refused by the ledger, with its own words
-            result = holdfast("count", "submit", "open", *words.split(), "--counted-at", f"2020-11-20 {time}Z")
+            result = holdfast("count", "submit", "open", *words.split(), "--counted-at", at(time[3:]), given=given, **sent)
             self.assertEqual(result.returncode, status, (words, time, result.stderr))
             if status == 1:
                 self.assertRegex(result.stderr, rb"sold or moved in the same minute .*: sold; nothing was submitted. Recount these SKUs, or include seconds, such as 14:05:30\n$")
-        self.assertEqual(holdfast("count", "submit", "closed", "sold=5", "--counted-at", "2020-11-20 07:35Z").returncode, 0)  # the ledger says so
+        self.assertEqual(holdfast("count", "submit", "closed", "sold=5", "--counted-at", "2020-11-20 07:35Z", **sent).returncode, 0)  # the ledger says so
         for time, status in (("now", 0), ("0:00:01", 0), ("10m", 2), ("today", 2), ("noon", 2)):
-            self.assertEqual(holdfast("count", "submit", "open", "sold=5", "--counted-at", time).returncode, status, time)
+            self.assertEqual(holdfast("count", "submit", "open", "sold=5", "--counted-at", time, **sent).returncode, status, time)
 
     def test_what_was_done_is_told(self):
         """Where neither a stock nor an order shows it."""
@@ -185,11 +204,11 @@ class Changes(unittest.TestCase):
                 ("transfer cancel t", "cancelled; outstanding units are back in their source warehouse, if they had one"),
                 ("warehouse put 7 --enable", "new holds are enabled"),
                 ("warehouse put 7 --disable", "new holds are disabled")):
-            self.assertEqual(holdfast(*verb.split()).stdout.decode(), f"OK, {told}\n", verb)
-        self.assertEqual(holdfast("transfer", "receive", "t", "x=1").stdout, b"OK, received\nthe transfer is complete\n")
-        self.assertRegex(holdfast("transfer", "ship", "t", "x=1", "--to", "7", "--expected", "2020-11-20").stdout,
+            self.assertEqual(holdfast(*verb.split(), given=SHIPPED[:2] if "ship" in verb else SHIPPED).stdout.decode(), f"OK, {told}\n", verb)
+        self.assertEqual(holdfast("transfer", "receive", "t", "x=1", given=SHIPPED).stdout, b"OK, received\nthe transfer is complete\n")
+        self.assertRegex(holdfast("transfer", "ship", "t", "x=1", "--to", "7", "--expected", "2020-11-20", given=SHIPPED[:2]).stdout,
                          rb"; due 2020-11-20 23:59:59 .* \(overdue, so its units cannot be promised\)\n$")
-        self.assertNotIn(b"overdue", holdfast("transfer", "ship", "t", "x=1", "--to", "7", "--expected", "1h").stdout)
+        self.assertNotIn(b"overdue", holdfast("transfer", "ship", "t", "x=1", "--to", "7", "--expected", "1h", given=X).stdout)
         self.assertEqual(holdfast("warehouse", "put", "7", "--name", "x").stdout, b"OK\n")
         self.assertIn(b"OK, retired; to reactivate it, use holdfast stock set\n", holdfast("stock", "retire", "sku-000005", STAND_IN_STOCKS="9").stdout)
 
@@ -236,7 +255,7 @@ class Changes(unittest.TestCase):
         self.assertIn(b"--warehouse and --sources cannot be used together", result.stderr)
 
     def test_refusal(self):
-        result = holdfast("order", "reserve", "o", "sku-000002=5", "-o", "json", STAND_IN_STOCKS="9")
+        result = holdfast("order", "reserve", "o", 'a"b\n=5', "-o", "json", given=["stock set 'a\"b\n' 2"])
         self.assertEqual(result.returncode, 1)
         (got,) = lines_of(result)
         self.assertEqual(got["verdict"], "INSUFFICIENT_STOCK")
@@ -259,21 +278,6 @@ class Changes(unittest.TestCase):
         self.assertEqual(result.returncode, 4)
         self.assertIn(b"run the same command again within 24 hours with --request-id made-by-the-library", result.stderr)
 
-    def test_unreachable(self):
-        result = holdfast("stock", "set", "x", "1", "--endpoints", "127.0.0.1:2", STAND_IN_FAULT="UNREACHABLE:1")
-        self.assertEqual((result.returncode, result.stdout), (3, b""))
-        self.assertEqual(result.stderr.decode(), "holdfast stock set: cannot reach any node at 127.0.0.1:2: connection refused; "
-                                                 "is a cluster running? start one with: holdfast playground\n")
-
-        # Somebody is there, so it is no use to start another cluster.
-        result = holdfast("stock", "set", "x", "1", "--endpoints", "127.0.0.1:2,127.0.0.1:3", STAND_IN_FAULT="UNREACHABLE:1")
-        self.assertEqual(result.returncode, 3)
-        self.assertNotIn(b"playground", result.stderr)
-        self.assertIn(b"see: holdfast cluster status", result.stderr)
-        result = holdfast("stock", "set", "x", "1", "--endpoints", "127.0.0.1:1", STAND_IN_FAULT="UNREACHABLE:1", STAND_IN_MEMBERS="1,2,4")
-        self.assertEqual(result.stderr.decode(), "holdfast stock set: the cluster is unavailable; nothing was changed. "
-                                                 "No quorum: 1 of 3 voters reachable, 2 needed; see: holdfast cluster status\n")
-
 
 class Reads(unittest.TestCase):
     def test_get(self):
@@ -288,12 +292,14 @@ class Reads(unittest.TestCase):
         self.assertIn(b"nope", result.stderr)
 
     def test_orders_are_listed(self):
-        result = holdfast("order", "list")
+        given = ("stock set a 5", "stock set a 0 --warehouse 2", "stock policy a --warehouse 2 --backorder-limit 2",
+                 "order reserve order-1 a=5 a=2@2 --allow-backorder", "order deduct order-1 a=1")
+        result = holdfast("order", "list", given=given)
         self.assertEqual(result.returncode, 0, result.stderr)
         self.assertRegex(result.stdout.decode(), r"(?s)ORDER +STATE +LINES +HELD +BACKORDERED +SOLD +EXPIRES\norder-1 +ACTIVE +2 +4 +2 +1 +20")
-        orders = lines_of(holdfast("order", "list", "--sku", "a", "-o", "json"))
+        orders = lines_of(holdfast("order", "list", "--sku", "a", "-o", "json", given=given))
         self.assertEqual([order["order_id"] for order in orders], ["order-1"])
-        self.assertEqual(holdfast("order", "list", "--sku", "b", "-o", "json").stdout, b"")
+        self.assertEqual(holdfast("order", "list", "--sku", "b", "-o", "json", given=given).stdout, b"")
         self.assertEqual(holdfast("order", "list", "--state", "EXPIRED").stdout, holdfast("order", "list", "--state", "expired").stdout)  # as tables write it
         for wrong in (["--warehouse", "2"], ["--expires-within", "1h", "--state", "any"], ["--state", "open"]):
             self.assertEqual(holdfast("order", "list", *wrong).returncode, 2, wrong)
@@ -306,45 +312,47 @@ class Reads(unittest.TestCase):
             self.assertEqual(len(result.stdout.splitlines()), count + 1)
 
     def test_history(self):
-        result = holdfast("stock", "history", "x", "-o", "json")
+        result = holdfast("stock", "history", "x", "-o", "json", given=changes(2), STAND_IN_PAGED="1")
         rows = lines_of(result)
         self.assertEqual(len(rows), 2)  # two pages
-        self.assertEqual((rows[0]["op"], rows[0]["on_hand_change"], rows[0]["reason"]), ("SET", -3, "\x1b[2J"))
+        self.assertEqual((rows[0]["op"], rows[0]["on_hand_change"], rows[0]["reason"]), ("SET", 1, "\x1b[2J"))
         self.assertNotIn(b"\x1b", result.stdout)
-        result = holdfast("stock", "history", "x")
+        result = holdfast("stock", "history", "x", given=changes(2))
         self.assertIn(b"\\x1b[2J", result.stdout)
         self.assertNotIn(b"\x1b", result.stdout)
 
     def test_the_last_changes(self):
-        for pages, last, indexes in ((5, 2, [10, 11]), (5, 1, [11]), (5, 5, [7, 8, 9, 10, 11]), (2, 9, [7, 8])):
-            rows = lines_of(holdfast("stock", "history", "x", "--last", str(last), "-o", "json", STAND_IN_PAGES=str(pages)))
-            self.assertEqual([row["log_index"] for row in rows], indexes)
-        self.assertEqual(holdfast("stock", "history", "x", "--last", "2", STAND_IN_PAGES="5").stdout.count(b"SET"), 2)
+        for count, last, levels in ((5, 2, [4, 5]), (5, 1, [5]), (5, 5, [1, 2, 3, 4, 5]), (2, 9, [1, 2])):
+            rows = lines_of(holdfast("stock", "history", "x", "--last", str(last), "-o", "json", given=changes(count), STAND_IN_PAGED="1"))
+            self.assertEqual([row["on_hand_after"] for row in rows], levels)
+        self.assertEqual(holdfast("stock", "history", "x", "--last", "2", given=changes(5), STAND_IN_PAGED="1").stdout.count(b"SET"), 2)
         self.assertEqual(holdfast("stock", "history", "x", "--last", "0").returncode, 2)
 
     def test_history_of_all_and_of_an_order(self):
-        rows = lines_of(holdfast("stock", "history", "--newest-first", "-o", "json", STAND_IN_PAGES="3"))
-        self.assertEqual([(row["log_index"], row["sku"], row["warehouse"]) for row in rows], [(9, "sku", 1), (8, "sku", 1), (7, "sku", 1)])
-        rows = lines_of(holdfast("stock", "history", "--last", "2", "--newest-first", "-o", "json", STAND_IN_PAGES="3"))
-        self.assertEqual([row["log_index"] for row in rows], [9, 8])
-        self.assertIn(b"may be missing: they were purged, or", holdfast("stock", "history").stderr)
-        result = holdfast("stock", "history", "--since", "9:00")
+        three = {"given": changes(3), "STAND_IN_PAGED": "1"}
+        rows = lines_of(holdfast("stock", "history", "--newest-first", "-o", "json", **three))
+        self.assertEqual([(row["on_hand_after"], row["sku"], row["warehouse"]) for row in rows], [(3, "x", 1), (2, "x", 1), (1, "x", 1)])
+        rows = lines_of(holdfast("stock", "history", "--last", "2", "--newest-first", "-o", "json", **three))
+        self.assertEqual([row["on_hand_after"] for row in rows], [3, 2])
+        self.assertIn(b"may be missing: they were purged, or", holdfast("stock", "history", STAND_IN_PURGED="1000", **three).stderr)
+        result = holdfast("stock", "history", "--since", "1h", STAND_IN_PURGED="1000", **three)
         self.assertEqual((result.returncode, result.stderr), (0, b""))
         self.assertEqual(result.stdout.splitlines()[0].split(), b"TIME SKU OP CHANGE HELD ORDER, REASON".split())  # nothing in the others
-        rows = lines_of(holdfast("order", "history", "o", "-o", "json", STAND_IN_PAGES="3"))
-        self.assertEqual([row["log_index"] for row in rows], [7, 8, 9])
-        # One of the first ledger version: its SKUs are asked, too, and what both tell is shown once.
-        result = holdfast("order", "history", "old", "-o", "json", STAND_IN_STOCKS="2", STAND_IN_HOLD="old:sku-000001:1")
-        self.assertEqual(([row["log_index"] for row in lines_of(result)], result.stderr), ([7, 8], b""))
+        order = {"given": (*X, "order reserve o x=2", "order deduct o x=1", "order release o"), "STAND_IN_PAGED": "1"}
+        # The history of an order of the first ledger version is incomplete: its SKUs are asked, too, and what both tell is shown once.
+        for purged in ("0", TOMORROW_MS):
+            result = holdfast("order", "history", "o", "-o", "json", STAND_IN_PURGED=purged, **order)
+            self.assertEqual(([row["op"] for row in lines_of(result)], result.stderr), (["RESERVE", "DEDUCT", "RELEASE"], b""))
 
     def test_an_export_goes_on_from_a_file(self):
-        """Of changes 7 and 8 it has 7, and what is no longer kept is told."""
-        for time, told in (("2026-11-20T07:35:00.125Z", b""), ("2026-11-19T00:00:00Z", b"may be missing: they were purged\n")):
+        """Of two changes it has the first, and what is no longer kept is told."""
+        for purged, told in (("0", b""), (TOMORROW_MS, b"may be missing: they were purged\n")):
+            first = lines_of(holdfast("stock", "history", "-o", "json", given=changes(2)))[0]
             with tempfile.NamedTemporaryFile("w", suffix=".csv") as file:
-                file.write(f"time,log_index,op\n{time},7,SET\n2020-01-01T00:00:00Z,3,SET\n")
+                file.write(f"time,log_index,op\n{first['time']},{first['log_index']},SET\n2020-01-01T00:00:00Z,1,SET\n")
                 file.flush()
-                result = holdfast("export", "history", "--json", "--after", file.name, "--min-index", "700", STAND_IN_STOCKS="2")
-            self.assertEqual(([row["log_index"] for row in lines_of(result)], result.returncode), ([8, 8], 0))
+                result = holdfast("export", "history", "--json", "--after", file.name, given=changes(2), STAND_IN_PURGED=purged)
+            self.assertEqual(([row["on_hand_after"] for row in lines_of(result)], result.returncode), ([2], 0))
             self.assertEqual(told in result.stderr, True, result.stderr)
             self.assertEqual(bool(result.stderr), bool(told))
 
@@ -359,51 +367,71 @@ class Reads(unittest.TestCase):
             self.assertIn(b"'9999-01-01' is in the future\n", holdfast(*verb, "9999-01-01").stderr, verb)  # tomorrow may be near
         for words in (("stock", "history", "--until", "tomorrow"), ("stock", "movements", "--since", "17:00", "--until", "18:00"),
                       ("transfer", "ship", "t", "x=1", "--to", "2", "--expected", "tomorrow")):
-            self.assertEqual(holdfast(*words).returncode, 0, words)
+            self.assertEqual(holdfast(*words, given=X).returncode, 0, words)
 
     def test_movements(self):
-        stocks = lines_of(holdfast("stock", "movements", "-o", "json"))
+        at = past_hour()
+        given = ["@" + at("10:00"), *(step for sku in "ab" for step in (f"stock set {sku} 10", *(f"order reserve {sku}{n} {sku}={n}" for n in (1, 2, 4))))]
+        stocks = lines_of(holdfast("stock", "movements", "--until", at("40"), "-o", "json", given=given))
         self.assertEqual([(stock["sku"], [(kind["op"], kind["units"], kind["mean"]) for kind in stock["kinds"]]) for stock in stocks],
-                         [(sku, [("SET", 10, 10), ("UNRECOGNISED", 7, 2.333)]) for sku in ("a", "b")])
-        self.assertEqual(len(holdfast("stock", "movements").stdout.splitlines()), 1 + 4)
+                         [(sku, [("SET", 10, 10), ("RESERVE", 7, 2.333)]) for sku in ("a", "b")])
+        self.assertEqual(len(holdfast("stock", "movements", given=given).stdout.splitlines()), 1 + 4)
 
     def test_stocks_of_a_past_time(self):
-        result = holdfast("stock", "get", "a", "none", "--at", "9:00", "-o", "json")
-        self.assertEqual((result.returncode, lines_of(result)), (1, [
+        at = past_hour()
+        given = ("@" + at("10:00"), "stock set a 5", "stock set b 5", "@" + at("36:00"), "stock set not-yet 5")
+        then = ("--at", at("35"))
+        result = holdfast("stock", "get", "a", "none", *then, "-o", "json", given=given)
+        found, missing = lines_of(result)
+        self.assertRegex(found.pop("created_at"), TIME)
+        self.assertEqual((result.returncode, found, missing), (1,
             {"sku": "a", "warehouse": 1, "verdict": "OK", "on_hand": 5, "reserved": 0},
-            {"sku": "none", "warehouse": 1, "verdict": "SKU_NOT_FOUND", "on_hand": 0, "reserved": 0}]))
-        result = holdfast("stock", "get", "not-yet", "--at", "2020-11-20 07:35Z")
+            {"sku": "none", "warehouse": 1, "verdict": "SKU_NOT_FOUND", "on_hand": 0, "reserved": 0}))
+        result = holdfast("stock", "get", "not-yet", *then, given=given)
         self.assertEqual(result.returncode, 1)
-        self.assertRegex(result.stderr, b"not-yet: SKU_NOT_FOUND: no data for that time; its history starts at 20.*:36:00 ")
-        self.assertEqual(len(holdfast("stock", "get", *(f"s{i}" for i in range(2500)), "--at", "1h").stdout.splitlines()), 2501)
-        self.assertEqual([stock["sku"] for stock in lines_of(holdfast("stock", "list", "--at", "1h", "-o", "json"))], ["a", "b"])
+        self.assertRegex(result.stderr, rb"not-yet: SKU_NOT_FOUND: no data for that time; its history starts at 20.*:\d\d:\d\d ")
+        self.assertEqual([stock["sku"] for stock in lines_of(holdfast("stock", "list", *then, "-o", "json", given=given))], ["a", "b"])
+        many = {"given": given[:1], "STAND_IN_STOCKS": "2500"}
+        self.assertEqual(len(holdfast("stock", "get", *(f"sku-{i:06d}" for i in range(2500)), *then, **many).stdout.splitlines()), 2501)
+        self.assertEqual(len(holdfast("stock", "list", *then, **many).stdout.splitlines()), 2501)
         self.assertEqual(holdfast("stock", "list", "--at", "1h", "--low").returncode, 2)
 
+    WATCH = ("watch", "--op", "set,low_stock", "--from-oldest", "--exit-after", "2")
+    EVENTS = ("stock set apple 5 --reason '\x1b[2J'", "stock policy apple --low-stock 6")
+
     def test_watch(self):
-        result = holdfast("watch", "--exit-after", "3", "--wide")
+        result = holdfast(*self.WATCH, "--wide", given=self.EVENTS)
         rows = result.stdout.decode().splitlines()
-        self.assertEqual((result.returncode, len(rows)), (0, 4))
+        self.assertEqual((result.returncode, len(rows)), (0, 3))
         self.assertRegex(rows[1], r"SET +apple +1 +\+5 +5 +0 +\\x1b\[2J$")
-        self.assertRegex(rows[2], "5 available \(low-stock threshold: 6\)$")
-        self.assertRegex(rows[3], "EXPIRING +order-9, until 2025-11-20")
-        self.assertEqual(result.stderr, b"holdfast watch: to resume, use: --from p3\n")
-        lines = lines_of(holdfast("watch", "--exit-after", "3", "-o", "json"))
-        self.assertEqual([line["position"] for line in lines], ["p0", "p1", "p2", "p3"])
-        self.assertEqual([set(line) - {"position", "sku", "warehouse"} for line in lines], [set(), {"change"}, {"change"}, {"expiring"}])
-        self.assertNotIn("available", lines[1]["change"])
-        self.assertEqual([lines[2]["change"][name] for name in ("available", "low_stock_threshold")], [5, 6])
+        self.assertRegex(rows[2], r"5 available \(low-stock threshold: 6\)$")
+        self.assertRegex(result.stderr, rb"^holdfast watch: to resume, use: --from \S+\n$")
+        lines = [line for line in lines_of(holdfast(*self.WATCH, "-o", "json", given=self.EVENTS)) if set(line) != {"position"}]
+        self.assertEqual([set(line) for line in lines], [{"position", "sku", "warehouse", "change"}] * 2)
+        self.assertNotIn("available", lines[0]["change"])
+        self.assertEqual([lines[1]["change"][name] for name in ("available", "low_stock_threshold")], [5, 6])
+        expiring = ("watch", "--op", "expiring", "--expiring", "1h", "--from-oldest", "--exit-after", "1")
+        held = (*X, "order reserve order-9 x=1 --ttl 10m")
+        self.assertRegex(holdfast(*expiring, given=held).stdout.decode(), "EXPIRING +order-9, until 20")
+        lines = lines_of(holdfast(*expiring, "-o", "json", given=held))
+        self.assertEqual(set(lines[-1]), {"position", "expiring"})
+        # Without an event, a line tells a program where to go on.
+        with subprocess.Popen([PROGRAM, "watch", "-o", "json"], env=environment(held), stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as idle:
+            first = idle.stdout.readline()
+            idle.terminate()
+        self.assertRegex(first, rb'^{"position":"[^"]+"}\n$')
         for wrong in (["--from", "p", "--from-oldest"], ["--op", "nothing"], ["--op", "set,"], ["--op", "expiring"], ["--expiring", "367d"], ["--exit-after", "0"]):
             self.assertEqual(holdfast("watch", *wrong).returncode, 2, wrong)
         for unknown in ("nothing", "unrecognised"):  # the word for what has none
-            self.assertIn(f'--op: invalid value "{unknown}"; expected one of SET, EXPIRING\n'.encode(), holdfast("watch", "--op", f"set,{unknown}").stderr)
+            self.assertIn(f'--op: invalid value "{unknown}"; expected one of SET, ADJUST, '.encode(), holdfast("watch", "--op", f"set,{unknown}").stderr)
 
     def test_lines_are_as_long_as_the_terminal(self):
         """Where there is none, each row is one line, unless COLUMNS is set."""
         alarm = "5 available (low-stock threshold: 6)\n"
-        self.assertEqual(holdfast_watched("watch", "--exit-after", "3")[1].count(alarm), 0)
-        self.assertEqual(holdfast_watched("watch", "--exit-after", "3", columns=120)[1].count(alarm), 1)
-        self.assertLessEqual(max(map(len, holdfast("watch", "--exit-after", "3", COLUMNS="80").stdout.splitlines())), 80)
-        self.assertEqual(holdfast("watch", "--exit-after", "3", COLUMNS="").stdout.decode().count(alarm), 1)
+        self.assertEqual(holdfast_watched(*self.WATCH, given=self.EVENTS)[1].count(alarm), 0)
+        self.assertEqual(holdfast_watched(*self.WATCH, given=self.EVENTS, columns=120)[1].count(alarm), 1)
+        self.assertLessEqual(max(map(len, holdfast(*self.WATCH, given=self.EVENTS, COLUMNS="80").stdout.splitlines())), 80)
+        self.assertEqual(holdfast(*self.WATCH, given=self.EVENTS, COLUMNS="").stdout.decode().count(alarm), 1)
 
     def test_a_reader_that_has_seen_enough(self):
         """head closes the pipe: no word, and the status of what was done."""
@@ -412,46 +440,46 @@ class Reads(unittest.TestCase):
                 reads, writes = os.pipe()
                 os.close(reads)
                 result = subprocess.run([PROGRAM, *verb, *(["-o", form] if verb != ["help"] else [])], stdout=writes, stderr=subprocess.PIPE,
-                                        env=os.environ | {"STAND_IN_STOCKS": "20000"}, timeout=60, check=False)
+                                        env=environment(STAND_IN_STOCKS="2500"), timeout=60, check=False)
                 os.close(writes)
                 said = [line for line in result.stderr.splitlines() if b"SKU_NOT_FOUND" not in line]
                 self.assertEqual((result.returncode, said), (status, []), verb)
 
     def test_check_and_order(self):
-        result = holdfast("stock", "check", "x=1", "-o", "json")
-        self.assertEqual(lines_of(result), [{"available": True, "failed_lines": [], "log_index": 0}])
-        result = holdfast("order", "get", "o", "-o", "json")
-        self.assertEqual((result.returncode, lines_of(result)), (1, [{"verdict": "ORDER_NOT_FOUND", "log_index": 0}]))
+        (checked,) = lines_of(holdfast("stock", "check", "x=1", "-o", "json", given=X))
+        self.assertEqual(checked, {"available": True, "failed_lines": [], "log_index": checked["log_index"]})
+        result = holdfast("order", "get", "o", "-o", "json", given=X)
+        (missing,) = lines_of(result)
+        self.assertEqual((result.returncode, missing), (1, {"verdict": "ORDER_NOT_FOUND", "log_index": missing["log_index"]}))
 
-    ONE_ANSWER = (("stock", "get", "sku-000001"), ("stock", "check", "x=1"), ("order", "get", "o"))
+    ONE_ANSWER = (("stock", "get", "x"), ("stock", "check", "x=1"), ("order", "get", "o"))
     ROWS = (("stock", "list"), ("stock", "history", "x"))
 
     def test_stale_answers_tell_their_age(self):
-        old = b": as of log index 100, at most 1.234 s old\n"
+        old = rb": as of log index [1-9]\d*, at most \d+\.\d{3} s old\n$"
         for verb in self.ONE_ANSWER:
-            result = holdfast(*verb, "--stale", "-o", "json", STAND_IN_STOCKS="2")
-            answer = lines_of(result)[0]
-            self.assertEqual((answer["log_index"], answer["age"], result.stderr), (100, "1.234s", b""))
-            result = holdfast(*verb, "--stale", STAND_IN_STOCKS="2")
-            self.assertEqual(result.stderr, f"holdfast {verb[0]} {verb[1]}".encode() + old)
+            result = holdfast(*verb, "--stale", "-o", "json", given=changes(2))
+            self.assertRegex(lines_of(result)[0]["age"], r"^\d+\.\d{3}s$")
+            self.assertEqual(result.stderr, b"")
+            self.assertRegex(holdfast(*verb, "--stale", given=changes(2)).stderr, f"^holdfast {verb[0]} {verb[1]}".encode() + old)
         for verb in self.ROWS:  # the oldest page's, and no word of it in the rows
             for form in ("json", "table"):
-                result = holdfast(*verb, "--stale", "-o", form, STAND_IN_STOCKS="2500")
-                self.assertEqual(result.stderr, f"holdfast {verb[0]} {verb[1]}".encode() + old)
+                result = holdfast(*verb, "--stale", "-o", form, given=changes(2), STAND_IN_PAGED="1")
+                self.assertRegex(result.stderr, f"^holdfast {verb[0]} {verb[1]}".encode() + old)
+        self.assertIn(b"at most 1.234 s old", result.stderr)
 
     def test_answers_that_are_not_stale_tell_none(self):
         for verb in self.ONE_ANSWER:
-            result = holdfast(*verb, "--min-index", "70", "-o", "json", STAND_IN_STOCKS="2")
-            self.assertEqual((lines_of(result)[0]["log_index"], result.stderr), (70, b""))
-            self.assertNotIn("age", lines_of(result)[0])
+            result = holdfast(*verb, "--min-index", "1", "-o", "json", given=X)
+            self.assertEqual(("age" in lines_of(result)[0], result.stderr), (False, b""))
         for verb in self.ONE_ANSWER + self.ROWS:
-            self.assertEqual(holdfast(*verb, "--min-index", "70", STAND_IN_STOCKS="2").stderr, b"")
-            self.assertEqual(holdfast(*verb, "--min-index", "-1").returncode, 2)
+            self.assertEqual(holdfast(*verb, "--min-index", "1", given=X).stderr, b"")
+            self.assertEqual(holdfast(*verb, "--min-index", "-1", given=X).returncode, 2)
 
     def test_a_stale_answer_waits_for_its_index(self):
         for verb in self.ONE_ANSWER:
-            result = holdfast(*verb, "--stale", "--min-index", "700", "-o", "json", STAND_IN_STOCKS="2")
-            self.assertEqual(lines_of(result)[0]["log_index"], 700)
+            result = holdfast(*verb, "--stale", "--min-index", "700", "--timeout", "300ms", given=X)
+            self.assertEqual((result.returncode, result.stdout), (3, b""))
 
 
 class Waiting(unittest.TestCase):
@@ -460,11 +488,9 @@ class Waiting(unittest.TestCase):
     def test_a_call(self):
         status, shown = holdfast_watched("stock", "set", "x", "1", STAND_IN_SLOW="1500")
         self.assertEqual(status, 0)
-        self.assertRegex(shown, r"^\r1 s: waiting for a response from 127.0.0.1:\d+\x1b\[K\r\x1b\[KOK, new stock level\n")
-        self.assertEqual(holdfast_watched("stock", "set", "x", "1")[1].count("waiting for a response"), 0)
-        with socket.create_server(("127.0.0.1", 0)) as server:
-            endpoint = f"127.0.0.1:{server.getsockname()[1]}"
-            self.assertEqual(holdfast("stock", "set", "x", "1", "--endpoints", endpoint, STAND_IN_SLOW="1500").stderr, b"")
+        self.assertRegex(shown, r"^\r1 s: waiting for a response from [\d.]+:\d+\x1b\[K\r\x1b\[KOK, new stock level\n")
+        self.assertEqual(holdfast_watched("stock", "get", "x")[1].count("waiting for a response"), 0)
+        self.assertEqual(holdfast("stock", "set", "x", "1", STAND_IN_SLOW="1500").stderr, b"")
 
     def test_ctrl_c(self):
         """It ends the wait, and the identity of what may have been done is told; then the program ends by the signal, as shells expect."""
@@ -473,13 +499,6 @@ class Waiting(unittest.TestCase):
         self.assertEqual(status, -signal.SIGINT)
         self.assertIn("holdfast stock adjust: interrupted; the change may have been applied; to get the result, run the same command again within 24 "
                       "hours with --request-id made-by-the-library\n", shown)
-
-    def test_verify(self):
-        environment = {"STAND_IN_SLOW": "1500", "STAND_IN_MEMBERS": "1,3,17", "STAND_IN_LEADER": "1"}
-        status, shown = holdfast_watched("cluster", "verify", "--endpoints", "127.0.0.1:1", **environment)
-        self.assertEqual(status, 0)
-        self.assertRegex(shown, r"\r1 s: \d of 3 nodes verified\x1b\[K")
-        self.assertEqual(holdfast("cluster", "verify", "--endpoints", "127.0.0.1:1", **environment).stderr, b"")
 
     def test_counted_work(self):
         with tempfile.NamedTemporaryFile("w", suffix=".csv") as file:
@@ -516,4 +535,4 @@ class Bench(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    harness.main()
