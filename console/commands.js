@@ -1,9 +1,10 @@
 // The changes that a stock keeper makes: set, adjust, policy, release.
 import { href, stockHref } from './address.js';
-import { readNow } from './calls.js';
+import { CallError, readNow } from './calls.js';
 import { askForChange } from './change_dialog.js';
-import { el } from './dom.js';
+import { el, fill } from './dom.js';
 import { field, quantityField, quantityOf, Slip, textOf } from './fields.js';
+import { warehouseField, warehouseNumber } from './warehouse_names.js';
 import { change, counted, name, nameText, number } from './words.js';
 
 /** @typedef {import('./change_dialog.js').Plan} Plan */
@@ -281,23 +282,35 @@ export function askForRelease({ orderId }, onChanged) {
 
 /** @param {() => void} onChanged */
 export function askForStock(onChanged) {
-  const form = el(
-    'form',
-    {
-      onsubmit: (/** @type {Event} */ event) => {
-        event.preventDefault();
-        const data = new FormData(form);
+  const told = el('p', { class: 'told', role: 'alert' });
+
+  /** @param {Event} event */
+  async function proceed(event) {
+    event.preventDefault();
+    const data = new FormData(form);
+    try {
+      const key = { sku: textOf(data, 'sku'), warehouse: await warehouseNumber(textOf(data, 'warehouse')) };
+      if (dialog.open) {
         dialog.close();
-        const key = { sku: textOf(data, 'sku'), warehouse: Number(textOf(data, 'warehouse')) };
         location.hash = stockHref(key.sku, key.warehouse);
         askForSet(key, undefined, onChanged);
-      },
-    },
+      }
+    } catch (error) {
+      if (!(error instanceof Slip || error instanceof CallError)) {
+        throw error;
+      }
+      fill(told, error instanceof Slip ? error.message : `Could not load the warehouses: ${error.message}.`);
+    }
+  }
+
+  const form = el(
+    'form',
+    { onsubmit: proceed },
     field('SKU', 'sku', { required: true }),
-    field('Warehouse', 'warehouse', { type: 'number', min: 1, max: 4294967295, value: 1, required: true, class: 'number' }),
+    warehouseField('Warehouse', 'warehouse'),
     el('footer', {}, el('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'), el('button', { class: 'first' }, 'Continue')),
   );
-  const dialog = el('dialog', { 'aria-labelledby': 'new-title', onclose: () => dialog.remove() }, el('h2', { id: 'new-title' }, 'Add SKU'), form);
+  const dialog = el('dialog', { 'aria-labelledby': 'new-title', onclose: () => dialog.remove() }, el('h2', { id: 'new-title' }, 'Add SKU'), told, form);
   document.body.append(dialog);
   dialog.showModal();
 }

@@ -11,6 +11,7 @@ import { showHealth } from './health.js';
 import { listenToKeys, showKeys } from './keys.js';
 import { noteLeader } from './leadership.js';
 import { follow, health, ledgerNow } from './live.js';
+import { warn } from './notices.js';
 import { approvalsPage } from './pages/approvals.js';
 import { changesPage } from './pages/changes.js';
 import { countPage, countsPage } from './pages/counts.js';
@@ -24,6 +25,7 @@ import { transferPage, transfersPage } from './pages/transfers.js';
 import { warehousesPage } from './pages/warehouses.js';
 import { Refresher } from './refresher.js';
 import { showUser } from './session.js';
+import { warehouseNumber } from './warehouse_names.js';
 import { countDown } from './words.js';
 
 /** @typedef {import('./address.js').Address} Address */
@@ -54,7 +56,7 @@ const main = byId('main');
 const search = /** @type {HTMLInputElement} */ (byId('search').querySelector('input'));
 const trouble = el('p', { class: 'trouble bad', role: 'status', hidden: true });
 const refresher = new Refresher(
-  (signal) => page.refresh(signal),
+  async (signal) => page?.refresh(signal),
   (error) => {
     trouble.hidden = error === null;
     fill(trouble, error && `This page may be out of date: ${error.message}. Retrying…`);
@@ -75,12 +77,30 @@ let place = 0;
 /** How long the page before stays, so that the next one comes with its numbers. */
 const SWAP_MS = 150;
 
+/** Pages take a warehouse's number, so an address with a name is replaced. @param {Address} address */
+async function openByNumber({ path, query }) {
+  const typed = location.hash;
+  let target = '#/warehouses';
+  try {
+    target = href(path, { ...Object.fromEntries(query), warehouse: await warehouseNumber(query.get('warehouse') ?? '') });
+  } catch (error) {
+    warn(/** @type {Error} */ (error).message);
+  }
+  if (location.hash === typed) {
+    location.replace(target);
+  }
+}
+
 async function open() {
   const address = parse(location.hash);
   const name = address?.path[0] || 'stocks';
   const [make, menu] = (address && pages[name]) ?? [];
   if (!address || !make) {
     location.replace('#/stocks');
+    return;
+  }
+  if (/\D/.test(address.query.get('warehouse') ?? '')) {
+    await openByNumber(address);
     return;
   }
   places.set(place, scrollY);
@@ -106,7 +126,7 @@ async function open() {
 /* ---- the search, on every page ---- */
 
 function onSearch() {
-  if (here.path[0] === 'stocks') {
+  if (here?.path[0] === 'stocks') {
     ask(here, 'sku', search.value);
     again();
   } else {
@@ -140,7 +160,7 @@ function onNews(news) {
     noteLeader(health.status);
   }
   showHealth();
-  if (news.began || !health.live || page.heeds?.(news)) {
+  if (page !== undefined && (news.began || !health.live || page.heeds?.(news))) {
     refresher.soon();
   }
 }

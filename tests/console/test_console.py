@@ -200,6 +200,24 @@ class Changes(Console):
             page.run(f"document.querySelector('dialog [name={name}]').select()")
             page.write(str(value))
 
+    def test_a_warehouse_is_given_by_its_name(self):
+        for number, name in ((21, "North Hall"), (22, "Twin"), (23, "Twin")):
+            self.call("PutWarehouse", ledger_pb2.PutWarehouseRequest(warehouse=number, name=name, request_id=str(uuid.uuid4())))
+        self.set("BY-NAME", 7, warehouse=21)
+        page = self.open("#/stocks?warehouse=north+hall")
+        page.wait_text("BY-NAME", "main")
+        self.assertEqual(page.run("location.hash"), "#/stocks?warehouse=21")
+        page.click("main button", "Add SKU")
+        page.write("NEW-BY-NAME")
+        for name, problem in (("Twin", "matches several warehouses: Twin (22), Twin (23)"), ("North", "No warehouse is named"), ("North Hall", "")):
+            page.click("dialog [name=warehouse]")
+            page.run("document.querySelector('dialog [name=warehouse]').select()")
+            page.write(name)
+            page.click("dialog button", "Continue")
+            page.wait_text(problem or "NEW-BY-NAME in warehouse 21", "dialog[open]")
+        page = self.open("#/stocks?warehouse=Nowhere")
+        page.wait_text("No warehouse is named", "#notices")
+
     def test_a_stock_is_set_with_a_reason_and_a_name(self):
         self.set("set", 12)
         page = self.open_stock("set")
