@@ -2,6 +2,9 @@
  * shelf_service.c - shelf.Inventory: a shop's inventory by HTTP, under /inventory. Here are single
  * stocks, and by which paths everything is called.
  */
+#include <stdlib.h>
+#include <string.h>
+
 #include "shelf_service.h"
 
 #include "services.h"
@@ -72,17 +75,50 @@ static void check(struct job *job, const void *input)
     job_read(job, &key, 1, on_checked);
 }
 
+struct demand {
+    const char *product;
+    int64_t quantity;
+    size_t item; /* its place in the request */
+};
+
+static int compare_demands(const void *a, const void *b)
+{
+    return strcmp(((const struct demand *)a)->product, ((const struct demand *)b)->product);
+}
+
+/* For each item, the quantity that all items of its product need together. */
+static int64_t *sum_by_product(struct job *job, const Shelf__CheckBatchRequest *in)
+{
+    struct demand *demands = job_alloc(job, in->n_items * sizeof *demands);
+    int64_t *sums = job_alloc(job, in->n_items * sizeof *sums);
+    for (size_t i = 0; i < in->n_items; i++) {
+        const Shelf__CheckRequest *item = in->items[i];
+        demands[i] = (struct demand){item->product_id, item->quantity > 0 ? item->quantity : 1, i};
+    }
+    qsort(demands, in->n_items, sizeof *demands, compare_demands);
+    for (size_t first = 0, end = 0; first < in->n_items;) {
+        int64_t sum = 0;
+        for (; end < in->n_items && compare_demands(&demands[first], &demands[end]) == 0; end++) {
+            sum = demands[end].quantity < INT64_MAX - sum ? sum + demands[end].quantity : INT64_MAX;
+        }
+        for (; first < end; first++) {
+            sums[demands[first].item] = sum;
+        }
+    }
+    return sums;
+}
+
 static void on_batch_checked(struct job *job, const hf_stock_list *stocks)
 {
     const Shelf__CheckBatchRequest *in = job_input(job);
     Shelf__CheckBatchResponse out = SHELF__CHECK_BATCH_RESPONSE__INIT;
     Shelf__CheckResponse *items = job_alloc(job, stocks->count * sizeof *items);
+    const int64_t *quantities = sum_by_product(job, in);
     out.all_available = true;
     out.n_items = stocks->count;
     out.items = job_alloc(job, stocks->count * sizeof(Shelf__CheckResponse *));
     for (size_t i = 0; i < stocks->count; i++) { /* one that there is not has zeros */
-        fill_check(job, &stocks->items[i].stock, i < in->n_items ? in->items[i]->quantity : 0,
-                   &items[i]);
+        fill_check(job, &stocks->items[i].stock, i < in->n_items ? quantities[i] : 0, &items[i]);
         out.all_available = out.all_available && items[i].available;
         out.items[i] = &items[i];
     }

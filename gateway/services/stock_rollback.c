@@ -1,5 +1,5 @@
 /*
- * stock_rollback.c - items of an order come back, each SKU once.
+ * stock_rollback.c - items of an order come back, each SKU once, or once for each idempotency key.
  *
  *     close the order -> see what is sold of it -> return each item under an identity of its own
  *
@@ -19,7 +19,8 @@
 struct rollback {
     struct job *job;
     const char *order_id;
-    hf_line *lines; /* one for each SKU */
+    const char *key; /* the caller's idempotency key, or NULL */
+    hf_line *lines;  /* one for each SKU */
     size_t count;
     hf_failed_line *failed;
     size_t failed_count;
@@ -83,26 +84,6 @@ static void note_failed(struct rollback *rollback, const hf_line *line, int64_t 
         (hf_failed_line){line->sku, line->warehouse, line->quantity, sold, reason};
 }
 
-/* Leaves the lines that are still to come back. */
-static void judge(struct rollback *rollback, const hf_order *order)
-{
-    size_t left = 0;
-    for (size_t i = 0; i < rollback->count; i++) {
-        const hf_line line = rollback->lines[i];
-        const hf_order_line *known = bsearch(&line, order->lines, order->line_count,
-                                             sizeof *order->lines, compare_order_lines);
-        int64_t sold = known != NULL ? known->deducted - known->returned : 0;
-        if (known != NULL && (sold == 0 || known->returned >= line.quantity)) {
-            continue; /* done before */
-        }
-        if (line.quantity > sold) {
-            note_failed(rollback, &line, sold, HF_QUANTITY_EXCEEDS_OPEN);
-        }
-        rollback->lines[left++] = line;
-    }
-    rollback->count = left;
-}
-
 /* Closes the order for a DeductStock that is still on its way, then looks at what it has. NULL: the
  * job is answered. */
 static hf_order *find_order(struct rollback *rollback)
@@ -132,8 +113,11 @@ static hf_order *find_order(struct rollback *rollback)
 static hf_request return_request(struct rollback *rollback, const hf_line *line)
 {
     hf_request request = HF_REQUEST(HF_RETURN_ORDER);
+    const char *item = rollback->key != NULL
+                           ? job_text(rollback->job, "%s\n%s", line->sku, rollback->key)
+                           : line->sku;
     struct hash128 hash =
-        hash128_of_pair(bytes_of_string(rollback->order_id), bytes_of_string(line->sku));
+        hash128_of_pair(bytes_of_string(rollback->order_id), bytes_of_string(item));
     request.command.order_id = rollback->order_id;
     request.command.lines = line;
     request.command.line_count = 1;
@@ -144,35 +128,71 @@ static hf_request return_request(struct rollback *rollback, const hf_line *line)
     return request;
 }
 
-static void return_lines(struct rollback *rollback)
+/* Notes the lines that the ledger refuses. False: there is no answer, and the job has failed. */
+static bool return_lines(struct rollback *rollback, const hf_line *lines, const int64_t *sold,
+                         size_t count)
 {
     struct job *job = rollback->job;
-    hf_request *requests = job_alloc(job, rollback->count * sizeof *requests);
+    hf_request *requests = job_alloc(job, count * sizeof *requests);
     hf_results *results;
-    for (size_t i = 0; i < rollback->count; i++) {
-        requests[i] = return_request(rollback, &rollback->lines[i]);
+    if (count == 0 || rollback->failed_count > 0) {
+        return true;
+    }
+    for (size_t i = 0; i < count; i++) {
+        requests[i] = return_request(rollback, &lines[i]);
     }
     hf_verdict verdict =
-        hf_execute_requests(job_client(job), requests, rollback->count, job_options(job), &results);
+        hf_execute_requests(job_client(job), requests, count, job_options(job), &results);
     for (size_t i = 0; i < results->count && verdict > 0; i++) {
         hf_verdict of_line = results->items[i].verdict;
-        if (of_line != HF_OK) { /* the same SKU came back meanwhile, with another quantity */
-            note_failed(rollback, &rollback->lines[i], 0,
+        if (of_line != HF_OK) { /* a mismatch: the SKU came back with another quantity */
+            note_failed(rollback, &lines[i], sold != NULL ? sold[i] : 0,
                         of_line == HF_IDEMPOTENCY_MISMATCH ? HF_ORDER_RETURNED : of_line);
         }
     }
     if (verdict < 0) {
         job_refuse_result(job, &results->items[0]);
-    } else {
-        stock_reply(job, rollback->failed_count > 0 ? rollback->failed[0].reason : HF_OK,
-                    rollback->failed, rollback->failed_count);
     }
     hf_free(results);
+    return verdict >= 0;
+}
+
+/* Returns the lines that have not come back yet, unless one exceeds what is sold. False: as above.
+ */
+static bool return_what_is_due(struct rollback *rollback, const hf_order *order)
+{
+    /* With a key, an excessive line may be a retry. Only the ledger knows, so these go first: it
+     * answers a retry with OK, refuses any other, and changes no stock either way. */
+    hf_line *doubtful = job_alloc(rollback->job, rollback->count * sizeof *doubtful);
+    int64_t *doubtful_sold = job_alloc(rollback->job, rollback->count * sizeof *doubtful_sold);
+    size_t doubtful_count = 0;
+    size_t due = 0;
+    for (size_t i = 0; i < rollback->count; i++) {
+        const hf_line line = rollback->lines[i];
+        const hf_order_line *known = bsearch(&line, order->lines, order->line_count,
+                                             sizeof *order->lines, compare_order_lines);
+        int64_t sold = known != NULL ? known->deducted - known->returned : 0;
+        bool may_be_retry = known != NULL && known->returned >= line.quantity;
+        if (known != NULL &&
+            (rollback->key != NULL ? known->deducted == 0 : sold == 0 || may_be_retry)) {
+            continue; /* nothing to do */
+        }
+        if (line.quantity <= sold) {
+            rollback->lines[due++] = line;
+        } else if (may_be_retry) {
+            doubtful_sold[doubtful_count] = sold;
+            doubtful[doubtful_count++] = line;
+        } else {
+            note_failed(rollback, &line, sold, HF_QUANTITY_EXCEEDS_OPEN);
+        }
+    }
+    return return_lines(rollback, doubtful, doubtful_sold, doubtful_count) &&
+           return_lines(rollback, rollback->lines, NULL, due);
 }
 
 void stock_rollback(struct job *job, const void *input)
 {
-    struct rollback rollback = {.job = job};
+    struct rollback rollback = {.job = job, .key = job_key(job)};
     if (!take_items(&rollback, input)) {
         return;
     }
@@ -180,17 +200,10 @@ void stock_rollback(struct job *job, const void *input)
     if (order == NULL) {
         return;
     }
-    if (order->line_count > 0) {
-        judge(&rollback, order);
-    } else {
-        rollback.count = 0; /* nothing was deducted */
-    }
-    if (rollback.failed_count > 0) {
-        stock_reply(job, rollback.failed[0].reason, rollback.failed, rollback.failed_count);
-    } else if (rollback.count == 0) {
-        stock_reply(job, HF_OK, NULL, 0);
-    } else {
-        return_lines(&rollback);
+    /* An order without lines has had nothing deducted. */
+    if (order->line_count == 0 || return_what_is_due(&rollback, order)) {
+        stock_reply(job, rollback.failed_count > 0 ? rollback.failed[0].reason : HF_OK,
+                    rollback.failed, rollback.failed_count);
     }
     hf_free(order);
 }

@@ -54,6 +54,16 @@ class Shelf(paths.TestCase):
         self.assertDone(self.post("check/batch", {"product_ids": [a]}), all_available=True)
         self.assertFailed(self.post("check/batch", {}), 400, "invalid_argument")
 
+    def test_a_batch_check_adds_up_the_items_of_a_product(self):
+        a, b = self.new_stock(2), self.new_stock(1)
+        for quantities, enough in (((1, 1), True), ((1, 2), False), ((0, 0, 0), False), ((2**63 - 1,) * 2, False)):
+            items = [{"product_id": a, "quantity": quantity} for quantity in quantities]
+            items.insert(1, {"product_id": b})
+            status, answer = self.post("check/batch", {"items": items})
+            self.assertEqual((status, answer["all_available"]), (200, enough), quantities)
+            expected = [enough or item["product_id"] == b for item in items]
+            self.assertEqual([each["available"] for each in answer["items"]], expected)
+
     def test_lists(self):
         products = [self.new_stock(10, low_stock_threshold=10 if i % 2 else 0) for i in range(5)]
         everything = self.call("GET", "/inventory?page_size=100")[1]

@@ -77,6 +77,28 @@ class StockService(gateways.TestCase):
         self.assertFailed(self.service.RollbackStock(order_stock(self.order, (sku, 3))), (sku, 3, 0))
         self.assertEqual(self.stock_of(sku), (7, 0))
 
+    def roll_back(self, key, *items):
+        return self.service.RollbackStock(order_stock(self.order, *items), metadata=[("idempotency-key", key)])
+
+    def test_each_key_is_a_rollback_of_its_own(self):
+        a, b = self.new_stock(10), self.new_stock(10)
+        self.service.DeductStock(order_stock(self.order, (a, 3), (b, 1)))
+        for key, on_hand in (("r1", 8), ("r1", 8), ("r2", 9), ("r1", 9), ("r3", 10), ("r3", 10), ("r2", 10)):
+            self.assertTrue(self.roll_back(key, (a, 1)).success, key)
+            self.assertEqual(self.stock_of(a), (on_hand, 0), key)
+        self.assertFailed(self.roll_back("r4", (a, 1), (b, 1)), (a, 1, 0))
+        self.assertEqual((self.stock_of(a), self.stock_of(b)), ((10, 0), (9, 0)))
+        self.assertTrue(self.roll_back("r1", (a, 1), (b, 1)).success)
+        self.assertEqual((self.stock_of(a), self.stock_of(b)), ((10, 0), (10, 0)))
+
+    def test_a_key_is_not_reused_for_another_quantity(self):
+        sku = self.new_stock(10)
+        self.service.DeductStock(order_stock(self.order, (sku, 5)))
+        self.assertFailed(self.roll_back("r1", (sku, 6)), (sku, 6, 5))
+        self.assertTrue(self.roll_back("r1", (sku, 1)).success)
+        self.assertFalse(self.roll_back("r1", (sku, 2)).success)
+        self.assertEqual(self.stock_of(sku), (6, 0))
+
     def test_more_than_was_deducted(self):
         """Nothing comes back then, and the right number can still be named."""
         a, b = self.new_stock(10), self.new_stock(10)
