@@ -56,11 +56,13 @@ static bool is_told_enough(const struct node_options *options, struct error *err
             options->data);
     }
     if (options->member_count == 0 && options->cluster_id == 0) {
-        return error_set(error,
-                         "the data directory %s is new (it has no manifest): use --initial-cluster "
-                         "to bootstrap a cluster, or --cluster-id to join one (`holdfast cluster "
-                         "status -o json` shows the id)",
-                         options->data);
+        return error_set(
+            error,
+            "the data directory %s is new (it has no manifest): use --join instead of --id, and "
+            "the node waits for `holdfast cluster init` or `cluster replace`. "
+            "To keep --id, use --initial-cluster to bootstrap a cluster, or --cluster-id to join "
+            "one (`holdfast cluster status -o json` shows the id)",
+            options->data);
     }
     if (options->member_count == 0 && options->advertise_peer == NULL) {
         return error_set(error, "--peer-address is required to join a cluster: set it to the "

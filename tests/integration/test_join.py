@@ -102,13 +102,21 @@ class Init(JoinCase):
             cluster_id = prepare(node, cluster_id=cluster_id, node_id=node.id, founders=founders).cluster_id
         return cluster_id
 
+    def test_a_new_directory_with_only_an_id_is_pointed_to_join(self):
+        command = [harness.HOLDFASTD, "--id", "1", "--data", harness.WORK.new("new") / "data"]
+        refused = subprocess.run(command, capture_output=True, text=True, timeout=seconds(20), check=False)
+        self.assertEqual(refused.returncode, 2)
+        self.assertRegex(refused.stderr, "is new .*use --join .*--initial-cluster")
+
     def test_empty_nodes_wait_for_init_which_works_once(self):
         cluster = self.empty_cluster()
         first, second, third = cluster.nodes
         start(first, second)
         self.assertFalse(first.serving())
         self.assert_fails(grpc.StatusCode.UNAVAILABLE, first.stubs.ledger.SetStock, set_stock("sku", 1))
-        self.assertIn("holdfast cluster init", self.verb(cluster, "status", status=3))
+        status = self.verb(cluster, "status", status=3)
+        self.assertIn("holdfast cluster init", status)
+        self.assertNotIn("--tls-ca", status)
         self.assertIn(third.client_address, self.verb(cluster, "init", status=3))
         self.assertFalse(first.data.exists(), "a refused init has changed something")
         second.process.send_signal(signal.SIGHUP)
@@ -270,8 +278,12 @@ class Replace(JoinCase):
         cluster = self.initialized_cluster()
         node = cluster.nodes[2]
         node.kill()
+        self.assertIn("UNREACHABLE", self.verb(cluster, "status"))
         unmounted = node.data.rename(node.data.with_name("unmounted"))
         start(node)
+        status = self.verb(cluster, "status")
+        self.assertRegex(status, r"3 +VOTER +WAITING TO JOIN")
+        self.assertNotIn("UNREACHABLE", status)
         self.assertEqual(enrollment(node).state, State.EMPTY)
         self.assertEqual(node.terminate(), 0)
         unmounted.rename(node.data)

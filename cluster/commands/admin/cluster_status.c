@@ -224,6 +224,10 @@ static void print_status(struct verb *verb, const struct endpoints *endpoints,
                          const struct nodes *nodes)
 {
     bool any = nodes_authority(nodes) != NULL;
+    bool any_waits = false;
+    for (size_t i = 0; i < nodes->count; i++) {
+        any_waits |= nodes->items[i].is_waiting;
+    }
     if (verb->output == OUTPUT_JSON) {
         print_json(nodes);
     } else if (any) {
@@ -238,7 +242,7 @@ static void print_status(struct verb *verb, const struct endpoints *endpoints,
         warn_of_even_voters(nodes);
         suggest_upgrade(nodes);
         verb->exit_code = verb->exit_code == EXIT_CODE_UNREACHED ? EXIT_CODE_DONE : verb->exit_code;
-    } else if (verb->exit_code == EXIT_CODE_UNREACHED) {
+    } else if (verb->exit_code == EXIT_CODE_UNREACHED && !any_waits) {
         verb_fail_all_nodes(verb, endpoints);
     }
 }
@@ -252,6 +256,7 @@ static void run_status(struct verb *verb)
     if (verb_open(verb)) {
         struct nodes nodes;
         nodes_ask(&nodes, verb->client, &endpoints, (uint32_t)verb->timeout_ms);
+        nodes_find_waiting(&nodes, verb->client, (uint32_t)verb->timeout_ms);
         print_status(verb, &endpoints, &nodes);
         nodes_free(&nodes);
     }

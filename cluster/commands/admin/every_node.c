@@ -58,9 +58,11 @@ static void ask_status(void *item)
     const struct question *question = item;
     struct node_answer *answer = question->answer;
     const hf_call_options options = {.timeout_ms = question->timeout_ms};
+    uint64_t deadline_ns = clock_now_ns() + UINT64_C(900000) * question->timeout_ms;
     if (hf_get_status(question->client, answer->endpoint, &options, &answer->status) == HF_OK) {
         answer->node_id = answer->status->node_id;
     }
+    answer->timed_out = clock_now_ns() >= deadline_ns;
 }
 
 /* Those from `first` on that have an address. */
@@ -74,6 +76,31 @@ static void ask_from(struct nodes *nodes, size_t first, hf_client *client, uint3
         }
     }
     nodes_ask_each(ask_status, questions, count, sizeof questions[0]);
+}
+
+static void ask_enrollment(void *item)
+{
+    const struct question *question = item;
+    const hf_call_options options = {.timeout_ms = question->timeout_ms};
+    hf_enrollment *enrollment;
+    hf_verdict verdict =
+        hf_get_enrollment(question->client, question->answer->endpoint, &options, &enrollment);
+    question->answer->is_waiting = verdict == HF_OK && enrollment->state != HF_ENROLLMENT_MEMBER;
+    hf_free(enrollment);
+}
+
+void nodes_find_waiting(struct nodes *nodes, hf_client *client, uint32_t timeout_ms)
+{
+    struct question questions[NODES_MOST];
+    size_t count = 0;
+    for (size_t i = 0; i < nodes->count; i++) {
+        struct node_answer *answer = &nodes->items[i];
+        if (answer->status != NULL && answer->status->verdict == HF_UNREACHABLE &&
+            !answer->timed_out) {
+            questions[count++] = (struct question){client, answer, timeout_ms};
+        }
+    }
+    nodes_ask_each(ask_enrollment, questions, count, sizeof questions[0]);
 }
 
 static void add(struct nodes *nodes, const char *endpoint, uint64_t node_id)

@@ -16,6 +16,8 @@ struct node_answer {
     char *endpoint;    /* "": a member whose client address nobody knows; it was not asked */
     uint64_t node_id;  /* as it says, or as the others say of this address; 0: not known */
     hf_status *status; /* NULL: not asked */
+    bool timed_out;    /* it took all the time, or nearly: it is not asked anything else */
+    bool is_waiting;   /* it is empty, and waits to join; set by nodes_find_waiting */
 };
 
 struct nodes {
@@ -26,6 +28,8 @@ struct nodes {
 /* Asks. The client is open. Fills what nodes_free frees. */
 void nodes_ask(struct nodes *nodes, hf_client *client, const struct endpoints *endpoints,
                uint32_t timeout_ms);
+/* Finds the nodes that gave no status because they are empty. */
+void nodes_find_waiting(struct nodes *nodes, hf_client *client, uint32_t timeout_ms);
 void nodes_free(struct nodes *nodes);
 
 /* Calls `ask` with each of so many items, NODES_MOST at most, all at the same time; returns when

@@ -49,7 +49,7 @@ static void tabulate_state(struct table *table, const struct row *row)
     const hf_status *status = row->status;
     const hf_fetching *fetching = status != NULL ? status->fetching : NULL;
     if (status == NULL) {
-        table_text(table, "UNREACHABLE");
+        table_text(table, row->answer->is_waiting ? "WAITING TO JOIN" : "UNREACHABLE");
     } else if (status->removed_index != 0) {
         table_text(table, "REMOVED");
     } else if (status->state == HF_SERVER_LEADER && status->transferring_to != 0) {
