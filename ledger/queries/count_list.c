@@ -28,6 +28,39 @@ bool ledger_get_count(struct ledger *ledger, struct bytes count_id, struct count
     return ledger_take_error(ledger, error);
 }
 
+struct sku_test {
+    bool (*accept)(void *context, struct bytes sku);
+    void *context;
+    uint32_t lines;
+    bool all;
+};
+
+static bool test_sku(void *context, struct bytes key, struct bytes value)
+{
+    struct sku_test *test = context;
+    struct bytes sku;
+    (void)value;
+    test->all = ++test->lines <= LIMIT_LINES && ledger_key_read_count_line(key, &sku) &&
+                test->accept(test->context, sku);
+    return test->all;
+}
+
+bool ledger_count_skus_are(struct ledger *ledger, const struct count_record *count,
+                           bool (*accept)(void *context, struct bytes sku), void *context,
+                           bool *all, struct error *error)
+{
+    struct sku_test test = {.accept = accept, .context = context};
+    struct ledger_key from;
+    struct ledger_key to;
+    ledger_key_count_line(&from, count, bytes_of(NULL, 0));
+    ledger_key_count_end(&to, count);
+    bool read =
+        ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_COUNT, ledger_key_bytes(&from),
+                                ledger_key_bytes(&to), test_sku, &test, error);
+    *all = test.all;
+    return read;
+}
+
 /* What a cursor names: an id, or a SKU. */
 static bool read_cursor(struct bytes cursor, uint8_t letter, struct buffer *id, struct error *error)
 {

@@ -79,8 +79,8 @@ enum scope_answer scope_order(const struct caller *caller, enum access_need need
 }
 
 enum scope_answer scope_transfer(const struct caller *caller, enum access_need need,
-                                 struct ledger *ledger, struct bytes transfer_id, bool must_be,
-                                 struct error *error)
+                                 struct ledger *ledger, struct bytes transfer_id,
+                                 const struct ledger_command *command, struct error *error)
 {
     struct transfer_record transfer;
     struct error why;
@@ -89,17 +89,32 @@ enum scope_answer scope_transfer(const struct caller *caller, enum access_need n
         return fail_later(error);
     }
     if (!found) {
-        return must_be ? refuse_unknown("transfer", transfer_id, error) : SCOPE_WITHIN;
+        return command != NULL ? refuse_unknown("transfer", transfer_id, error) : SCOPE_WITHIN;
     }
-    for (uint32_t i = 0; i < transfer.line_count; i++) {
-        const struct transfer_line *line = &transfer.lines[i];
-        bool leaves = !transfer.from_outside;
-        if (!caller_may_touch(caller, need, line->sku, transfer.to_warehouse) ||
-            (leaves && !caller_may_touch(caller, need, line->sku, line->warehouse))) {
+    bool is_receipt = command != NULL && command->kind == LEDGER_RECEIVE_TRANSFER;
+    bool names_lines = is_receipt && command->line_count > 0;
+    for (uint32_t i = 0; i < (names_lines ? command->line_count : transfer.line_count); i++) {
+        struct bytes sku = names_lines ? command->lines[i].sku : transfer.lines[i].sku;
+        bool by_destination = is_receipt || command == NULL || transfer.from_outside;
+        bool by_source = !is_receipt && !transfer.from_outside;
+        if (!(by_destination && caller_may_touch(caller, need, sku, transfer.to_warehouse)) &&
+            !(by_source && caller_may_touch(caller, need, sku, transfer.lines[i].warehouse))) {
             return refuse_unknown("transfer", transfer_id, error);
         }
     }
     return SCOPE_WITHIN;
+}
+
+struct counter {
+    const struct caller *caller;
+    enum access_need need;
+    uint32_t warehouse;
+};
+
+static bool may_count(void *context, struct bytes sku)
+{
+    const struct counter *counter = context;
+    return caller_may_touch(counter->caller, counter->need, sku, counter->warehouse);
 }
 
 enum scope_answer scope_count(const struct caller *caller, enum access_need need,
@@ -112,6 +127,11 @@ enum scope_answer scope_count(const struct caller *caller, enum access_need need
     if (ledger == NULL || !ledger_get_count(ledger, count_id, &count, &found, &why)) {
         return fail_later(error);
     }
-    bool is_within = found ? caller_may_touch(caller, need, sku, count.warehouse) : !must_be;
+    struct counter counter = {caller, need, count.warehouse};
+    bool is_within = found ? may_count(&counter, sku) : !must_be;
+    if (found && !is_within && sku.len == 0 && !count.whole &&
+        !ledger_count_skus_are(ledger, &count, may_count, &counter, &is_within, &why)) {
+        return fail_later(error);
+    }
     return is_within ? SCOPE_WITHIN : refuse_unknown("count", count_id, error);
 }

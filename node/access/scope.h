@@ -24,11 +24,12 @@ enum scope_answer scope_stock(const struct caller *caller, enum access_need need
 enum scope_answer scope_order(const struct caller *caller, enum access_need need,
                               struct ledger *ledger, struct bytes order_id, bool must_be,
                               struct error *error);
-/* The same of a transfer; */
+/* The end of a transfer that `command` changes: the destination for a receipt, otherwise the
+ * sources. A read, for which `command` is NULL, needs either end. */
 enum scope_answer scope_transfer(const struct caller *caller, enum access_need need,
-                                 struct ledger *ledger, struct bytes transfer_id, bool must_be,
-                                 struct error *error);
-/* ... and of a count: its warehouse, and in it this SKU, or all. */
+                                 struct ledger *ledger, struct bytes transfer_id,
+                                 const struct ledger_command *command, struct error *error);
+/* This SKU in a count's warehouse; without a SKU, all that the count covers. */
 enum scope_answer scope_count(const struct caller *caller, enum access_need need,
                               struct ledger *ledger, struct bytes count_id, struct bytes sku,
                               bool must_be, struct error *error);

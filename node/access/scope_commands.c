@@ -95,6 +95,12 @@ static enum scope_answer judge_new_transfer(const struct asked *asked)
                                   : answer;
 }
 
+/* Goods in transit are not in the destination yet: its own staff receives them. */
+static enum scope_answer judge_shipment(const struct asked *asked)
+{
+    return asked->command->from_outside ? judge_new_transfer(asked) : touch_lines(asked);
+}
+
 /* Its lines name no warehouse: that is the count's. */
 static enum scope_answer judge_count(const struct asked *asked)
 {
@@ -117,7 +123,7 @@ static enum scope_answer judge_stock(const struct asked *asked)
 static enum scope_answer judge_transfer(const struct asked *asked)
 {
     return scope_transfer(asked->caller, asked->need, asked->ledger, asked->command->transfer_id,
-                          true, asked->error);
+                          asked->command, asked->error);
 }
 
 static enum scope_answer judge_warehouse(const struct asked *asked)

@@ -90,7 +90,7 @@ static enum scope_answer see_order(const struct asked *asked)
 static enum scope_answer see_transfer(const struct asked *asked)
 {
     return scope_transfer(asked->caller, NEED_READ, asked->ledger,
-                          bytes_of_string(text_of(asked, "transfer_id")), false, asked->error);
+                          bytes_of_string(text_of(asked, "transfer_id")), NULL, asked->error);
 }
 
 static enum scope_answer see_count(const struct asked *asked)

@@ -33,6 +33,7 @@ ROLES = ("read", "sell", "stock", "admin")
 FULFILS = {"read": {"read"}, "sell": {"read", "sell"}, "stock": {"read", "stock"}, "admin": set(ROLES)}
 STRANGER = {"UNAUTHENTICATED", 401}
 LESSER = {"PERMISSION_DENIED", 403}
+DENIED = 3  # the exit status of the holdfast command
 NONSENSE = b"\xff"  # no message at all: whoever comes in hears so, and nothing is done
 
 
@@ -317,6 +318,49 @@ class Changes(AccessCase):
                 call(request, timeout=seconds(10))
             self.assertEqual(refused.exception.code(), grpc.StatusCode.PERMISSION_DENIED, refused.exception)
         self.assertEqual(len(stubs.ledger.ListStock(ledger_pb2.ListStockRequest(sku_prefix="A")).stocks), 1)
+
+    def command_line_of(self, token):
+        def run(*words, status=0):
+            done = holdfast(*words, endpoints=self.cluster.endpoints, environment={"HOLDFAST_TOKEN": token})
+            self.assertEqual(done.returncode, status, done)
+            return done.stdout + done.stderr
+
+        return run
+
+    def test_the_staff_of_a_warehouse_ships_from_it_and_receives_into_it(self):
+        self.set_user("north", Grant(role=Grant.STOCK, warehouse=2))
+        self.set_user("south", Grant(role=Grant.STOCK, warehouse=3))
+        north, south = (self.command_line_of(self.add_token(name)) for name in ("north", "south"))
+        north("stock", "set", "crate", 10, "--warehouse", 2)
+        south("transfer", "ship", "truck", "crate=4@2", "--to", 3, status=DENIED)
+        north("stock", "transfer", "crate=4@2", "--to", 3, status=DENIED)
+        north("transfer", "ship", "truck", "crate=4@2", "--to", 3)
+        north("transfer", "receive", "truck", status=DENIED)
+        self.assertIn("crate", south("transfer", "list", "truck"))
+        south("transfer", "receive", "truck", "crate=3@2")
+        south("transfer", "cancel", "truck", status=DENIED)
+        north("transfer", "cancel", "truck")
+        for user, warehouse, on_hand in ((north, 2, 7), (south, 3, 3)):
+            self.assertEqual(json.loads(user("export", "stock", "--json", "--warehouse", warehouse))["on_hand"], on_hand)
+
+    def test_a_user_with_a_prefix_counts_and_exports_its_skus(self):
+        self.set_user("tea", Grant(role=Grant.STOCK, sku_prefix="TEA"))
+        tea, admin = self.command_line_of(self.add_token("tea")), self.command_line_of(self.admin)
+        for sku in ("TEA1", "COFFEE"):
+            admin("stock", "set", sku, 10)
+        tea("count", "open", "teas", "TEA1")
+        tea("count", "submit", "teas", "TEA1=9")
+        self.assertIn("TEA1", tea("count", "show", "teas"))
+        tea("count", "post", "teas")
+        admin("count", "open", "drinks", "TEA1", "COFFEE")
+        tea("count", "show", "drinks", status=DENIED)
+
+        for kind, rows in (("stock", 1), ("history", 2)):
+            self.assertIn("specify sku_prefix", tea("export", kind, status=DENIED))
+            exported = tea("export", kind, "--json", "--sku-prefix", "TEA").splitlines()
+            self.assertEqual([json.loads(row)["sku"] for row in exported], ["TEA1"] * rows)
+        partial = admin("export", "history", WORK.new("export") / "tea.csv", "--done", "--sku-prefix", "TEA", status=2)
+        self.assertIn("complete export", partial)
 
     def test_figures_are_for_who_may_see_all_stocks(self):
         address = self.cluster.leader().client_address

@@ -34,11 +34,17 @@ bool export_can_write(const struct export *export)
 
 /* ---- pages of stocks ---- */
 
+hf_stock_filter export_filter = HF_STOCK_FILTER;
+
 /* A node of an older release does not know of retired stocks, and has none. */
 static hf_verdict list_stocks(struct export *export, const char *page_token, hf_stock_list **page)
 {
     hf_client *client = export->verb->client;
     const hf_call_options *options = &export->verb->reading.options;
+    if (export_filter.sku_prefix != NULL || export_filter.warehouse != 0) {
+        export_filter.retired_too = export->with_retired;
+        return hf_find_stock(client, &export_filter, LIMIT_PAGE_ROWS, page_token, options, page);
+    }
     if (export->with_retired) {
         hf_verdict verdict = hf_list_all_stock(client, LIMIT_PAGE_ROWS, page_token, options, page);
         if (verdict != HF_INVALID_ARGUMENT) {
@@ -175,7 +181,7 @@ const struct subcommand export_stock_subcommand = {
         "The log_index column is the index at which a row was read; it is the same within each "
         "page of 1,000 rows. FILE is replaced only when the export is complete.",
     .examples = "holdfast export stock stock.csv\n",
-    .options = OPTIONS(EXPORT_JSON_OPTION),
+    .options = OPTIONS(EXPORT_JSON_OPTION, EXPORT_FILTER_OPTIONS),
     .reads = true,
     .run = run_export,
 };

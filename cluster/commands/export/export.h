@@ -29,6 +29,14 @@ extern bool export_as_json;
 #define EXPORT_JSON_OPTION                                                                         \
     FLAG_OPTION("json", &export_as_json, "Write JSON lines instead of CSV (same as -o json)")
 
+/* The options that limit export_read_stocks. */
+extern hf_stock_filter export_filter;
+#define EXPORT_FILTER_OPTIONS                                                                      \
+    ID_OPTION("sku-prefix", &export_filter.sku_prefix, "TEXT",                                     \
+              "Export only SKUs with this prefix"),                                                \
+        WAREHOUSE_OPTION("warehouse", &export_filter.warehouse,                                    \
+                         "Export only this warehouse (default: all)")
+
 /* Is the output a file, rather than standard output? */
 bool export_names_file(const struct verb *verb);
 

@@ -269,6 +269,10 @@ static struct history_export wanted;
 
 static bool check_done(struct verb *verb)
 {
+    if (wanted.done && (export_filter.sku_prefix != NULL || export_filter.warehouse != 0)) {
+        return verb_misused(verb, "--done lets all history be purged, so it requires a complete "
+                                  "export; remove --sku-prefix and --warehouse");
+    }
     return !wanted.done || export_names_file(verb) ||
            verb_misused(verb, "--done requires a FILE, so that the export is known to be on disk");
 }
@@ -292,7 +296,7 @@ const struct subcommand export_history_subcommand = {
     .examples = "holdfast export history monday.csv\n"
                 "holdfast export history tuesday.csv --after monday.csv\n",
     .options = OPTIONS(
-        EXPORT_JSON_OPTION,
+        EXPORT_JSON_OPTION, EXPORT_FILTER_OPTIONS,
         FLAG_OPTION(
             "done", &wanted.done,
             "Record the export in the ledger once FILE is on disk, so that history awaiting "

@@ -241,6 +241,10 @@ bool ledger_list_history(struct ledger *ledger, struct bytes sku, uint32_t wareh
 /* Stocktakings. *found: it is there, open or closed. */
 bool ledger_get_count(struct ledger *ledger, struct bytes count_id, struct count_record *count,
                       bool *found, struct error *error);
+/* Sets *all if the count has lines, at most LIMIT_LINES, and `accept` is true of each one's SKU. */
+bool ledger_count_skus_are(struct ledger *ledger, const struct count_record *count,
+                           bool (*accept)(void *context, struct bytes sku), void *context,
+                           bool *all, struct error *error);
 typedef bool (*ledger_count_visit)(void *context, struct bytes count_id,
                                    const struct count_record *count, struct bytes cursor);
 bool ledger_list_counts(struct ledger *ledger, struct bytes cursor, ledger_count_visit visit,

@@ -68,6 +68,33 @@ static int open_ledger(void **state)
         do_command(
             (struct ledger_command){.kind = LEDGER_OPEN_COUNT, .count_id = id, .warehouse = count});
     }
+    static const struct ledger_line from_2[] = {{TEXT("A1"), 2, 1}};
+    static const struct ledger_line skus[] = {{TEXT("A1"), 0, 0}, {TEXT("B1"), 0, 0}};
+    static const struct ledger_command others[] = {
+        {.kind = LEDGER_SHIP_TRANSFER,
+         .transfer_id = TEXT("inbound"),
+         .to_warehouse = 1,
+         .lines = from_2,
+         .line_count = 1},
+        {.kind = LEDGER_SHIP_TRANSFER,
+         .transfer_id = TEXT("elsewhere"),
+         .to_warehouse = 3,
+         .lines = from_2,
+         .line_count = 1},
+        {.kind = LEDGER_OPEN_COUNT,
+         .count_id = TEXT("of-a"),
+         .warehouse = 2,
+         .lines = skus,
+         .line_count = 1},
+        {.kind = LEDGER_OPEN_COUNT,
+         .count_id = TEXT("of-both"),
+         .warehouse = 1,
+         .lines = skus,
+         .line_count = 2},
+    };
+    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+        do_command(others[i]);
+    }
     of_a = caller_new(BYTES_LITERAL("a"));
     caller_grant(of_a, NEED_SELL, BYTES_LITERAL("A"), 0);
     caller_grant(of_a, NEED_STOCK, BYTES_LITERAL("A"), 0);
@@ -140,7 +167,17 @@ static const struct command_case {
     {COMMAND(.kind = LEDGER_SHIP_TRANSFER, LINES(a1_in_2), .to_warehouse = 1, .from_outside = true),
      true, true},
     {COMMAND(.kind = LEDGER_RECEIVE_TRANSFER, .transfer_id = MINE), true, false},
-    {COMMAND(.kind = LEDGER_CANCEL_TRANSFER, .transfer_id = MIXED), false, false},
+    {COMMAND(.kind = LEDGER_SHIP_TRANSFER, LINES(a1_b1), .to_warehouse = 2), false, true},
+    {COMMAND(.kind = LEDGER_SHIP_TRANSFER, LINES(a1_in_2), .to_warehouse = 1), true, false},
+    {COMMAND(.kind = LEDGER_SHIP_TRANSFER, LINES(a1), .to_warehouse = 2, .from_outside = true),
+     true, false},
+    {COMMAND(.kind = LEDGER_RECEIVE_TRANSFER, .transfer_id = MIXED), false, false},
+    {COMMAND(.kind = LEDGER_RECEIVE_TRANSFER, .transfer_id = MIXED, LINES(a1)), true, false},
+    {COMMAND(.kind = LEDGER_RECEIVE_TRANSFER, .transfer_id = TEXT("inbound")), true, true},
+    {COMMAND(.kind = LEDGER_CANCEL_TRANSFER, .transfer_id = TEXT("inbound")), true, false},
+    {COMMAND(.kind = LEDGER_CANCEL_TRANSFER, .transfer_id = MIXED), false, true},
+    {COMMAND(.kind = LEDGER_POST_COUNT, .count_id = TEXT("of-a")), true, false},
+    {COMMAND(.kind = LEDGER_CANCEL_COUNT, .count_id = TEXT("of-both")), false, true},
     {COMMAND(.kind = LEDGER_RECEIVE_TRANSFER, .transfer_id = UNKNOWN), false, false},
     {COMMAND(.kind = LEDGER_PUT_WAREHOUSE, .warehouse = 1), false, true},
     {COMMAND(.kind = LEDGER_PUT_WAREHOUSE, .warehouse = 2), false, false},
@@ -240,7 +277,14 @@ static void reads_are_judged_by_what_they_show(void **state)
         READ(sum_history, "{}", false, false),
         READ(list_past_stock, "{\"keys\":[{\"sku\":\"A1\"}]}", true, true),
         READ(list_past_stock, "{}", false, false),
-        READ(get_transfer, "{\"transfer_id\":\"mine\"}", true, false),
+        READ(get_transfer, "{\"transfer_id\":\"mine\"}", true, true),
+        READ(get_transfer, "{\"transfer_id\":\"inbound\"}", true, true),
+        READ(get_transfer, "{\"transfer_id\":\"mixed\"}", false, true),
+        READ(get_transfer, "{\"transfer_id\":\"elsewhere\"}", true, false),
+        READ(get_count, "{\"count_id\":\"of-a\"}", true, false),
+        READ(get_count, "{\"count_id\":\"of-both\"}", false, true),
+        READ(list_count_lines, "{\"count_id\":\"of-a\"}", true, false),
+        READ(list_count_lines, "{\"count_id\":\"of-both\"}", false, true),
         READ(get_transfer, "{\"transfer_id\":\"unknown\"}", true, true),
         READ(list_transfers, "{}", false, false),
         READ(get_count, "{\"count_id\":\"mine\"}", false, true),
