@@ -46,36 +46,38 @@ const struct ledger_command_row *ledger_command_row(unsigned kind)
 #define HAS_GRANTS(value)    ((value).count != 0)
 #define HAS_LIMITS(value)    ((value).count != 0)
 
-/* The fields of the commands that a shop sends most. */
-#define FREQUENT_FIELDS                                                                            \
-    (LEDGER_COMMON_FIELDS | LEDGER_FIELDS_OF_RESERVE | LEDGER_FIELDS_OF_DEDUCT |                   \
-     LEDGER_FIELDS_OF_RELEASE | LEDGER_FIELDS_OF_DEDUCT_NOW)
-#define IS_RARE(number) ((FREQUENT_FIELDS & LEDGER_FIELD_BIT(number)) == 0)
-
-/* All fields of a part at once, for that is a few instructions for each. The compiler knows which
- * numbers belong to it. */
+/* `among` is a constant, so the compiler keeps a few instructions for each of its fields. */
 static inline __attribute__((always_inline)) ledger_field_set
-fields_of_part(const struct ledger_command *command, bool rare)
+fields_among(const struct ledger_command *command, ledger_field_set among)
 {
-    ledger_field_set set = 0;
-#define PART(number, has)                 (IS_RARE(number) == rare ? (ledger_field_set)(has) << (number) : 0)
-#define X(number, name, type, member)     set |= PART(number, HAS_##type(command->member));
-#define MAYBE(number, name, type, member) set |= PART(number, command->has_##name);
+    uint64_t halves[2] = {0, 0};
+#define NOTE(number, has)                                                                          \
+    halves[(number) / 64] |= (uint64_t)((among & LEDGER_FIELD_BIT(number)) != 0 && (has))          \
+                             << (number) % 64;
+#define X(number, name, type, member)     NOTE(number, HAS_##type(command->member))
+#define MAYBE(number, name, type, member) NOTE(number, command->has_##name)
     LEDGER_FIELDS(X, MAYBE)
 #undef X
 #undef MAYBE
-#undef PART
-    return set;
+#undef NOTE
+    return (ledger_field_set)halves[1] << 64 | halves[0];
 }
 
-/* Nodes ask it several times of every command, and seldom for the rare ones. */
+/* Nodes ask several times for every command, so the two of every order test only their own. */
 ledger_field_set ledger_command_fields(const struct ledger_command *command, ledger_field_set among)
 {
-    ledger_field_set set = fields_of_part(command, false);
-    if ((among & ~FREQUENT_FIELDS) != 0) {
-        set |= fields_of_part(command, true);
+    const ledger_field_set of_deduct = LEDGER_COMMON_FIELDS | LEDGER_FIELDS_OF_DEDUCT;
+    const ledger_field_set of_reserve = LEDGER_COMMON_FIELDS | LEDGER_FIELDS_OF_RESERVE;
+    if (among == 0) {
+        return 0;
     }
-    return set & among;
+    if ((among & ~of_deduct) == 0) {
+        return among & fields_among(command, of_deduct);
+    }
+    if ((among & ~of_reserve) == 0) {
+        return among & fields_among(command, of_reserve);
+    }
+    return among & fields_among(command, LEDGER_ALL_FIELDS);
 }
 
 unsigned ledger_choice_since(unsigned field_number, unsigned value)
