@@ -26,6 +26,9 @@
     X(NULL, stock_check) \
     X(NULL, stock_history) \
     X(NULL, stock_movements) \
+    X("Items", item_put) \
+    X(NULL, item_get) \
+    X(NULL, item_search) \
     X("Orders", order_reserve) \
     X(NULL, order_sell) \
     X(NULL, order_extend) \

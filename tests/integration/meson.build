@@ -83,6 +83,7 @@ foreach each : [
     ['history', 90, 1],
     ['cli_stocks', 60, 1],
     ['cli_warehouses', 60, 1],
+    ['cli_items', 60, 1],
     ['cli_users', 60, 1],
     ['cli_orders', 60, 1],
     ['cli_history', 60, 1],

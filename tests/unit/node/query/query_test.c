@@ -518,9 +518,26 @@ static void test_every_request_says_how_fresh_and_every_answer_how_old(void **st
     memory_store_free(store);
 }
 
+static void a_read_is_refused_below_its_ledger_version(void **state)
+{
+    const struct query *query = query_of(&holdfast__v1__search_items_request__descriptor);
+    struct asking asking;
+    struct error error = {0};
+    (void)state;
+    asking_begin(&asking);
+    const struct query_state now = {.ledger = asking.ledger};
+    assert_int_equal(query_run(query, &asking.arena, &asking.replies, &now, bytes_of("", 0),
+                               &asking.response, &error),
+                     QUERY_REFUSED);
+    assert_int_equal(error.kind, ERROR_PRECONDITION);
+    assert_non_null(strstr(error.text, "needs ledger version 4, but the cluster is at version 1"));
+    asking_end(&asking);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_read_is_refused_below_its_ledger_version),
         cmocka_unit_test(test_a_request_that_takes_all_its_memory_is_answered),
         cmocka_unit_test(test_a_list_of_low_stocks_looks_at_so_many_for_a_page),
         cmocka_unit_test(test_a_sum_of_too_much_is_refused),

@@ -1,0 +1,140 @@
+/*
+ * item_verbs.c - `holdfast item put|get|search`.
+ */
+#include "cli/subcommand.h"
+#include "output/render.h"
+
+#define FIELD_OPTION(name, target, value, words)                                                   \
+    OPTION_ROW(OPTION_ANY_TEXT, const char **, name, target, .value_name = (value),                \
+               .max = LIMIT_TEXT_BYTES, .help = (words))
+
+static bool check_put(struct verb *verb)
+{
+    return request.name != NULL || request.barcode != NULL ||
+           verb_fail(verb, EXIT_CODE_USAGE, "nothing to change: specify --name or --barcode");
+}
+
+const struct subcommand item_put_subcommand = {
+    .name = "item put",
+    .title = "Set the name or barcode of a SKU",
+    .operands = "SKU",
+    .summary = "Set the name or barcode of a SKU, for all warehouses.",
+    .details = "An omitted field is not changed, and an empty value clears it. An item without a "
+               "name and a barcode is removed.",
+    .examples = "holdfast item put TEAPOT --name 'Red teapot' --barcode 4006381333931\n",
+    .options =
+        OPTIONS(FIELD_OPTION("name", &request.name, "NAME", "Name of the item"),
+                FIELD_OPTION("barcode", &request.barcode, "CODE", "Barcode, such as an EAN")),
+    .id = {"the SKU", &request.command.sku},
+    .check = check_put,
+    .sends = HF_PUT_ITEM,
+};
+
+static const char *const headings[] = {"SKU", "?BARCODE", "~NAME", NULL};
+
+static void tabulate_item(struct table *table, const hf_v1_item *item)
+{
+    table_text(table, item->sku);
+    table_text(table, item->barcode);
+    table_text(table, item->name);
+}
+
+static void render_item(struct json *json, const hf_v1_item *item)
+{
+    json_object_begin(json);
+    json_field_text(json, "sku", item->sku);
+    json_field_text(json, "name", item->name);
+    json_field_text(json, "barcode", item->barcode);
+    json_field_time(json, "updated_at", item->updated_at_ms);
+    json_object_end(json);
+}
+
+static void render_get_item_response(struct json *json, const hf_v1_get_item_response *reply)
+{
+    json_object_begin(json);
+    json_field_text(json, "verdict", hf_verdict_name(reply->verdict));
+    if (reply->item != NULL) {
+        json_key(json, "item");
+        render_item(json, reply->item);
+    }
+    json_field_uint(json, "log_index", reply->log_index);
+    render_age(json, reply->age_ms != 0, reply->age_ms);
+    json_object_end(json);
+}
+
+/* ---- get ---- */
+
+static hf_v1_get_item_request get = {.size = sizeof get};
+
+static void run_get(struct verb *verb)
+{
+    hf_v1_get_item_response *reply;
+    hf_verdict verdict =
+        VERB_CALL(verb, hf_v1_get_item(verb->client, &get, &verb->reading.options, &reply));
+    if (!reply_take(verb, verdict, reply)) {
+        /* reported */
+    } else if (verb->output != OUTPUT_TABLE) {
+        PRINT_JSON(render_get_item_response, reply);
+    } else if (verdict == HF_OK) {
+        struct table table;
+        table_begin(&table, stdout, headings);
+        tabulate_item(&table, reply->item);
+        table_end(&table);
+    } else {
+        verb_fail(verb, EXIT_CODE_REFUSED,
+                  "%s: the SKU has no name and no barcode; to set them, use holdfast item put",
+                  hf_verdict_name(verdict));
+    }
+    hf_free(reply);
+}
+
+const struct subcommand item_get_subcommand = {
+    .name = "item get",
+    .title = "Show the name and barcode of a SKU",
+    .operands = "SKU",
+    .summary = "Show the name and barcode of a SKU. Exits with status 1 if it has neither.",
+    .examples = "holdfast item get TEAPOT\n",
+    .id = {"the SKU", &get.sku},
+    .reads = true,
+    .run = run_get,
+};
+
+/* ---- search ---- */
+
+static hf_v1_search_items_request search = {.size = sizeof search, .page_size = LIMIT_PAGE_ROWS};
+
+static hf_verdict fetch_items(struct verb *verb, const char *token, void *page)
+{
+    struct buffer query = {0};
+    for (int i = 0; i < verb->arguments.operand_count; i++) {
+        buffer_printf(&query, "%s%s", i > 0 ? " " : "", verb->arguments.operands[i]);
+    }
+    buffer_append(&query, "", 1);
+    search.query = (const char *)query.data;
+    search.page_token = token;
+    hf_verdict verdict = hf_v1_search_items(verb->client, &search, &verb->reading.options, page);
+    buffer_free(&query);
+    return verdict;
+}
+
+static void print_item(struct table *table, const void *page, size_t at)
+{
+    const hf_v1_search_items_response *found = page;
+    table != NULL ? tabulate_item(table, found->items[at])
+                  : PRINT_JSON(render_item, found->items[at]);
+}
+
+const struct subcommand item_search_subcommand = {
+    .name = "item search",
+    .title = "Find items by name or barcode",
+    .operands = "[WORD]...",
+    .summary = "Find the items in whose name or barcode each WORD begins a word, ignoring case. "
+               "Without words and options, list all items.",
+    .examples = "holdfast item search red tea\n"
+                "holdfast item search --barcode 4006381333931\n",
+    .options = OPTIONS(
+        ID_OPTION("barcode", &search.barcode, "CODE", "Only items with exactly this barcode"),
+        ID_OPTION("sku-prefix", &search.sku_prefix, "TEXT", "Only SKUs with this prefix")),
+    .reads = true,
+    .list = &(const struct listing){fetch_items, headings, print_item, NULL},
+};
