@@ -82,10 +82,10 @@ bool ledger_lines_check(const struct ledger_line *lines, uint32_t count, struct 
 bool ledger_command_needs_request_id(const struct ledger_command *command)
 {
     const struct ledger_command_row *row = ledger_command_row(command->kind);
-    return row != NULL &&
-           (row->identity == BY_REQUEST ||
-            (row->identity == BY_ORDER_IF_WHOLE && command->line_count > 0) ||
-            (row->identity == BY_ORDER_UNLESS_SET && command->mode == LEDGER_RESERVE_SET_LINES));
+    return row != NULL && (row->identity == BY_REQUEST ||
+                           (row->identity == BY_ORDER_IF_WHOLE && command->line_count > 0) ||
+                           (row->identity == BY_ORDER_UNLESS_SET &&
+                            (command->mode == LEDGER_RESERVE_SET_LINES || command->reacquire)));
 }
 
 static bool refuse_missing(unsigned number, struct error *error)
@@ -247,8 +247,11 @@ static bool check_fields(const struct ledger_command *command, unsigned *since, 
         return error_set(error,
                          "an order cannot replace itself: replaces must differ from order_id");
     }
-    return !command->split || command->sources.count != 0 ||
-           error_set(error, "split requires sources");
+    if (command->confirm && command->kind == LEDGER_RETURN_ORDER && command->hold_again.len == 0) {
+        return error_set(error, "confirm requires hold_again");
+    }
+    return !(command->split || command->split_lines) || command->sources.count != 0 ||
+           error_set(error, "%s requires sources", command->split ? "split" : "split_lines");
 }
 
 /* Of what goes from one place to another. */

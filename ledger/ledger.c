@@ -347,6 +347,9 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
         ledger->has_to_cover) {
         ledger_cover(ledger);
     }
+    if (ledger->first_confirmed_changed) {
+        ledger_find_first_confirmed(ledger);
+    }
     ledger_end_changes(ledger);
     store_clock_and_digest(ledger);
     return ledger_take_error(ledger, error) || error_wrap(error, "log entry %" PRIu64, index);

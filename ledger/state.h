@@ -52,6 +52,10 @@ struct ledger {
      * the first row leaves it too low, which costs one scan for nothing. */
     int64_t first_expiry_hold_ms;
     int64_t first_purge_ms;
+    /* When the oldest open confirmed order was confirmed, INT64_MAX if there is none. Exact between
+     * entries; within one a lower bound, if the flag is set. */
+    int64_t first_confirmed_ms;
+    bool first_confirmed_changed;
     /* Is there a warehouse that takes no new holds? Exact: set when one is put and when the ledger
      * is opened, so that an order asks for none where there is none. */
     bool has_disabled_warehouse;

@@ -31,6 +31,7 @@
     X(NULL, item_search) \
     X("Orders", order_reserve) \
     X(NULL, order_sell) \
+    X(NULL, order_confirm) \
     X(NULL, order_extend) \
     X(NULL, order_deduct) \
     X(NULL, order_release) \

@@ -75,6 +75,7 @@ static int64_t check_order_lines(struct audit_run *run, struct bytes id,
                             (int)id.len, (const char *)id.data, i + 1);
         } else {
             total->held += (uint64_t)order_line_held(line);
+            total->held_confirmed += order->confirmed_ms != 0 ? (uint64_t)order_line_held(line) : 0;
             total->waiting += (uint64_t)line->backordered;
         }
         open_lines += order_line_open(line) > 0;
@@ -116,7 +117,14 @@ static void check_past(struct audit_run *run, struct bytes id, const struct orde
                         (const char *)id.data,
                         order->tombstone ? "a tombstone" : "a version 1 record");
     }
-    if (order->expires_ms != 0 &&
+    if ((order->confirmed_ms != 0 || order->replaced_by.len != 0) && run->has_clock &&
+        (run->clock.ledger_version < LEDGER_VERSION_SHELF ||
+         (order->confirmed_ms != 0 && order->state == ORDER_EXPIRED))) {
+        audit_violation(run,
+                        "order %.*s: is confirmed and expired, or has fields of a later version",
+                        (int)id.len, (const char *)id.data);
+    }
+    if (order->expires_ms != 0 && order->confirmed_ms == 0 &&
         (order->expires_ms <= order->created_ms ||
          (order->state == ORDER_EXPIRED && order->expires_ms >= order->closed_ms))) {
         audit_violation(run,

@@ -19,13 +19,15 @@ struct stock_total {
     size_t key_at; /* in audit_run.keys */
     size_t key_len;
     struct stock_record stock;
-    uint64_t held;     /* by open lines of orders */
-    uint64_t waiting;  /* units that they wait for */
-    uint64_t incoming; /* by transfers */
+    uint64_t held;           /* by open lines of orders */
+    uint64_t held_confirmed; /* of those, by confirmed orders */
+    uint64_t waiting;        /* units that they wait for */
+    uint64_t incoming;       /* by transfers */
     /* what the history says, row by row */
     int64_t on_hand;
     int64_t reserved;
     int64_t backordered;
+    int64_t confirmed;
     uint64_t version;
     bool begun;
     /* By so much orders may hold more than there is: since the entry that the last row was of */

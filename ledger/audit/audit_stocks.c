@@ -230,6 +230,7 @@ static void check_history_row(struct audit_run *run, struct stock_total *total, 
         total->on_hand = row->on_hand_before;
         total->reserved = row->reserved_before;
         total->backordered = row->backordered_before;
+        total->confirmed = row->confirmed_before;
     }
     if (row->on_hand_before != total->on_hand || row->reserved_before != total->reserved) {
         audit_violation(run,
@@ -247,8 +248,17 @@ static void check_history_row(struct audit_run *run, struct stock_total *total, 
                         (int)sku.len, (const char *)sku.data, warehouse, index,
                         row->backordered_before, total->backordered);
     }
+    if (row->confirmed_before != total->confirmed) {
+        audit_violation(run,
+                        "history of %.*s@%" PRIu32 ": the row at index %" PRIu64
+                        " begins with %" PRId64
+                        " confirmed, but the previous row ended with %" PRId64,
+                        (int)sku.len, (const char *)sku.data, warehouse, index,
+                        row->confirmed_before, total->confirmed);
+    }
     bool changed = row->on_hand_after != row->on_hand_before;
-    bool moved = changed || row->reserved_after != row->reserved_before ||
+    bool moved = changed || row->confirmed_after != row->confirmed_before ||
+                 row->reserved_after != row->reserved_before ||
                  row->backordered_after != row->backordered_before;
     if (!history_op_moves_units(row->op)) {
         check_told(run, total, sku, warehouse, index, row, moved);
@@ -265,6 +275,7 @@ static void check_history_row(struct audit_run *run, struct stock_total *total, 
     total->on_hand = row->on_hand_after;
     total->reserved = row->reserved_after;
     total->backordered = row->backordered_after;
+    total->confirmed = row->confirmed_after;
 }
 
 bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
@@ -329,6 +340,13 @@ void audit_totals(struct audit_run *run)
             audit_violation(
                 run, "stock %.*s@%" PRIu32 ": reserved %" PRId64 ", orders hold %" PRIu64,
                 (int)sku.len, (const char *)sku.data, warehouse, stock->reserved, total->held);
+        }
+        if ((uint64_t)stock->confirmed != total->held_confirmed) {
+            audit_violation(run,
+                            "stock %.*s@%" PRIu32 ": confirmed %" PRId64
+                            ", confirmed orders hold %" PRIu64,
+                            (int)sku.len, (const char *)sku.data, warehouse, stock->confirmed,
+                            total->held_confirmed);
         }
         if ((uint64_t)stock->backordered != total->waiting) {
             audit_violation(

@@ -294,7 +294,7 @@ bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *c
         ledger_show_count(&ledger->count, result); /* as it is now */
     }
     bool shows_hold = command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW ||
-                      command->kind == LEDGER_EXTEND;
+                      command->kind == LEDGER_EXTEND || command->kind == LEDGER_CONFIRM;
     if (shows_hold && record.verdict == LEDGER_OK) {
         const struct order_context context = ledger_order_context(ledger, command, result);
         if (context.order->found) {

@@ -102,26 +102,40 @@ static uint32_t find_malformed(struct ledger *ledger, const struct ledger_line *
     return count;
 }
 
-bool ledger_check_stock(struct ledger *ledger, const struct ledger_line *lines, uint32_t line_count,
-                        struct bytes replaces, bool may_wait,
-                        const struct ledger_failed_line **failed, uint32_t *failed_count,
-                        struct error *error)
+static void show_placed(struct ledger *ledger, const struct line_set *lines,
+                        struct ledger_result *result)
 {
-    /* An id that no command could name is no order's. */
-    const struct ledger_command reserve = {.replaces =
-                                               is_id(replaces) ? replaces : (struct bytes){0},
-                                           .lines = lines,
-                                           .line_count = line_count};
-    *failed_count = find_malformed(ledger, lines, line_count);
-    *failed = ledger->failed.items;
-    if (*failed_count > 0) {
+    struct ledger_command_lines *placed = &ledger->placed;
+    placed->items =
+        array_grow(placed->items, &placed->capacity, lines->count, sizeof *placed->items);
+    for (uint32_t i = 0; i < lines->count; i++) {
+        const struct summed_line *line = &lines->items[i];
+        placed->items[i] = (struct ledger_line){line->sku, line->warehouse, line->quantity};
+    }
+    result->placed_lines = placed->items;
+    result->placed_line_count = lines->count;
+}
+
+bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *reserve,
+                        struct ledger_result *result, struct error *error)
+{
+    *result = (struct ledger_result){
+        .failed_line_count = find_malformed(ledger, reserve->lines, reserve->line_count)};
+    result->failed_lines = ledger->failed.items;
+    if (result->failed_line_count > 0) {
         return true;
     }
-    struct ledger_result result = {0};
-    struct order_context check = {
-        .ledger = ledger, .command = &reserve, .lines = ledger_command_lines(ledger, &reserve)};
-    ledger_load_replaced(&check);
-    ledger_judge_stocks(&check, NULL, may_wait);
+    struct order_slot new_order = {0};
+    struct order_context check = {.ledger = ledger,
+                                  .command = reserve,
+                                  .order = &new_order,
+                                  .lines = ledger_command_lines(ledger, reserve)};
+    if (is_id(reserve->replaces)) { /* an id that no command could name is no order's */
+        ledger_load_replaced(&check);
+    }
+    check.confirmed_ms = ledger_confirmation(&check);
+    ledger_place_lines(&check);
+    ledger_judge_stocks(&check, NULL, reserve->allow_backorder);
     for (uint32_t i = 0; i < check.lines->count; i++) {
         struct summed_line *line = &check.lines->items[i];
         if (line->quantity > LIMIT_QUANTITY) {
@@ -129,9 +143,10 @@ bool ledger_check_stock(struct ledger *ledger, const struct ledger_line *lines, 
             line->reason = LEDGER_OVERFLOW;
         }
     }
-    ledger_lines_verdict(ledger, check.lines, &result);
-    *failed = result.failed_lines;
-    *failed_count = result.failed_line_count;
+    if (ledger_lines_verdict(ledger, check.lines, result) == LEDGER_OK &&
+        reserve->sources.count != 0) {
+        show_placed(ledger, check.lines, result);
+    }
     return ledger_take_error(ledger, error);
 }
 

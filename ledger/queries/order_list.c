@@ -146,6 +146,12 @@ static bool list_open(struct order_list *list, struct bytes from)
     rows.before_hold_ms = list->filter->expires_before_ms == 0
                               ? INT64_MAX
                               : list->filter->expires_before_ms - list->ledger->clock.credits_ms;
+    struct ledger_key confirmed;
+    ledger_key_due_from(&confirmed, LEDGER_KIND_EXPIRY,
+                        ORDER_CONFIRMED_ROWS_MS + ledger_oldest_confirmed_ms(list->ledger));
+    if (list->filter->confirmed_only && bytes_compare(from, ledger_key_bytes(&confirmed)) < 0) {
+        from = ledger_key_bytes(&confirmed);
+    }
     buffer_append_bytes(&next, from);
     bool goes_on = true;
     while (goes_on && rows.more) {
@@ -198,7 +204,7 @@ bool ledger_list_orders(struct ledger *ledger, const struct ledger_order_filter 
                               .stopped = stopped,
                               .error = error};
     struct buffer from = {0};
-    bool is_open = filter->state == ORDER_ACTIVE;
+    bool is_open = filter->state == ORDER_ACTIVE || filter->confirmed_only;
     buffer_clear(stopped);
     bool done = read_cursor(is_open ? EXPIRY_CURSOR : ORDER_CURSOR, cursor, &from)
                     ? (is_open ? list_open : list_all)(&list, buffer_bytes(&from))

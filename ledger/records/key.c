@@ -3,6 +3,8 @@
  */
 #include "key.h"
 
+#include "ledger/record.h"
+
 #include <assert.h>
 #include <endian.h>
 
@@ -329,7 +331,8 @@ bool ledger_key_read_expiry(struct bytes key, int64_t *expires_hold_ms, struct b
     uint64_t expires = read_u64_be(&in);
     *order_id = read_raw(&in, reader_left(&in));
     *expires_hold_ms = (int64_t)expires;
-    return reader_finished(&in) && expires <= LIMIT_DUE_MS && valid_id(*order_id);
+    return reader_finished(&in) && expires <= ORDER_CONFIRMED_ROWS_MS + LIMIT_TIME_MS &&
+           valid_id(*order_id);
 }
 
 bool ledger_key_read_purge(struct bytes key, int64_t *when_ms, enum ledger_kind *kind,

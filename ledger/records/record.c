@@ -12,6 +12,8 @@
  *            end; 16: each has backordered i64, and where that is not 0 waits_index u64, waits_sub
  *            u32; 4: after the lines are the times of changes, length u16 and i64 each; 8: version
  *            1 has closed it, and expires is in hold time
+ *   order,   the same as format 2, and confirmed i64, replaced_by; one of them is set. The expiry
+ *   format 3 of an open confirmed order is ORDER_CONFIRMED_ROWS_MS + confirmed
  *   request  hash of the fields 2 x u64, purge i64, verdict u8, order state u8, existed u8,
  *            has stock u8 (and then the stock's fields), failed line count u32, then for each
  *            sku, warehouse u32, requested, available i64, reason u8
@@ -44,11 +46,12 @@
 #include "record_parts.h"
 #include "stock_record.h"
 
-#define ORDER_FORMAT   2
-#define BATCH_FORMAT   3 /* of a batch's request that was refused */
-#define WAITING_FORMAT 4 /* of a request that waits for a second person, or has waited */
-#define OWNED_FORMAT   5 /* of an authenticated user's request */
-#define CLOCK_FORMAT   2
+#define ORDER_FORMAT     2
+#define CONFIRMED_FORMAT 3 /* of an order that was confirmed or replaced */
+#define BATCH_FORMAT     3 /* of a batch's request that was refused */
+#define WAITING_FORMAT   4 /* of a request that waits for a second person, or has waited */
+#define OWNED_FORMAT     5 /* of an authenticated user's request */
+#define CLOCK_FORMAT     2
 
 enum {
     ORDER_LINE_LEAST_BYTES = 2 + 4 + 5 * 8,
@@ -118,12 +121,13 @@ void order_record_encode(struct buffer *out, const struct order_record *order)
     uint8_t lines_have = what_lines_have_more(order);
     uint8_t parts = (uint8_t)((order->tombstone ? ORDER_TOMBSTONE : 0) | lines_have |
                               (order->changed.len != 0 ? ORDER_CHANGED : 0));
-    bool is_first_format =
-        order->expires_ms == 0 && !has_request(order) && parts <= ORDER_TOMBSTONE;
+    bool is_third_format = order->confirmed_ms != 0 || order->replaced_by.len != 0;
+    bool is_first_format = !is_third_format && order->expires_ms == 0 && !has_request(order) &&
+                           parts <= ORDER_TOMBSTONE;
     if (!is_first_format && order->state != ORDER_ACTIVE && order->expires_hold_ms != 0) {
         parts |= ORDER_CLOSED_BY_1;
     }
-    write_u8(out, is_first_format ? 1 : ORDER_FORMAT);
+    write_u8(out, is_first_format ? 1 : is_third_format ? CONFIRMED_FORMAT : ORDER_FORMAT);
     write_u8(out, (uint8_t)order->state);
     write_u8(out, parts);
     write_i64(out, order->created_ms);
@@ -154,6 +158,10 @@ void order_record_encode(struct buffer *out, const struct order_record *order)
     }
     if (order->changed.len != 0) {
         write_bytes16(out, order->changed);
+    }
+    if (is_third_format) {
+        write_i64(out, order->confirmed_ms);
+        write_bytes16(out, order->replaced_by);
     }
 }
 
@@ -209,12 +217,24 @@ static void read_order_times(struct reader *in, struct order_record *order)
                  order->changed.len > LIMIT_ORDER_TIMES * sizeof(int64_t);
 }
 
+static void read_confirmation(struct reader *in, struct order_record *order)
+{
+    order->confirmed_ms = read_within(in, LIMIT_TIME_MS);
+    order->replaced_by = read_bytes16(in);
+    bool is_replaced = order->replaced_by.len != 0;
+    in->failed =
+        in->failed || order->replaced_by.len > LIMIT_ID_BYTES ||
+        (order->confirmed_ms == 0 && !is_replaced) ||
+        (order->state == ORDER_ACTIVE &&
+         (is_replaced || order->expires_hold_ms != ORDER_CONFIRMED_ROWS_MS + order->confirmed_ms));
+}
+
 bool order_record_decode(struct bytes value, struct order_record *order, struct order_lines *room,
                          struct error *error)
 {
     struct reader in = reader_of(value);
     *order = (struct order_record){0};
-    uint8_t format = read_format_to(&in, "order", ORDER_FORMAT, error);
+    uint8_t format = read_format_to(&in, "order", CONFIRMED_FORMAT, error);
     if (format == 0) {
         return false;
     }
@@ -224,19 +244,24 @@ bool order_record_decode(struct bytes value, struct order_record *order, struct 
     in.failed = in.failed || ((parts & ORDER_TOMBSTONE) != 0 && !order->tombstone);
     order->created_ms = read_time(&in);
     bool is_over =
-        format == ORDER_FORMAT && order->state != ORDER_ACTIVE && (parts & ORDER_CLOSED_BY_1) == 0;
-    *(is_over ? &order->expires_ms : &order->expires_hold_ms) = read_time(&in);
+        format >= ORDER_FORMAT && order->state != ORDER_ACTIVE && (parts & ORDER_CLOSED_BY_1) == 0;
+    bool never_expires = format == CONFIRMED_FORMAT && order->state == ORDER_ACTIVE;
+    *(is_over ? &order->expires_ms : &order->expires_hold_ms) =
+        never_expires ? read_i64(&in) : read_time(&in);
     order->closed_ms = read_time(&in);
     order->purge_ms = read_time(&in);
     order->actor = read_bytes16(&in);
     order->reason = read_bytes16(&in);
-    if (format == ORDER_FORMAT) {
+    if (format >= ORDER_FORMAT) {
         order->request.id = read_u64(&in);
         order->request.fields = read_u64(&in);
     }
     read_order_lines(&in, order, parts, room);
     if ((parts & ORDER_CHANGED) != 0) {
         read_order_times(&in, order);
+    }
+    if (format == CONFIRMED_FORMAT) {
+        read_confirmation(&in, order);
     }
     return read_end(&in, "order", error);
 }

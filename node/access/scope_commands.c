@@ -64,12 +64,13 @@ static enum scope_answer touch_order(const struct asked *asked, struct bytes ord
 }
 
 /* What makes an order, or changes one that is there. Then the others of its lines change with
- * SET_LINES, and are held for longer with a ttl. */
+ * SET_LINES, are held for longer with a ttl, and are confirmed with the order. */
 static enum scope_answer judge_new_order(const struct asked *asked)
 {
     const struct ledger_command *command = asked->command;
-    bool is_whole = command->mode == LEDGER_RESERVE_SET_LINES ||
-                    (command->mode == LEDGER_RESERVE_ADD_LINES && command->has_ttl);
+    bool is_whole = command->mode == LEDGER_RESERVE_SET_LINES || command->confirm ||
+                    (command->mode == LEDGER_RESERVE_ADD_LINES &&
+                     (command->has_ttl || command->replaces.len > 0));
     enum scope_answer answer = touch_lines(asked);
     if (answer == SCOPE_WITHIN && command->replaces.len > 0) {
         answer = touch_order(asked, command->replaces, true);

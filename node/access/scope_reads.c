@@ -147,7 +147,13 @@ static enum scope_answer see_lines(const struct asked *asked)
     const Holdfast__V1__CheckStockRequest *request = asked->request;
     enum scope_answer answer = see_order_id(asked, request->replaces);
     for (size_t i = 0; i < request->n_lines && answer == SCOPE_WITHIN; i++) {
-        answer = see(asked, request->lines[i]->sku, ledger_warehouse(request->lines[i]->warehouse));
+        const Holdfast__V1__Line *line = request->lines[i];
+        bool uses_sources = line->warehouse == 0 && request->n_sources > 0;
+        for (size_t k = 0; k < (uses_sources ? request->n_sources : 1) && answer == SCOPE_WITHIN;
+             k++) {
+            answer = see(asked, line->sku,
+                         ledger_warehouse(uses_sources ? request->sources[k] : line->warehouse));
+        }
     }
     return answer;
 }

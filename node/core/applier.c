@@ -74,6 +74,7 @@ static void learn_facts(struct applier *applier)
         .time_ms = ledger_time_ms(ledger),
         .next_due_ms = ledger_next_due_ms(ledger),
         .has_holds = ledger_has_holds(ledger),
+        .oldest_confirmed_ms = ledger_oldest_confirmed_ms(ledger),
         .history_waits = ledger_history_waits(ledger),
         .is_read_only = ledger_is_read_only(ledger),
         .users_changed = ledger_users_changed(ledger),

@@ -36,6 +36,7 @@ struct ledger_facts {
     int64_t time_ms;
     int64_t next_due_ms;
     bool has_holds;
+    int64_t oldest_confirmed_ms; /* 0: no confirmed order is open */
     bool history_waits;
     bool is_read_only;
     uint64_t users_changed; /* the entry that has changed who may do what last */

@@ -128,6 +128,14 @@ bool query_check_check_stock(const void *decoded, struct error *error)
         return error_set(error, "%zu lines: 1 to %d are allowed", request->n_lines,
                          LIMIT_QUERY_ITEMS);
     }
+    if (request->n_sources > LIMIT_SOURCES || request->n_sources * request->n_lines > LIMIT_LINES) {
+        return error_set(
+            error, "too many sources: at most %d are allowed, and at most %d lines times sources",
+            LIMIT_SOURCES, LIMIT_LINES);
+    }
+    if ((request->split || request->split_lines) && request->n_sources == 0) {
+        return error_set(error, "%s requires sources", request->split ? "split" : "split_lines");
+    }
     for (size_t i = 0; i < request->n_lines; i++) {
         if (!check_id("sku", request->lines[i]->sku, error)) {
             return error_wrap(error, "lines[%zu]", i);
@@ -167,6 +175,11 @@ bool query_check_sum_stock(const void *decoded, struct error *error)
 bool query_check_list_orders(const void *decoded, struct error *error)
 {
     const Holdfast__V1__ListOrdersRequest *request = decoded;
+    if (request->confirmed_only &&
+        (request->expires_before != NULL || request->state > HOLDFAST__V1__ORDER__STATE__ACTIVE)) {
+        return error_set(error, "confirmed_only lists ACTIVE orders, which do not expire; omit "
+                                "state and expires_before");
+    }
     if (request->expires_before != NULL && request->state != HOLDFAST__V1__ORDER__STATE__ACTIVE) {
         return error_set(error, "expires_before requires state to be ACTIVE");
     }

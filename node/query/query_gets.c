@@ -65,16 +65,27 @@ bool query_run_check_stock(struct query_run *run, const void *decoded)
             .quantity = request->lines[i]->quantity,
         };
     }
-    const struct ledger_failed_line *failed;
-    uint32_t failed_count;
-    bool ok = ledger_check_stock(run->ledger, lines, (uint32_t)request->n_lines,
-                                 bytes_of_string(request->replaces), request->allow_backorder,
-                                 &failed, &failed_count, run->error);
+    struct ledger_command reserve = {.lines = lines,
+                                     .line_count = (uint32_t)request->n_lines,
+                                     .replaces = bytes_of_string(request->replaces),
+                                     .sources.count = (uint32_t)request->n_sources,
+                                     .split = request->split,
+                                     .split_lines = request->split_lines,
+                                     .allow_backorder = request->allow_backorder};
+    for (size_t i = 0; i < request->n_sources; i++) {
+        reserve.sources.warehouses[i] = request->sources[i];
+    }
+    struct ledger_result result;
+    bool ok = ledger_check_stock(run->ledger, &reserve, &result, run->error);
     if (ok) {
         Holdfast__V1__CheckStockResponse response = HOLDFAST__V1__CHECK_STOCK_RESPONSE__INIT;
-        response.available = failed_count == 0;
-        response.n_failed_lines = failed_count;
-        response.failed_lines = reply_failed_lines(run->arena, failed, failed_count);
+        response.available = result.failed_line_count == 0;
+        response.n_failed_lines = result.failed_line_count;
+        response.failed_lines =
+            reply_failed_lines(run->arena, result.failed_lines, result.failed_line_count);
+        response.n_placed_lines = result.placed_line_count;
+        response.placed_lines =
+            reply_lines(run->arena, result.placed_lines, result.placed_line_count);
         response.log_index = run->applied_index;
         response.age = run->age;
         reply_pack(run->response, &response.base);

@@ -33,6 +33,19 @@ void reply_pack_field(struct buffer *out, unsigned field_number, const ProtobufC
     pack(out, message, size);
 }
 
+Holdfast__V1__Line **reply_lines(struct arena *arena, const struct ledger_line *lines,
+                                 uint32_t count)
+{
+    Holdfast__V1__Line **array = must_alloc(arena, count * sizeof *array);
+    for (uint32_t i = 0; i < count; i++) {
+        array[i] = NEW_MESSAGE(arena, line);
+        array[i]->sku = copy_text(arena, lines[i].sku);
+        array[i]->warehouse = lines[i].warehouse;
+        array[i]->quantity = lines[i].quantity;
+    }
+    return array;
+}
+
 Holdfast__V1__FailedLine **
 reply_failed_lines(struct arena *arena, const struct ledger_failed_line *lines, uint32_t count)
 {
@@ -70,6 +83,7 @@ Holdfast__V1__Stock *reply_stock(struct arena *arena, struct bytes sku, uint32_t
     message->counted_at = timestamp(arena, stock->counted_ms);
     message->backorder_limit = stock->backorder_limit;
     message->backordered = stock->backordered;
+    message->confirmed = stock->confirmed;
     return message;
 }
 
@@ -232,6 +246,8 @@ Holdfast__V1__Order *reply_order(struct arena *arena, struct bytes order_id,
     message->created_at = timestamp(arena, order->created_ms);
     message->closed_at = timestamp(arena, order->closed_ms);
     message->expires_at = timestamp(arena, order->expires_ms);
+    message->confirmed_at = timestamp(arena, order->confirmed_ms);
+    message->replaced_by = copy_text(arena, order->replaced_by);
     message->actor = copy_text(arena, order->actor);
     message->reason = copy_text(arena, order->reason);
     message->n_lines = order->line_count;
@@ -293,6 +309,8 @@ Holdfast__V1__HistoryRow *reply_history(struct arena *arena, const struct histor
     message->backordered_change = row->backordered_after - row->backordered_before;
     message->backordered_before = row->backordered_before;
     message->backordered_after = row->backordered_after;
+    message->confirmed_before = row->confirmed_before;
+    message->confirmed_after = row->confirmed_after;
     message->approved_by = copy_text(arena, row->approved_by);
     message->asked_by = copy_text(arena, row->asked_by);
     return message;

@@ -55,6 +55,8 @@ Holdfast__V1__WatchEvent *reply_event(struct arena *arena, struct bytes sku, uin
                                       const struct history_record *row);
 Holdfast__V1__WatchEvent *reply_expiring(struct arena *arena, struct bytes order_id,
                                          const struct order_record *order);
+Holdfast__V1__Line **reply_lines(struct arena *arena, const struct ledger_line *lines,
+                                 uint32_t count);
 Holdfast__V1__FailedLine **
 reply_failed_lines(struct arena *arena, const struct ledger_failed_line *lines, uint32_t count);
 

@@ -206,6 +206,10 @@ static void tell_state(const struct metrics *metrics, struct metrics_text *text)
     metric_gauge_ms(text, "holdfast_ledger_time_seconds", "Ledger time, as Unix time.",
                     facts->time_ms);
     metric_gauge(text, "holdfast_ledger_version", "Current ledger version.", facts->version);
+    int64_t confirmed_age_ms = core->env.wall_ms(core->env.context) - facts->oldest_confirmed_ms;
+    metric_gauge_ms(text, "holdfast_oldest_confirmed_order_age_seconds",
+                    "Time since the oldest open confirmed order was confirmed; 0 if there is none.",
+                    facts->oldest_confirmed_ms != 0 && confirmed_age_ms > 0 ? confirmed_age_ms : 0);
     metric_gauge(text, "holdfast_history_waits",
                  "1 if history is kept past its retention period because it has not been exported.",
                  facts->history_waits);

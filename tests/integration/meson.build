@@ -85,6 +85,7 @@ foreach each : [
     ['cli_warehouses', 60, 1],
     ['cli_items', 60, 1],
     ['cli_users', 60, 1],
+    ['cli_confirm', 60, 1],
     ['cli_orders', 60, 1],
     ['cli_history', 60, 1],
     ['cli_cluster', 90, 1],

@@ -111,6 +111,9 @@ static void judge_kind(struct model *model, const struct ledger_command *command
     case LEDGER_CANCEL:
         rules_cancel(model, command, result);
         return;
+    case LEDGER_CONFIRM:
+        rules_confirm(model, command, result);
+        return;
     case LEDGER_EXTEND:
         rules_extend(model, command, result);
         return;
@@ -146,7 +149,8 @@ static bool is_of_version_3(const struct ledger_command *command)
 
 static bool is_of_version_4(const struct ledger_command *command)
 {
-    return command->authenticated || command->kind == LEDGER_PUT_ITEM;
+    return command->authenticated || command->kind == LEDGER_PUT_ITEM ||
+           command->kind == LEDGER_CONFIRM || command->confirm || command->split_lines;
 }
 
 /* A batch is as new as its newest member. */
@@ -176,6 +180,8 @@ static bool judge_form(struct model *model, const struct ledger_command *command
     model->promises.count = 0;
     model->is_to_be_kept = false;
     model->replaced = command->replaces;
+    model->confirmed_ms = 0;
+    model->keeps_waiting = model_version(model) >= 4 && !command->allow_backorder;
     bool is_early = (model_version(model) < 4 && is_or_has(command, is_of_version_4)) ||
                     (model_version(model) < 2 && is_of_version_2(command)) ||
                     (model_version(model) < 3 && is_or_has(command, is_of_version_3));

@@ -87,6 +87,8 @@ bool model_order_record_equal(const struct order_record *a, const struct order_r
         !same_signed("expires_ms", a->expires_ms, b->expires_ms, difference) ||
         !same_signed("closed_ms", a->closed_ms, b->closed_ms, difference) ||
         !same_signed("purge_ms", a->purge_ms, b->purge_ms, difference) ||
+        !same_signed("confirmed_ms", a->confirmed_ms, b->confirmed_ms, difference) ||
+        !same_bytes("replaced_by", a->replaced_by, b->replaced_by, difference) ||
         !same_bytes("actor", a->actor, b->actor, difference) ||
         !same_bytes("reason", a->reason, b->reason, difference) ||
         !same_unsigned("line_count", a->line_count, b->line_count, difference)) {
@@ -414,12 +416,14 @@ static bool compare_shipments(const struct model *model, struct ledger *ledger, 
 bool model_compare_check(const struct model *model, struct ledger *ledger,
                          const struct ledger_line *lines, uint32_t line_count, struct error *error)
 {
-    const struct ledger_failed_line *failed;
-    uint32_t failed_count;
+    struct ledger_result result;
     struct wants wants = {0};
     bool may_wait = line_count % 2 == 0; /* now as the one kind of Reserve, now as the other */
-    bool same = ledger_check_stock(ledger, lines, line_count, bytes_of(NULL, 0), may_wait, &failed,
-                                   &failed_count, error);
+    const struct ledger_command reserve = {
+        .lines = lines, .line_count = line_count, .allow_backorder = may_wait};
+    bool same = ledger_check_stock(ledger, &reserve, &result, error);
+    const struct ledger_failed_line *failed = result.failed_lines;
+    uint32_t failed_count = result.failed_line_count;
     uint32_t next = 0;
     wants_take(&wants, lines, line_count);
     wants_sort_by_appearance(&wants);

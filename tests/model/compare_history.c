@@ -194,6 +194,8 @@ static int64_t units_of(const struct history_record *row)
     case HISTORY_RESERVE:
     case HISTORY_COVER:
         return row->reserved_after - row->reserved_before;
+    case HISTORY_CONFIRM:
+        return row->confirmed_after - row->confirmed_before;
     case HISTORY_BACKORDER:
         return row->backordered_after - row->backordered_before;
     case HISTORY_RESERVE_FAILED:

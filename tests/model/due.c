@@ -71,7 +71,7 @@ static void expire(struct model *model, uint64_t order_limit, uint64_t line_limi
     }
     for (uint32_t i = 0; i < model->orders.count; i++) {
         const struct order_record *order = state_order_now(&model->orders.items[i]);
-        if (order != NULL && order->state == ORDER_ACTIVE) {
+        if (order != NULL && order->state == ORDER_ACTIVE && order->confirmed_ms == 0) {
             consider(&list, hold_now_ms,
                      (struct due){order->expires_hold_ms, LEDGER_KIND_ORDER,
                                   model->orders.items[i].id, order->line_count});
@@ -194,7 +194,7 @@ int64_t model_next_due_ms(const struct model *model)
     int64_t next_ms = model->is_behind ? model->time_ms : settings_next_due_ms(model);
     for (uint32_t i = 0; i < model->orders.count; i++) {
         const struct order_record *order = state_order_now(&model->orders.items[i]);
-        if (order != NULL) {
+        if (order != NULL && (order->state != ORDER_ACTIVE || order->confirmed_ms == 0)) {
             int64_t due_ms = order->state == ORDER_ACTIVE
                                  ? order->expires_hold_ms + model->credits_ms
                                  : order->purge_ms;

@@ -40,7 +40,7 @@ static bool good_places(const struct ledger_command *command)
             (good_id(command->replaces) && !bytes_equal(command->replaces, command->order_id))) &&
            command->sources.count <= 16 &&
            command->sources.count * command->line_count <= LIMIT_LINES &&
-           (command->sources.count > 0 || !command->split);
+           (command->sources.count > 0 || !(command->split || command->split_lines));
 }
 
 /* Each by itself, but for what they have in common: who they are. */
@@ -113,6 +113,8 @@ bool form_is_good(const struct ledger_command *command)
     case LEDGER_DEDUCT_NOW:
         return good_id(command->order_id) && command->line_count > 0 &&
                form_lines_are_good(command) && good_places(command);
+    case LEDGER_CONFIRM:
+        return good_id(command->order_id) && (!command->reacquire || command->request_id.len > 0);
     case LEDGER_CANCEL:
         return command->request_id.len > 0 && good_id(command->order_id);
     case LEDGER_EXTEND:
@@ -125,7 +127,7 @@ bool form_is_good(const struct ledger_command *command)
     case LEDGER_RETURN_ORDER:
         return command->request_id.len > 0 && good_id(command->order_id) &&
                form_lines_are_good(command) &&
-               (command->hold_again.len == 0 || good_id(command->hold_again));
+               (command->hold_again.len == 0 ? !command->confirm : good_id(command->hold_again));
     case LEDGER_BATCH:
         return command->request_id.len > 0 && good_members(command);
     case LEDGER_REGISTER_NODE:
@@ -146,6 +148,7 @@ bool form_needs_request_id(const struct ledger_command *command)
            command->kind == LEDGER_SET_STOCK || command->kind == LEDGER_ADJUST_STOCK ||
            command->kind == LEDGER_RETURN_ORDER || command->kind == LEDGER_CANCEL ||
            command->kind == LEDGER_EXTEND ||
+           (command->kind == LEDGER_CONFIRM && command->reacquire) ||
            (command->kind == LEDGER_RESERVE && command->mode == LEDGER_RESERVE_SET_LINES) ||
            ((command->kind == LEDGER_DEDUCT || command->kind == LEDGER_RELEASE) &&
             command->line_count > 0);

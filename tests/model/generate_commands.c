@@ -169,7 +169,7 @@ static void stock_command(struct generator *g, struct ledger_command *command)
 
 static bool takes_lines(enum ledger_command_kind kind)
 {
-    return kind != LEDGER_CANCEL && kind != LEDGER_EXTEND;
+    return kind != LEDGER_CANCEL && kind != LEDGER_EXTEND && kind != LEDGER_CONFIRM;
 }
 
 /* Where the lines may come from, and whose place the order takes. */
@@ -186,6 +186,7 @@ static void give_places(struct generator *g, struct ledger_command *command)
             command->sources.warehouses[i] = generator_warehouse(g);
         }
         command->split = chance(g, 500);
+        command->split_lines = g->authenticates && chance(g, 500);
     }
 }
 
@@ -400,12 +401,13 @@ static void order_command(struct generator *g, struct ledger_command *command)
 {
     command->kind = LEDGER_RESERVE;
     if (below(g, 100) >= g->shape.reserve_percent) {
-        command->kind = chance(g, 500)   ? LEDGER_DEDUCT
-                        : chance(g, 400) ? LEDGER_RELEASE
-                        : chance(g, 400) ? LEDGER_RETURN_ORDER
-                        : chance(g, 400) ? LEDGER_DEDUCT_NOW
-                        : chance(g, 500) ? LEDGER_CANCEL
-                                         : LEDGER_EXTEND;
+        command->kind = chance(g, g->authenticates ? 150 : 10) ? LEDGER_CONFIRM
+                        : chance(g, 500)                       ? LEDGER_DEDUCT
+                        : chance(g, 400)                       ? LEDGER_RELEASE
+                        : chance(g, 400)                       ? LEDGER_RETURN_ORDER
+                        : chance(g, 400)                       ? LEDGER_DEDUCT_NOW
+                        : chance(g, 500)                       ? LEDGER_CANCEL
+                                                               : LEDGER_EXTEND;
     }
     command->order_id = generator_order(g);
     const struct ledger_command *reserve = chance(g, 700) ? some_reserve(g) : NULL;
@@ -429,6 +431,7 @@ static void order_command(struct generator *g, struct ledger_command *command)
                         : chance(g, 300) ? LEDGER_RESERVE_SET_LINES
                                          : LEDGER_RESERVE_WHOLE;
         command->allow_backorder = chance(g, g->shape.backorder_chance);
+        command->confirm = chance(g, g->authenticates ? 100 : 5);
     }
     if (command->kind == LEDGER_RESERVE || command->kind == LEDGER_EXTEND) {
         command->has_ttl = command->kind == LEDGER_EXTEND || chance(g, 800);
@@ -440,8 +443,12 @@ static void order_command(struct generator *g, struct ledger_command *command)
         command->final = chance(g, 250);
         command->reacquire = chance(g, g->shape.reacquire_chance);
     }
+    if (command->kind == LEDGER_CONFIRM) {
+        command->reacquire = chance(g, g->shape.reacquire_chance);
+    }
     if (command->kind == LEDGER_RETURN_ORDER && chance(g, 300)) {
         command->hold_again = generator_order(g);
+        command->confirm = chance(g, 300);
     }
 }
 

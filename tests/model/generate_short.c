@@ -86,6 +86,15 @@ void generator_make_short(struct generator *g, struct sequence *sequence, uint32
             1000);
         (chance(g, 500) ? change_stocks : count_stocks)(g, sequence, round);
         uint32_t other = round - below(g, round < 3 ? round : 3);
+        struct ledger_command pay = {.kind = chance(g, 500) ? LEDGER_CONFIRM : LEDGER_RESERVE,
+                                     .order_id = generator_text(g, "o", round - below(g, 2))};
+        if (pay.kind == LEDGER_RESERVE) { /* an edit, which may take the place of another order */
+            pay.request_id = generator_text(g, "edit", round);
+            pay.mode = LEDGER_RESERVE_SET_LINES;
+            pay.confirm = chance(g, 500);
+            pay.replaces = chance(g, 300) ? generator_text(g, "o", other) : pay.replaces;
+        }
+        add(g, sequence, pay, pay.kind == LEDGER_RESERVE ? 800 : 0);
         struct ledger_command end = {.kind = LEDGER_DEDUCT,
                                      .request_id = generator_text(g, "sell", round),
                                      .order_id = generator_text(g, "o", other)};

@@ -33,9 +33,8 @@ static bool could_be_held(struct model *model, const struct order_record *order,
         struct part own = line != NULL ? waiting_part(line) : (struct part){0};
         int64_t available;
         int64_t lacking = 0;
-        enum ledger_verdict reason = may_wait
-                                         ? waiting_judge(model, want, own, &available, &lacking)
-                                         : stocks_judge_hold(model, want, own, &available);
+        enum ledger_verdict reason =
+            confirm_judge(model, want, order, may_wait, &available, &lacking);
         int64_t gone = line != NULL ? line->deducted + line->released + line->expired : 0;
         if (want->quantity + gone > LIMIT_QUANTITY) {
             reason = LEDGER_OVERFLOW;
@@ -124,7 +123,8 @@ void rules_set_lines(struct model *model, const struct order_record *order,
     if (!could_be_held(model, order, command->allow_backorder, result)) {
         return;
     }
-    bool changed = rules_ends_later(model, order, command) || places_has_other(model, command);
+    bool changed = model->confirmed_ms != order->confirmed_ms ||
+                   rules_ends_later(model, order, command) || places_has_other(model, command);
     places_take(model, command, false);
     changed = edit_lines(model, command) || changed || model->wants.count > 0;
     if (changed) {

@@ -31,11 +31,9 @@ static bool could_give(const struct model *model, struct bytes sku, uint32_t war
                        int64_t quantity, bool may_wait)
 {
     const struct want want = {sku, warehouse, quantity, 0};
-    const struct part none = {0};
     int64_t available;
     int64_t lacking;
-    return (may_wait ? waiting_judge(model, &want, none, &available, &lacking)
-                     : stocks_judge_hold(model, &want, none, &available)) == LEDGER_OK;
+    return confirm_judge(model, &want, NULL, may_wait, &available, &lacking) == LEDGER_OK;
 }
 
 static bool could_give_all(const struct model *model, const struct ledger_line *lines,
@@ -97,10 +95,9 @@ void places_look(struct model *model, const struct ledger_command *command)
 }
 
 static void choose(const struct model *model, const struct ledger_command *command,
-                   struct ledger_line *lines, bool open_only, bool may_wait)
+                   struct ledger_line *lines, uint32_t count, bool open_only, bool may_wait)
 {
     const struct ledger_sources *sources = &command->sources;
-    uint32_t count = command->line_count;
     for (uint32_t i = 0; i < sources->count; i++) {
         uint32_t source = ledger_warehouse(sources->warehouses[i]);
         if (could_give_all(model, lines, count, open_only, source, may_wait)) {
@@ -108,10 +105,79 @@ static void choose(const struct model *model, const struct ledger_command *comma
             return;
         }
     }
-    for (uint32_t i = 0; command->split && i < sources->count; i++) {
+    for (uint32_t i = 0; (command->split || command->split_lines) && i < sources->count; i++) {
         give_what_it_has(model, lines, count, open_only, ledger_warehouse(sources->warehouses[i]),
                          may_wait);
     }
+}
+
+/* With split_lines the sources are asked in rounds, each for as much as it can give. */
+enum round { WHAT_THE_ORDER_HAS, WHAT_IS_THERE, WHAT_IS_PROMISED, THE_REST };
+
+static int64_t given_in_round(const struct model *model, const struct ledger_command *command,
+                              const struct order_record *order, const struct want *want,
+                              enum round round)
+{
+    int64_t available;
+    int64_t lacking;
+    if (round == WHAT_THE_ORDER_HAS) {
+        const struct order_line *line =
+            state_order_line(order, (struct order_line *)order->lines, want->sku, want->warehouse);
+        bool edits = command->mode == LEDGER_RESERVE_SET_LINES;
+        return line == NULL ? 0
+                            : rules_had_of(line) - (edits ? line->deducted - line->returned : 0);
+    }
+    enum ledger_verdict reason =
+        confirm_judge(model, want, order, round == WHAT_IS_PROMISED, &available, &lacking);
+    return reason == LEDGER_OK || (round == THE_REST && reason == LEDGER_INSUFFICIENT_STOCK)
+               ? want->quantity
+               : available;
+}
+
+/* Of several open lines of one SKU, the last ones are served first. */
+static uint32_t take_parts(const struct model *model, const struct ledger_command *command,
+                           const struct order_record *order, struct ledger_line *lines,
+                           uint32_t count, uint32_t source, enum round round)
+{
+    int64_t *parts = memory_zalloc((command->line_count + 1) * sizeof *parts);
+    for (uint32_t i = 0; i < command->line_count; i++) {
+        struct bytes sku = lines[i].sku;
+        const struct want all = {sku, source, asked_there(lines, count, false, sku, source, source),
+                                 0};
+        if (lines[i].warehouse == 0) {
+            int64_t others = all.quantity - asked_there(lines, i + 1, true, sku, source, source);
+            parts[i] = given_in_round(model, command, order, &all, round) - others;
+        }
+    }
+    for (uint32_t i = 0; i < command->line_count; i++) {
+        if (parts[i] >= lines[i].quantity) {
+            lines[i].warehouse = source;
+        } else if (parts[i] > 0) {
+            lines[count++] = (struct ledger_line){lines[i].sku, source, parts[i]};
+            lines[i].quantity -= parts[i];
+        }
+    }
+    free(parts);
+    return count;
+}
+
+static uint32_t choose_parts(const struct model *model, const struct ledger_command *command,
+                             const struct order_record *order, struct ledger_line *lines)
+{
+    uint32_t count = command->line_count;
+    for (enum round round = order != NULL ? WHAT_THE_ORDER_HAS : WHAT_IS_THERE; round <= THE_REST;
+         round++) {
+        if (round == WHAT_IS_THERE) {
+            choose(model, command, lines, count, order != NULL, false);
+        }
+        for (uint32_t i = 0;
+             i < command->sources.count && (round != WHAT_IS_PROMISED || command->allow_backorder);
+             i++) {
+            count = take_parts(model, command, order, lines, count,
+                               ledger_warehouse(command->sources.warehouses[i]), round);
+        }
+    }
+    return count;
 }
 
 void places_choose(struct model *model, const struct ledger_command *command)
@@ -123,14 +189,19 @@ void places_choose(struct model *model, const struct ledger_command *command)
         return;
     }
     model->worked_lines += count * sources->count;
-    struct ledger_line *lines = memory_alloc((count + 1) * sizeof *lines);
+    struct ledger_line *lines =
+        memory_alloc((count * (1 + 4 * sources->count) + 1) * sizeof *lines);
     memcpy(lines, command->lines, count * sizeof *lines);
-    if (order != NULL) {
-        stay_in_order(order, lines, count);
-    }
-    choose(model, command, lines, order != NULL, false);
-    if (command->allow_backorder) {
-        choose(model, command, lines, order != NULL, true);
+    if (command->split_lines) {
+        count = choose_parts(model, command, order, lines);
+    } else {
+        if (order != NULL) {
+            stay_in_order(order, lines, count);
+        }
+        choose(model, command, lines, count, order != NULL, false);
+        if (command->allow_backorder) {
+            choose(model, command, lines, count, order != NULL, true);
+        }
     }
     give_all(lines, count, ledger_warehouse(sources->warehouses[0]));
     wants_take(&model->wants, lines, count);
@@ -189,7 +260,9 @@ bool places_refuse(const struct model *model, const struct ledger_command *comma
 bool places_has_other(const struct model *model, const struct ledger_command *command)
 {
     const struct order_record *other = state_order_now(state_order(model, command->replaces));
-    return command->replaces.len != 0 && (other == NULL || other->state == ORDER_ACTIVE);
+    return command->replaces.len != 0 &&
+           (other == NULL || other->state == ORDER_ACTIVE ||
+            (model_version(model) >= 4 && other->replaced_by.len == 0));
 }
 
 void places_take(struct model *model, const struct ledger_command *command, bool holds_wants_next)
@@ -200,9 +273,15 @@ void places_take(struct model *model, const struct ledger_command *command, bool
     }
     if (other == NULL) {
         rules_leave_tombstone(model, command->replaces, command);
+    }
+    struct order_version *version =
+        state_change_order(model, command->replaces, other != NULL ? other->line_count : 0);
+    if (model_version(model) >= 4) {
+        version->record.replaced_by = state_text(model, command->order_id);
+    }
+    if (version->record.state != ORDER_ACTIVE) {
         return;
     }
-    struct order_version *version = state_change_order(model, command->replaces, other->line_count);
     model->holds_wants_next = holds_wants_next;
     rules_give_back(model, version, command->replaces, HISTORY_RELEASE, command);
     model->holds_wants_next = false;

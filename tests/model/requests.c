@@ -133,6 +133,7 @@ bool requests_same(const struct wish *asked, const struct ledger_command *comman
            (command->kind != LEDGER_EXTEND || asked->ttl_ms == command->ttl_ms) &&
            bytes_equal(asked->replaces, command->replaces) && asked->split == command->split &&
            asked->allow_backorder == command->allow_backorder &&
+           asked->confirm == command->confirm && asked->split_lines == command->split_lines &&
            same_sources(&asked->sources, &command->sources) &&
            same_lines(asked->lines, asked->line_count, wants) && same_unplaced(asked, command);
 }
@@ -198,7 +199,7 @@ bool requests_answer(struct model *model, const struct ledger_command *command,
         counts_show(model, command, result); /* the same */
     }
     bool holds = command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW ||
-                 command->kind == LEDGER_EXTEND;
+                 command->kind == LEDGER_EXTEND || command->kind == LEDGER_CONFIRM;
     if (holds && reply->verdict == LEDGER_OK) {
         const struct order_record *now = state_order_now(state_order(model, command->order_id));
         model->worked_lines += now != NULL ? now->line_count : 0;
@@ -263,6 +264,8 @@ struct wish *requests_note(struct model *model, const struct ledger_command *com
     asked->replaces = state_text(model, command->replaces);
     asked->sources = command->sources;
     asked->split = command->split;
+    asked->split_lines = command->split_lines;
+    asked->confirm = command->confirm;
     asked->allow_backorder = command->allow_backorder;
     wants_sort_by_key(&model->wants);
     asked->lines = memory_alloc((model->wants.count + 1) * sizeof *asked->lines);

@@ -89,7 +89,9 @@ void rules_return_order(struct model *model, const struct ledger_command *comman
     if (holds) {
         struct ledger_command again = *command;
         again.order_id = command->hold_again;
+        confirm_look(model, &again);
         rules_hold(model, &again, NULL);
-        result->expires_at_ms = model->time_ms + model->settings.default_ttl;
+        result->expires_at_ms = command->confirm ? ORDER_NEVER_EXPIRES_MS
+                                                 : model->time_ms + model->settings.default_ttl;
     }
 }

@@ -214,6 +214,7 @@ void rules_settle(struct model *model, struct order_version *version, enum order
     }
     if (order->state == ORDER_ACTIVE && model_version(model) >= 2) {
         order->expires_ms = order->expires_hold_ms + model->credits_ms; /* stands still from now */
+        order->expires_ms = order->confirmed_ms != 0 ? ORDER_NEVER_EXPIRES_MS : order->expires_ms;
         order->expires_hold_ms = 0;
     }
     order->state = act;
@@ -294,7 +295,7 @@ static bool fits_order_1(struct model *model, const struct order_record *order, 
 bool rules_ends_later(const struct model *model, const struct order_record *order,
                       const struct ledger_command *command)
 {
-    return model_version(model) >= 2 && command->has_ttl &&
+    return model_version(model) >= 2 && command->has_ttl && model->confirmed_ms == 0 &&
            model->time_ms - model->credits_ms + command->ttl_ms > order->expires_hold_ms;
 }
 
@@ -344,8 +345,8 @@ static bool adds_something(struct model *model, const struct order_record *order
         result->verdict = LEDGER_LIMIT_EXCEEDED;
         return false;
     }
-    if (fresh == 0 && !rules_ends_later(model, order, command) &&
-        !places_has_other(model, command)) {
+    if (fresh == 0 && model->confirmed_ms == order->confirmed_ms &&
+        !rules_ends_later(model, order, command) && !places_has_other(model, command)) {
         result->verdict = LEDGER_OK;
         result->replayed = true;
         return false;
@@ -353,26 +354,22 @@ static bool adds_something(struct model *model, const struct order_record *order
     return true;
 }
 
-static int64_t on_hand_of(const struct model *model, const struct want *want)
-{
-    return state_stock_now(state_stock(model, want->sku, want->warehouse))->on_hand;
-}
-
 bool rules_all_available(struct model *model, bool to_be_sold, bool may_wait,
                          struct ledger_result *result)
 {
     const struct part none = {0};
+    bool is_paid = confirm_is_confirmed(model, model->replaced);
     wants_sort_by_appearance(&model->wants);
     for (uint32_t i = 0; i < model->wants.count; i++) {
         const struct want *want = &model->wants.items[i];
         int64_t available;
-        int64_t lacking = 0;
-        enum ledger_verdict reason = may_wait
-                                         ? waiting_judge(model, want, none, &available, &lacking)
-                                         : stocks_judge_hold(model, want, none, &available);
-        if (reason == LEDGER_OK && to_be_sold && on_hand_of(model, want) < want->quantity) {
+        int64_t lacking;
+        enum ledger_verdict reason =
+            confirm_judge(model, want, NULL, may_wait, &available, &lacking);
+        if (reason == LEDGER_OK && to_be_sold &&
+            confirm_shippable(model, want, is_paid) < want->quantity) {
             reason = LEDGER_INSUFFICIENT_STOCK; /* promised, and not there */
-            available = on_hand_of(model, want);
+            available = confirm_shippable(model, want, is_paid);
         }
         if (reason != LEDGER_OK) {
             rules_fail_line(model, result, want, available, reason);
@@ -409,6 +406,10 @@ void rules_hold(struct model *model, const struct ledger_command *command,
         if (order->expires_hold_ms < model->no_expiry_before_hold_ms) {
             model->no_expiry_before_hold_ms = order->expires_hold_ms;
         }
+        if (model->confirmed_ms != 0) {
+            order->confirmed_ms = model->confirmed_ms;
+            order->expires_hold_ms = ORDER_CONFIRMED_ROWS_MS + model->confirmed_ms;
+        }
     }
     for (uint32_t i = 0; i < model->wants.count; i++) {
         const struct want *want = &model->wants.items[i];
@@ -435,6 +436,9 @@ void rules_hold(struct model *model, const struct ledger_command *command,
         }
     }
     qsort(version->lines, order->line_count, sizeof *version->lines, by_line_key);
+    if (order->confirmed_ms != model->confirmed_ms) {
+        confirm_order(model, command, version, model->confirmed_ms);
+    }
 }
 
 void rules_show_hold(struct model *model, const struct ledger_command *command,
@@ -443,8 +447,10 @@ void rules_show_hold(struct model *model, const struct ledger_command *command,
     const struct order_record *order = state_order_now(state_order(model, command->order_id));
     if (order != NULL) {
         result->order_state = state_outcome(order, model_version(model));
-        result->expires_at_ms =
-            order->state == ORDER_ACTIVE ? order->expires_hold_ms + model->credits_ms : 0;
+        result->expires_at_ms = order->state != ORDER_ACTIVE ? 0
+                                : order->confirmed_ms != 0
+                                    ? ORDER_NEVER_EXPIRES_MS
+                                    : order->expires_hold_ms + model->credits_ms;
         places_show(model, command, result);
         waiting_show(model, command, result);
     }
@@ -527,6 +533,13 @@ void rules_reserve(struct model *model, const struct ledger_command *command,
         return;
     }
     places_look(model, command);
+    confirm_look(model, command);
+    if (order != NULL && order->state == ORDER_ACTIVE &&
+        order->confirmed_ms != model->confirmed_ms && command->mode != LEDGER_RESERVE_SET_LINES &&
+        !confirm_is_all_there(model, order, result)) {
+        rules_show_hold(model, command, result);
+        return;
+    }
     places_choose(model, command);
     if (order != NULL) {
         reserve_more(model, order, command, result);
@@ -574,7 +587,7 @@ static struct rest rest_of(const struct order_record *order)
 }
 
 /* Without lines everything is meant that can be had. */
-static void want_everything(struct model *model, const struct order_record *order, bool reacquire)
+void rules_want_everything(struct model *model, const struct order_record *order, bool reacquire)
 {
     struct wants *wants = &model->wants;
     wants->items = memory_realloc(wants->items, (order->line_count + 1) * sizeof *wants->items);
@@ -607,7 +620,7 @@ static bool all_deductible(struct model *model, const struct order_record *order
         } else if (reacquire && reason != LEDGER_OK) {
             rules_fail_line(model, result, want, available, reason);
         } else if (to_be_sold && !reacquire) {
-            int64_t there = on_hand_of(model, want);
+            int64_t there = confirm_shippable(model, want, order->confirmed_ms != 0);
             there = there < most - line->backordered ? there : most - line->backordered;
             if (want->quantity > there) {
                 rules_fail_line(model, result, want, there, LEDGER_INSUFFICIENT_STOCK);
@@ -639,6 +652,32 @@ static void take(struct model *model, struct order_version *version, bool reacqu
     }
 }
 
+bool rules_may_go_on(const struct model *model, const struct order_record *order,
+                     const struct ledger_command *command, bool is_repeated,
+                     struct ledger_result *result)
+{
+    /* Who asks for all and was granted it has left nothing that expires: what has expired since a
+     * part was paid is still to be had. Version 1 took any whole Deduct for a repetition. */
+    struct rest rest = rest_of(order);
+    bool has_rest = rest.expired || rest.released;
+    if (is_repeated && order->state == ORDER_DEDUCTED && (!has_rest || model_version(model) < 2)) {
+        result->verdict = LEDGER_OK;
+        result->replayed = true;
+    } else if (command->reacquire && model_version(model) >= 4 &&
+               (order->replaced_by.len != 0 || state_outcome(order, 4) == ORDER_RETURNED)) {
+        result->verdict = rules_closed_verdict(order);
+    } else if (order->state != ORDER_ACTIVE && !(has_rest && command->reacquire)) {
+        result->verdict = rest.expired && model_version(model) >= 2 ? LEDGER_ORDER_EXPIRED
+                          : rest.released                           ? LEDGER_ORDER_RELEASED
+                                                                    : rules_closed_verdict(order);
+    } else if (too_late_to_act(model, command)) {
+        result->verdict = LEDGER_REQUEST_EXPIRED;
+    } else {
+        return true;
+    }
+    return false;
+}
+
 void rules_deduct(struct model *model, const struct ledger_command *command,
                   struct ledger_result *result)
 {
@@ -649,29 +688,12 @@ void rules_deduct(struct model *model, const struct ledger_command *command,
         return;
     }
     result->order_state = state_outcome(order, model_version(model));
-    /* Who asks for all and was granted it has left nothing that expires: what has expired since a
-     * part was paid is still to be had. Version 1 took any whole Deduct for a repetition. */
-    struct rest rest = rest_of(order);
-    bool has_rest = rest.expired || rest.released;
-    bool again = whole && order->state == ORDER_DEDUCTED;
-    if (again && (!has_rest || model_version(model) < 2)) {
-        result->verdict = LEDGER_OK;
-        result->replayed = true;
+    if (!rules_may_go_on(model, order, command, whole, result)) {
         return;
     }
-    bool reacquire = has_rest && command->reacquire;
-    if (order->state != ORDER_ACTIVE && !reacquire) {
-        result->verdict = rest.expired && model_version(model) >= 2 ? LEDGER_ORDER_EXPIRED
-                          : rest.released                           ? LEDGER_ORDER_RELEASED
-                                                                    : rules_closed_verdict(order);
-        return;
-    }
-    if (too_late_to_act(model, command)) {
-        result->verdict = LEDGER_REQUEST_EXPIRED;
-        return;
-    }
+    bool reacquire = order->state != ORDER_ACTIVE;
     if (whole) {
-        want_everything(model, order, reacquire);
+        rules_want_everything(model, order, reacquire);
     }
     if (!all_deductible(model, order, reacquire, true, result)) {
         return;

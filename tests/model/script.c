@@ -102,6 +102,12 @@ static void put_options(struct buffer *out, const struct ledger_command *command
     if (command->split) {
         buffer_printf(out, " split");
     }
+    if (command->split_lines) {
+        buffer_printf(out, " split-lines");
+    }
+    if (command->confirm) {
+        buffer_printf(out, " confirm");
+    }
     if (command->allow_backorder) {
         buffer_printf(out, " backorder");
     }
@@ -212,6 +218,7 @@ static void put_command(struct buffer *out, const struct ledger_command *command
         [LEDGER_DEDUCT_NOW] = "sell",
         [LEDGER_CANCEL] = "cancel",
         [LEDGER_EXTEND] = "extend",
+        [LEDGER_CONFIRM] = "confirm",
         [LEDGER_BATCH] = "batch",
         [LEDGER_SET_POLICY] = "policy",
         [LEDGER_PUT_WAREHOUSE] = "put",
@@ -270,6 +277,7 @@ static void put_command(struct buffer *out, const struct ledger_command *command
     case LEDGER_DEDUCT_NOW:
     case LEDGER_CANCEL:
     case LEDGER_EXTEND:
+    case LEDGER_CONFIRM:
         if (command->kind == LEDGER_TRANSFER) {
             buffer_printf(out, "%" PRIu32, command->to_warehouse);
         } else if (command->transfer_id.len != 0) {

@@ -305,6 +305,9 @@ void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum 
                                   ? *state_stock_now(stock)
                                   : (struct stock_record){.created_ms = model->time_ms};
     struct change *change = add_change(model, stock);
+    if (by.reserved != 0 && confirm_is_confirmed(model, order_id)) {
+        by.confirmed = by.reserved;
+    }
     change->row = make_row(model, op, &now, order_id, command);
     change->row.on_hand_after += by.on_hand;
     change->row.reserved_after += by.reserved;
@@ -559,7 +562,9 @@ struct order_record state_show_order(const struct order_record *order, const str
 {
     struct order_record shown = *order;
     bool moves = order->state == ORDER_ACTIVE || (era->version < 2 && !order->tombstone);
-    if (moves) {
+    if (order->confirmed_ms != 0) {
+        shown.expires_ms = ORDER_NEVER_EXPIRES_MS;
+    } else if (moves) {
         shown.expires_ms = order->expires_hold_ms + era->credits_ms;
     } else if (order->expires_ms == 0) {
         shown.expires_ms = order->expires_hold_ms; /* credits of then are forgotten: the least */

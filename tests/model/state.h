@@ -110,6 +110,8 @@ struct wish {
     struct ledger_sources sources;
     bool split;
     bool allow_backorder;
+    bool split_lines;
+    bool confirm;
     struct want *lines; /* by SKU, then warehouse */
     uint32_t line_count;
     struct want *unplaced; /* with sources: the lines that name no warehouse */
@@ -279,6 +281,8 @@ struct model {
     bool is_to_be_kept;        /* its answer, whatever its kind */
     bool holds_wants_next;     /* so that no alarm of their stocks comes before that */
     struct bytes replaced;     /* order whose holds count as free; empty: none */
+    int64_t confirmed_ms;      /* of its order afterwards; 0: not confirmed */
+    bool keeps_waiting;        /* an edit may keep backorders, though it does not ask for any */
     ARRAY_OF(struct ledger_line) placed;
     ARRAY_OF(struct promise) promises;
     ARRAY_OF(struct ledger_line) backordered;
@@ -451,6 +455,34 @@ bool rules_can_come_back(struct model *model, const struct order_record *order,
                          struct ledger_result *result);
 void rules_bring_back(struct model *model, const struct ledger_command *command,
                       struct order_version *version);
+
+/* The units that a Deduct without lines means. */
+void rules_want_everything(struct model *model, const struct order_record *order, bool reacquire);
+/* May Deduct or Confirm act on the order, open or reacquired? Otherwise the result has the verdict.
+ * `is_repeated`: an order that was sold in full makes it a repetition. */
+bool rules_may_go_on(const struct model *model, const struct order_record *order,
+                     const struct ledger_command *command, bool is_repeated,
+                     struct ledger_result *result);
+
+/* ---- confirm.c ---- */
+
+void rules_confirm(struct model *model, const struct ledger_command *command,
+                   struct ledger_result *result);
+bool confirm_is_confirmed(const struct model *model, struct bytes order_id);
+/* Sets model->confirmed_ms. */
+void confirm_look(struct model *model, const struct ledger_command *command);
+/* The units on the shelf that an order may ship. */
+int64_t confirm_shippable(const struct model *model, const struct want *want, bool is_confirmed);
+/* Can the line be held, and confirmed if model->confirmed_ms says so? The units of `order`, which
+ * may be NULL, are its own. */
+enum ledger_verdict confirm_judge(const struct model *model, const struct want *want,
+                                  const struct order_record *order, bool may_wait,
+                                  int64_t *available, int64_t *lacking);
+/* Can all that the order holds be confirmed? Otherwise the result has the refusal. */
+bool confirm_is_all_there(struct model *model, const struct order_record *order,
+                          struct ledger_result *result);
+void confirm_order(struct model *model, const struct ledger_command *command,
+                   struct order_version *version, int64_t confirmed_ms);
 
 /* ---- places.c: which warehouse, and in whose place ---- */
 

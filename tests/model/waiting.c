@@ -82,7 +82,9 @@ void waiting_show(struct model *model, const struct ledger_command *command,
                   struct ledger_result *result)
 {
     const struct order_record *order = state_order_now(state_order(model, command->order_id));
-    if (!command->allow_backorder || result->verdict != LEDGER_OK) {
+    bool is_told = command->allow_backorder || command->kind == LEDGER_CONFIRM ||
+                   (command->mode == LEDGER_RESERVE_SET_LINES && model_version(model) >= 4);
+    if (!is_told || result->verdict != LEDGER_OK) {
         return;
     }
     model->backordered.count = 0;

@@ -54,6 +54,7 @@ typedef struct hf_v1_stock {
     int64_t counted_at_ms; /* the last count, or SetStock that changed on_hand */
     int64_t backorder_limit; /* maximum backordered units */
     int64_t backordered; /* not included in `reserved` */
+    int64_t confirmed; /* the part of `reserved` that confirmed orders hold */
 } hf_v1_stock;
 
 typedef struct hf_v1_line {
@@ -77,7 +78,8 @@ typedef struct hf_v1_command_result {
     uint32_t log_position;
     hf_order_state order_state; /* the order's current state */
     bool existed; /* Release: the order existed */
-    int64_t expires_at_ms; /* Reserve, Extend, ReturnOrder with hold_again: the hold's expiry */
+    /* Reserve, Confirm, Extend, ReturnOrder with hold_again: the hold's expiry */
+    int64_t expires_at_ms;
     size_t failed_lines_count;
     /* In request order. PostCount, with OK, lists the corrected stock levels that are
      * overcommitted. After the first 2 MiB in a batch, each result lists one line. A replay
@@ -91,7 +93,8 @@ typedef struct hf_v1_command_result {
     const hf_v1_line *const *placed_lines;
     const hf_v1_count_totals *count; /* count commands: the progress */
     size_t backordered_lines_count;
-    /* With `allow_backorder`: the backordered units. Omitted like placed_lines. */
+    /* With `allow_backorder`, SET_LINES or Confirm: the backordered units. Omitted like
+     * placed_lines. */
     const hf_v1_line *const *backordered_lines;
     /* SetStock, AdjustStock: the adjustment number, if approval was required */
     uint64_t adjustment;
@@ -128,6 +131,8 @@ typedef struct hf_v1_history_row {
     int64_t backordered_after;
     const char *approved_by; /* SET, ADJUST: the approver, if any */
     const char *asked_by; /* REJECTED: the requester */
+    int64_t confirmed_before;
+    int64_t confirmed_after;
 } hf_v1_history_row;
 
 typedef struct hf_v1_order_line {
@@ -148,10 +153,15 @@ typedef struct hf_v1_order {
     size_t lines_count;
     const hf_v1_order_line *const *lines; /* sorted by SKU, then warehouse */
     int64_t created_at_ms;
-    int64_t expires_at_ms; /* while ACTIVE, extended by any time without a leader */
+    /* While ACTIVE, extended by any time without a leader. 2200-01-01 for a confirmed order,
+     * which never expires. */
+    int64_t expires_at_ms;
     int64_t closed_at_ms;
     const char *actor;
     const char *reason;
+    int64_t confirmed_at_ms; /* absent unless the order was confirmed */
+    /* the order that named this one in `replaces`, from ledger version 4 on */
+    const char *replaced_by;
 } hf_v1_order;
 
 typedef struct hf_v1_watch_event {
@@ -238,6 +248,9 @@ typedef struct hf_v1_check_stock_response {
     bool available; /* applies to all */
     size_t failed_lines_count;
     const hf_v1_failed_line *const *failed_lines;
+    size_t placed_lines_count;
+    /* with `sources`, if available: the warehouses that Reserve would choose */
+    const hf_v1_line *const *placed_lines;
 } hf_v1_check_stock_response;
 
 typedef struct hf_v1_list_stock_response {
@@ -656,6 +669,10 @@ typedef struct hf_v1_check_stock_request {
     const hf_line *lines; /* at most 10,000; duplicate lines are summed */
     const char *replaces; /* count this order's held units as available */
     bool allow_backorder; /* count units that can be backordered as available */
+    size_t sources_count;
+    const uint32_t *sources; /* these three as in ReserveRequest. Require ledger version 4. */
+    bool split;
+    bool split_lines;
 } hf_v1_check_stock_request;
 
 /* Checks whether all lines are available, at one log index. */
@@ -812,6 +829,8 @@ typedef struct hf_v1_list_orders_request {
     const char *sku; /* only orders with this SKU */
     uint32_t warehouse; /* the SKU's warehouse; 0: any */
     int64_t expires_before_ms; /* only with ACTIVE */
+    /* Only ACTIVE confirmed orders, sorted by confirmed_at. Requires ledger version 4. */
+    bool confirmed_only;
 } hf_v1_list_orders_request;
 
 /* Lists orders by state and SKU. */

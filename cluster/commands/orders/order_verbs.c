@@ -1,5 +1,5 @@
 /*
- * order_verbs.c - `holdfast order reserve|sell|deduct|release|cancel|extend|return|get`.
+ * order_verbs.c - `holdfast order reserve|confirm|sell|deduct|release|cancel|extend|return|get`.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -38,6 +38,9 @@ static const char *sources;
         FLAG_OPTION("split", &request.split,                                                       \
                     "If no warehouse in --sources can supply all lines, take each line from the "  \
                     "first warehouse that can supply it",                                          \
+                    .requires = "sources"),                                                        \
+        FLAG_OPTION("split-lines", &request.split_lines,                                           \
+                    "Like --split, but divide a line among the warehouses if none has all of it",  \
                     .requires = "sources")
 
 /* An order that nobody has reserved is released for good: its Reserve, if it was only late, is then
@@ -90,6 +93,8 @@ const struct subcommand order_reserve_subcommand = {
         FLAG_OPTION(
             "allow-backorder", &request.allow_backorder,
             "Backorder missing units, up to the limit set with stock policy --backorder-limit"),
+        FLAG_OPTION("confirm", &request.confirm,
+                    "Also confirm the order, so that the hold does not expire", .excludes = "ttl"),
         PLACES_OPTIONS, LINES_WAREHOUSE_OPTION("Warehouse")),
     .id = ORDER_ID,
     .lines = true,
@@ -130,6 +135,23 @@ const struct subcommand order_extend_subcommand = {
     .sends = HF_EXTEND,
 };
 
+const struct subcommand order_confirm_subcommand = {
+    .name = "order confirm",
+    .title = "Mark an order as paid, so that its hold no longer expires",
+    .operands = "ORDER",
+    .summary = "Mark an order as paid. Its units stay reserved until order deduct records the "
+               "shipment, or the order is released or cancelled.",
+    .details = "If stock is overcommitted, confirmed orders are served first, and an order whose "
+               "units are missing cannot be confirmed. To find orders that were never shipped, use "
+               "order list --confirmed.",
+    .examples = "holdfast order confirm order-1\n",
+    .options = OPTIONS(FLAG_OPTION("reacquire", &request.command.reacquire,
+                                   "If the hold has expired or was released, hold the freed units "
+                                   "again if they are still available (for late payments)")),
+    .id = ORDER_ID,
+    .sends = HF_CONFIRM,
+};
+
 const struct subcommand order_deduct_subcommand = {
     .name = "order deduct",
     .title = "Turn a hold into a sale",
@@ -158,13 +180,14 @@ static bool check_seen(struct verb *verb)
 {
     return request.command.line_count > 0 || unseen || !verb_is_watched(verb) ||
            is_known(verb, request.command.order_id,
-                    "to release it anyway and refuse a later reservation, use --unseen");
+                    "to block this id so that a later reservation is refused, use --unseen");
 }
 
 #define UNSEEN_OPTION                                                                              \
-    FLAG_OPTION("unseen", &unseen,                                                                 \
-                "Accept an unknown order id, so that it can never be reserved (scripts do not "    \
-                "need this option)")
+    FLAG_OPTION(                                                                                   \
+        "unseen", &unseen,                                                                         \
+        "At a terminal, accept an unknown order id, which blocks a later reservation with "        \
+        "that id (in a script, unknown ids are always accepted)")
 
 const struct subcommand order_cancel_subcommand = {
     .name = "order cancel",
@@ -172,6 +195,12 @@ const struct subcommand order_cancel_subcommand = {
     .operands = "ORDER",
     .summary = "Cancel an order in any state. Held units are released and sold units are "
                "returned to stock.",
+    .details =
+        "In a script, in a pipe or with -o json, cancelling an unknown order succeeds "
+        "and blocks its id: a reservation with that id is refused for the next 24 hours (the "
+        "setting request_retention). This protects against a reservation that arrives after "
+        "its cancellation. At a terminal an unknown id is usually a typo, so the command refuses "
+        "it and changes nothing, unless you add --unseen.",
     .examples = "holdfast order cancel order-1 --reason CUSTOMER\n",
     .options = OPTIONS(UNSEEN_OPTION),
     .id = ORDER_ID,
@@ -211,6 +240,9 @@ const struct subcommand order_return_subcommand = {
         ID_OPTION("hold-again", &request.hold_again, "ORDER",
                   "Immediately hold the returned units for a new order with this id, such as after "
                   "a failed shipment"),
+        FLAG_OPTION("confirm", &request.confirm,
+                    "Confirm the new order, so that its hold does not expire",
+                    .requires = "hold-again"),
         LINES_WAREHOUSE_OPTION("Warehouse")),
     .id = ORDER_ID,
     .lines = true,

@@ -44,6 +44,15 @@ void ledger_judge_wait(struct summed_line *line, const struct stock_slot *stock,
     line->keeps_place = lacking <= own.waiting;
 }
 
+void ledger_keep_waiting(struct summed_line *line, int64_t waiting)
+{
+    int64_t lacking = line->quantity - line->available;
+    if (line->reason != LEDGER_VERDICT_UNSPECIFIED && lacking <= waiting) {
+        line->reason = LEDGER_VERDICT_UNSPECIFIED;
+        line->backordered = lacking;
+    }
+}
+
 /* ---- places ---- */
 
 static void make_place(struct ledger_key *key, const struct order_line *line)

@@ -11,6 +11,8 @@
  * sets its `backordered`. */
 void ledger_judge_wait(struct summed_line *line, const struct stock_slot *stock,
                        struct own_units own);
+/* The same for a line that may go on waiting for that many units, but for no more. */
+void ledger_keep_waiting(struct summed_line *line, int64_t waiting);
 /* Promises the backordered units of context->lines to the order, which has just received these
  * lines. */
 void ledger_promise_lines(const struct order_context *context);

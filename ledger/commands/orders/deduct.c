@@ -17,49 +17,12 @@
 
 #include "commands/command.h"
 #include "commands/command_lines.h"
+#include "commands/orders/hold.h"
 #include "commands/orders/order.h"
 #include "commands/repetition.h"
 #include "commands/stock/stock.h"
 
-static int64_t expired_units(const struct order_line *line)
-{
-    return line->expired;
-}
-
-static int64_t released_units(const struct order_line *line)
-{
-    return line->released_last;
-}
-
-/* Of an order that is closed: did the end of its hold give units back that no Deduct has taken yet?
- * Lines can be reacquired one delivery after the other; the first makes the order one that a Deduct
- * has closed. Ledger version 1 took a whole Deduct that came then for a repetition, and sold no
- * more. */
-static bool has_rest(const struct order_context *deduct)
-{
-    const struct order_record *order = &deduct->order->record;
-    if (ledger_version(deduct->ledger) < 2 && order->state == ORDER_DEDUCTED &&
-        deduct->command->line_count == 0) {
-        return false;
-    }
-    return ledger_order_has_units(order, order_line_regainable);
-}
-
-static enum ledger_verdict check_closed(const struct order_context *deduct)
-{
-    const struct order_record *order = &deduct->order->record;
-    if (order->state == ORDER_DEDUCTED && deduct->command->line_count == 0 && !has_rest(deduct)) {
-        deduct->result->replayed = true;
-        return LEDGER_OK;
-    }
-    if (ledger_version(deduct->ledger) >= 2 && ledger_order_has_units(order, expired_units)) {
-        return LEDGER_ORDER_EXPIRED;
-    }
-    enum ledger_verdict verdict = ledger_closed_verdict(deduct);
-    return ledger_order_has_units(order, released_units) ? LEDGER_ORDER_RELEASED : verdict;
-}
-
-/* Held units can be deducted if they are on hand. Reacquired ones must be available. */
+/* Held units can be deducted if they are present. Reacquired ones must be available. */
 static void judge_stocks(struct order_context *deduct, bool reacquires)
 {
     uint32_t at = 0;
@@ -75,7 +38,7 @@ static void judge_stocks(struct order_context *deduct, bool reacquires)
             continue;
         }
         int64_t held = order_line_held(ledger_order_line(deduct->order, &at, line));
-        int64_t present = stock->record.on_hand;
+        int64_t present = ledger_shippable(deduct->order, &stock->record);
         ledger_judge_line(line, stock, held < present ? held : present);
     }
 }
@@ -87,8 +50,8 @@ static enum ledger_verdict check(struct order_context *deduct)
         return LEDGER_ORDER_NOT_FOUND;
     }
     bool is_closed = order->state != ORDER_ACTIVE;
-    if (is_closed && !(deduct->command->reacquire && has_rest(deduct))) {
-        return check_closed(deduct);
+    if (is_closed && !(deduct->command->reacquire && ledger_can_reacquire(deduct))) {
+        return ledger_check_closed(deduct, deduct->command->line_count == 0);
     }
     if (!ledger_order_request_may_act(deduct->ledger, deduct->command)) {
         return LEDGER_REQUEST_EXPIRED;
@@ -104,17 +67,6 @@ static enum ledger_verdict check(struct order_context *deduct)
             "held, specify lines";
     }
     return verdict;
-}
-
-/* The units that the end of the hold gave back are sold after all. An order has one end. */
-static void regain(struct order_line *line, int64_t quantity)
-{
-    if (line->expired > 0) {
-        line->expired -= quantity;
-    } else {
-        line->released -= quantity;
-        line->released_last -= quantity;
-    }
 }
 
 static void apply(const struct order_context *deduct)
@@ -135,7 +87,7 @@ static void apply(const struct order_context *deduct)
                                   &deduct->stocks[i], &change);
         of->deducted += line->quantity;
         if (reacquires) {
-            regain(of, line->quantity);
+            ledger_regain(of, line->quantity);
         }
         assert(order_line_held(of) >= 0);
     }

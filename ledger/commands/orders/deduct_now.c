@@ -56,10 +56,13 @@ static enum ledger_verdict check(struct order_context *sale)
     }
     ledger_judge_stocks(sale, NULL, false);
     /* The replaced order's units count as available, but may be missing after a count. */
-    for (uint32_t i = 0; i < sale->lines->count; i++) {
+    uint32_t at = 0;
+    for (uint32_t i = 0; sale->replaced != NULL && i < sale->lines->count; i++) {
         struct summed_line *line = &sale->lines->items[i];
-        if (line->reason == LEDGER_VERDICT_UNSPECIFIED) {
-            ledger_judge_line(line, &sale->stocks[i], sale->stocks[i].record.on_hand);
+        const struct order_line *of = ledger_order_line(sale->replaced, &at, line);
+        if (of != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED) {
+            ledger_judge_line(line, &sale->stocks[i],
+                              ledger_shippable(sale->replaced, &sale->stocks[i].record));
         }
     }
     return ledger_lines_verdict(ledger, sale->lines, sale->result);

@@ -34,6 +34,7 @@
 struct due_scan {
     struct buffer *keys; /* each with its length */
     int64_t now_ms;
+    uint64_t latest_ms; /* that a valid key can have */
     uint32_t limit;
     uint32_t count;
     int64_t next_ms; /* time of the first row not taken; INT64_MAX: none */
@@ -46,7 +47,7 @@ static bool due_scan_visit(void *context, struct bytes key, struct bytes value)
     struct reader in = reader_of(key);
     uint64_t when = read_u64_be(&in);
     (void)value;
-    if (in.failed || when > LIMIT_DUE_MS) {
+    if (in.failed || when > scan->latest_ms) {
         scan->damaged = true;
         return false;
     }
@@ -65,11 +66,34 @@ static void scan_due(struct ledger *ledger, enum ledger_kind kind, int64_t first
 {
     struct ledger_key from;
     ledger_key_due_from(&from, kind, first_ms);
+    scan->latest_ms =
+        kind == LEDGER_KIND_EXPIRY ? ORDER_CONFIRMED_ROWS_MS + LIMIT_TIME_MS : LIMIT_DUE_MS;
     buffer_clear(scan->keys);
     ledger_scan(ledger, kind, ledger_key_bytes(&from), bytes_of(NULL, 0), due_scan_visit, scan);
     if (scan->damaged) {
         ledger_inconsistent(ledger, "a row of kind %c has no time in its key", kind);
     }
+}
+
+/* The rows of confirmed orders never become due. */
+static int64_t first_expiry(const struct due_scan *scan)
+{
+    return scan->next_ms < ORDER_CONFIRMED_ROWS_MS ? scan->next_ms : INT64_MAX;
+}
+
+void ledger_find_first_confirmed(struct ledger *ledger)
+{
+    struct due_scan scan = {.keys = &ledger->due, .next_ms = INT64_MAX};
+    scan_due(ledger, LEDGER_KIND_EXPIRY, ORDER_CONFIRMED_ROWS_MS + ledger->first_confirmed_ms,
+             &scan);
+    ledger->first_confirmed_ms =
+        scan.next_ms == INT64_MAX ? INT64_MAX : scan.next_ms - ORDER_CONFIRMED_ROWS_MS;
+    ledger->first_confirmed_changed = false;
+}
+
+int64_t ledger_oldest_confirmed_ms(const struct ledger *ledger)
+{
+    return ledger->first_confirmed_ms == INT64_MAX ? 0 : ledger->first_confirmed_ms;
 }
 
 void ledger_load_due(struct ledger *ledger)
@@ -79,8 +103,9 @@ void ledger_load_due(struct ledger *ledger)
     struct due_scan purge = expiry;
     scan_due(ledger, LEDGER_KIND_EXPIRY, 0, &expiry);
     scan_due(ledger, LEDGER_KIND_PURGE, 0, &purge);
-    ledger->first_expiry_hold_ms = expiry.next_ms;
+    ledger->first_expiry_hold_ms = first_expiry(&expiry);
     ledger->first_purge_ms = purge.next_ms;
+    ledger_find_first_confirmed(ledger);
 }
 
 /* ---- expiry ---- */
@@ -129,7 +154,7 @@ static void sweep_expiry(struct ledger *ledger, uint32_t order_limit, uint64_t l
         ledger_give_back_open(ledger, order, NULL, NULL);
         ledger_settle_order(ledger, order, ORDER_EXPIRED);
     }
-    ledger->first_expiry_hold_ms = scan.next_ms;
+    ledger->first_expiry_hold_ms = first_expiry(&scan);
 }
 
 _Static_assert(LIMIT_LINES <= LIMIT_EXPIRED_LINES_PER_ENTRY, "each entry can expire any order");

@@ -10,17 +10,45 @@
 #include "commands/orders/backorder.h"
 #include "commands/orders/order.h"
 #include "commands/stock/stock.h"
-#include "records/store_access.h"
 
 /* ---- checks ---- */
 
-static void add_own_units(struct own_units *own, struct order_slot *order, uint32_t *at,
-                          const struct summed_line *line)
+int64_t ledger_confirmation(const struct order_context *context)
+{
+    const struct order_slot *replaced = context->replaced;
+    if (context->order->record.confirmed_ms != 0) {
+        return context->order->record.confirmed_ms;
+    }
+    if (replaced != NULL && replaced->record.state == ORDER_ACTIVE &&
+        replaced->record.confirmed_ms != 0) {
+        return replaced->record.confirmed_ms;
+    }
+    return context->command->confirm ? ledger_now_ms(context->ledger) : 0;
+}
+
+/* The units that an order, which may be NULL, has of a line's stock level. */
+static struct own_units units_of(struct order_slot *order, uint32_t *at,
+                                 const struct summed_line *line)
 {
     const struct order_line *of = order == NULL ? NULL : ledger_order_line(order, at, line);
-    if (of != NULL) {
-        own->held += order_line_held(of);
-        own->waiting += of->backordered;
+    return of == NULL ? (struct own_units){0}
+                      : (struct own_units){order_line_held(of), of->backordered};
+}
+
+static int64_t confirmed_of(const struct order_slot *order, struct own_units units)
+{
+    return order != NULL && order->record.confirmed_ms != 0 ? units.held : 0;
+}
+
+/* `own` of the line's units are confirmed already, and stay so. Any others must be present. */
+static void judge_presence(struct summed_line *line, const struct stock_slot *stock, int64_t own)
+{
+    int64_t present = stock_sellable(&stock->record) - (stock->record.confirmed - own);
+    present = present > own ? present : own;
+    if (line->reason == LEDGER_VERDICT_UNSPECIFIED &&
+        line->quantity - line->backordered > present) {
+        line->reason = LEDGER_INSUFFICIENT_STOCK;
+        line->available = present;
     }
 }
 
@@ -31,14 +59,42 @@ void ledger_judge_stocks(struct order_context *context, struct order_slot *edite
     context->stocks = ledger_load_stocks(context->ledger, context->lines);
     for (uint32_t i = 0; i < context->lines->count; i++) {
         struct summed_line *line = &context->lines->items[i];
-        struct own_units own = {0};
-        add_own_units(&own, context->replaced, &replaced_at, line);
-        add_own_units(&own, edited, &edited_at, line);
-        ledger_judge_hold(context->ledger, line, &context->stocks[i], own);
+        const struct stock_slot *stock = &context->stocks[i];
+        struct own_units freed = units_of(context->replaced, &replaced_at, line);
+        struct own_units kept = units_of(edited, &edited_at, line);
+        struct own_units own = {freed.held + kept.held, freed.waiting + kept.waiting};
+        ledger_judge_hold(context->ledger, line, stock, own);
         if (may_wait) {
-            ledger_judge_wait(line, &context->stocks[i], own);
+            ledger_judge_wait(line, stock, own);
+        } else if (kept.waiting > 0 && !context->command->allow_backorder &&
+                   ledger_version(context->ledger) >= LEDGER_VERSION_SHELF) {
+            ledger_keep_waiting(line, kept.waiting);
+        }
+        if (context->confirmed_ms != 0) {
+            judge_presence(line, stock,
+                           confirmed_of(context->replaced, freed) + confirmed_of(edited, kept));
         }
     }
+}
+
+enum ledger_verdict ledger_check_confirmable(struct order_context *context)
+{
+    uint32_t at = 0;
+    ledger_select_all_units(context, order_line_held);
+    context->stocks = ledger_load_stocks(context->ledger, context->lines);
+    for (uint32_t i = 0; i < context->lines->count; i++) {
+        struct summed_line *line = &context->lines->items[i];
+        struct own_units freed = units_of(context->replaced, &at, line);
+        judge_presence(line, &context->stocks[i], confirmed_of(context->replaced, freed));
+    }
+    enum ledger_verdict verdict =
+        ledger_lines_verdict(context->ledger, context->lines, context->result);
+    if (verdict != LEDGER_OK) {
+        context->result->words =
+            "the stock is overcommitted: units that the order holds are missing, "
+            "or confirmed orders need them; reduce the order or add stock";
+    }
+    return verdict;
 }
 
 /* Units of the line that are the order's: held, or sold by now. Ledger version 1 went by what was
@@ -100,9 +156,16 @@ static int64_t requested_expiry(const struct order_context *context)
            (command->has_ttl ? command->ttl_ms : context->ledger->settings.default_ttl);
 }
 
+bool ledger_changes_hold(const struct order_context *context)
+{
+    return ledger_is_prolonged(context) || ledger_has_replaced(context) ||
+           context->confirmed_ms != context->order->record.confirmed_ms;
+}
+
 bool ledger_is_prolonged(const struct order_context *context)
 {
     return ledger_version(context->ledger) >= 2 && context->command->has_ttl &&
+           context->confirmed_ms == 0 &&
            requested_expiry(context) > context->order->record.expires_hold_ms;
 }
 
@@ -135,21 +198,14 @@ void ledger_merge_lines(const struct order_context *context)
     assert(to == held);
 }
 
-static void open_order(const struct order_context *context)
+static void create_order(const struct order_context *context)
 {
-    struct ledger *ledger = context->ledger;
     struct order_record *order = &context->order->record;
-    order->state = ORDER_ACTIVE;
-    order->created_ms = ledger_now_ms(ledger);
-    order->expires_hold_ms = requested_expiry(context);
+    order->created_ms = ledger_now_ms(context->ledger);
+    order->confirmed_ms = context->confirmed_ms;
     order->actor = context->command->actor;
     order->reason = context->command->reason;
-    if (order->expires_hold_ms < ledger->first_expiry_hold_ms) {
-        ledger->first_expiry_hold_ms = order->expires_hold_ms;
-    }
-    struct ledger_key row;
-    ledger_key_expiry(&row, order->expires_hold_ms, context->order->id);
-    ledger_put_row(ledger, &row);
+    ledger_open_order(context->ledger, context->order, requested_expiry(context));
 }
 
 void ledger_hold(const struct order_context *context)
@@ -157,7 +213,7 @@ void ledger_hold(const struct order_context *context)
     struct ledger *ledger = context->ledger;
     const struct line_set *lines = context->lines;
     if (!context->order->found) {
-        open_order(context);
+        create_order(context);
     } else if (ledger_is_prolonged(context)) {
         ledger_prolong_order(ledger, context->order, requested_expiry(context));
     }
@@ -177,6 +233,9 @@ void ledger_hold(const struct order_context *context)
     ledger_merge_lines(context);
     if (context->command->allow_backorder) {
         ledger_promise_lines(context);
+    }
+    if (context->confirmed_ms != context->order->record.confirmed_ms) {
+        ledger_confirm_order(context);
     }
     ledger_save_order(ledger, context->order);
 }

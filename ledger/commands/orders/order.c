@@ -10,6 +10,8 @@
 #include "commands/orders/order.h"
 
 #include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
 
 #include "base/codec.h"
 #include "commands/admin/settings.h"
@@ -148,6 +150,7 @@ void ledger_leave_tombstone(struct ledger *ledger, struct order_slot *order,
     order->record = (struct order_record){
         .state = ORDER_RELEASED,
         .tombstone = true,
+        .replaced_by = order->record.replaced_by,
         .created_ms = ledger_now_ms(ledger),
         .closed_ms = ledger_now_ms(ledger),
         .purge_ms = ledger_now_ms(ledger) + ledger->settings.request_retention,
@@ -198,6 +201,60 @@ static void forget_releases(struct order_slot *order)
     }
 }
 
+/* A row of an order confirmed then is added or removed. */
+static void note_confirmed_row(struct ledger *ledger, int64_t confirmed_ms)
+{
+    if (confirmed_ms <= ledger->first_confirmed_ms) {
+        ledger->first_confirmed_ms = confirmed_ms;
+        ledger->first_confirmed_changed = true;
+    }
+}
+
+void ledger_open_order(struct ledger *ledger, struct order_slot *order, int64_t expires_hold_ms)
+{
+    struct order_record *record = &order->record;
+    struct ledger_key row;
+    assert(record->state != ORDER_ACTIVE && record->replaced_by.len == 0);
+    if (order->found) {
+        ledger_key_purge(&row, record->purge_ms, LEDGER_KIND_ORDER, order->id);
+        ledger_remove_row(ledger, &row);
+        note_time(order, record->closed_ms);
+        record->closed_ms = 0;
+        record->purge_ms = 0;
+        record->expires_ms = 0;
+    }
+    if (record->confirmed_ms != 0) {
+        expires_hold_ms = ORDER_CONFIRMED_ROWS_MS + record->confirmed_ms;
+        note_confirmed_row(ledger, record->confirmed_ms);
+    } else if (expires_hold_ms < ledger->first_expiry_hold_ms) {
+        ledger->first_expiry_hold_ms = expires_hold_ms;
+    }
+    record->state = ORDER_ACTIVE;
+    record->expires_hold_ms = expires_hold_ms;
+    ledger_key_expiry(&row, expires_hold_ms, order->id);
+    ledger_put_row(ledger, &row);
+}
+
+void ledger_confirm_order(const struct order_context *context)
+{
+    struct ledger *ledger = context->ledger;
+    struct order_slot *order = context->order;
+    assert(order->record.confirmed_ms == 0 && context->confirmed_ms != 0);
+    order->record.confirmed_ms = context->confirmed_ms;
+    ledger_prolong_order(ledger, order, ORDER_CONFIRMED_ROWS_MS + context->confirmed_ms);
+    note_confirmed_row(ledger, context->confirmed_ms);
+    for (uint32_t i = 0; i < order->record.line_count; i++) {
+        const struct order_line *line = &order->lines.items[i];
+        struct stock_slot stock;
+        struct stock_change change = {
+            .op = HISTORY_CONFIRM, .confirmed = order_line_held(line), .command = context->command};
+        if (change.confirmed > 0) {
+            ledger_load_stock(ledger, line->sku, line->warehouse, &stock);
+            ledger_change_order_stock(ledger, order, line->sku, line->warehouse, &stock, &change);
+        }
+    }
+}
+
 static void close_order(struct ledger *ledger, struct order_slot *order, enum order_state act)
 {
     struct order_record *record = &order->record;
@@ -213,8 +270,11 @@ static void close_order(struct ledger *ledger, struct order_slot *order, enum or
         ledger_key_purge(&row, record->purge_ms, LEDGER_KIND_ORDER, order->id);
     }
     ledger_remove_row(ledger, &row);
+    if (record->confirmed_ms != 0) {
+        note_confirmed_row(ledger, record->confirmed_ms);
+    }
     if (record->state == ORDER_ACTIVE && ledger_version(ledger) >= 2) {
-        record->expires_ms = record->expires_hold_ms + ledger->clock.credits_ms;
+        record->expires_ms = ledger_shown_expiry_ms(ledger, record);
         record->expires_hold_ms = 0;
     }
     if (record->closed_ms != 0 && ledger_version(ledger) >= 2) {
@@ -267,6 +327,9 @@ enum order_state ledger_shown_state(const struct ledger *ledger, const struct or
  * any more: what is left is the earliest that it can have been, which stands still as well. */
 int64_t ledger_shown_expiry_ms(const struct ledger *ledger, const struct order_record *order)
 {
+    if (order->confirmed_ms != 0) {
+        return ORDER_NEVER_EXPIRES_MS;
+    }
     if (order->closed_ms == 0 || (ledger_version(ledger) < 2 && !order->tombstone)) {
         return order->expires_hold_ms + ledger->clock.credits_ms;
     }
@@ -306,7 +369,11 @@ void ledger_show_hold(const struct order_context *context)
         result->placed_line_count = list_units(order, placed_units, &ledger->placed);
         result->placed_lines = ledger->placed.items;
     }
-    if (context->command->allow_backorder && result->verdict == LEDGER_OK) {
+    bool may_keep_backorders = context->command->kind == LEDGER_CONFIRM ||
+                               (context->command->mode == LEDGER_RESERVE_SET_LINES &&
+                                ledger_version(ledger) >= LEDGER_VERSION_SHELF);
+    if ((context->command->allow_backorder || may_keep_backorders) &&
+        result->verdict == LEDGER_OK) {
         result->backordered_line_count =
             list_units(order, order_line_backordered, &ledger->waiting);
         result->backordered_lines = ledger->waiting.items;
@@ -336,7 +403,12 @@ enum ledger_verdict ledger_closed_verdict(const struct order_context *context)
 {
     const struct order_record *order = &context->order->record;
     enum order_state outcome = order_outcome(order);
-    if (outcome == ORDER_DEDUCTED && order->state != ORDER_DEDUCTED) {
+    if (order->replaced_by.len != 0) {
+        snprintf(context->ledger->words, sizeof context->ledger->words,
+                 "the order was replaced by order %.*s; use that order instead",
+                 (int)order->replaced_by.len, (const char *)order->replaced_by.data);
+        context->result->words = context->ledger->words;
+    } else if (outcome == ORDER_DEDUCTED && order->state != ORDER_DEDUCTED) {
         context->result->words =
             order->state == ORDER_EXPIRED
                 ? "part of the order was sold, and the hold on the rest has expired"
@@ -386,11 +458,32 @@ bool ledger_order_has_units(const struct order_record *order, line_units units)
     return false;
 }
 
-void ledger_select_units(struct order_context *context, line_units units)
+/* The line names a warehouse in which the order has no such units. Says where it has some. */
+static void explain_warehouse(const struct order_context *context, const struct summed_line *line,
+                              line_units units)
 {
     const struct order_record *order = &context->order->record;
+    struct ledger *ledger = context->ledger;
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        const struct order_line *other = &order->lines[i];
+        if (units(other) > 0 && bytes_equal(other->sku, line->sku)) {
+            snprintf(ledger->words, sizeof ledger->words,
+                     "the order has %.*s in warehouse %" PRIu32 ", not in warehouse %" PRIu32
+                     "; name that warehouse in the line: %.*s=%" PRId64 "@%" PRIu32,
+                     (int)line->sku.len, (const char *)line->sku.data, other->warehouse,
+                     line->warehouse, (int)line->sku.len, (const char *)line->sku.data,
+                     line->quantity, other->warehouse);
+            context->result->words = ledger->words;
+            return;
+        }
+    }
+}
+
+void ledger_select_units(struct order_context *context, line_units units)
+{
     struct line_set *lines = ledger_command_lines(context->ledger, context->command);
     uint32_t at = 0;
+    const struct summed_line *first_short = NULL;
     context->lines = lines;
     for (uint32_t i = 0; i < lines->count; i++) {
         struct summed_line *line = &lines->items[i];
@@ -399,11 +492,23 @@ void ledger_select_units(struct order_context *context, line_units units)
         if (line->quantity > maximum) {
             line->reason = LEDGER_QUANTITY_EXCEEDS_OPEN;
             line->available = maximum;
+            first_short =
+                first_short == NULL || line->first < first_short->first ? line : first_short;
         }
     }
-    if (lines->count > 0) {
-        return;
+    if (first_short != NULL && first_short->available == 0) {
+        explain_warehouse(context, first_short, units);
     }
+    if (lines->count == 0) {
+        ledger_select_all_units(context, units);
+    }
+}
+
+void ledger_select_all_units(struct order_context *context, line_units units)
+{
+    const struct order_record *order = &context->order->record;
+    struct line_set *lines = &context->ledger->lines;
+    context->lines = lines;
     line_set_start(lines, order->line_count);
     for (uint32_t i = 0; i < order->line_count; i++) {
         const struct order_line *line = &order->lines[i];

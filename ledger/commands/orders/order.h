@@ -14,6 +14,7 @@ struct order_context {
     struct order_slot *replaced; /* NULL if the command replaces no order */
     struct line_set *lines;      /* the units that the command acts on */
     struct stock_slot *stocks;   /* one for each of the lines */
+    int64_t confirmed_ms; /* of a hold: what the order has afterwards (ledger_confirmation) */
 };
 
 /* ---- loading and saving ---- */
@@ -45,12 +46,16 @@ void ledger_note_order_time(struct ledger *ledger, struct bytes id, int64_t time
 
 /* ---- changes; the caller saves the order ---- */
 
-/* Changes a stock level on behalf of the order. */
+/* Changes a stock level on behalf of the order. A confirmed order's reserved units are confirmed.
+ */
 static inline void ledger_change_order_stock(struct ledger *ledger, const struct order_slot *order,
                                              struct bytes sku, uint32_t warehouse,
                                              struct stock_slot *stock, struct stock_change *change)
 {
     change->order_id = order->id;
+    if (order->record.confirmed_ms != 0) {
+        change->confirmed += change->reserved;
+    }
     ledger_change_stock(ledger, sku, warehouse, stock, change);
 }
 /* Releases all open units, or expires them if `command` is NULL. Alarms are left to the caller for
@@ -58,6 +63,10 @@ static inline void ledger_change_order_stock(struct ledger *ledger, const struct
 void ledger_give_back_open(struct ledger *ledger, struct order_slot *order,
                            const struct ledger_command *command,
                            const struct line_set *changed_next);
+/* Makes a new or closed order ACTIVE. It expires at `expires_hold_ms` unless it is confirmed. */
+void ledger_open_order(struct ledger *ledger, struct order_slot *order, int64_t expires_hold_ms);
+/* Confirms an ACTIVE order, with the units that it holds. */
+void ledger_confirm_order(const struct order_context *context);
 /* Moves the expiry of an ACTIVE order. */
 void ledger_prolong_order(struct ledger *ledger, struct order_slot *order, int64_t expires_hold_ms);
 
@@ -68,6 +77,12 @@ enum ledger_verdict ledger_check_hold_age(const struct order_context *context, i
 /* The refusal for a closed order: the act that closed it, or ORDER_RETURNED if all that was sold
  * has come back. */
 enum ledger_verdict ledger_closed_verdict(const struct order_context *context);
+/* How many units of a stock level an order can ship. Confirmed orders come first. */
+static inline int64_t ledger_shippable(const struct order_slot *order,
+                                       const struct stock_record *stock)
+{
+    return stock_sellable(stock) - (order->record.confirmed_ms != 0 ? 0 : stock->confirmed);
+}
 
 /* ---- lines ---- */
 
@@ -85,6 +100,8 @@ bool ledger_order_has_units(const struct order_record *order, line_units units);
 /* Sets context->lines to the command's lines, or to all such units of the order if it names none.
  * A line that asks for more than the order has gets the reason QUANTITY_EXCEEDS_OPEN. */
 void ledger_select_units(struct order_context *context, line_units units);
+/* Selects all such units, whatever lines the command has. */
+void ledger_select_all_units(struct order_context *context, line_units units);
 
 /* ---- replies ---- */
 

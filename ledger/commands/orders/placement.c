@@ -8,6 +8,9 @@
  * rules, once none has it. What no source has stays with the first one, and is refused there. Lines
  * that the order has already are where it has them.
  *
+ * With `split_lines`, what no single source has is divided: each source in turn gives what it has,
+ * and then what it can promise. An existing order first keeps the units that it has in the sources.
+ *
  * Every line may be looked up in every source, and counts as that much work, found at once or not.
  */
 #include "commands/command_lines.h"
@@ -18,7 +21,7 @@ struct placement {
     struct order_context *context;
     struct ledger_line *lines; /* the command's; warehouse 0 while a line is not placed */
     uint32_t count;
-    struct ledger_line *tried; /* space for as many */
+    struct ledger_line *tried; /* as much space as `lines` has */
 };
 
 static bool is_placed(const struct placement *placement)
@@ -100,10 +103,106 @@ static void find_sources(const struct placement *placement, bool may_wait)
             place(placement, source, true);
         }
     }
-    for (uint32_t i = 0; command->split && i < sources->count && !is_placed(placement); i++) {
+    for (uint32_t i = 0;
+         (command->split || command->split_lines) && i < sources->count && !is_placed(placement);
+         i++) {
         uint32_t source = ledger_warehouse(sources->warehouses[i]);
         try_source(placement, source, may_wait);
         place(placement, source, false);
+    }
+}
+
+/* ---- dividing lines ---- */
+
+/* What a source gives to the lines that are not placed yet. */
+enum share {
+    SHARE_OWN,      /* what the existing order has there */
+    SHARE_IN_STOCK, /* what is available */
+    SHARE_PROMISED, /* what may be backordered */
+    SHARE_REST,     /* everything, if it sells the SKU: the line is refused there */
+};
+
+/* Judges the source's lines together with all unplaced ones. Afterwards each `available` is at
+ * most the quantity, and says how much of it the source gives. */
+static void judge_share(const struct placement *placement, uint32_t source, enum share share)
+{
+    struct order_context *context = placement->context;
+    bool edits = context->command->mode == LEDGER_RESERVE_SET_LINES;
+    uint32_t count = 0;
+    uint32_t at = 0;
+    for (uint32_t i = 0; i < placement->count; i++) {
+        const struct ledger_line *line = &placement->lines[i];
+        if (line->warehouse == 0 || line->warehouse == source) {
+            placement->tried[count++] = (struct ledger_line){line->sku, source, line->quantity};
+        }
+    }
+    line_set_sum(context->lines, placement->tried, count);
+    ledger_judge_stocks(context, context->order, share == SHARE_PROMISED);
+    for (uint32_t i = 0; i < context->lines->count; i++) {
+        struct summed_line *line = &context->lines->items[i];
+        if (share == SHARE_OWN) {
+            const struct order_line *of = ledger_order_line(context->order, &at, line);
+            int64_t own =
+                of == NULL ? 0 : order_line_open(of) + (edits ? 0 : of->deducted - of->returned);
+            line->available = own < line->quantity ? own : line->quantity;
+        } else if (line->reason == LEDGER_VERDICT_UNSPECIFIED ||
+                   (share == SHARE_REST && line->reason == LEDGER_INSUFFICIENT_STOCK)) {
+            line->available = line->quantity;
+        }
+    }
+}
+
+/* A line of which a source gives only a part stays unplaced, and the part becomes a new line. */
+static void divide(struct placement *placement, enum share share)
+{
+    const struct ledger_command *command = placement->context->command;
+    for (uint32_t s = 0; s < command->sources.count && !is_placed(placement); s++) {
+        uint32_t source = ledger_warehouse(command->sources.warehouses[s]);
+        judge_share(placement, source, share);
+        for (uint32_t i = 0; i < command->line_count; i++) {
+            struct ledger_line *line = &placement->lines[i];
+            if (line->warehouse != 0) {
+                continue;
+            }
+            struct summed_line *sum = line_set_find(placement->context->lines, line->sku, source);
+            int64_t missing = sum->quantity - sum->available;
+            int64_t left = missing < line->quantity ? missing : line->quantity;
+            sum->quantity -= left; /* for further lines of the SKU */
+            if (left == 0) {
+                line->warehouse = source;
+            } else if (left < line->quantity) {
+                placement->lines[placement->count++] =
+                    (struct ledger_line){line->sku, source, line->quantity - left};
+                line->quantity = left;
+            }
+        }
+    }
+}
+
+static void place_divided(struct placement *placement)
+{
+    if (placement->context->order->found) {
+        divide(placement, SHARE_OWN);
+    }
+    find_sources(placement, false);
+    divide(placement, SHARE_IN_STOCK);
+    if (placement->context->command->allow_backorder) {
+        divide(placement, SHARE_PROMISED);
+    }
+    divide(placement, SHARE_REST);
+}
+
+static void place_undivided(const struct placement *placement)
+{
+    for (uint32_t i = 0; i < placement->count; i++) {
+        struct ledger_line *line = &placement->lines[i];
+        if (line->warehouse == 0) {
+            line->warehouse = place_in_order(&placement->context->order->record, line->sku);
+        }
+    }
+    find_sources(placement, false);
+    if (placement->context->command->allow_backorder) {
+        find_sources(placement, true);
     }
 }
 
@@ -116,19 +215,17 @@ void ledger_place_lines(struct order_context *context)
         return;
     }
     ledger_touch(context->ledger, count * command->sources.count);
-    space->items = array_grow(space->items, &space->capacity, 2 * count, sizeof *space->items);
-    const struct placement placement = {context, space->items, count, space->items + count};
-    for (uint32_t i = 0; i < count; i++) {
-        placement.lines[i] = command->lines[i];
-        if (command->lines[i].warehouse == 0) {
-            placement.lines[i].warehouse =
-                place_in_order(&context->order->record, command->lines[i].sku);
-        }
-    }
-    find_sources(&placement, false);
-    if (command->allow_backorder) {
-        find_sources(&placement, true);
+    /* Each share of each source can add a part to each line. */
+    uint32_t most =
+        count * (1 + (command->split_lines ? (SHARE_REST + 1) * command->sources.count : 0));
+    space->items = array_grow(space->items, &space->capacity, 2 * most, sizeof *space->items);
+    struct placement placement = {context, space->items, count, space->items + most};
+    memcpy(placement.lines, command->lines, count * sizeof *placement.lines);
+    if (command->split_lines) {
+        place_divided(&placement);
+    } else {
+        place_undivided(&placement);
     }
     place(&placement, ledger_warehouse(command->sources.warehouses[0]), true);
-    line_set_sum(context->lines, placement.lines, count);
+    line_set_sum(context->lines, placement.lines, placement.count);
 }

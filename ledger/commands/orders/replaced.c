@@ -5,6 +5,8 @@
  *
  * An order that was never seen is released as such, so that it can't come to hold anything when it
  * arrives late. One of which something was sold can't be replaced: it was paid for.
+ *
+ * From ledger version 4 on the replaced order names its successor, and cannot be reacquired.
  */
 #include "base/planted.h"
 #include "commands/orders/hold.h"
@@ -33,10 +35,18 @@ enum ledger_verdict ledger_check_replaced(const struct order_context *context)
     return LEDGER_OK;
 }
 
+/* A closed order needs one too: otherwise a late payment could reacquire it. */
+static bool needs_successor(const struct order_context *context)
+{
+    return ledger_version(context->ledger) >= LEDGER_VERSION_SHELF &&
+           context->replaced->record.replaced_by.len == 0;
+}
+
 bool ledger_has_replaced(const struct order_context *context)
 {
     const struct order_slot *replaced = context->replaced;
-    return replaced != NULL && (!replaced->found || replaced->record.state == ORDER_ACTIVE);
+    return replaced != NULL &&
+           (!replaced->found || replaced->record.state == ORDER_ACTIVE || needs_successor(context));
 }
 
 void ledger_release_replaced(const struct order_context *context, bool more_comes)
@@ -46,8 +56,15 @@ void ledger_release_replaced(const struct order_context *context, bool more_come
     if (!ledger_has_replaced(context)) {
         return;
     }
+    if (needs_successor(context)) {
+        context->replaced->record.replaced_by = context->order->id;
+    }
     if (!context->replaced->found) {
         ledger_leave_tombstone(ledger, context->replaced, context->command);
+        return;
+    }
+    if (context->replaced->record.state != ORDER_ACTIVE) {
+        ledger_save_order(ledger, context->replaced);
         return;
     }
     ledger_give_back_open(ledger, context->replaced, context->command, more_comes ? lines : NULL);

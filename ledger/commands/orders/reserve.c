@@ -52,8 +52,21 @@ static enum ledger_verdict check_existing(struct order_context *reserve)
     if (reserve->lines->count > 0) {
         return ledger_check_line_count(ledger, reserve->lines->count + order->line_count, result);
     }
-    result->replayed = !ledger_is_prolonged(reserve) && !ledger_has_replaced(reserve);
+    result->replayed = !ledger_changes_hold(reserve);
     return LEDGER_OK;
+}
+
+/* A command that confirms an existing order also confirms the lines that it leaves unchanged. */
+static enum ledger_verdict check_confirmation(struct order_context *reserve)
+{
+    const struct order_record *order = &reserve->order->record;
+    if (reserve->confirmed_ms == order->confirmed_ms || order->state != ORDER_ACTIVE ||
+        edits(reserve)) {
+        return LEDGER_OK;
+    }
+    enum ledger_verdict verdict = ledger_check_confirmable(reserve);
+    reserve->lines = ledger_command_lines(reserve->ledger, reserve->command);
+    return verdict;
 }
 
 static enum ledger_verdict check(struct order_context *reserve)
@@ -65,6 +78,11 @@ static enum ledger_verdict check(struct order_context *reserve)
         return verdict;
     }
     ledger_load_replaced(reserve);
+    reserve->confirmed_ms = ledger_confirmation(reserve);
+    verdict = check_confirmation(reserve);
+    if (verdict != LEDGER_OK) {
+        return verdict;
+    }
     ledger_place_lines(reserve);
     verdict = reserve->order->found ? check_existing(reserve) : LEDGER_OK;
     if (verdict != LEDGER_OK || result->replayed) {

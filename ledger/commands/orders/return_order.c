@@ -82,7 +82,7 @@ static enum ledger_verdict check(struct order_context *context)
         return LEDGER_QUANTITY_EXCEEDS_OPEN;
     }
     enum ledger_verdict verdict = ledger_lines_verdict(context->ledger, context->lines, result);
-    if (verdict == LEDGER_QUANTITY_EXCEEDS_OPEN) {
+    if (verdict == LEDGER_QUANTITY_EXCEEDS_OPEN && result->words == NULL) {
         result->words = "a line returns more units than were sold and not yet returned";
     }
     if (verdict == LEDGER_OK && hold_again.len != 0 && order_exists(context->ledger, hold_again)) {
@@ -99,6 +99,7 @@ static void apply(const struct order_context *context)
     if (context->command->hold_again.len != 0) {
         struct order_context again = *context;
         again.order = ledger_new_order(context->ledger, context->command->hold_again);
+        again.confirmed_ms = ledger_confirmation(&again);
         ledger_hold(&again);
         context->result->expires_at_ms =
             ledger_shown_expiry_ms(context->ledger, &again.order->record);

@@ -6,7 +6,8 @@
  *
  * Units that the order holds already are its own: it can't be refused for them. With
  * `allow_backorder` the same goes for those that it waits for, and more may be promised; without it
- * all units must be there. Fewer units are first of all fewer to wait for.
+ * no more are promised (below ledger version 4, all units must then be there). Fewer units are
+ * first of all fewer to wait for.
  */
 #include <assert.h>
 
@@ -90,8 +91,8 @@ enum ledger_verdict ledger_check_set_lines(struct order_context *context)
     ledger_judge_stocks(context, context->order, context->command->allow_backorder);
     judge_overflow(context);
     verdict = ledger_lines_verdict(context->ledger, context->lines, context->result);
-    context->result->replayed = verdict == LEDGER_OK && !changes_lines(context) &&
-                                !ledger_is_prolonged(context) && !ledger_has_replaced(context);
+    context->result->replayed =
+        verdict == LEDGER_OK && !changes_lines(context) && !ledger_changes_hold(context);
     return verdict;
 }
 

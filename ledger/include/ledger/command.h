@@ -102,7 +102,9 @@ struct ledger_command {
     bool reacquire;
     struct bytes replaces;         /* Reserve, DeductNow: another order's id */
     struct ledger_sources sources; /* for lines that name no warehouse */
-    bool split; /* where no source has all of these lines: each from the first that has it */
+    bool split;       /* where no source has all of these lines: each from the first that has it */
+    bool split_lines; /* a line may come from several sources */
+    bool confirm;     /* Reserve; ReturnOrder with hold_again */
     bool allow_backorder;    /* Reserve: what is not there may be promised */
     struct bytes hold_again; /* ReturnOrder: a new order's id */
     /* SetPolicy */

@@ -72,6 +72,8 @@
     X(35, from_outside, FLAG, from_outside)                                                        \
     X(36, expected_at, TIME, expected_at_ms)                                                       \
     MAYBE(37, backorder_limit, QUANTITY, backorder_limit)                                          \
+    X(64, confirm, FLAG, confirm)                                                                  \
+    X(65, split_lines, FLAG, split_lines)                                                          \
     X(38, allow_backorder, FLAG, allow_backorder)                                                  \
     X(39, adjustment, NUMBER, adjustment)                                                          \
     X(41, count_id, ID, count_id)                                                                  \
@@ -164,7 +166,8 @@ enum ledger_identity {
     BY_ORDER,            /* its order's state; a request id is welcome, and not needed */
     BY_REQUEST,          /* nothing but its request id */
     BY_ORDER_IF_WHOLE,   /* its order where it names no lines, else its request id */
-    BY_ORDER_UNLESS_SET, /* its order, but with SET_LINES its request id: it can be undone */
+    BY_ORDER_UNLESS_SET, /* its order; its request id with SET_LINES or reacquire, which can be
+                            undone */
 };
 
 #define LEDGER_ROW_VERSIONS 4

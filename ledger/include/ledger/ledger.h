@@ -100,6 +100,8 @@ int64_t ledger_next_due_ms(const struct ledger *ledger);
 /* Could there be orders that will expire? May be true where there are none any more, never false
  * where there are. */
 bool ledger_has_holds(const struct ledger *ledger);
+/* When the oldest open confirmed order was confirmed; 0 if there is none. */
+int64_t ledger_oldest_confirmed_ms(const struct ledger *ledger);
 struct hash128 ledger_digest(const struct ledger *ledger);
 /* Every node whose incarnation was ever registered, those too that are no members any more, by
  * their ids. The visitor must not call the ledger. And how many were since the ledger was opened.
@@ -194,15 +196,12 @@ struct ledger_promise_time {
 bool ledger_sum_stock(struct ledger *ledger, struct bytes sku, const struct ledger_promise_time *by,
                       uint32_t *most_records, struct ledger_stock_sum *sum, struct error *error);
 
-/* Could these lines be held, or promised where they `may_wait`? What the order `replaces` holds
- * (empty: none) counts as free.
- * Duplicate lines are summed; the failed lines of the result are in order of first appearance.
- * Lines that ledger_lines_check refuses fail with MALFORMED_COMMAND, sums that overflow with
- * OVERFLOW. */
-bool ledger_check_stock(struct ledger *ledger, const struct ledger_line *lines, uint32_t line_count,
-                        struct bytes replaces, bool may_wait,
-                        const struct ledger_failed_line **failed, uint32_t *failed_count,
-                        struct error *error);
+/* Judges a Reserve for a new order without changing anything: its lines, replaces, sources, split,
+ * split_lines and allow_backorder. Sets the result's failed lines, and its placed lines if there
+ * are sources and no line failed. Lines that ledger_lines_check refuses fail with
+ * MALFORMED_COMMAND, sums that overflow with OVERFLOW. */
+bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *reserve,
+                        struct ledger_result *result, struct error *error);
 
 /* Lists go from a cursor (empty: the beginning; else what the visitor was last given) and visit
  * until it returns false. The cursor is opaque bytes; one that does not parse, or is another
@@ -272,6 +271,7 @@ struct ledger_order_filter {
     struct bytes sku;          /* orders with a line of it; empty: all */
     uint32_t warehouse;        /* of that line; 0: any */
     int64_t expires_before_ms; /* ACTIVE only; 0: whenever */
+    bool confirmed_only;       /* open confirmed orders, oldest first */
 };
 /* Those whose state is ACTIVE by the ends of their holds, else by their ids. A list looks at a
  * bounded number of orders, whether they are shown or not: then `stopped` has the cursor to go on

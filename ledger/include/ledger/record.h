@@ -15,6 +15,7 @@
 #include "base/bytes.h"
 #include "base/error.h"
 #include "base/hash.h"
+#include "base/limits.h"
 #include "ledger/settings.h"
 #include "ledger/verdict.h"
 
@@ -168,6 +169,13 @@ struct order_request {
     uint64_t fields; /* hash of what was asked (repetition.c) */
 };
 
+/* The expiry that replies show for a confirmed order: 2200-01-01. Programs that keep times in
+ * nanoseconds can still represent it. */
+#define ORDER_NEVER_EXPIRES_MS INT64_C(7258118400000)
+/* An open confirmed order has this plus confirmed_ms as its expires_hold_ms. So its expiry row is
+ * never due, and lies behind all others, oldest first. */
+#define ORDER_CONFIRMED_ROWS_MS (LIMIT_DUE_MS + 1)
+
 struct order_record {
     enum order_state state; /* ACTIVE; DEDUCTED, RELEASED or EXPIRED: by that act it was closed */
     bool tombstone;         /* released before it was ever reserved: no lines */
@@ -177,8 +185,10 @@ struct order_record {
      * went on to keep it in hold time. */
     int64_t expires_hold_ms;
     int64_t expires_ms;
-    int64_t closed_ms; /* 0: open */
-    int64_t purge_ms;  /* ledger time after which a closed order is trimmed; 0: open */
+    int64_t closed_ms;        /* 0: open */
+    int64_t purge_ms;         /* ledger time after which a closed order is trimmed; 0: open */
+    int64_t confirmed_ms;     /* when it was confirmed; 0: never */
+    struct bytes replaced_by; /* the first order that replaced it, from ledger version 4 on */
     struct order_request request;
     struct bytes actor;
     struct bytes reason;
@@ -206,6 +216,7 @@ enum history_op {
     HISTORY_COUNT = 10,
     HISTORY_BACKORDER = 11, /* units are promised that are not there yet */
     HISTORY_COVER = 12,     /* they are there, and reserved */
+    HISTORY_CONFIRM = 15,   /* reserved units become confirmed */
     /* From here on no unit moves. Alarms: rows of their own after the change that made it so, or
      * the policy. */
     HISTORY_LOW_STOCK = 20,
@@ -241,6 +252,7 @@ static inline bool history_op_is_of_order(enum history_op op)
     case HISTORY_RETURN:
     case HISTORY_BACKORDER:
     case HISTORY_COVER:
+    case HISTORY_CONFIRM:
         return true;
     default:
         return false;
@@ -308,6 +320,9 @@ static inline int64_t history_units(const struct history_record *row)
     }
     if (reserved > 0) {
         return reserved;
+    }
+    if (row->op == HISTORY_CONFIRM) {
+        return row->confirmed_after - row->confirmed_before;
     }
     int64_t given_up = reserved + row->backordered_after - row->backordered_before;
     return given_up < 0 ? -given_up : given_up;

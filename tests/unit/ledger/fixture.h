@@ -29,6 +29,7 @@
  *   release ORDER [SKU=N...]     => the same, with "existed" after the state
  *   return ORDER [SKU=N...]      => the same as deduct
  *   sell, cancel, extend ORDER   => the same: DeductNow, Cancel, Extend
+ *   confirm ORDER                => the same
  *   register NODE INCARNATION    => VERDICT
  *   settings                     => VERDICT; options NAME=VALUE, as most_lines=5 or longest_ttl=1d
  *
@@ -59,14 +60,14 @@
  *   count KIND                   => how many records of that kind letter
  *
  * STOCK is on_hand/reserved vVERSION [low=N] [safety=N] [incoming=N] [backordered=N/LIMIT]
- * [retired].
+ * [confirmed=N] [retired].
  * After a line of an order, and after what the history tells of a stock, stands ~N if N units are
  * backordered, and after FAILED the order, with what it asked for and could have had.
  *
  * SKUs are written SKU or SKU@WAREHOUSE. Options, anywhere after the verb: id=R no-id actor=T
  * reason=T remark=T at=DURATION (requested_at, from now) version=N ttl=DURATION hold-again=ORDER
  * replaces=ORDER sources=W,W split add set final reacquire force resent
- * backorder (Reserve may be promised what is not there)
+ * confirm split-lines backorder (Reserve may be promised what is not there)
  *
  * Commands that need a request id get a fresh one unless they say id= or no-id; adjust has the
  * reason TEST unless it says reason=.

@@ -25,6 +25,7 @@ foreach path : [
     'commands/counts/count',
     'commands/orders/backorder', 'commands/orders/due', 'commands/orders/order_edits', 'commands/orders/orders',
     'commands/orders/refusal', 'commands/orders/return_order',
+    'commands/orders/confirm', 'commands/orders/split_lines',
     'commands/items',
     'commands/requests',
     'commands/stock/adjustments', 'commands/stock/alarms', 'commands/stock/policy', 'commands/stock/stock_commands',

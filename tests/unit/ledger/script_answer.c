@@ -8,9 +8,9 @@
 
 static const char *const state_names[] = {"NONE",     "ACTIVE",  "DEDUCTED",
                                           "RELEASED", "EXPIRED", "RETURNED"};
-static const char *const op_names[] = {"?",       "SET",     "ADJUST", "RESERVE", "DEDUCT",
-                                       "RELEASE", "EXPIRE",  "RETURN", "OUT",     "IN",
-                                       "COUNT",   "PROMISE", "COVER"};
+static const char *const op_names[] = {
+    "?",      "SET", "ADJUST", "RESERVE", "DEDUCT",  "RELEASE", "EXPIRE",
+    "RETURN", "OUT", "IN",     "COUNT",   "PROMISE", "COVER",   [HISTORY_CONFIRM] = "CONFIRM"};
 /* From LOW_STOCK on. */
 static const char *const told_names[] = {"LOW",       "RECOVERED", "OVERCOMMITTED",
                                          "MADE_GOOD", "FAILED",    "REJECTED"};
@@ -49,6 +49,9 @@ static void text_add_stock(struct text *text, const struct stock_record *stock)
     if (stock->backordered != 0 || stock->backorder_limit != 0) {
         text_add(text, " backordered=%" PRId64 "/%" PRId64, stock->backordered,
                  stock->backorder_limit);
+    }
+    if (stock->confirmed != 0) {
+        text_add(text, " confirmed=%" PRId64, stock->confirmed);
     }
     if (stock->retired) {
         text_add(text, " retired");

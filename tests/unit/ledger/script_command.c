@@ -113,6 +113,10 @@ bool script_read_option(struct fixture *fixture, const struct words *words, cons
     } else if ((value = words_option(word, "backorders=")) != NULL) {
         command->has_backorder_limit = true;
         command->backorder_limit = words_number(words, value);
+    } else if (strcmp(word, "confirm") == 0) {
+        command->confirm = true;
+    } else if (strcmp(word, "split-lines") == 0) {
+        command->split_lines = true;
     } else if (strcmp(word, "backorder") == 0) {
         command->allow_backorder = true;
     } else if ((value = words_option(word, "name=")) != NULL) {
@@ -229,6 +233,7 @@ enum ledger_command_kind script_command_kind(const char *verb)
         {"sell", LEDGER_DEDUCT_NOW},
         {"cancel", LEDGER_CANCEL},
         {"extend", LEDGER_EXTEND},
+        {"confirm", LEDGER_CONFIRM},
         {"policy", LEDGER_SET_POLICY},
         {"approve", LEDGER_APPROVE_ADJUSTMENT},
         {"reject", LEDGER_REJECT_ADJUSTMENT},

@@ -384,7 +384,7 @@ static void assert_same_bytes_again(const struct ledger_command *command)
     assert_true(ledger_entry_next(&reader, &read, &room, &error));
     assert_int_equal(read.kind, command->kind);
     const ledger_field_set all = LEDGER_ALL_FIELDS;
-    assert_int_equal(ledger_command_fields(&read, all), ledger_command_fields(command, all));
+    assert_true(ledger_command_fields(&read, all) == ledger_command_fields(command, all));
     assert_int_equal(ledger_command_since(&read, ledger_command_fields(&read, all)),
                      ledger_command_since(command, ledger_command_fields(command, all)));
     ledger_entry_begin(&again, &header);
@@ -408,7 +408,7 @@ static void every_field_of_every_command_comes_back(void **state)
                 struct ledger_command one = {.kind = (enum ledger_command_kind)kind};
                 give_value(&one, number);
                 give_value(&all, number);
-                assert_int_not_equal(ledger_command_fields(&one, fields), 0);
+                assert_true(ledger_command_fields(&one, fields) != 0);
                 assert_same_bytes_again(&one);
                 assert_same_bytes_again(&all);
             }

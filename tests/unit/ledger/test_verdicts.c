@@ -236,6 +236,7 @@ static void every_verdict_is_there(void **state)
         [LEDGER_DEDUCT_NOW] = "sell",
         [LEDGER_CANCEL] = "cancel",
         [LEDGER_EXTEND] = "extend",
+        [LEDGER_CONFIRM] = "confirm",
         [LEDGER_RETURN_ORDER] = "return",
         [LEDGER_SET_POLICY] = "policy",
         [LEDGER_PUT_WAREHOUSE] = "put",

@@ -85,12 +85,12 @@ static void registered_incarnations(void **state)
 static void check(struct fixture *fixture, const struct ledger_line *lines, uint32_t count,
                   const struct ledger_failed_line *expected, uint32_t expected_count)
 {
-    const struct ledger_failed_line *failed;
-    uint32_t failed_count;
+    const struct ledger_command reserve = {.lines = lines, .line_count = count};
+    struct ledger_result result;
     struct error error;
-    assert_true(ledger_check_stock(fixture->ledger, lines, count, bytes_of(NULL, 0), false, &failed,
-                                   &failed_count, &error));
-    assert_int_equal(failed_count, expected_count);
+    assert_true(ledger_check_stock(fixture->ledger, &reserve, &result, &error));
+    const struct ledger_failed_line *failed = result.failed_lines;
+    assert_int_equal(result.failed_line_count, expected_count);
     for (uint32_t i = 0; i < expected_count; i++) {
         assert_true(bytes_equal(failed[i].sku, expected[i].sku));
         assert_int_equal(failed[i].warehouse, expected[i].warehouse);

@@ -236,7 +236,7 @@ static const struct fixture_case cases[] = {
                            "reserve p A=1 backorder => OK ACTIVE waits A=1\n"
                            "reserve o A=5 set backorder => OK replayed ACTIVE waits A=2\n"
                            "reserve o A=4 set backorder => OK ACTIVE waits A=1\n"
-                           "reserve o A=4 set => INSUFFICIENT_STOCK ACTIVE | A 4>3 "
+                           "reserve o A=5 set => INSUFFICIENT_STOCK ACTIVE | A 5>3 "
                            "INSUFFICIENT_STOCK\n"
                            "adjust A +1 => OK 4/3 v2 backordered=2/9\n"
                            "order p => ACTIVE A=1:0/0/0~1\n"

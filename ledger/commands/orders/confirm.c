@@ -1,0 +1,85 @@
+/*
+ * confirm.c - Confirm: the order is paid, and its hold no longer expires. Deduct then means
+ * "shipped".
+ *
+ * The units that it holds count as `confirmed` in their stock levels, and so do those that it
+ * receives later, by an edit or as a covered backorder. When stock is overcommitted, confirmed
+ * orders come first: an order can be confirmed only if its held units are present besides theirs.
+ *
+ * With `reacquire`, a closed order takes again what the end of its hold gave back (reacquire.c),
+ * and is ACTIVE again.
+ */
+#include <assert.h>
+
+#include "commands/command.h"
+#include "commands/command_lines.h"
+#include "commands/orders/hold.h"
+#include "commands/orders/order.h"
+#include "commands/repetition.h"
+#include "commands/stock/stock.h"
+
+static enum ledger_verdict check(struct order_context *confirm)
+{
+    const struct order_record *order = &confirm->order->record;
+    if (!confirm->order->found) {
+        return LEDGER_ORDER_NOT_FOUND;
+    }
+    bool is_closed = order->state != ORDER_ACTIVE;
+    if (is_closed && !(confirm->command->reacquire && ledger_can_reacquire(confirm))) {
+        return ledger_check_closed(confirm, order->confirmed_ms != 0);
+    }
+    if (!is_closed && order->confirmed_ms != 0) {
+        confirm->result->replayed = true;
+        return LEDGER_OK;
+    }
+    if (!ledger_order_request_may_act(confirm->ledger, confirm->command)) {
+        return LEDGER_REQUEST_EXPIRED;
+    }
+    confirm->confirmed_ms = ledger_now_ms(confirm->ledger);
+    if (!is_closed) {
+        return ledger_check_confirmable(confirm);
+    }
+    ledger_select_all_units(confirm, order_line_regainable);
+    ledger_judge_stocks(confirm, NULL, false);
+    return ledger_lines_verdict(confirm->ledger, confirm->lines, confirm->result);
+}
+
+static void reacquire(const struct order_context *confirm)
+{
+    struct order_slot *order = confirm->order;
+    uint32_t at = 0;
+    assert(confirm->command->reacquire && confirm->lines != NULL && confirm->lines->count > 0);
+    order->record.confirmed_ms = confirm->confirmed_ms;
+    ledger_open_order(confirm->ledger, order, 0);
+    for (uint32_t i = 0; i < confirm->lines->count; i++) {
+        const struct summed_line *line = &confirm->lines->items[i];
+        struct stock_change change = {
+            .op = HISTORY_RESERVE, .reserved = line->quantity, .command = confirm->command};
+        ledger_regain(ledger_order_line(order, &at, line), line->quantity);
+        ledger_change_order_stock(confirm->ledger, order, line->sku, line->warehouse,
+                                  &confirm->stocks[i], &change);
+    }
+}
+
+static void apply(const struct order_context *confirm)
+{
+    if (confirm->order->record.state == ORDER_ACTIVE) {
+        ledger_confirm_order(confirm);
+    } else {
+        reacquire(confirm);
+    }
+    ledger_save_order(confirm->ledger, confirm->order);
+}
+
+void ledger_execute_confirm(struct ledger *ledger, const struct ledger_command *command,
+                            struct ledger_result *result)
+{
+    struct order_context confirm = ledger_order_context(ledger, command, result);
+    result->verdict = check(&confirm);
+    if (ledger_should_apply(ledger, result)) {
+        apply(&confirm);
+    }
+    if (confirm.order->found) {
+        ledger_show_hold(&confirm);
+    }
+}

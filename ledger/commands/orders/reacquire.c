@@ -1,0 +1,72 @@
+/*
+ * reacquire.c - a late payment: Deduct or Confirm takes again what the end of a hold gave back, by
+ * expiry or by the Release that closed the order. See hold.h.
+ */
+#include <assert.h>
+
+#include "commands/orders/hold.h"
+#include "commands/orders/order.h"
+
+static int64_t expired_units(const struct order_line *line)
+{
+    return line->expired;
+}
+
+static int64_t released_units(const struct order_line *line)
+{
+    return line->released_last;
+}
+
+/* Lines can be reacquired one delivery after the other, and the first makes the order DEDUCTED.
+ * Ledger version 1 took a whole Deduct after that for a retry. */
+static bool has_rest(const struct order_context *context)
+{
+    const struct order_record *order = &context->order->record;
+    if (ledger_version(context->ledger) < 2 && order->state == ORDER_DEDUCTED &&
+        context->command->line_count == 0) {
+        return false;
+    }
+    return ledger_order_has_units(order, order_line_regainable);
+}
+
+/* A replaced order would be sold twice. One whose sale was taken back would be sold in part. */
+static bool is_final(const struct order_context *context)
+{
+    const struct order_record *order = &context->order->record;
+    return ledger_version(context->ledger) >= LEDGER_VERSION_SHELF &&
+           (order->replaced_by.len != 0 || order_outcome(order) == ORDER_RETURNED);
+}
+
+bool ledger_can_reacquire(const struct order_context *context)
+{
+    return has_rest(context) && !is_final(context);
+}
+
+enum ledger_verdict ledger_check_closed(const struct order_context *context, bool was_done)
+{
+    const struct order_record *order = &context->order->record;
+    if (order->state == ORDER_DEDUCTED && was_done && !has_rest(context)) {
+        context->result->replayed = true;
+        return LEDGER_OK;
+    }
+    enum ledger_verdict verdict = ledger_closed_verdict(context);
+    if (context->command->reacquire && is_final(context)) {
+        return verdict;
+    }
+    if (ledger_version(context->ledger) >= 2 && ledger_order_has_units(order, expired_units)) {
+        return LEDGER_ORDER_EXPIRED;
+    }
+    return ledger_order_has_units(order, released_units) ? LEDGER_ORDER_RELEASED : verdict;
+}
+
+/* A hold ends only once, so the units either expired or were released. */
+void ledger_regain(struct order_line *line, int64_t quantity)
+{
+    assert(quantity <= order_line_regainable(line));
+    if (line->expired > 0) {
+        line->expired -= quantity;
+    } else {
+        line->released -= quantity;
+        line->released_last -= quantity;
+    }
+}

@@ -1,0 +1,46 @@
+#!/usr/bin/python3
+"""Confirmed orders, divided lines and late payments, through the holdfast command."""
+
+import harness  # first: it finds grpcio and the stubs
+from command import REFUSED, ClusterCase
+
+
+class Confirm(ClusterCase):
+    def stock(self, sku: str) -> dict:
+        return self.json_line("stock", "get", sku)["stock"]
+
+    def test_paid_units_stay_off_sale(self) -> None:
+        self.holdfast("stock", "set", "paid", "2")
+        self.holdfast("order", "reserve", "paid-1", "paid=2")
+        confirmed = self.json_line("order", "confirm", "paid-1")
+        self.assertResult(confirmed, "OK", order_state="ACTIVE", replayed=False)
+        self.assertRegex(confirmed["expires_at"], "^2200-01-01T00:00:00")
+        self.holdfast("stock", "set", "paid", "2")
+        self.assertEqual(self.stock("paid")["available"], 0)
+        self.assertResult(self.json_line("order", "deduct", "paid-1"), "OK", order_state="DEDUCTED")
+
+    def test_a_replaced_cart_is_not_sold_again(self) -> None:
+        self.holdfast("stock", "set", "twice", "5")
+        self.holdfast("order", "reserve", "cart", "twice=2")
+        self.holdfast("order", "sell", "successor", "twice=2", "--replaces", "cart")
+        late = self.json_line("order", "deduct", "cart", "--reacquire", status=REFUSED)
+        self.assertIn("replaced by order successor", late["message"])
+        self.assertEqual(self.stock("twice")["on_hand"], 3)
+
+    def test_a_line_is_divided(self) -> None:
+        for warehouse in ("1", "2"):
+            self.holdfast("stock", "set", "pair", "1", "--warehouse", warehouse)
+        held = self.json_line("order", "reserve", "pair-1", "pair=2", "--sources", "1,2", "--split-lines")
+        self.assertEqual([(line["warehouse"], line["quantity"]) for line in held["placed_lines"]], [(1, 1), (2, 1)])
+
+    def test_a_missing_warehouse_is_named(self) -> None:
+        self.holdfast("stock", "set", "far", "2", "--warehouse", "2")
+        self.holdfast("order", "reserve", "far-1", "far=2", "--sources", "1,2")
+        for command in ("deduct", "release"):
+            self.assertIn("far=1@2", self.holdfast("order", command, "far-1", "far=1", status=REFUSED).stdout)
+        self.holdfast("order", "deduct", "far-1")
+        self.assertIn("far=1@2", self.holdfast("order", "return", "far-1", "far=1", status=REFUSED).stdout)
+
+
+if __name__ == "__main__":
+    harness.main()
