@@ -1,6 +1,10 @@
 # The holdfast command: what people and scripts call. It knows the cluster only through libholdfast's public header, so the verbs
 # are compiled against that header alone and take the library, or a test's stand-in for it, when a program is linked.
-cluster_lib = static_library('cluster',
+cluster_json = custom_target('cluster_json', input: descriptors, output: ['render_messages.h', 'render_messages.c'],
+  command: [find_program('/usr/bin/python3'), '-B', files('../api/cli_json.py'), '@INPUT@', '@OUTPUT@'],
+  depend_files: method_table + client_headers + files('../api/c_types.py'))
+generated += cluster_json
+cluster_lib = static_library('cluster', cluster_json,
   'cli/arguments.c',
   'cli/call_room.c',
   'cli/change.c',
@@ -125,7 +129,7 @@ cluster_lib = static_library('cluster',
   'playground/playground_program.c',
   'playground/playground_tls.c',
   dependencies: [base_dep, client_dep.partial_dependency(includes: true), tls_issue_dep, tls_token_dep, zlib, jansson, libzip, expat, threads, math])
-cluster_dep = declare_dependency(link_with: cluster_lib, include_directories: '.', dependencies: [base_dep, tls_issue_dep, tls_token_dep, zlib, jansson, libzip, expat, threads, math])
+cluster_dep = declare_dependency(link_with: cluster_lib, sources: cluster_json[0], include_directories: '.', dependencies: [base_dep, tls_issue_dep, tls_token_dep, zlib, jansson, libzip, expat, threads, math])
 cluster_main = files('main.c')
 
 holdfast = executable('holdfast', cluster_main, dependencies: [cluster_dep, client_dep], install: true)

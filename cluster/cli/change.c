@@ -17,15 +17,6 @@
 #include "output/render.h"
 #include "output/tabulate.h"
 
-static struct result_parts parts_of(const hf_result *result)
-{
-    struct result_parts parts = {.count = hf_result_count(result),
-                                 .adjustment = hf_result_adjustment(result)};
-    parts.placed = hf_placed_lines(result, &parts.placed_count);
-    parts.backordered = hf_backordered_lines(result, &parts.backordered_count);
-    return parts;
-}
-
 /* A slip in a SKU makes a stock that nobody wanted: so it is said that there was none. */
 static bool is_new_stock(const hf_command *command, const hf_result *result)
 {
@@ -216,7 +207,7 @@ static void append_way_out(struct buffer *line, const hf_request *request, const
 
 /* How far a stocktaking has come; and where orders hold more than there is. */
 static void append_count(struct buffer *line, const hf_request *request, const hf_result *result,
-                         const hf_count_totals *count)
+                         const hf_v1_count_totals *count)
 {
     char counted[READABLE_BYTES];
     char posted[READABLE_BYTES];
@@ -242,7 +233,7 @@ static void append_count(struct buffer *line, const hf_request *request, const h
 }
 
 void change_append_outcome(struct buffer *line, const hf_request *request, const hf_result *result,
-                           const struct result_parts *parts)
+                           const hf_v1_command_result *message)
 {
     const hf_command *command = &request->command;
     buffer_printf(line, "%s", hf_verdict_name(result->verdict));
@@ -282,11 +273,11 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
     if (result->verdict == HF_OK && !result->replayed) {
         append_deed(line, request, result);
     }
-    append_count(line, request, result, parts->count);
+    append_count(line, request, result, message->count);
     append_way_out(line, request, result);
     if (result->verdict == HF_AWAITS_APPROVAL) {
         buffer_printf(line, "; to approve it, they run: holdfast stock approve %" PRIu64,
-                      parts->adjustment);
+                      message->adjustment);
     }
     if ((command->kind == HF_RELEASE || command->kind == HF_CANCEL) && result->verdict == HF_OK &&
         !result->existed) {
@@ -299,7 +290,7 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
         buffer_printf(line, ", %s until %s",
                       command->kind == HF_RETURN_ORDER ? "its units are held again" : "held",
                       readable_time(result->expires_at_ms, time));
-        if (parts->backordered_count > 0 && command->ttl_ms == 0) {
+        if (message->backordered_lines_count > 0 && command->ttl_ms == 0) {
             buffer_printf(line, "; if the backorder may arrive later, run: holdfast order extend ");
             append_name(line, bytes_of_string(command->order_id));
             buffer_printf(line, " --ttl TIME");
@@ -307,16 +298,16 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
     }
 }
 
-void change_print_failed_lines(const hf_result *result)
+static void print_failed_lines(const hf_v1_command_result *result)
 {
     struct table table;
     struct buffer hints = {0};
-    if (result->failed_line_count == 0) {
+    if (result->failed_lines_count == 0) {
         return;
     }
     table_begin(&table, stdout, failed_line_headings);
-    for (size_t i = 0; i < result->failed_line_count; i++) {
-        const hf_failed_line *line = &result->failed_lines[i];
+    for (size_t i = 0; i < result->failed_lines_count; i++) {
+        const hf_v1_failed_line *line = result->failed_lines[i];
         tabulate_failed_line(&table, line);
         if (line->reason == HF_SKU_NOT_FOUND) {
             warehouse_append_line_hint(&hints, line->sku, line->requested);
@@ -329,7 +320,7 @@ void change_print_failed_lines(const hf_result *result)
     buffer_free(&hints);
 }
 
-static void print_lines(const char *const *headings, const hf_line *lines, size_t count)
+static void print_lines(const char *const *headings, const hf_v1_line *const *lines, size_t count)
 {
     struct table table;
     if (count == 0) {
@@ -337,34 +328,35 @@ static void print_lines(const char *const *headings, const hf_line *lines, size_
     }
     table_begin(&table, stdout, headings);
     for (size_t i = 0; i < count; i++) {
-        tabulate_line(&table, &lines[i]);
+        tabulate_line(&table, lines[i]);
     }
     table_end(&table);
 }
 
-void change_print_order_lines(const struct result_parts *parts)
+void change_print_lines(const hf_v1_command_result *message)
 {
-    print_lines(placed_line_headings, parts->placed, parts->placed_count);
-    print_lines(backordered_line_headings, parts->backordered, parts->backordered_count);
+    print_failed_lines(message);
+    print_lines(placed_line_headings, message->placed_lines, message->placed_lines_count);
+    print_lines(backordered_line_headings, message->backordered_lines,
+                message->backordered_lines_count);
 }
 
 static void print_table(struct verb *verb, const hf_request *request, const hf_result *result)
 {
     struct table table;
     struct buffer line = {0};
-    struct result_parts parts = parts_of(result);
-    change_append_outcome(&line, request, result, &parts);
-    if (request->command.kind == HF_OPEN_COUNT && result->verdict == HF_OK && parts.count != NULL &&
-        parts.count->lines == 0) {
+    const hf_v1_command_result *message = hf_result_message(result);
+    change_append_outcome(&line, request, result, message);
+    if (request->command.kind == HF_OPEN_COUNT && result->verdict == HF_OK &&
+        message->count != NULL && message->count->lines == 0) {
         append_to_count(&line, verb, request->count_id);
     }
     verb_print_line(&line);
     buffer_free(&line);
-    change_print_failed_lines(result);
-    change_print_order_lines(&parts);
+    change_print_lines(message);
     if (result->stock != NULL) {
         table_begin(&table, stdout, stock_headings);
-        tabulate_stock(&table, result->stock, hf_result_details(result));
+        tabulate_stock(&table, message->stock);
         table_end(&table);
     }
 }
@@ -375,8 +367,8 @@ void change_show(struct verb *verb, const hf_request *request, const hf_result *
         request->command.kind == HF_TRANSFER || request->command.kind == HF_SHIP_TRANSFER;
     verb->exit_code = exit_code_of(result->verdict);
     if (verb->output == OUTPUT_JSON) {
-        struct result_parts parts = parts_of(result);
-        PRINT_JSON(render_result, result, &parts);
+        const hf_v1_command_result *message = hf_result_message(result);
+        PRINT_JSON(render_result, result, message);
         return;
     }
     print_table(verb, request, result);

@@ -16,8 +16,7 @@ bool change_run_request(struct verb *verb, hf_request *request);
 /* What became of it, as people read it: the verdict's line without its end; the lines that failed;
  * where those are that the ledger has placed. */
 void change_append_outcome(struct buffer *line, const hf_request *request, const hf_result *result,
-                           const struct result_parts *parts);
-void change_print_failed_lines(const hf_result *result);
-void change_print_order_lines(const struct result_parts *parts);
+                           const hf_v1_command_result *message);
+void change_print_lines(const hf_v1_command_result *message);
 
 #endif

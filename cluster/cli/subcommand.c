@@ -301,6 +301,7 @@ static void run(struct frame *frame, const struct subcommand *subcommand, int ar
     if (!parse(verb, argc, argv)) {
         return;
     }
+    render_options.age = verb->reading.stale;
     verb->reading.options.consistency = verb->reading.stale ? HF_STALE : HF_LINEARIZABLE;
     verb->reading.options.min_log_index = (uint64_t)frame->min_index;
     if (validate(verb, subcommand) && (!subcommand->reads || verb_connect(verb))) {

@@ -93,7 +93,24 @@ void json_put_null(struct json *json)
     buffer_printf(json->out, "null");
 }
 
-static void json_put_decimal(struct json *json, double value, int digits)
+void json_put_string(struct json *json, const char *text)
+{
+    json_put_text(json, bytes_of_string(text));
+}
+
+void json_put_timestamp(struct json *json, int64_t time_ms)
+{
+    char text[TIME_TEXT_BYTES];
+    json_put_string(json, time_text(time_ms, text));
+}
+
+void json_put_duration(struct json *json, int64_t ms)
+{
+    begin_value(json);
+    buffer_printf(json->out, "\"%" PRId64 ".%03ds\"", ms / 1000, (int)(ms % 1000));
+}
+
+void json_put_decimal(struct json *json, double value, int digits)
 {
     assert(isfinite(value));
     begin_value(json);

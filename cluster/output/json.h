@@ -31,6 +31,10 @@ void json_put_int(struct json *json, int64_t value);
 void json_put_uint(struct json *json, uint64_t value);
 void json_put_bool(struct json *json, bool value);
 void json_put_null(struct json *json);
+void json_put_string(struct json *json, const char *text); /* NULL reads as "" */
+void json_put_decimal(struct json *json, double value, int digits);
+void json_put_timestamp(struct json *json, int64_t time_ms); /* as json_field_time */
+void json_put_duration(struct json *json, int64_t ms);       /* "0.151s" */
 
 /* A key and its value; text is NUL-terminated, NULL reads as "". */
 void json_field_text(struct json *json, const char *key, const char *text);

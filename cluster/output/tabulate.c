@@ -11,7 +11,7 @@
 const char *const transfer_headings[] = {"TRANSFER", ">TO",    "FROM",     "EXPECTED",
                                          ">LINES",   "?ACTOR", "?~REASON", NULL};
 
-void tabulate_transfer(struct table *table, const hf_transfer *transfer)
+void tabulate_transfer(struct table *table, const hf_v1_transfer_on_its_way *transfer)
 {
     char time[READABLE_BYTES];
     table_text(table, transfer->transfer_id);
@@ -27,7 +27,7 @@ void tabulate_transfer(struct table *table, const hf_transfer *transfer)
 
 const char *const transfer_line_headings[] = {"SKU", ">FROM WAREHOUSE", ">IN TRANSIT", NULL};
 
-void tabulate_transfer_line(struct table *table, const hf_line *line)
+void tabulate_transfer_line(struct table *table, const hf_v1_line *line)
 {
     table_text(table, line->sku);
     if (line->warehouse != 0) {
@@ -41,7 +41,7 @@ void tabulate_transfer_line(struct table *table, const hf_line *line)
 const char *const adjustment_headings[] = {
     ">NUMBER", "SKU", ">WAREHOUSE", ">ON HAND", ">CHANGE", "REQUESTED", "ACTOR", "?~REASON", NULL};
 
-void tabulate_adjustment(struct table *table, const hf_adjustment *adjustment)
+void tabulate_adjustment(struct table *table, const hf_v1_waiting_adjustment *adjustment)
 {
     char time[READABLE_BYTES];
     table_uint(table, adjustment->adjustment);
@@ -71,33 +71,32 @@ const char *const stock_headings[] = {"SKU",        ">WAREHOUSE", ">ON HAND", ">
                                       ">AVAILABLE", ">VERSION",   "~",        NULL};
 
 /* Why less is available than is on hand and not held; and what is to be done about it. */
-static void append_special(struct buffer *out, const hf_stock *stock,
-                           const hf_stock_details *details)
+static void append_special(struct buffer *out, const hf_v1_stock *stock)
 {
     char number[READABLE_BYTES];
-    if (details->overcommitted > 0) {
-        buffer_printf(out, ", %s overcommitted", readable_number(details->overcommitted, number));
+    if (stock->overcommitted > 0) {
+        buffer_printf(out, ", %s overcommitted", readable_number(stock->overcommitted, number));
     }
-    if (details->retired) {
+    if (stock->retired) {
         buffer_printf(out, ", retired");
     } else if (stock->low_stock_threshold > 0 && stock->available <= stock->low_stock_threshold) {
         buffer_printf(out, ", low");
     }
-    if (details->safety_stock > 0) {
-        buffer_printf(out, ", %s safety stock", readable_number(details->safety_stock, number));
+    if (stock->safety_stock > 0) {
+        buffer_printf(out, ", %s safety stock", readable_number(stock->safety_stock, number));
     }
-    if (details->incoming > 0) {
-        buffer_printf(out, ", %s incoming", readable_number(details->incoming, number));
+    if (stock->incoming > 0) {
+        buffer_printf(out, ", %s incoming", readable_number(stock->incoming, number));
     }
-    if (details->backordered > 0) {
-        buffer_printf(out, ", %s backordered", readable_number(details->backordered, number));
+    if (stock->backordered > 0) {
+        buffer_printf(out, ", %s backordered", readable_number(stock->backordered, number));
     }
 }
 
-void tabulate_stock(struct table *table, const hf_stock *stock, const hf_stock_details *details)
+void tabulate_stock(struct table *table, const hf_v1_stock *stock)
 {
     struct buffer special = {0};
-    append_special(&special, stock, details);
+    append_special(&special, stock);
     buffer_append(&special, "", 1);
     table_text(table, stock->sku);
     table_uint(table, stock->warehouse);
@@ -112,7 +111,7 @@ void tabulate_stock(struct table *table, const hf_stock *stock, const hf_stock_d
 const char *const failed_line_headings[] = {"SKU",        ">WAREHOUSE", ">REQUESTED",
                                             ">AVAILABLE", "REASON",     NULL};
 
-void tabulate_failed_line(struct table *table, const hf_failed_line *line)
+void tabulate_failed_line(struct table *table, const hf_v1_failed_line *line)
 {
     table_text(table, line->sku);
     table_uint(table, line->warehouse);
@@ -124,7 +123,7 @@ void tabulate_failed_line(struct table *table, const hf_failed_line *line)
 const char *const placed_line_headings[] = {"SKU", ">WAREHOUSE", ">QUANTITY", NULL};
 const char *const backordered_line_headings[] = {"SKU", ">WAREHOUSE", ">BACKORDERED", NULL};
 
-void tabulate_line(struct table *table, const hf_line *line)
+void tabulate_line(struct table *table, const hf_v1_line *line)
 {
     table_text(table, line->sku);
     table_uint(table, line->warehouse);
@@ -135,7 +134,7 @@ const char *const order_line_headings[] = {"SKU",           ">WAREHOUSE", ">RESE
                                            "?>RELEASED",    "?>EXPIRED",  "?>RETURNED", ">OPEN",
                                            "?>BACKORDERED", NULL};
 
-void tabulate_order_line(struct table *table, const hf_order_line *line, int64_t backordered)
+void tabulate_order_line(struct table *table, const hf_v1_order_line *line)
 {
     table_text(table, line->sku);
     table_uint(table, line->warehouse);
@@ -145,7 +144,7 @@ void tabulate_order_line(struct table *table, const hf_order_line *line, int64_t
     table_some(table, line->expired);
     table_some(table, line->returned);
     table_int(table, line->open);
-    table_some(table, backordered);
+    table_some(table, line->backordered);
 }
 
 enum { NOTE_BYTES = 2 * READABLE_BYTES + 32 };
@@ -169,60 +168,57 @@ static void tabulate_other_warehouse(struct table *table, uint32_t warehouse)
 }
 
 /* What is not to be seen from the units that moved. */
-static const char *told_in_words(hf_history_op op, const hf_history_details *details,
-                                 char out[NOTE_BYTES])
+static const char *told_in_words(const hf_v1_history_row *row, char out[NOTE_BYTES])
 {
     char available[READABLE_BYTES];
     char other[READABLE_BYTES];
-    readable_number(details->available, available);
+    readable_number(row->available, available);
     *out = '\0';
-    if (op == HF_OP_LOW_STOCK || op == HF_OP_RECOVERED) {
+    if (row->op == HF_OP_LOW_STOCK || row->op == HF_OP_RECOVERED) {
         snprintf(out, NOTE_BYTES, "%s available (low-stock threshold: %s)", available,
-                 readable_number(details->low_stock_threshold, other));
-    } else if (op == HF_OP_OVERCOMMITTED) {
-        snprintf(out, NOTE_BYTES, "%s short", readable_number(details->overcommitted, other));
-    } else if (op == HF_OP_RESERVE_FAILED) {
+                 readable_number(row->low_stock_threshold, other));
+    } else if (row->op == HF_OP_OVERCOMMITTED) {
+        snprintf(out, NOTE_BYTES, "%s short", readable_number(row->overcommitted, other));
+    } else if (row->op == HF_OP_RESERVE_FAILED) {
         snprintf(out, NOTE_BYTES, "%s requested, %s available",
-                 readable_number(details->requested, other), available);
-    } else if (op == HF_OP_REJECTED) {
-        snprintf(out, NOTE_BYTES, "%s%s, requested by %s", details->requested > 0 ? "+" : "",
-                 readable_number(details->requested, other), details->asked_by);
-    } else if (details->other_warehouse != 0) {
-        snprintf(out, NOTE_BYTES, "%s warehouse %" PRIu32, op == HF_OP_TRANSFER_OUT ? "to" : "from",
-                 details->other_warehouse);
+                 readable_number(row->requested, other), available);
+    } else if (row->op == HF_OP_REJECTED) {
+        snprintf(out, NOTE_BYTES, "%s%s, requested by %s", row->requested > 0 ? "+" : "",
+                 readable_number(row->requested, other), row->asked_by);
+    } else if (row->other_warehouse != 0) {
+        snprintf(out, NOTE_BYTES, "%s warehouse %" PRIu32,
+                 row->op == HF_OP_TRANSFER_OUT ? "to" : "from", row->other_warehouse);
     }
     return out;
 }
 
-void tabulate_about(struct table *table, const hf_history_row *row,
-                    const hf_history_details *details)
+void tabulate_about(struct table *table, const hf_v1_history_row *row)
 {
     char number[READABLE_BYTES];
     char note[NOTE_BYTES];
     char waits[READABLE_BYTES + 16] = "";
-    int64_t change = details->backordered_after - details->backordered_before;
+    int64_t change = row->backordered_change;
     if (change != 0 && change != -row->reserved_change) { /* else it has come, and is held */
         snprintf(waits, sizeof waits, "backordered %s", readable_number(change, number));
     }
     struct buffer approved = {0};
-    if (details->approved_by[0] != '\0') {
-        buffer_printf(&approved, "approved by %s", details->approved_by);
+    if (row->approved_by[0] != '\0') {
+        buffer_printf(&approved, "approved by %s", row->approved_by);
     }
     buffer_append(&approved, "", 1);
     table_texts(table,
-                (const char *[]){row->order_id, waits, told_in_words(row->op, details, note),
+                (const char *[]){row->order_id, waits, told_in_words(row, note),
                                  (const char *)approved.data, row->reason, row->remark, NULL});
     buffer_free(&approved);
 }
 
-void tabulate_history_row(struct table *table, const hf_stock_key *stock, const hf_history_row *row,
-                          const hf_history_details *details)
+void tabulate_history_row(struct table *table, bool with_stock, const hf_v1_history_row *row)
 {
     char time[READABLE_BYTES];
     table_text(table, row->time_ms != 0 ? readable_local_time(row->time_ms, time) : "");
-    if (stock != NULL) {
-        table_text(table, stock->sku);
-        tabulate_other_warehouse(table, stock->warehouse);
+    if (with_stock) {
+        table_text(table, row->sku);
+        tabulate_other_warehouse(table, row->warehouse);
     }
     table_text(table, hf_history_op_name(row->op));
     table_change(table, row->on_hand_change);
@@ -230,7 +226,7 @@ void tabulate_history_row(struct table *table, const hf_stock_key *stock, const 
     table_change(table, row->reserved_change);
     table_int(table, row->reserved_after);
     table_text(table, row->actor);
-    tabulate_about(table, row, details);
+    tabulate_about(table, row);
 }
 
 const char *const kind_sum_headings[] = {"SKU",   "?>WH",  "OP",    ">CHANGES", ">ON HAND",
@@ -260,8 +256,8 @@ static void tabulate_moved(struct table *table, int64_t units, int64_t change)
     buffer_free(&text);
 }
 
-void tabulate_kind_sum(struct table *table, const hf_stock_movements *stock,
-                       const hf_kind_sum *kind)
+void tabulate_kind_sum(struct table *table, const hf_v1_stock_movements *stock,
+                       const hf_v1_kind_sum *kind)
 {
     char mean[READABLE_BYTES];
     /* Of these kinds the units are none that moved. */

@@ -5,39 +5,37 @@
 #ifndef CLUSTER_TABULATE_H
 #define CLUSTER_TABULATE_H
 
-#include <holdfast/holdfast.h>
+#include <holdfast/messages.h>
 
 #include "table.h"
 
 /* The last column has no heading: it tells what is special about a stock, and is mostly empty. */
 extern const char *const stock_headings[];
-void tabulate_stock(struct table *table, const hf_stock *stock, const hf_stock_details *details);
+void tabulate_stock(struct table *table, const hf_v1_stock *stock);
 extern const char *const placed_line_headings[];
 extern const char *const backordered_line_headings[];
-void tabulate_line(struct table *table, const hf_line *line);
+void tabulate_line(struct table *table, const hf_v1_line *line);
 extern const char *const failed_line_headings[];
-void tabulate_failed_line(struct table *table, const hf_failed_line *line);
+void tabulate_failed_line(struct table *table, const hf_v1_failed_line *line);
 extern const char *const order_line_headings[];
-void tabulate_order_line(struct table *table, const hf_order_line *line, int64_t backordered);
+void tabulate_order_line(struct table *table, const hf_v1_order_line *line);
 extern const char *const adjustment_headings[];
-void tabulate_adjustment(struct table *table, const hf_adjustment *adjustment);
+void tabulate_adjustment(struct table *table, const hf_v1_waiting_adjustment *adjustment);
 extern const char *const transfer_headings[];
-void tabulate_transfer(struct table *table, const hf_transfer *transfer);
+void tabulate_transfer(struct table *table, const hf_v1_transfer_on_its_way *transfer);
 extern const char *const transfer_line_headings[];
-void tabulate_transfer_line(struct table *table, const hf_line *line);
+void tabulate_transfer_line(struct table *table, const hf_v1_line *line);
 extern const char *const warehouse_headings[];
 void tabulate_warehouse(struct table *table, const hf_warehouse *warehouse);
 /* Of one stock; of several: then the row says whose it is. */
 extern const char *const history_headings[];
 extern const char *const change_headings[];
-void tabulate_history_row(struct table *table, const hf_stock_key *stock, const hf_history_row *row,
-                          const hf_history_details *details);
+void tabulate_history_row(struct table *table, bool with_stock, const hf_v1_history_row *row);
 /* In one cell what else there is to say of a change: few have more than an order or a reason. */
-void tabulate_about(struct table *table, const hf_history_row *row,
-                    const hf_history_details *details);
+void tabulate_about(struct table *table, const hf_v1_history_row *row);
 extern const char *const kind_sum_headings[];
-void tabulate_kind_sum(struct table *table, const hf_stock_movements *stock,
-                       const hf_kind_sum *kind);
+void tabulate_kind_sum(struct table *table, const hf_v1_stock_movements *stock,
+                       const hf_v1_kind_sum *kind);
 extern const char *const past_stock_headings[];
 void tabulate_past_stock(struct table *table, const hf_past_stock *stock);
 

@@ -11,7 +11,7 @@ STOCK_KEYS = {
     "low_stock_threshold", "created_at", "updated_at", "last_index", "safety_stock", "retired", "incoming",
     "overcommitted",
     "backorder_limit", "backordered",
-}  # fmt: skip
+} | {field.name for field in harness.ledger_pb2.Stock.DESCRIPTOR.fields if field.message_type is None}  # fmt: skip
 ROW_KEYS = {
     "log_index", "sub", "op", "on_hand_change", "on_hand_before", "on_hand_after", "reserved_change", "reserved_before",
     "reserved_after", "order_id", "request_id", "time", "actor", "reason", "remark", "trace_id", "sku", "warehouse",

@@ -328,7 +328,7 @@ const struct subcommand cluster_promote_subcommand = {
 static void print_leader(struct verb *verb, const hf_leadership *leadership)
 {
     if (verb->output == OUTPUT_JSON) {
-        PRINT_JSON(render_leadership, leadership);
+        PRINT_JSON(render_hf_leadership, leadership);
     } else {
         printf("node %" PRIu64 " is%s the leader (term %" PRIu64 ")\n", leadership->leader_id,
                leadership->unchanged ? " already" : "", leadership->term);

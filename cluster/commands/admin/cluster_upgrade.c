@@ -15,7 +15,7 @@ static const char *const upgrade_headings[] = {">LEDGER VERSION", "CHANGED", ">I
 static void print_upgrade(const struct verb *verb, const hf_upgrade *upgrade)
 {
     if (verb->output == OUTPUT_JSON) {
-        PRINT_JSON(render_upgrade, upgrade);
+        PRINT_JSON(render_hf_upgrade, upgrade);
         return;
     }
     struct table table;

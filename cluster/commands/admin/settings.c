@@ -66,24 +66,9 @@ static void print_table(const hf_settings *settings)
 
 static void print_json(const hf_settings *settings)
 {
-    static const char *const kinds[] = {"NUMBER", "DURATION", "SWITCH"};
-    struct buffer line = {0};
     for (size_t i = 0; i < settings->count; i++) {
-        const hf_setting *setting = &settings->items[i];
-        struct json json = json_into(&line);
-        json_object_begin(&json);
-        json_field_text(&json, "name", setting->name);
-        json_field_text(&json, "kind", (unsigned)setting->kind < 3 ? kinds[setting->kind] : "");
-        json_field_int(&json, "value", setting->value);
-        json_field_int(&json, "default_value", setting->default_value);
-        json_field_int(&json, "least", setting->least);
-        json_field_int(&json, "most", setting->most);
-        json_field_text(&json, "zero", setting->zero);
-        json_field_text(&json, "about", setting->about);
-        json_object_end(&json);
-        verb_print_line(&line);
+        PRINT_JSON(render_hf_setting, &settings->items[i]);
     }
-    buffer_free(&line);
 }
 
 /* ---- changing ---- */

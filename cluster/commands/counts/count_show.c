@@ -47,7 +47,7 @@ static void print_count(struct table *table, const void *page, size_t at)
 {
     const hf_count_list *list = page;
     table != NULL ? tabulate_count(table, &list->items[at])
-                  : PRINT_JSON(render_count, &list->items[at]);
+                  : PRINT_JSON(render_count_with_totals, &list->items[at]);
 }
 
 static void refuse_count(struct verb *verb, hf_verdict verdict)
@@ -73,7 +73,7 @@ static const char *const line_headings[] = {"SKU",         ">EXPECTED",    ">COU
                                             ">DIFFERENCE", ">ON HAND NOW", "+COUNTED AT",
                                             "?BY",         "?~",           NULL};
 
-static void tabulate_counted(struct table *table, const hf_counted_line *line)
+static void tabulate_counted(struct table *table, const hf_v1_counted_line *line)
 {
     char time[READABLE_BYTES];
     table_text(table, line->sku);
@@ -115,13 +115,17 @@ static hf_verdict fetch_lines(struct verb *verb, const char *token, void *page)
     hf_count_lines which = to_count         ? HF_LINES_TO_COUNT
                            : only_different ? HF_LINES_DIFFERENT
                                             : HF_LINES_COUNTED;
-    return hf_list_count_lines(verb->client, count_id, which, LIMIT_PAGE_ROWS, token,
-                               &verb->reading.options, page);
+    const hf_v1_list_count_lines_request list = {.size = sizeof list,
+                                                 .page_size = LIMIT_PAGE_ROWS,
+                                                 .page_token = token,
+                                                 .count_id = count_id,
+                                                 .which = which};
+    return hf_v1_list_count_lines(verb->client, &list, &verb->reading.options, page);
 }
 
 static void print_line(struct table *table, const void *page, size_t at)
 {
-    const hf_counted_line *line = &((const hf_counted_list *)page)->items[at];
+    const hf_v1_counted_line *line = ((const hf_v1_list_count_lines_response *)page)->items[at];
     sums.different += line->difference != 0;
     add_up(line->difference > 0 ? &sums.surplus : &sums.shortage,
            line->difference > 0 ? line->difference : -line->difference);

@@ -184,20 +184,10 @@ static bool read_text(struct batch *batch, const char *path)
 
 /* ---- what came of them ---- */
 
-static struct result_parts parts_at(const hf_results *results, size_t at)
-{
-    struct result_parts parts = {0};
-    parts.placed = hf_placed_lines_at(results, at, &parts.placed_count);
-    parts.adjustment = hf_result_adjustment_at(results, at);
-    parts.backordered = hf_backordered_lines_at(results, at, &parts.backordered_count);
-    return parts;
-}
-
 static void print_json(const hf_results *results)
 {
     for (size_t i = 0; i < results->count; i++) {
-        struct result_parts parts = parts_at(results, i);
-        PRINT_JSON(render_result, &results->items[i], &parts);
+        PRINT_JSON(render_result, &results->items[i], hf_result_message_at(results, i));
     }
 }
 
@@ -211,11 +201,9 @@ static void print_table(const struct batch *batch, const hf_results *results)
             continue;
         }
         buffer_printf(&line, "line %" PRIu32 ": ", batch->lines[i]);
-        struct result_parts parts = parts_at(results, i);
-        change_append_outcome(&line, &batch->requests[i], result, &parts);
+        change_append_outcome(&line, &batch->requests[i], result, hf_result_message_at(results, i));
         verb_print_line(&line);
-        change_print_failed_lines(result);
-        change_print_order_lines(&parts);
+        change_print_lines(hf_result_message_at(results, i));
     }
     if (results->verdict != HF_OK) {
         puts("nothing was changed");

@@ -68,15 +68,13 @@ static bool read_first_version(struct order_run *run, int64_t until_ms)
 }
 
 struct found {
-    const hf_stock_key *stock;
-    const hf_history_row *row;
-    const hf_history_details *details;
+    const hf_v1_history_row *row;
 };
 
 static int by_place(const void *a, const void *b)
 {
-    const hf_history_row *left = ((const struct found *)a)->row;
-    const hf_history_row *right = ((const struct found *)b)->row;
+    const hf_v1_history_row *left = ((const struct found *)a)->row;
+    const hf_v1_history_row *right = ((const struct found *)b)->row;
     if (left->log_index != right->log_index) {
         return left->log_index < right->log_index ? -1 : 1;
     }
@@ -96,7 +94,7 @@ static void show_rows(struct order_run *run)
     for (size_t i = 0; i < run->page_count; i++) {
         for (size_t k = 0; k < run->pages[i]->count; k++) {
             const hf_history *page = run->pages[i];
-            found[count++] = (struct found){&page->stocks[k], &page->rows[k], &page->details[k]};
+            found[count++] = (struct found){hf_history_message_at(page, k)};
         }
     }
     qsort(found, count, sizeof *found, by_place);
@@ -104,7 +102,7 @@ static void show_rows(struct order_run *run)
     rows.incomplete_until_ms = run->incomplete_until_ms;
     for (size_t i = 0; i < count; i++) {
         if (i == 0 || by_place(&found[i - 1], &found[i]) != 0) {
-            history_rows_add(&rows, found[i].stock, found[i].row, found[i].details);
+            history_rows_add(&rows, found[i].row);
         }
     }
     history_rows_flush(&rows);

@@ -15,20 +15,20 @@ static const char *const states[] = {"any",     "active",   "deducted", "release
 static const char *const headings[] = {"ORDER",         "STATE", ">LINES",  ">HELD",
                                        "?>BACKORDERED", ">SOLD", "EXPIRES", NULL};
 
-static void tabulate_order(struct table *table, const hf_order *order)
+static void tabulate_order(struct table *table, const hf_v1_order *order)
 {
     char expires[READABLE_BYTES] = "";
     int64_t held = 0;
     int64_t backordered = 0;
     int64_t sold = 0;
-    for (size_t i = 0; i < order->line_count; i++) {
-        held += order->lines[i].open - order->backordered[i];
-        backordered += order->backordered[i];
-        sold += order->lines[i].deducted - order->lines[i].returned;
+    for (size_t i = 0; i < order->lines_count; i++) {
+        held += order->lines[i]->open - order->lines[i]->backordered;
+        backordered += order->lines[i]->backordered;
+        sold += order->lines[i]->deducted - order->lines[i]->returned;
     }
     table_text(table, order->order_id);
     table_text(table, hf_order_state_name(order->state));
-    table_int(table, (int64_t)order->line_count);
+    table_int(table, (int64_t)order->lines_count);
     table_int(table, held);
     table_some(table, backordered);
     table_int(table, sold);
@@ -58,8 +58,8 @@ static hf_verdict fetch_orders(struct verb *verb, const char *token, void *page)
 static void print_order(struct table *table, const void *page, size_t at)
 {
     const hf_order_list *list = page;
-    table != NULL ? tabulate_order(table, &list->items[at])
-                  : PRINT_JSON(render_listed_order, &list->items[at]);
+    table != NULL ? tabulate_order(table, hf_order_message_at(list, at))
+                  : PRINT_JSON(render_order, hf_order_message_at(list, at));
 }
 
 const struct subcommand order_list_subcommand = {

@@ -266,24 +266,25 @@ static void print_order_time(const char *name, int64_t time_ms)
     print_order_fact(name, time_ms != 0 ? readable_time(time_ms, time) : NULL);
 }
 
-static void print_what_it_waits_for(const hf_order *order)
+static void print_what_it_waits_for(const hf_v1_order *order)
 {
     char number[READABLE_BYTES];
     char text[READABLE_BYTES + 80];
     int64_t units = 0;
-    for (size_t i = 0; i < order->line_count; i++) {
-        units += order->backordered[i];
+    for (size_t i = 0; i < order->lines_count; i++) {
+        units += order->lines[i]->backordered;
     }
     snprintf(text, sizeof text, "%s backordered %s; to wait longer, use order extend --ttl",
              readable_number(units, number), readable_words((uint64_t)units, "unit", "units"));
     print_order_fact("pending", units > 0 ? text : NULL);
 }
 
-static void print_order_table(const hf_order *order)
+static void print_order_table(const hf_v1_get_order_response *reply)
 {
-    if (order->verdict != HF_OK) {
+    const hf_v1_order *order = reply->order;
+    if (reply->verdict != HF_OK) {
         struct buffer line = {0};
-        buffer_printf(&line, "%s: %s", hf_verdict_name(order->verdict), order->message);
+        buffer_printf(&line, "%s: %s", hf_verdict_name(reply->verdict), reply->message);
         verb_print_line(&line);
         buffer_free(&line);
         return;
@@ -298,22 +299,23 @@ static void print_order_table(const hf_order *order)
     print_order_fact("reason", order->reason);
     struct table table;
     table_begin(&table, stdout, order_line_headings);
-    for (size_t i = 0; i < order->line_count; i++) {
-        tabulate_order_line(&table, &order->lines[i], order->backordered[i]);
+    for (size_t i = 0; i < order->lines_count; i++) {
+        tabulate_order_line(&table, order->lines[i]);
     }
     table_end(&table);
 }
 
 static void run_get(struct verb *verb)
 {
-    hf_order *order;
-    hf_verdict verdict = VERB_CALL(
-        verb, hf_get_order(verb->client, request.command.order_id, &verb->reading.options, &order));
-    if (reply_take(verb, verdict, order)) {
-        verb->output == OUTPUT_JSON ? PRINT_JSON(render_order, order, verb->reading.stale)
-                                    : print_order_table(order);
+    const hf_v1_get_order_request get = {.size = sizeof get, .order_id = request.command.order_id};
+    hf_v1_get_order_response *reply;
+    hf_verdict verdict =
+        VERB_CALL(verb, hf_v1_get_order(verb->client, &get, &verb->reading.options, &reply));
+    if (reply_take(verb, verdict, reply)) {
+        verb->output == OUTPUT_JSON ? PRINT_JSON(render_get_order_response, reply)
+                                    : print_order_table(reply);
     }
-    hf_free(order);
+    hf_free(reply);
 }
 
 const struct subcommand order_get_subcommand = {

@@ -14,15 +14,16 @@
 
 static hf_verdict fetch_adjustments(struct verb *verb, const char *token, void *page)
 {
-    return hf_list_waiting_adjustments(verb->client, LIMIT_PAGE_ROWS, token, &verb->reading.options,
-                                       page);
+    const hf_v1_list_waiting_adjustments_request list = {
+        .size = sizeof list, .page_size = LIMIT_PAGE_ROWS, .page_token = token};
+    return hf_v1_list_waiting_adjustments(verb->client, &list, &verb->reading.options, page);
 }
 
 static void print_adjustment(struct table *table, const void *page, size_t at)
 {
-    const hf_adjustment_list *list = page;
-    table != NULL ? tabulate_adjustment(table, &list->items[at])
-                  : PRINT_JSON(render_adjustment, &list->items[at]);
+    const hf_v1_list_waiting_adjustments_response *list = page;
+    table != NULL ? tabulate_adjustment(table, list->items[at])
+                  : PRINT_JSON(render_waiting_adjustment, list->items[at]);
 }
 
 const struct subcommand stock_waiting_subcommand = {

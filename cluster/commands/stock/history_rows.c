@@ -13,21 +13,20 @@ void history_rows_begin(struct history_rows *rows, struct verb *verb, bool of_ma
     table_begin(&rows->table, stdout, of_many ? change_headings : history_headings);
 }
 
-void history_rows_add(struct history_rows *rows, const hf_stock_key *stock,
-                      const hf_history_row *row, const hf_history_details *details)
+void history_rows_add(struct history_rows *rows, const hf_v1_history_row *row)
 {
     if (rows->verb->output == OUTPUT_TABLE) {
-        tabulate_history_row(&rows->table, rows->of_many ? stock : NULL, row, details);
+        tabulate_history_row(&rows->table, rows->of_many, row);
         return;
     }
-    PRINT_JSON(render_history_row, stock, row, details);
+    PRINT_JSON(render_history_row, row);
 }
 
 void history_rows_add_page(struct history_rows *rows, const hf_history *page, bool backwards)
 {
     for (size_t i = 0; i < page->count; i++) {
         size_t at = backwards ? page->count - 1 - i : i;
-        history_rows_add(rows, &page->stocks[at], &page->rows[at], &page->details[at]);
+        history_rows_add(rows, hf_history_message_at(page, at));
     }
     rows->incomplete_until_ms = page->incomplete_until_ms;
 }

@@ -5,6 +5,8 @@
 #ifndef CLUSTER_HISTORY_ROWS_H
 #define CLUSTER_HISTORY_ROWS_H
 
+#include <holdfast/messages.h>
+
 #include "cli/verb.h"
 #include "output/table.h"
 
@@ -16,8 +18,7 @@ struct history_rows {
 };
 
 void history_rows_begin(struct history_rows *rows, struct verb *verb, bool of_many);
-void history_rows_add(struct history_rows *rows, const hf_stock_key *stock,
-                      const hf_history_row *row, const hf_history_details *details);
+void history_rows_add(struct history_rows *rows, const hf_v1_history_row *row);
 /* A page, in its order or backwards. */
 void history_rows_add_page(struct history_rows *rows, const hf_history *page, bool backwards);
 /* Shows what has been added. */

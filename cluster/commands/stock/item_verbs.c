@@ -39,29 +39,6 @@ static void tabulate_item(struct table *table, const hf_v1_item *item)
     table_text(table, item->name);
 }
 
-static void render_item(struct json *json, const hf_v1_item *item)
-{
-    json_object_begin(json);
-    json_field_text(json, "sku", item->sku);
-    json_field_text(json, "name", item->name);
-    json_field_text(json, "barcode", item->barcode);
-    json_field_time(json, "updated_at", item->updated_at_ms);
-    json_object_end(json);
-}
-
-static void render_get_item_response(struct json *json, const hf_v1_get_item_response *reply)
-{
-    json_object_begin(json);
-    json_field_text(json, "verdict", hf_verdict_name(reply->verdict));
-    if (reply->item != NULL) {
-        json_key(json, "item");
-        render_item(json, reply->item);
-    }
-    json_field_uint(json, "log_index", reply->log_index);
-    render_age(json, reply->age_ms != 0, reply->age_ms);
-    json_object_end(json);
-}
-
 /* ---- get ---- */
 
 static hf_v1_get_item_request get = {.size = sizeof get};

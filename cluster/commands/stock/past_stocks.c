@@ -46,7 +46,7 @@ static void print_page(struct verb *verb, const hf_past_stock_list *page,
             verb->exit_code = exit_code_of(stock->verdict);
         }
         if (verb->output == OUTPUT_JSON) {
-            PRINT_JSON(render_past_stock, stock);
+            PRINT_JSON(render_hf_past_stock, stock);
         } else if (stock->verdict == HF_OK) {
             tabulate_past_stock(table, stock);
         } else {

@@ -12,7 +12,7 @@
 #include "stock_verbs.h"
 #include "warehouse.h"
 
-static hf_history_filter filter = HF_HISTORY_FILTER;
+static hf_v1_sum_history_request filter = {.size = sizeof filter, .page_size = LIMIT_PAGE_ROWS};
 static struct period period;
 
 static bool check_period(struct verb *verb)
@@ -27,18 +27,18 @@ static bool check_period(struct verb *verb)
 
 static hf_verdict fetch_movements(struct verb *verb, const char *token, void *page)
 {
-    return hf_sum_history(verb->client, &filter, LIMIT_PAGE_ROWS, token, &verb->reading.options,
-                          page);
+    filter.page_token = token;
+    return hf_v1_sum_history(verb->client, &filter, &verb->reading.options, page);
 }
 
 static void print_movement(struct table *table, const void *page, size_t at)
 {
-    const hf_stock_movements *stock = &((const hf_history_sums *)page)->items[at];
+    const hf_v1_stock_movements *stock = ((const hf_v1_sum_history_response *)page)->items[at];
     if (table == NULL) {
-        PRINT_JSON(render_stock_sums, stock);
+        PRINT_JSON(render_stock_movements, stock);
     }
-    for (size_t k = 0; table != NULL && k < stock->kind_count; k++) {
-        tabulate_kind_sum(table, stock, &stock->kinds[k]);
+    for (size_t k = 0; table != NULL && k < stock->kinds_count; k++) {
+        tabulate_kind_sum(table, stock, stock->kinds[k]);
     }
 }
 

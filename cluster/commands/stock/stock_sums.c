@@ -14,68 +14,12 @@
 #include "stock_verbs.h"
 #include "warehouse.h"
 
-/* ---- JSON ---- */
-
-/* What StockPlace and StockSum have both. */
-static void render_coming(struct json *json, int64_t arriving, int64_t overdue, int64_t undated,
-                          int64_t promisable)
-{
-    json_field_int(json, "arriving", arriving);
-    json_field_int(json, "overdue", overdue);
-    json_field_int(json, "undated", undated);
-    json_field_int(json, "promisable", promisable);
-}
-
-static void render_arrivals(struct json *json, const hf_stock_place *place)
-{
-    json_key(json, "arrivals");
-    json_array_begin(json);
-    for (size_t i = 0; i < place->arrival_count; i++) {
-        json_object_begin(json);
-        if (place->arrivals[i].expected_at_ms != 0) {
-            json_field_time(json, "expected_at", place->arrivals[i].expected_at_ms);
-        }
-        json_field_int(json, "quantity", place->arrivals[i].quantity);
-        json_object_end(json);
-    }
-    json_array_end(json);
-}
-
-static void render_place(struct json *json, const hf_stock_place *place, bool promises)
+static void render_sum(struct json *json, const hf_v1_stock_sum *sum,
+                       const hf_v1_sum_stock_response *sums)
 {
     json_object_begin(json);
-    json_key(json, "stock");
-    render_stock(json, place->stock, place->details);
-    json_field_bool(json, "disabled", place->disabled);
-    if (promises) {
-        render_coming(json, place->arriving, place->overdue, place->undated, place->promisable);
-        render_arrivals(json, place);
-    }
-    json_object_end(json);
-}
-
-/* StockSum, and what tells of which moment it is. */
-static void render_sum(struct json *json, const hf_stock_sum *sum, const hf_stock_sums *sums,
-                       bool promises, bool with_age)
-{
-    json_object_begin(json);
-    json_field_text(json, "verdict", hf_verdict_name(sum->verdict));
-    json_field_text(json, "sku", sum->sku);
-    json_field_int(json, "on_hand", sum->on_hand);
-    json_field_int(json, "reserved", sum->reserved);
-    json_field_int(json, "available", sum->available);
-    json_field_int(json, "incoming", sum->incoming);
-    if (promises) {
-        render_coming(json, sum->arriving, sum->overdue, sum->undated, sum->promisable);
-    }
-    json_key(json, "places");
-    json_array_begin(json);
-    for (size_t i = 0; i < sum->place_count; i++) {
-        render_place(json, sum->places[i], promises);
-    }
-    json_array_end(json);
-    json_field_uint(json, "log_index", sums->log_index);
-    render_age(json, with_age, sums->age_ms);
+    render_stock_sum_fields(json, sum);
+    render_freshness(json, sums->log_index, sums->age_ms);
     json_object_end(json);
 }
 
@@ -96,23 +40,23 @@ static void append_units(struct buffer *out, int64_t units, const char *what)
 }
 
 /* A row's last cell: why there is less than one may think. `place` NULL: all of them. */
-static void tabulate_remark(struct table *table, const hf_stock_place *place, int64_t incoming,
+static void tabulate_remark(struct table *table, const hf_v1_stock_place *place, int64_t incoming,
                             int64_t overdue, int64_t undated, bool promises)
 {
     struct buffer remark = {0};
     if (place != NULL && place->disabled) {
         buffer_printf(&remark, "new holds disabled");
     }
-    if (place != NULL && place->details->retired) {
+    if (place != NULL && place->stock->retired) {
         buffer_printf(&remark, "%sretired", remark.len > 0 ? ", " : "");
     }
-    append_units(&remark, place != NULL ? place->details->safety_stock : 0, "safety stock");
-    append_units(&remark, place != NULL ? place->details->overcommitted : 0, "overcommitted");
+    append_units(&remark, place != NULL ? place->stock->safety_stock : 0, "safety stock");
+    append_units(&remark, place != NULL ? place->stock->overcommitted : 0, "overcommitted");
     if (promises) {
         append_units(&remark, overdue, "overdue");
         append_units(&remark, undated, "undated");
     } else {
-        append_units(&remark, place != NULL ? place->details->backordered : 0, "backordered");
+        append_units(&remark, place != NULL ? place->stock->backordered : 0, "backordered");
         append_units(&remark, incoming, "incoming");
     }
     buffer_append(&remark, "", 1);
@@ -120,29 +64,27 @@ static void tabulate_remark(struct table *table, const hf_stock_place *place, in
     buffer_free(&remark);
 }
 
-static void tabulate_place(struct table *table, const hf_stock_place *place, bool promises)
+static void tabulate_place(struct table *table, const hf_v1_stock_place *place, bool promises)
 {
-    const hf_stock *stock = place->stock;
+    const hf_v1_stock *stock = place->stock;
     int64_t available = place->disabled ? 0 : stock->available;
     table_text(table, stock->sku);
     table_uint(table, stock->warehouse);
     table_int(table, promises ? available : stock->on_hand);
     table_int(table, promises ? place->arriving : stock->reserved);
     if (promises) {
-        table_some(table, place->details->backordered);
+        table_some(table, place->stock->backordered);
     }
     table_int(table, promises ? place->promisable : available);
-    tabulate_remark(table, place, place->details->incoming, place->overdue, place->undated,
-                    promises);
+    tabulate_remark(table, place, place->stock->incoming, place->overdue, place->undated, promises);
 }
 
-static void tabulate_sum(struct table *table, const hf_stock_sum *sum, bool promises)
+static void tabulate_sum(struct table *table, const hf_v1_stock_sum *sum, bool promises)
 {
     int64_t backordered = 0;
-    for (size_t i = 0; i < sum->place_count; i++) {
+    for (size_t i = 0; i < sum->places_count; i++) {
         tabulate_place(table, sum->places[i], promises);
-        if (__builtin_add_overflow(backordered, sum->places[i]->details->backordered,
-                                   &backordered)) {
+        if (__builtin_add_overflow(backordered, sum->places[i]->stock->backordered, &backordered)) {
             backordered = INT64_MAX;
         }
     }
@@ -160,17 +102,17 @@ static void tabulate_sum(struct table *table, const hf_stock_sum *sum, bool prom
 static const char *const arrival_headings[] = {"SKU", ">WAREHOUSE", "EXPECTED", ">UNITS", NULL};
 
 /* When it comes, which a sum does not tell. */
-static void print_arrivals(const hf_stock_sums *sums)
+static void print_arrivals(const hf_v1_sum_stock_response *sums)
 {
     struct table table;
     size_t count = 0;
     char time[READABLE_BYTES];
     table_begin(&table, stdout, arrival_headings);
-    for (size_t i = 0; i < sums->count; i++) {
-        for (size_t k = 0; k < sums->items[i]->place_count; k++) {
-            const hf_stock_place *place = sums->items[i]->places[k];
-            for (size_t n = 0; n < place->arrival_count; n++, count++) {
-                const hf_arrival *arrival = &place->arrivals[n];
+    for (size_t i = 0; i < sums->sums_count; i++) {
+        for (size_t k = 0; k < sums->sums[i]->places_count; k++) {
+            const hf_v1_stock_place *place = sums->sums[i]->places[k];
+            for (size_t n = 0; n < place->arrivals_count; n++, count++) {
+                const hf_v1_arrival *arrival = place->arrivals[n];
                 table_text(&table, place->stock->sku);
                 table_uint(&table, place->stock->warehouse);
                 table_text(&table, arrival->expected_at_ms != 0
@@ -186,15 +128,15 @@ static void print_arrivals(const hf_stock_sums *sums)
     table_free(&table);
 }
 
-static void print_sums(struct verb *verb, const hf_stock_sums *sums, bool promises, bool with_age)
+static void print_sums(struct verb *verb, const hf_v1_sum_stock_response *sums, bool promises)
 {
     struct table table;
     bool found = false;
     table_begin(&table, stdout, promises ? promise_headings : sum_headings);
-    for (size_t i = 0; i < sums->count; i++) {
-        const hf_stock_sum *sum = sums->items[i];
+    for (size_t i = 0; i < sums->sums_count; i++) {
+        const hf_v1_stock_sum *sum = sums->sums[i];
         if (verb->output == OUTPUT_JSON) {
-            PRINT_JSON(render_sum, sum, sums, promises, with_age);
+            PRINT_JSON(render_sum, sum, sums);
             verb->exit_code = sum->verdict != HF_OK ? exit_code_of(sum->verdict) : verb->exit_code;
         } else if (sum->verdict == HF_OK) {
             tabulate_sum(&table, sum, promises);
@@ -213,13 +155,16 @@ static void print_sums(struct verb *verb, const hf_stock_sums *sums, bool promis
 
 void show_stock_sums(struct verb *verb, int64_t promise_by_ms)
 {
-    hf_stock_sums *sums;
+    hf_v1_sum_stock_response *sums;
+    const hf_v1_sum_stock_request sum = {.size = sizeof sum,
+                                         .skus = (const char *const *)verb->arguments.operands,
+                                         .skus_count = (size_t)verb->arguments.operand_count,
+                                         .promise_by_ms = promise_by_ms};
+    render_options.promise = promise_by_ms != 0;
     hf_verdict verdict =
-        VERB_CALL(verb, hf_sum_stock(verb->client, (const char *const *)verb->arguments.operands,
-                                     (size_t)verb->arguments.operand_count, promise_by_ms,
-                                     &verb->reading.options, &sums));
+        VERB_CALL(verb, hf_v1_sum_stock(verb->client, &sum, &verb->reading.options, &sums));
     if (reply_take(verb, verdict, sums)) {
-        print_sums(verb, sums, promise_by_ms != 0, verb->reading.stale);
+        print_sums(verb, sums, promise_by_ms != 0);
     }
     hf_free(sums);
 }

@@ -156,7 +156,7 @@ static void print_stocks_table(struct verb *verb, const hf_stock_list *list)
     for (size_t i = 0; i < list->count; i++) {
         if (list->items[i].verdict == HF_OK) {
             found++;
-            tabulate_stock(&table, &list->items[i].stock, hf_stock_list_details(list, i));
+            tabulate_stock(&table, hf_stock_message_at(list, i));
         } else {
             fail_missing_stock(verb, list->items[i].stock.sku, list->items[i].verdict);
         }
@@ -177,7 +177,7 @@ static void get_stocks(struct verb *verb, const hf_stock_key *keys, size_t count
             verb->exit_code = exit_code_of(list->items[i].verdict);
         }
         for (size_t i = 0; i < list->count && verb->output == OUTPUT_JSON; i++) {
-            PRINT_JSON(render_stock_item, &list->items[i], list, verb->reading.stale);
+            PRINT_JSON(render_stock_item, list, i);
         }
         if (verb->output == OUTPUT_TABLE) {
             print_stocks_table(verb, list);
@@ -247,9 +247,8 @@ static hf_verdict fetch_stocks(struct verb *verb, const char *token, void *page)
 static void print_stock(struct table *table, const void *page, size_t at)
 {
     const hf_stock_list *list = page;
-    table != NULL
-        ? tabulate_stock(table, &list->items[at].stock, hf_stock_list_details(list, at))
-        : PRINT_JSON(render_stock, &list->items[at].stock, hf_stock_list_details(list, at));
+    table != NULL ? tabulate_stock(table, hf_stock_message_at(list, at))
+                  : PRINT_JSON(render_stock, hf_stock_message_at(list, at));
 }
 
 static bool check_list(struct verb *verb)
@@ -289,35 +288,37 @@ const struct subcommand stock_list_subcommand = {
 
 /* ---- check ---- */
 
-static hf_order_check check = HF_ORDER_CHECK;
+static hf_v1_check_stock_request check = {.size = sizeof check};
 
-static void print_availability(const struct verb *verb, const hf_availability *availability)
+static void print_availability(const struct verb *verb,
+                               const hf_v1_check_stock_response *availability)
 {
     if (verb->output == OUTPUT_JSON) {
-        PRINT_JSON(render_availability, availability, verb->reading.stale);
+        PRINT_JSON(render_check_stock_response, availability);
         return;
     }
-    if (availability->failed_line_count == 0) {
+    if (availability->failed_lines_count == 0) {
         puts(check.allow_backorder ? "all lines are available or can be backordered"
                                    : "all lines are available");
         return;
     }
     struct table table;
     table_begin(&table, stdout, failed_line_headings);
-    for (size_t i = 0; i < availability->failed_line_count; i++) {
-        tabulate_failed_line(&table, &availability->failed_lines[i]);
+    for (size_t i = 0; i < availability->failed_lines_count; i++) {
+        tabulate_failed_line(&table, availability->failed_lines[i]);
     }
     table_end(&table);
 }
 
 static void run_check(struct verb *verb)
 {
-    hf_availability *availability;
+    hf_v1_check_stock_response *availability;
     check.lines = request.command.lines;
-    check.line_count = request.command.line_count;
+    check.lines_count = request.command.line_count;
     hf_verdict verdict = VERB_CALL(
-        verb, hf_check_order(verb->client, &check, &verb->reading.options, &availability));
+        verb, hf_v1_check_stock(verb->client, &check, &verb->reading.options, &availability));
     if (reply_take(verb, verdict, availability)) {
+        verb->exit_code = availability->available ? EXIT_CODE_DONE : EXIT_CODE_REFUSED;
         print_availability(verb, availability);
     }
     hf_free(availability);

@@ -15,12 +15,12 @@
 /* Of what is left after a part was taken in: as much as a screen holds. */
 #define LINES_SHOWN 20
 
-static void print_lines(const hf_transfer *transfer, size_t most)
+static void print_lines(const hf_v1_transfer_on_its_way *transfer, size_t most)
 {
     struct table table;
     table_begin(&table, stdout, transfer_line_headings);
-    for (size_t i = 0; i < transfer->line_count && i < most; i++) {
-        tabulate_transfer_line(&table, &transfer->lines[i]);
+    for (size_t i = 0; i < transfer->lines_count && i < most; i++) {
+        tabulate_transfer_line(&table, transfer->lines[i]);
     }
     table_end(&table);
 }
@@ -33,10 +33,10 @@ static void print_what_is_left(struct verb *verb, const char *transfer_id)
     if (verdict == HF_TRANSFER_STATE) {
         puts("the transfer is complete");
     } else if (verdict == HF_OK) {
-        const hf_transfer *transfer = &list->items[0];
+        const hf_v1_transfer_on_its_way *transfer = hf_transfer_message_at(list, 0);
         print_lines(transfer, LINES_SHOWN);
-        if (transfer->line_count > LINES_SHOWN) {
-            size_t more = transfer->line_count - LINES_SHOWN;
+        if (transfer->lines_count > LINES_SHOWN) {
+            size_t more = transfer->lines_count - LINES_SHOWN;
             char number[READABLE_BYTES];
             struct buffer line = {0};
             buffer_printf(&line, "and %s more %s; to see them, run: holdfast transfer list ",
@@ -123,11 +123,11 @@ static hf_verdict fetch_transfers(struct verb *verb, const char *token, void *pa
 static void print_transfer(struct table *table, const void *page, size_t at)
 {
     const hf_transfer_list *list = page;
-    table != NULL ? tabulate_transfer(table, &list->items[at])
-                  : PRINT_JSON(render_transfer, &list->items[at]);
+    table != NULL ? tabulate_transfer(table, hf_transfer_message_at(list, at))
+                  : PRINT_JSON(render_transfer_on_its_way, hf_transfer_message_at(list, at));
     if (table != NULL && only != NULL) {
         table_flush(table);
-        print_lines(&list->items[at], SIZE_MAX);
+        print_lines(hf_transfer_message_at(list, at), SIZE_MAX);
     }
 }
 

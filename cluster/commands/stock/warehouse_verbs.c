@@ -65,7 +65,7 @@ static void print_warehouse(struct table *table, const void *page, size_t at)
 {
     const hf_warehouse_list *list = page;
     table != NULL ? tabulate_warehouse(table, &list->items[at])
-                  : PRINT_JSON(render_warehouse, &list->items[at]);
+                  : PRINT_JSON(render_hf_warehouse, &list->items[at]);
 }
 
 static void refuse_warehouse(struct verb *verb, hf_verdict verdict)

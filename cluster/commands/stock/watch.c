@@ -52,7 +52,7 @@ static const char *const headings[] = {"TIME",           "OP",        "SKU",   "
 
 static void tabulate_change(struct table *table, const hf_event *event)
 {
-    const hf_history_row *row = event->change;
+    const hf_v1_history_row *row = hf_event_message(event)->change;
     char time[READABLE_BYTES];
     table_text(table, readable_local_time(row->time_ms, time));
     table_text(table, hf_history_op_name(row->op));
@@ -62,7 +62,7 @@ static void tabulate_change(struct table *table, const hf_event *event)
     table_int(table, row->on_hand_after);
     table_change(table, row->reserved_change);
     table_int(table, row->reserved_after);
-    tabulate_about(table, row, &event->details);
+    tabulate_about(table, row);
 }
 
 static void tabulate_expiring(struct table *table, const hf_order *order)
@@ -78,26 +78,6 @@ static void tabulate_expiring(struct table *table, const hf_order *order)
     table_texts(table, (const char *[]){order->order_id, order->reason, note, NULL});
 }
 
-static void print_json(const hf_event *event)
-{
-    struct buffer line = {0};
-    struct json json = json_into(&line);
-    json_object_begin(&json);
-    json_field_text(&json, "position", event->position);
-    if (event->change != NULL) {
-        json_field_text(&json, "sku", event->sku);
-        json_field_uint(&json, "warehouse", event->warehouse);
-        json_key(&json, "change");
-        render_history_row(&json, NULL, event->change, &event->details);
-    } else if (event->expiring != NULL) {
-        json_key(&json, "expiring");
-        render_listed_order(&json, event->expiring);
-    }
-    json_object_end(&json);
-    verb_print_line(&line);
-    buffer_free(&line);
-}
-
 static void show(struct watch_run *run, const hf_event *event)
 {
     bool is_news = event->op != 0;
@@ -109,7 +89,9 @@ static void show(struct watch_run *run, const hf_event *event)
     run->shown += is_news;
     if (run->verb->output == OUTPUT_JSON) {
         if (is_news || has_moved) { /* a program goes on from there */
-            print_json(event);
+            PRINT_JSON(render_watch_event, is_news
+                                               ? hf_event_message(event)
+                                               : &(hf_v1_watch_event){.position = event->position});
             stdout_flush();
         }
     } else if (is_news) {

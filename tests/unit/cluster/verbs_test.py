@@ -39,6 +39,7 @@ class Changes(unittest.TestCase):
         for key in ("created_at", "updated_at"):
             self.assertRegex(got["stock"].pop(key), TIME)
         self.assertEqual(got["stock"].pop("last_index"), got.pop("log_index"))
+        self.assertEqual(got["stock"].pop("confirmed"), 0)
         self.assertEqual(got, {
             "verdict": "OK", "replayed": False, "message": "done", "log_position": 0,
             "order_state": "STATE_UNSPECIFIED", "existed": False, "failed_lines": [],
