@@ -277,6 +277,30 @@ static bool check_way(const struct ledger_command *command, struct error *error)
     return true;
 }
 
+static bool check_condition(const struct ledger_command *command, struct error *error)
+{
+    if (command->discard && command->condition != LEDGER_CONDITION_UNSPECIFIED) {
+        return error_set(error, "condition and discard cannot both be set");
+    }
+    if (command->hold_again.len != 0 &&
+        (command->discard || command->has_destination || command->condition > LEDGER_SELLABLE)) {
+        return error_set(error, "hold_again holds sellable units in their own warehouse: omit "
+                                "destination, condition and discard");
+    }
+    if (command->kind != LEDGER_MARK_STOCK) {
+        return true;
+    }
+    if (!command->discard && command->condition == LEDGER_CONDITION_UNSPECIFIED) {
+        return error_set(error, "condition is missing: set it, or set discard to write units off");
+    }
+    if (command->from_condition == LEDGER_CONDITION_UNSPECIFIED &&
+        command->condition <= LEDGER_SELLABLE) {
+        return error_set(error, "from_condition is missing: specify the units' current condition");
+    }
+    return command->from_condition != command->condition ||
+           error_set(error, "condition must differ from from_condition");
+}
+
 /* A count is of one warehouse, which its lines don't name. An empty shelf is counted, too; who
  * opens or posts a count names SKUs alone. */
 static bool check_counted(const struct ledger_command *command, struct error *error)
@@ -360,7 +384,8 @@ bool ledger_command_check(const struct ledger_command *command, struct ledger_co
     enum ledger_verdict verdict = LEDGER_OK;
     unsigned since = LEDGER_SINCE_LATER;
     if (!check_fields(command, &since, error) || !check_way(command, error) ||
-        !check_counted(command, error) || !check_token_hash(command, error)) {
+        !check_condition(command, error) || !check_counted(command, error) ||
+        !check_token_hash(command, error)) {
         verdict = LEDGER_MALFORMED_COMMAND;
     } else if (!sums_fit(command)) {
         error_set(error, "the total quantity for one SKU and warehouse exceeds %" PRId64,

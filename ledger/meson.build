@@ -49,6 +49,7 @@ ledger_sources = files(
   'commands/results.c',
   'commands/shared_ids.c',
   'commands/stock/adjustments.c',
+  'commands/stock/condition.c',
   'commands/stock/policy.c',
   'commands/stock/stock.c',
   'commands/stock/stock_commands.c',

@@ -14,6 +14,7 @@ struct stock_slot {
     bool found;
     bool is_low;           /* as its last alarm says, and */
     bool is_overcommitted; /* the last one of that kind */
+    bool in_stock;         /* some was available when the last command ended */
     bool to_cover;         /* there is a row that says so (cover.c) */
     bool knows_first;      /* somebody waits for it since record.waits_index, and not only later */
     struct hash128 hash;   /* if found */

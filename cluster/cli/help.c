@@ -44,7 +44,9 @@ void help_default(const struct command_option *option, struct buffer *out)
         }
         return;
     case OPTION_CHOICE:
-        buffer_printf(out, "%s", option->choices[*(int *)option->target]);
+        if (*(int *)option->target >= 0) {
+            buffer_printf(out, "%s", option->choices[*(int *)option->target]);
+        }
         return;
     default:
         return;

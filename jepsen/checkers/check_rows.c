@@ -52,6 +52,8 @@ static uint32_t op_of(const struct operation *command)
         [FUNCTION_RECEIVE_TRANSFER] = HF_OP_TRANSFER_IN,
         [FUNCTION_CANCEL_TRANSFER] = HF_OP_TRANSFER_IN,
         [FUNCTION_POST_COUNT] = HF_OP_COUNT,
+        [FUNCTION_SET_POLICY] = HF_OP_POLICY,
+        [FUNCTION_RETIRE_SKU] = HF_OP_RETIRE,
     };
     return ops[command->function];
 }
@@ -64,6 +66,8 @@ static bool may_do(const struct operation *command, uint32_t op)
         (command->function == FUNCTION_DEDUCT && command->final) || command->set_lines;
     return op_of(command) == op || (op == HF_OP_RELEASE && gives_back) ||
            (op == HF_OP_RETURN && command->function == FUNCTION_CANCEL) ||
+           (op == HF_OP_REVIVE && command->function == FUNCTION_SET_STOCK) ||
+           (op == HF_OP_CREATE && command->function == FUNCTION_SHIP_TRANSFER) ||
            (op == HF_OP_BACKORDER && command->allow_backorder) ||
            (op == HF_OP_TRANSFER_IN && op_of(command) == HF_OP_TRANSFER_OUT);
 }

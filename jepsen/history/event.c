@@ -114,6 +114,13 @@ const char *event_history_op_name(hf_history_op op)
         [HF_OP_MADE_GOOD] = "made-good",
         [HF_OP_RESERVE_FAILED] = "reserve-failed",
         [HF_OP_REJECTED] = "rejected",
+        [HF_OP_MARK] = "mark",
+        [HF_OP_WRITE_OFF] = "write-off",
+        [HF_OP_POLICY] = "policy",
+        [HF_OP_RETIRE] = "retire",
+        [HF_OP_REVIVE] = "revive",
+        [HF_OP_CREATE] = "create",
+        [HF_OP_LOST] = "lost",
     };
     return NAME(names, op);
 }

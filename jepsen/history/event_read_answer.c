@@ -160,7 +160,7 @@ static bool read_rows(struct reading *reading, uint32_t value)
             (stock == EDN_NONE && reading->event->function == FUNCTION_READ_EVENTS)) {
             return error_set(reading->error, "a row has no :op, or no :stock");
         }
-        if (!reading_word(reading, word, "op", HF_OP_REJECTED + 1, op_name, &op) ||
+        if (!reading_word(reading, word, "op", HF_OP_LOST + 1, op_name, &op) ||
             (stock != EDN_NONE && !reading_stock_name(reading, stock, &row.sku, &row.warehouse)) ||
             !reading_u64(reading, node, "log-index", &row.log_index) ||
             !reading_u32(reading, node, "sub", &row.sub) ||

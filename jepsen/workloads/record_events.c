@@ -75,8 +75,11 @@ static struct news take(struct client *client, uint32_t wait_ms)
             news.position = memory_strdup(event->position);
             news.age_ms = event->age_ms;
         }
-        more = news.verdict == HF_OK && event->change != NULL;
-        if (more) {
+        const hf_v1_watch_event *message = hf_event_message(event);
+        more = message != NULL && (message->change != NULL || message->warehouse_change != NULL);
+        /* The checkers compare events with the history, which has no others. */
+        if (more && event->change != NULL && event->op != HF_OP_SOLD_OUT &&
+            event->op != HF_OP_BACK_IN_STOCK) {
             add_row(client, event);
             news.count++;
         }

@@ -326,6 +326,7 @@ bool ledger_audit_run_until(struct ledger_store store, const atomic_bool *stop,
                 check_kind(&run, LEDGER_KIND_REQUEST, audit_request, error) &&
                 check_kind(&run, LEDGER_KIND_NODE, check_node, error) &&
                 check_kind(&run, LEDGER_KIND_TRANSFER, audit_transfer, error) &&
+                check_kind(&run, LEDGER_KIND_CLOSED_TRANSFER, audit_closed_transfer, error) &&
                 check_kind(&run, LEDGER_KIND_ARRIVALS, audit_arrivals, error) &&
                 check_kind(&run, LEDGER_KIND_COUNT, audit_count, error) &&
                 check_kind(&run, LEDGER_KIND_ADJUSTMENT, audit_adjustment, error) &&

@@ -230,6 +230,29 @@ bool audit_transfer(struct audit_run *run, struct bytes id, struct bytes value, 
     return true;
 }
 
+bool audit_closed_transfer(struct audit_run *run, struct bytes id, struct bytes value,
+                           struct error *error)
+{
+    struct error why;
+    struct transfer_record transfer;
+    struct ledger_key row;
+    if (!audit_is_id(id) || !transfer_record_decode(value, &transfer, &run->transfer_lines, &why)) {
+        audit_violation(run, "cannot decode a closed transfer");
+        return true;
+    }
+    bool is_closed = transfer.closed_ms != 0;
+    for (uint32_t i = 0; i < transfer.line_count; i++) {
+        is_closed = is_closed && transfer.lines[i].quantity == 0;
+    }
+    if (!is_closed) {
+        audit_violation(run, "closed transfer %.*s is still in transit", (int)id.len,
+                        (const char *)id.data);
+    }
+    run->records_to_purge++;
+    ledger_key_purge(&row, transfer.purge_ms, LEDGER_KIND_CLOSED_TRANSFER, id);
+    return audit_row(run, &row, "the purge row", id, error);
+}
+
 bool audit_arrivals(struct audit_run *run, struct bytes key, struct bytes value,
                     struct error *error)
 {

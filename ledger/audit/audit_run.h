@@ -36,6 +36,10 @@ struct stock_total {
     bool is_cut; /* its first rows may have ended by age */
     struct alarm low;
     struct alarm short_of_units; /* overcommitted */
+    bool has_available;          /* the last row is of ledger version 4, and ends with these: */
+    int64_t available;
+    int64_t damaged;
+    int64_t inspection;
 };
 
 struct audit_run {
@@ -100,7 +104,7 @@ audit_record audit_order;
 audit_record audit_changes;
 audit_record audit_history;
 audit_record audit_request;
-audit_record audit_transfer;
+audit_record audit_transfer, audit_closed_transfer;
 audit_record audit_arrivals;
 audit_record audit_count;
 audit_record audit_adjustment;

@@ -184,12 +184,15 @@ static void check_overcommitted(struct audit_run *run, struct stock_total *total
                                 uint32_t warehouse, uint64_t index,
                                 const struct history_record *row)
 {
-    int64_t missing = row->reserved_after - row->on_hand_after;
+    int64_t missing =
+        row->reserved_after - (row->on_hand_after - row->damaged_after - row->inspection_after);
     if (total->index != index) {
         total->index = index;
-        total->overcommitted = row->reserved_before - row->on_hand_before;
+        total->overcommitted = row->reserved_before -
+                               (row->on_hand_before - row->damaged_before - row->inspection_before);
     }
-    if (row->op == HISTORY_SET || row->op == HISTORY_COUNT) {
+    if (row->op == HISTORY_SET || row->op == HISTORY_COUNT || row->op == HISTORY_MARK ||
+        row->op == HISTORY_WRITE_OFF) {
         total->overcommitted = missing > total->overcommitted ? missing : total->overcommitted;
     }
     if (missing > 0 && missing > total->overcommitted) {
@@ -220,6 +223,24 @@ static void check_told(struct audit_run *run, struct stock_total *total, struct 
     if (is_alarm) {
         *alarm = (struct alarm){is_on, true};
     }
+}
+
+/* From ledger version 4 on, every change of `available` and of the marked units has a row. */
+static void check_availability(struct audit_run *run, struct stock_total *total, struct bytes sku,
+                               uint32_t warehouse, const struct history_record *row, uint64_t index)
+{
+    if (total->has_available &&
+        (row->available_before != total->available || row->damaged_before != total->damaged ||
+         row->inspection_before != total->inspection)) {
+        audit_violation(run,
+                        "history of %.*s@%" PRIu32 ": the available or marked units changed "
+                        "without a row before index %" PRIu64,
+                        (int)sku.len, (const char *)sku.data, warehouse, index);
+    }
+    total->has_available = row->has_available;
+    total->available = row->available_after;
+    total->damaged = row->damaged_after;
+    total->inspection = row->inspection_after;
 }
 
 static void check_history_row(struct audit_run *run, struct stock_total *total, struct bytes sku,
@@ -258,9 +279,12 @@ static void check_history_row(struct audit_run *run, struct stock_total *total, 
     }
     bool changed = row->on_hand_after != row->on_hand_before;
     bool moved = changed || row->confirmed_after != row->confirmed_before ||
+                 row->damaged_after != row->damaged_before ||
+                 row->inspection_after != row->inspection_before ||
                  row->reserved_after != row->reserved_before ||
                  row->backordered_after != row->backordered_before;
-    if (!history_op_moves_units(row->op)) {
+    check_availability(run, total, sku, warehouse, row, index);
+    if (!history_op_moves_units(row->op) && row->op != HISTORY_CREATE) {
         check_told(run, total, sku, warehouse, index, row, moved);
         return;
     }
@@ -287,7 +311,6 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
     uint64_t index;
     uint32_t sub;
     struct history_record row;
-    run->audit->history_rows++;
     if (!ledger_key_read_history(key, &sku, &warehouse, &index, &sub)) {
         audit_violation(run, "invalid history key (%zu bytes)", key.len);
         return true;
@@ -309,6 +332,10 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
                         (const char *)sku.data, warehouse, index, why.text);
         return true;
     }
+    if (bytes_equal(sku, WAREHOUSE_SKU) && history_op_is_of_warehouse(row.op)) {
+        return true;
+    }
+    run->audit->history_rows++;
     /* The stock's key is what stands before index and sub. Rows come in the order of stocks. */
     struct bytes stock_key = bytes_of(key.data, key.len - 12);
     while (run->history_at < run->total_count &&
@@ -375,6 +402,14 @@ void audit_totals(struct audit_run *run)
                             ", its history ends at %" PRId64,
                             (int)sku.len, (const char *)sku.data, warehouse, stock->backordered,
                             total->backordered);
+        }
+        if (total->has_available &&
+            (stock_available_if_enabled(stock) != total->available ||
+             stock->damaged != total->damaged || stock->inspection != total->inspection)) {
+            audit_violation(run,
+                            "stock %.*s@%" PRIu32
+                            ": the available or marked units differ from its last history row",
+                            (int)sku.len, (const char *)sku.data, warehouse);
         }
         if (total->low.is_known && stock_is_low(stock) != total->low.is_on) {
             audit_violation(run,

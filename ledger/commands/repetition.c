@@ -38,6 +38,7 @@
 #include "base/codec.h"
 #include "base/planted.h"
 #include "commands/admin/settings.h"
+#include "commands/admin/warehouse.h"
 #include "commands/batch.h"
 #include "commands/command_lines.h"
 #include "commands/counts/count.h"
@@ -227,6 +228,7 @@ static void repeat_result(struct ledger *ledger, const struct request_record *re
     ledger_explain_adjustment(ledger, record, result);
     if (record->has_stock) {
         struct stock_slot slot = {.found = true, .record = record->stock};
+        slot.record.disabled = ledger_is_disabled(ledger, ledger_warehouse(command->warehouse));
         ledger_result_stock(result, command, &slot);
     }
     if (record->verdict == LEDGER_REQUEST_EXPIRED) {

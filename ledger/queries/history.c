@@ -19,7 +19,8 @@ enum { HISTORY_CURSOR = 'h' };
 bool ledger_history_is_meant(const struct ledger_history_filter *filter,
                              const struct history_record *row)
 {
-    return (filter->order_id.len == 0 ||
+    return !history_op_is_of_warehouse(row->op) &&
+           (filter->order_id.len == 0 ||
             (history_op_is_of_order(row->op) && bytes_equal(row->order_id, filter->order_id))) &&
            (filter->actor.len == 0 || bytes_equal(row->actor, filter->actor));
 }

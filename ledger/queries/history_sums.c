@@ -71,7 +71,7 @@ static bool sum_row(void *context, struct bytes key, struct bytes value)
     if (row.time_ms >= sums->filter->until_ms) {
         return false;
     }
-    if (ledger_history_is_meant(sums->filter, &row)) {
+    if (!history_op_is_edit(row.op) && ledger_history_is_meant(sums->filter, &row)) {
         assert(row.op < HISTORY_KINDS);
         add_row(&sums->kinds[row.op], &row);
         sums->is_any = true;

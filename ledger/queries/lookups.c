@@ -6,6 +6,8 @@
  * after that key, whether the record is still there or not. What can fail: the store; a cursor
  * that is none, or another list's.
  */
+#include <stdlib.h>
+
 #include "commands/command_lines.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
@@ -41,7 +43,12 @@ bool ledger_get_warehouse(struct ledger *ledger, uint32_t warehouse,
            (!*found || warehouse_record_decode(value, record, error));
 }
 
-bool ledger_get_transfer(struct ledger *ledger, struct bytes transfer_id,
+static enum ledger_kind transfer_kind(bool closed)
+{
+    return closed ? LEDGER_KIND_CLOSED_TRANSFER : LEDGER_KIND_TRANSFER;
+}
+
+bool ledger_get_transfer(struct ledger *ledger, struct bytes transfer_id, bool closed,
                          struct transfer_record *transfer, bool *found, struct error *error)
 {
     struct error why;
@@ -52,7 +59,7 @@ bool ledger_get_transfer(struct ledger *ledger, struct bytes transfer_id,
         return true;
     }
     struct ledger_key key;
-    ledger_key_transfer(&key, transfer_id);
+    ledger_key_of(&key, transfer_kind(closed), transfer_id);
     return ledger_load(ledger, &key, &value, found, error) &&
            (!*found ||
             transfer_record_decode(value, transfer, &ledger->query_transfer_lines, error));
@@ -191,12 +198,27 @@ static bool refuse_cursor(struct error *error)
 
 struct stock_list {
     struct bytes prefix;
+    struct buffer disabled; /* the keys of the disabled warehouses, in order */
     ledger_stock_visit visit;
     void *context;
     struct cursor cursor;
     struct error *error;
     bool failed;
 };
+
+enum { WAREHOUSE_KEY_BYTES = 4 };
+
+static bool collect_key(void *context, struct bytes key, struct bytes value)
+{
+    (void)value;
+    buffer_append_bytes(context, key);
+    return true;
+}
+
+static int compare_warehouse_keys(const void *a, const void *b)
+{
+    return memcmp(a, b, WAREHOUSE_KEY_BYTES);
+}
 
 static bool list_stock_visit(void *context, struct bytes key, struct bytes value)
 {
@@ -215,6 +237,10 @@ static bool list_stock_visit(void *context, struct bytes key, struct bytes value
         list->failed = true;
         return false;
     }
+    stock.disabled = list->disabled.len != 0 && /* a stock level's key ends with its warehouse's */
+                     bsearch(key.data + key.len - WAREHOUSE_KEY_BYTES, list->disabled.data,
+                             list->disabled.len / WAREHOUSE_KEY_BYTES, WAREHOUSE_KEY_BYTES,
+                             compare_warehouse_keys) != NULL;
     return list->visit(list->context, sku, warehouse, &stock,
                        make_cursor(&list->cursor, STOCK_CURSOR, key));
 }
@@ -235,9 +261,13 @@ bool ledger_list_stock(struct ledger *ledger, struct bytes prefix, struct bytes 
         struct bytes next = key_behind(&from, cursor);
         from_key = bytes_compare(next, prefix) > 0 ? next : prefix;
     }
-    return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_STOCK, from_key,
-                                   bytes_of(NULL, 0), list_stock_visit, &list, error) &&
-           !list.failed;
+    const struct bytes none = {NULL, 0};
+    if (ledger->has_disabled_warehouse) { /* in advance, because a visitor cannot call the store */
+        ledger_scan(ledger, LEDGER_KIND_DISABLED, none, none, collect_key, &list.disabled);
+    }
+    ledger_scan(ledger, LEDGER_KIND_STOCK, from_key, none, list_stock_visit, &list);
+    buffer_free(&list.disabled);
+    return ledger_take_error(ledger, error) && !list.failed;
 }
 
 struct warehouse_list {
@@ -306,8 +336,8 @@ static bool list_transfer_visit(void *context, struct bytes key, struct bytes va
                        make_cursor(&list->cursor, TRANSFER_CURSOR, key));
 }
 
-bool ledger_list_transfers(struct ledger *ledger, struct bytes cursor, ledger_transfer_visit visit,
-                           void *context, struct error *error)
+bool ledger_list_transfers(struct ledger *ledger, bool closed, struct bytes cursor,
+                           ledger_transfer_visit visit, void *context, struct error *error)
 {
     struct transfer_list list = {
         .ledger = ledger, .visit = visit, .context = context, .error = error};
@@ -320,7 +350,7 @@ bool ledger_list_transfers(struct ledger *ledger, struct bytes cursor, ledger_tr
         }
         from_key = key_behind(&from, cursor);
     }
-    return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_TRANSFER, from_key,
+    return ledger->store.ops->scan(ledger->store.store, transfer_kind(closed), from_key,
                                    bytes_of(NULL, 0), list_transfer_visit, &list, error) &&
            !list.failed;
 }

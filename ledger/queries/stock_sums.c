@@ -124,7 +124,7 @@ static int64_t promisable(const struct ledger_stock_place *place)
 {
     struct stock_record then = place->stock;
     then.on_hand += place->arriving;
-    return place->disabled ? 0 : stock_available(&then);
+    return stock_available(&then);
 }
 
 static bool sum_places(struct ledger *ledger, uint32_t count, bool promises,
@@ -135,14 +135,11 @@ static bool sum_places(struct ledger *ledger, uint32_t count, bool promises,
         struct ledger_stock_place *place = &ledger->places.items[i];
         place->arrivals = place->arrival_count > 0 ? arrivals : NULL;
         arrivals += place->arrival_count;
-        if (ledger->has_disabled_warehouse &&
-            !ledger_is_disabled(ledger, place->warehouse, &place->disabled, error)) {
-            return false;
-        }
+        place->disabled = place->stock.disabled = ledger_is_disabled(ledger, place->warehouse);
         place->promisable = promises ? promisable(place) : 0;
         add(&sum->on_hand, place->stock.on_hand);
         add(&sum->reserved, place->stock.reserved);
-        add(&sum->available, place->disabled ? 0 : stock_available(&place->stock));
+        add(&sum->available, stock_available(&place->stock));
         add(&sum->incoming, place->stock.incoming);
         add(&sum->arriving, place->arriving);
         add(&sum->overdue, place->overdue);
@@ -151,7 +148,7 @@ static bool sum_places(struct ledger *ledger, uint32_t count, bool promises,
     }
     sum->places = ledger->places.items;
     sum->place_count = count;
-    return true;
+    return ledger_take_error(ledger, error);
 }
 
 static bool scan(struct gathering *gathering, enum ledger_kind kind, struct bytes sku,

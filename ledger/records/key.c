@@ -349,6 +349,7 @@ bool ledger_key_read_purge(struct bytes key, int64_t *when_ms, enum ledger_kind 
     uint64_t number;
     return *kind == LEDGER_KIND_ADJUSTMENT
                ? ledger_key_read_adjustment(*id, &number)
-               : valid_id(*id) && (*kind == LEDGER_KIND_ORDER || *kind == LEDGER_KIND_REQUEST ||
-                                   *kind == LEDGER_KIND_COUNT);
+               : valid_id(*id) &&
+                     (*kind == LEDGER_KIND_ORDER || *kind == LEDGER_KIND_REQUEST ||
+                      *kind == LEDGER_KIND_COUNT || *kind == LEDGER_KIND_CLOSED_TRANSFER);
 }

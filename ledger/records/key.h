@@ -13,7 +13,7 @@
  *   NODE     node id u64
  *   CHANGES  index u64, sub u32 of the last row that is named
  *   WAREHOUSE, DISABLED  warehouse u32
- *   TRANSFER transfer id
+ *   TRANSFER, CLOSED_TRANSFER  transfer id
  *   ARRIVALS sku NUL warehouse u32, expected u64 (0: nobody has said)
  *   COUNT    count id; its lines stand in front of all counts: NUL, index u64 and sub u32 of when
  *            it was opened, sku

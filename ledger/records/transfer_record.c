@@ -3,6 +3,8 @@
  *
  *   transfer  to_warehouse u32, from_outside u8, created, expected i64, actor, reason, line count
  *             u32, then for each line sku, warehouse u32, quantity i64
+ *   transfer, the same, with closed, purge i64 after reason, and shipped, received, lost i64 after
+ *   format 2  each line's quantity, which may be 0
  *   arrivals  quantity i64
  */
 #include <stdlib.h>
@@ -10,6 +12,8 @@
 #include "commands/lines.h"
 #include "ledger/record.h"
 #include "record_parts.h"
+
+#define PROGRESS_FORMAT 2
 
 void transfer_lines_free(struct transfer_lines *lines)
 {
@@ -19,18 +23,27 @@ void transfer_lines_free(struct transfer_lines *lines)
 
 void transfer_record_encode(struct buffer *out, const struct transfer_record *transfer)
 {
-    write_u8(out, RECORD_FORMAT);
+    write_u8(out, transfer->has_progress ? PROGRESS_FORMAT : RECORD_FORMAT);
     write_u32(out, transfer->to_warehouse);
     write_u8(out, transfer->from_outside);
     write_i64(out, transfer->created_ms);
     write_i64(out, transfer->expected_ms);
     write_bytes16(out, transfer->actor);
     write_bytes16(out, transfer->reason);
+    if (transfer->has_progress) {
+        write_i64(out, transfer->closed_ms);
+        write_i64(out, transfer->purge_ms);
+    }
     write_u32(out, transfer->line_count);
     for (uint32_t i = 0; i < transfer->line_count; i++) {
         write_bytes16(out, transfer->lines[i].sku);
         write_u32(out, transfer->lines[i].warehouse);
         write_i64(out, transfer->lines[i].quantity);
+        if (transfer->has_progress) {
+            write_i64(out, transfer->lines[i].shipped);
+            write_i64(out, transfer->lines[i].received);
+            write_i64(out, transfer->lines[i].lost);
+        }
     }
 }
 
@@ -39,15 +52,19 @@ bool transfer_record_decode(struct bytes value, struct transfer_record *transfer
 {
     struct reader in = reader_of(value);
     *transfer = (struct transfer_record){0};
-    if (!read_format(&in, "transfer", error)) {
+    uint8_t format = read_format_to(&in, "transfer", PROGRESS_FORMAT, error);
+    if (format == 0) {
         return false;
     }
+    transfer->has_progress = format == PROGRESS_FORMAT;
     transfer->to_warehouse = read_u32(&in);
     transfer->from_outside = read_flag(&in);
     transfer->created_ms = read_time(&in);
     transfer->expected_ms = read_time(&in);
     transfer->actor = read_bytes16(&in);
     transfer->reason = read_bytes16(&in);
+    transfer->closed_ms = transfer->has_progress ? read_time(&in) : 0;
+    transfer->purge_ms = transfer->has_progress ? read_time(&in) : 0;
     uint32_t count = read_u32(&in);
     if (count == 0 || count > reader_left(&in) / LEDGER_LINE_LEAST_BYTES ||
         transfer->to_warehouse == 0) {
@@ -60,8 +77,12 @@ bool transfer_record_decode(struct bytes value, struct transfer_record *transfer
         line->sku = read_bytes16(&in);
         line->warehouse = read_u32(&in);
         line->quantity = read_quantity(&in);
+        line->shipped = transfer->has_progress ? read_quantity(&in) : line->quantity;
+        line->received = transfer->has_progress ? read_quantity(&in) : 0;
+        line->lost = transfer->has_progress ? read_quantity(&in) : 0;
         in.failed = in.failed || line->sku.len == 0 || line->sku.len > LIMIT_ID_BYTES ||
-                    line->warehouse == 0 || line->quantity == 0;
+                    line->warehouse == 0 || line->shipped == 0 ||
+                    line->quantity + line->received + line->lost > line->shipped;
     }
     transfer->lines = room->items;
     transfer->line_count = count;

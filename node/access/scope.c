@@ -79,13 +79,14 @@ enum scope_answer scope_order(const struct caller *caller, enum access_need need
 }
 
 enum scope_answer scope_transfer(const struct caller *caller, enum access_need need,
-                                 struct ledger *ledger, struct bytes transfer_id,
+                                 struct ledger *ledger, struct bytes transfer_id, bool closed,
                                  const struct ledger_command *command, struct error *error)
 {
     struct transfer_record transfer;
     struct error why;
     bool found;
-    if (ledger == NULL || !ledger_get_transfer(ledger, transfer_id, &transfer, &found, &why)) {
+    if (ledger == NULL ||
+        !ledger_get_transfer(ledger, transfer_id, closed, &transfer, &found, &why)) {
         return fail_later(error);
     }
     if (!found) {

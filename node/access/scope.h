@@ -27,7 +27,7 @@ enum scope_answer scope_order(const struct caller *caller, enum access_need need
 /* The end of a transfer that `command` changes: the destination for a receipt, otherwise the
  * sources. A read, for which `command` is NULL, needs either end. */
 enum scope_answer scope_transfer(const struct caller *caller, enum access_need need,
-                                 struct ledger *ledger, struct bytes transfer_id,
+                                 struct ledger *ledger, struct bytes transfer_id, bool closed,
                                  const struct ledger_command *command, struct error *error);
 /* This SKU in a count's warehouse; without a SKU, all that the count covers. */
 enum scope_answer scope_count(const struct caller *caller, enum access_need need,

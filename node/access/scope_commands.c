@@ -58,6 +58,14 @@ static enum scope_answer touch_in(const struct asked *asked, uint32_t warehouse)
     return answer;
 }
 
+/* The warehouse to which a return or a receipt is redirected, if any. */
+static enum scope_answer touch_destination(const struct asked *asked)
+{
+    const struct ledger_command *command = asked->command;
+    return command->has_destination ? touch_in(asked, ledger_warehouse(command->destination))
+                                    : SCOPE_WITHIN;
+}
+
 static enum scope_answer touch_order(const struct asked *asked, struct bytes order_id, bool must_be)
 {
     return scope_order(asked->caller, asked->need, asked->ledger, order_id, must_be, asked->error);
@@ -84,8 +92,10 @@ static enum scope_answer judge_order(const struct asked *asked)
     const struct ledger_command *command = asked->command;
     enum scope_answer answer = touch_lines(asked);
     bool is_whole = command->line_count == 0 || command->final;
-    return answer == SCOPE_WITHIN && is_whole ? touch_order(asked, command->order_id, true)
-                                              : answer;
+    if (answer == SCOPE_WITHIN && is_whole) {
+        answer = touch_order(asked, command->order_id, true);
+    }
+    return answer == SCOPE_WITHIN ? touch_destination(asked) : answer;
 }
 
 static enum scope_answer judge_new_transfer(const struct asked *asked)
@@ -123,8 +133,10 @@ static enum scope_answer judge_stock(const struct asked *asked)
 
 static enum scope_answer judge_transfer(const struct asked *asked)
 {
-    return scope_transfer(asked->caller, asked->need, asked->ledger, asked->command->transfer_id,
-                          asked->command, asked->error);
+    enum scope_answer answer =
+        scope_transfer(asked->caller, asked->need, asked->ledger, asked->command->transfer_id,
+                       false, asked->command, asked->error);
+    return answer == SCOPE_WITHIN ? touch_destination(asked) : answer;
 }
 
 static enum scope_answer judge_warehouse(const struct asked *asked)

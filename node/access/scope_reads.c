@@ -89,8 +89,10 @@ static enum scope_answer see_order(const struct asked *asked)
 
 static enum scope_answer see_transfer(const struct asked *asked)
 {
+    const Holdfast__V1__GetTransferRequest *request = (const void *)asked->request;
     return scope_transfer(asked->caller, NEED_READ, asked->ledger,
-                          bytes_of_string(text_of(asked, "transfer_id")), NULL, asked->error);
+                          bytes_of_string(request->transfer_id), request->closed, NULL,
+                          asked->error);
 }
 
 static enum scope_answer see_count(const struct asked *asked)

@@ -122,7 +122,7 @@ bool query_run_get_transfer(struct query_run *run, const void *decoded)
     struct transfer_record transfer;
     bool found;
     struct bytes id = bytes_of_string(request->transfer_id);
-    if (!ledger_get_transfer(run->ledger, id, &transfer, &found, run->error)) {
+    if (!ledger_get_transfer(run->ledger, id, request->closed, &transfer, &found, run->error)) {
         return false;
     }
     response.verdict = found ? HOLDFAST__V1__VERDICT__OK : HOLDFAST__V1__VERDICT__TRANSFER_STATE;

@@ -22,7 +22,8 @@ static bool visit_stock(void *context, struct bytes sku, uint32_t warehouse,
     bool is_hidden = (page->warehouse != 0 && page->warehouse != warehouse) ||
                      (page->overcommitted_only ? stock_overcommitted(stock) == 0
                                                : stock->retired && !page->retired_too);
-    if (is_hidden || (page->low_only && stock_available(stock) > stock->low_stock_threshold)) {
+    if (is_hidden ||
+        (page->low_only && stock_available_if_enabled(stock) > stock->low_stock_threshold)) {
         return page_passes(page, cursor);
     }
     if (!page_takes(page, cursor)) {
@@ -154,7 +155,8 @@ bool query_run_list_transfers(struct query_run *run, const void *decoded)
     const Holdfast__V1__ListTransfersRequest *request = decoded;
     struct page page = page_of(run, request->page_size);
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
-    if (!ledger_list_transfers(run->ledger, cursor, visit_transfer, &page, run->error)) {
+    if (!ledger_list_transfers(run->ledger, request->closed, cursor, visit_transfer, &page,
+                               run->error)) {
         return false;
     }
     Holdfast__V1__ListTransfersResponse response = HOLDFAST__V1__LIST_TRANSFERS_RESPONSE__INIT;

@@ -84,6 +84,10 @@ Holdfast__V1__Stock *reply_stock(struct arena *arena, struct bytes sku, uint32_t
     message->backorder_limit = stock->backorder_limit;
     message->backordered = stock->backordered;
     message->confirmed = stock->confirmed;
+    message->damaged = stock->damaged;
+    message->inspection = stock->inspection;
+    message->sellable = stock_sellable(stock);
+    message->available_if_enabled = stock_available_if_enabled(stock);
     return message;
 }
 
@@ -130,6 +134,37 @@ Holdfast__V1__StockSum *reply_stock_sum(struct arena *arena, struct bytes sku,
     return message;
 }
 
+static int64_t saturated_sum(int64_t a, int64_t b)
+{
+    return b > INT64_MAX - a ? INT64_MAX : a + b;
+}
+
+static void add_progress(Holdfast__V1__TransferProgress *sum, const struct transfer_line *line)
+{
+    sum->shipped = saturated_sum(sum->shipped, line->shipped);
+    sum->received = saturated_sum(sum->received, line->received);
+    sum->lost = saturated_sum(sum->lost, line->lost);
+    sum->cancelled =
+        saturated_sum(sum->cancelled, line->shipped - line->quantity - line->received - line->lost);
+}
+
+static void add_transfer_line(struct arena *arena, Holdfast__V1__TransferOnItsWay *message,
+                              const struct transfer_line *from)
+{
+    Holdfast__V1__TransferProgress *progress = NEW_MESSAGE(arena, transfer_progress);
+    progress->sku = copy_text(arena, from->sku);
+    progress->warehouse = message->from_outside ? 0 : from->warehouse;
+    add_progress(progress, from);
+    message->progress[message->n_progress++] = progress;
+    if (from->quantity > 0) {
+        Holdfast__V1__Line *line = NEW_MESSAGE(arena, line);
+        line->sku = progress->sku;
+        line->warehouse = progress->warehouse;
+        line->quantity = from->quantity;
+        message->lines[message->n_lines++] = line;
+    }
+}
+
 Holdfast__V1__TransferOnItsWay *reply_transfer(struct arena *arena, struct bytes id,
                                                const struct transfer_record *transfer,
                                                bool with_lines)
@@ -142,15 +177,17 @@ Holdfast__V1__TransferOnItsWay *reply_transfer(struct arena *arena, struct bytes
     message->expected_at = timestamp(arena, transfer->expected_ms);
     message->actor = copy_text(arena, transfer->actor);
     message->reason = copy_text(arena, transfer->reason);
-    message->line_count = transfer->line_count;
-    message->n_lines = with_lines ? transfer->line_count : 0;
-    message->lines = must_alloc(arena, message->n_lines * sizeof *message->lines);
-    for (size_t i = 0; i < message->n_lines; i++) {
-        Holdfast__V1__Line *line = NEW_MESSAGE(arena, line);
-        line->sku = copy_text(arena, transfer->lines[i].sku);
-        line->warehouse = transfer->from_outside ? 0 : transfer->lines[i].warehouse;
-        line->quantity = transfer->lines[i].quantity;
-        message->lines[i] = line;
+    message->closed_at = timestamp(arena, transfer->closed_ms);
+    message->total = NEW_MESSAGE(arena, transfer_progress);
+    size_t room = with_lines ? transfer->line_count : 0;
+    message->lines = must_alloc(arena, room * sizeof *message->lines);
+    message->progress = must_alloc(arena, room * sizeof *message->progress);
+    for (uint32_t i = 0; i < transfer->line_count; i++) {
+        message->line_count += transfer->lines[i].quantity > 0;
+        add_progress(message->total, &transfer->lines[i]);
+        if (with_lines) {
+            add_transfer_line(arena, message, &transfer->lines[i]);
+        }
     }
     return message;
 }
@@ -269,15 +306,40 @@ Holdfast__V1__Order *reply_order(struct arena *arena, struct bytes order_id,
     return message;
 }
 
-/* Of an alarm, as the stock was; of an order that lacked stock, what it could have had. */
-static int64_t available_then(const struct history_record *row)
+/* The stock level as the row left it, as far as `available` of an alert and `overcommitted` go. */
+static struct stock_record stock_after(const struct history_record *row)
 {
-    int64_t left =
-        row->on_hand_after - row->reserved_after - row->safety_stock - row->backordered_after;
-    if (row->op == HISTORY_RESERVE_FAILED) {
-        return row->available;
+    return (struct stock_record){.on_hand = row->on_hand_after,
+                                 .reserved = row->reserved_after,
+                                 .backordered = row->backordered_after,
+                                 .damaged = row->damaged_after,
+                                 .inspection = row->inspection_after,
+                                 .safety_stock = row->safety_stock,
+                                 .retired = row->retired,
+                                 .disabled = row->warehouse_disabled};
+}
+
+static void add_availability(Holdfast__V1__HistoryRow *message, const struct history_record *row)
+{
+    const struct stock_record stock = stock_after(row);
+    message->available = history_op_is_alarm(row->op) ? stock_available(&stock) : row->available;
+    message->overcommitted = row->op == HISTORY_OVERCOMMITTED ? stock_overcommitted(&stock) : 0;
+    if (!row->has_available) {
+        return;
     }
-    return history_op_is_alarm(row->op) && left > 0 ? left : 0;
+    message->known_before_case = HOLDFAST__V1__HISTORY_ROW__KNOWN_BEFORE_AVAILABLE_BEFORE;
+    message->known_after_case = HOLDFAST__V1__HISTORY_ROW__KNOWN_AFTER_AVAILABLE_AFTER;
+    message->available_before = row->warehouse_disabled ? 0 : row->available_before;
+    message->available_after = row->warehouse_disabled ? 0 : row->available_after;
+    message->available_if_enabled = row->available_after;
+    message->damaged_change = row->damaged_after - row->damaged_before;
+    message->damaged_after = row->damaged_after;
+    message->inspection_change = row->inspection_after - row->inspection_before;
+    message->inspection_after = row->inspection_after;
+    message->low_stock_threshold_before = row->low_stock_threshold_before;
+    message->safety_stock_before = row->safety_stock_before;
+    message->backorder_limit_before = row->backorder_limit_before;
+    message->backorder_limit = row->backorder_limit;
 }
 
 Holdfast__V1__HistoryRow *reply_history(struct arena *arena, const struct history_record *row)
@@ -301,11 +363,8 @@ Holdfast__V1__HistoryRow *reply_history(struct arena *arena, const struct histor
     message->trace_id = copy_text(arena, row->trace_id);
     message->low_stock_threshold = row->low_stock_threshold;
     message->safety_stock = row->safety_stock;
-    if (row->op == HISTORY_OVERCOMMITTED) {
-        message->overcommitted = row->reserved_after - row->on_hand_after;
-    }
     message->requested = row->requested;
-    message->available = available_then(row);
+    add_availability(message, row);
     message->backordered_change = row->backordered_after - row->backordered_before;
     message->backordered_before = row->backordered_before;
     message->backordered_after = row->backordered_after;
@@ -316,13 +375,62 @@ Holdfast__V1__HistoryRow *reply_history(struct arena *arena, const struct histor
     return message;
 }
 
+static Holdfast__V1__WarehouseChange *warehouse_change(struct arena *arena,
+                                                       const struct history_record *row)
+{
+    Holdfast__V1__WarehouseChange *message = NEW_MESSAGE(arena, warehouse_change);
+    message->enabled = row->op == HISTORY_WAREHOUSE_ENABLED;
+    message->log_index = row->index;
+    message->time = timestamp(arena, row->time_ms);
+    message->actor = copy_text(arena, row->actor);
+    message->reason = copy_text(arena, row->reason);
+    message->remark = copy_text(arena, row->remark);
+    return message;
+}
+
 Holdfast__V1__WatchEvent *reply_event(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                       const struct history_record *row)
 {
     Holdfast__V1__WatchEvent *message = NEW_MESSAGE(arena, watch_event);
-    message->sku = copy_text(arena, sku);
     message->warehouse = warehouse;
-    message->change = reply_history(arena, row);
+    if (history_op_is_of_warehouse(row->op)) {
+        message->warehouse_change = warehouse_change(arena, row);
+    } else {
+        message->sku = copy_text(arena, sku);
+        message->change = reply_history(arena, row);
+    }
+    return message;
+}
+
+Holdfast__V1__WatchEvent *reply_crossing(struct arena *arena, struct bytes sku, uint32_t warehouse,
+                                         const struct history_record *row)
+{
+    /* Like an alert it changes nothing, so that consumers that add up changes stay right. */
+    const struct history_record alert = {
+        .index = row->index,
+        .sub = row->sub,
+        .time_ms = row->time_ms,
+        .order_id = row->order_id,
+        .request_id = row->request_id,
+        .actor = row->actor,
+        .reason = row->reason,
+        .remark = row->remark,
+        .trace_id = row->trace_id,
+        .has_available = true,
+        .available = row->available_after,
+#define UNCHANGED(name) .name##_before = row->name##_after, .name##_after = row->name##_after
+        UNCHANGED(on_hand),
+        UNCHANGED(reserved),
+        UNCHANGED(backordered),
+        UNCHANGED(confirmed),
+        UNCHANGED(damaged),
+        UNCHANGED(inspection),
+        UNCHANGED(available),
+#undef UNCHANGED
+    };
+    Holdfast__V1__WatchEvent *message = reply_event(arena, sku, warehouse, &alert);
+    message->change->op = row->available_after > 0 ? HOLDFAST__V1__HISTORY_ROW__OP__BACK_IN_STOCK
+                                                   : HOLDFAST__V1__HISTORY_ROW__OP__SOLD_OUT;
     return message;
 }
 

@@ -53,6 +53,9 @@ Holdfast__V1__PastStock *reply_past_stock(struct arena *arena, struct bytes sku,
 /* The events of a Watch, without their positions. */
 Holdfast__V1__WatchEvent *reply_event(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                       const struct history_record *row);
+/* SOLD_OUT or BACK_IN_STOCK, for a row that has crossed_zero. */
+Holdfast__V1__WatchEvent *reply_crossing(struct arena *arena, struct bytes sku, uint32_t warehouse,
+                                         const struct history_record *row);
 Holdfast__V1__WatchEvent *reply_expiring(struct arena *arena, struct bytes order_id,
                                          const struct order_record *order);
 Holdfast__V1__Line **reply_lines(struct arena *arena, const struct ledger_line *lines,

@@ -275,16 +275,18 @@ static void tell_damage(const struct metrics *metrics, struct metrics_text *text
 
 /* ---- the shop's own ---- */
 
-/* Of the kinds of changes: the last one is a Watch's own. */
+/* Only Watch has the other kinds. */
 static bool is_change(int op)
 {
     return op != HOLDFAST__V1__HISTORY_ROW__OP__OP_UNSPECIFIED &&
-           op != HOLDFAST__V1__HISTORY_ROW__OP__EXPIRING;
+           (op < HOLDFAST__V1__HISTORY_ROW__OP__EXPIRING ||
+            op > HOLDFAST__V1__HISTORY_ROW__OP__BACK_IN_STOCK);
 }
 
 static bool has_units(int op)
 {
-    return is_change(op) && !history_op_is_alarm((enum history_op)op);
+    return is_change(op) && !history_op_is_alarm((enum history_op)op) &&
+           !history_op_is_edit((enum history_op)op);
 }
 
 /* A sample for each kind that has some. */

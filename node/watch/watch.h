@@ -33,6 +33,7 @@ struct watch {
     TAILQ_ENTRY(watch) link;
 
     struct ledger_position next; /* change to look at */
+    bool change_sent;            /* of `next`, only SOLD_OUT or BACK_IN_STOCK remains to be sent */
     int64_t ahead_ms;            /* of a hold's end it is told of it; 0: never */
     char *expiring;              /* after this one: a cursor as text, "" for the first */
     uint64_t looked_ms;          /* for holds, last */

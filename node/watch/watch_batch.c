@@ -72,16 +72,23 @@ bool watch_batch_load(struct watch_batch *batch, struct ledger *ledger, struct w
     }
     arena_reset(arena);
     Holdfast__V1__WatchEvent *event = reply_event(arena, sku, change->warehouse, &row);
+    Holdfast__V1__WatchEvent *crossing =
+        row.crossed_zero ? reply_crossing(arena, sku, change->warehouse, &row) : NULL;
     change->op = row.op;
     change->order_at = keep_text(batch, row.order_id);
     change->order_len = row.order_id.len;
-    if (!reply_add_other_end(ledger, bytes_of_string(event->sku), change->warehouse, event->change,
-                             error)) {
+    if (event->change != NULL && !reply_add_other_end(ledger, bytes_of_string(event->sku),
+                                                      change->warehouse, event->change, error)) {
         return false;
     }
     change->event_at = batch->events.len;
     reply_pack(&batch->events, &event->base);
     change->event_len = batch->events.len - change->event_at;
+    if (crossing != NULL) {
+        change->crossing = (enum history_op)crossing->change->op;
+        reply_pack(&batch->events, &crossing->base);
+        change->crossing_len = batch->events.len - change->event_at - change->event_len;
+    }
     change->is_loaded = true;
     return true;
 }

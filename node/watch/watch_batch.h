@@ -26,6 +26,8 @@ struct watch_change {
     size_t order_len;
     size_t event_at; /* in `events` */
     size_t event_len;
+    enum history_op crossing; /* SOLD_OUT or BACK_IN_STOCK, whose event follows in `events`; or 0 */
+    size_t crossing_len;
 };
 
 /* Zero-initialise: empty. */

@@ -19,11 +19,12 @@
 #define HOLDS_AT_ONCE 32
 
 /* False: the client does not take it. */
-static bool send_event(struct watch *watch, struct ledger_position next, const char *expiring,
-                       struct bytes event)
+static bool send_event(struct watch *watch, struct ledger_position next, bool change_sent,
+                       const char *expiring, struct bytes event)
 {
     struct watches *watches = watch->watches;
-    const struct watch_position position = {watch->requests->core->cluster_id, next, expiring};
+    const struct watch_position position = {watch->requests->core->cluster_id, next, expiring,
+                                            change_sent};
     Holdfast__V1__WatchEvent head = HOLDFAST__V1__WATCH_EVENT__INIT;
     buffer_clear(&watches->position);
     buffer_clear(&watches->event);
@@ -40,11 +41,26 @@ static bool send_event(struct watch *watch, struct ledger_position next, const c
 
 /* ---- changes ---- */
 
-static bool wants(const struct watch *watch, const struct watch_change *change)
+/* Sends the change's events that the reader wants and does not have yet. False: the client does not
+ * take one of them. */
+static bool send_change(struct watch *watch, const struct watch_change *change)
 {
     const struct watch_batch *batch = &watch->watches->batch;
-    return watch_wants_change(watch->request, change->op,
-                              watch_batch_text(batch, change->order_at, change->order_len));
+    const struct ledger_position behind = {change->at.index, change->at.sub + 1};
+    struct bytes order_id = watch_batch_text(batch, change->order_at, change->order_len);
+    const uint8_t *events = batch->events.data + change->event_at;
+    bool crosses =
+        change->crossing != 0 && watch_wants_change(watch->request, change->crossing, order_id);
+    watch->change_sent &= !ledger_position_is_before(watch->next, change->at);
+    watch->next = change->at;
+    if (!watch->change_sent && watch_wants_change(watch->request, change->op, order_id) &&
+        !send_event(watch, crosses ? change->at : behind, crosses, watch->expiring,
+                    bytes_of(events, change->event_len))) {
+        return false;
+    }
+    watch->change_sent = true;
+    return !crosses || send_event(watch, behind, false, watch->expiring,
+                                  bytes_of(events + change->event_len, change->crossing_len));
 }
 
 static enum watch_fed feed_changes(struct watch *watch, struct error *error)
@@ -66,7 +82,6 @@ static enum watch_fed feed_changes(struct watch *watch, struct error *error)
     for (size_t i = 0; i < batch->count; i++) {
         struct watch_change *change = &batch->changes[i];
         struct bytes sku = watch_batch_text(batch, change->sku_at, change->sku_len);
-        const struct ledger_position behind = {change->at.index, change->at.sub + 1};
         if (ledger_position_is_before(change->at, watch->next) ||
             !watch_wants_stock(watch->request, sku, change->warehouse)) {
             continue;
@@ -77,14 +92,12 @@ static enum watch_fed feed_changes(struct watch *watch, struct error *error)
         if (!is_kept) {
             return WATCH_GONE;
         }
-        if (wants(watch, change) &&
-            !send_event(watch, behind, watch->expiring,
-                        bytes_of(batch->events.data + change->event_at, change->event_len))) {
-            watch->next = change->at;
+        if (!send_change(watch, change)) {
             return WATCH_FULL;
         }
     }
     watch->next = batch->to;
+    watch->change_sent = false;
     return watch->next.index > applied_index ? WATCH_FED_ALL : WATCH_FED_SOME;
 }
 
@@ -113,7 +126,8 @@ static bool visit_hold(void *context, struct bytes order_id, const struct order_
     if (watch_wants_hold(watch->request, order_id, order)) {
         struct buffer event = {0};
         reply_pack(&event, &reply_expiring(arena, order_id, order)->base);
-        look->is_full = !send_event(watch, watch->next, text, buffer_bytes(&event));
+        look->is_full =
+            !send_event(watch, watch->next, watch->change_sent, text, buffer_bytes(&event));
         buffer_free(&event);
         if (look->is_full) {
             return false;
@@ -180,7 +194,8 @@ static bool tell_place(struct watch *watch, bool has_all)
         event.age = proto_duration_to(&age, age_ms);
     }
     reply_pack(&packed, &event.base);
-    bool sent = send_event(watch, watch->next, watch->expiring, buffer_bytes(&packed));
+    bool sent =
+        send_event(watch, watch->next, watch->change_sent, watch->expiring, buffer_bytes(&packed));
     buffer_free(&packed);
     return sent;
 }

@@ -97,7 +97,7 @@ bool watch_wants_stock(const Holdfast__V1__WatchRequest *request, struct bytes s
     for (size_t i = 0; i < request->n_warehouses && !wanted; i++) {
         wanted = warehouse == ledger_warehouse(request->warehouses[i]);
     }
-    return wanted && wants_sku(request, sku);
+    return wanted && (wants_sku(request, sku) || bytes_equal(sku, WAREHOUSE_SKU));
 }
 
 bool watch_wants_change(const Holdfast__V1__WatchRequest *request, enum history_op op,

@@ -10,7 +10,7 @@
 
 #define CLUSTER_DIGITS 16
 
-/* A decimal number that ends at a point or at the end; *text is after it then. */
+/* A decimal number; *text is after it then. */
 static bool read_number(const char **text, uint64_t most, uint64_t *number)
 {
     const char *at = *text;
@@ -27,7 +27,7 @@ static bool read_number(const char **text, uint64_t most, uint64_t *number)
     }
     *number = value;
     *text = at;
-    return *at == '.' || *at == '\0';
+    return true;
 }
 
 static bool read_parts(const char *text, struct watch_position *position)
@@ -45,10 +45,12 @@ static bool read_parts(const char *text, struct watch_position *position)
         return false;
     }
     position->next.sub = (uint32_t)sub;
+    position->change_sent = *text == '+';
+    text += position->change_sent;
     position->expiring = *text == '.' ? text + 1 : text;
     struct error ignored;
-    return *text == '\0' ||
-           (position->expiring[0] != '\0' && page_token_check(position->expiring, &ignored));
+    return *text == '\0' || (*text == '.' && position->expiring[0] != '\0' &&
+                             page_token_check(position->expiring, &ignored));
 }
 
 bool watch_position_read(const char *text, struct watch_position *position, struct error *error)
@@ -60,8 +62,8 @@ bool watch_position_read(const char *text, struct watch_position *position, stru
 
 void watch_position_write(struct buffer *out, const struct watch_position *position)
 {
-    buffer_printf(out, "%016" PRIx64 ".%" PRIu64 ".%" PRIu32 "%s%s", position->cluster_id,
-                  position->next.index, position->next.sub,
+    buffer_printf(out, "%016" PRIx64 ".%" PRIu64 ".%" PRIu32 "%s%s%s", position->cluster_id,
+                  position->next.index, position->next.sub, position->change_sent ? "+" : "",
                   position->expiring[0] != '\0' ? "." : "", position->expiring);
     buffer_append(out, "", 1);
     out->len--;
@@ -69,7 +71,7 @@ void watch_position_write(struct buffer *out, const struct watch_position *posit
 
 void watch_position_write_ways(struct buffer *out, uint64_t cluster_id, const struct ledger *ledger)
 {
-    const struct watch_position oldest = {cluster_id, ledger_oldest_change(ledger), ""};
+    const struct watch_position oldest = {cluster_id, ledger_oldest_change(ledger), "", false};
     /* Older ones are kept then, and from_oldest is refused until they can be had. */
     bool is_half = ledger_has_unplaced_changes(ledger);
     buffer_printf(out, "Resume from %sposition ", is_half ? "" : "the oldest retained change, ");

@@ -4,6 +4,8 @@
  *
  *   3f2a9c0d11aa22bb.1234.0          cluster, then the place of the next change: log index, sub
  *   3f2a9c0d11aa22bb.1234.0.65...    and the last hold that it was told of as ending soon
+ *   3f2a9c0d11aa22bb.1234.0+         that change was sent, but not the SOLD_OUT or BACK_IN_STOCK
+ *                                    that follows it
  *
  * The cluster is part of it because a cluster that is made from a backup, or from what another one
  * has left, uses log indexes again. To clients all of it is opaque.
@@ -21,6 +23,7 @@ struct watch_position {
     uint64_t cluster_id;
     struct ledger_position next;
     const char *expiring; /* "": none yet */
+    bool change_sent;
 };
 
 bool watch_position_read(const char *text, struct watch_position *position, struct error *error);

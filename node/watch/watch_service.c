@@ -93,6 +93,7 @@ static bool find_beginning(struct watch *watch, const struct ledger_position *ol
         return refuse_gone(watch);
     }
     watch->next = from.next;
+    watch->change_sent = from.change_sent;
     watch->expiring = memory_strdup(from.expiring);
     return true;
 }

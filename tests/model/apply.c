@@ -67,6 +67,7 @@ static void judge_kind(struct model *model, const struct ledger_command *command
         return;
     case LEDGER_SET_POLICY:
     case LEDGER_RETIRE_SKU:
+    case LEDGER_MARK_STOCK:
     case LEDGER_PUT_WAREHOUSE:
     case LEDGER_TRANSFER:
     case LEDGER_SHIP_TRANSFER:
@@ -150,7 +151,8 @@ static bool is_of_version_3(const struct ledger_command *command)
 static bool is_of_version_4(const struct ledger_command *command)
 {
     return command->authenticated || command->kind == LEDGER_PUT_ITEM ||
-           command->kind == LEDGER_CONFIRM || command->confirm || command->split_lines;
+           command->kind == LEDGER_CONFIRM || command->confirm || command->split_lines ||
+           conditions_are_used(command);
 }
 
 /* A batch is as new as its newest member. */

@@ -69,6 +69,7 @@ static void judge_batch(struct model *model, const struct ledger_command *comman
     uint32_t item_changes = model->items.count;
     uint32_t user_count = model->users.count;
     struct user_record *users = memory_copy(model->users.items, user_count * sizeof *users);
+    uint32_t switches = model->switches.count;
     uint32_t ordered = model->ordered.count;
     uint32_t pages = model->pages.count;
     uint32_t paged = model->paged;
@@ -96,6 +97,7 @@ static void judge_batch(struct model *model, const struct ledger_command *comman
         model->users_changed = users_changed;
         model->settings = settings;
         model->eras_of_requests.count = eras_of_requests;
+        model->switches.count = switches;
         model->ordered.count = ordered;
         model->pages.count = pages;
         model->paged = paged;

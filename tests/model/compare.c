@@ -135,6 +135,20 @@ static bool history_row_equal(const struct history_record *a, const struct histo
            same_signed("low_stock_threshold", a->low_stock_threshold, b->low_stock_threshold,
                        difference) &&
            same_signed("safety_stock", a->safety_stock, b->safety_stock, difference) &&
+           same_signed("has_available", a->has_available, b->has_available, difference) &&
+           same_signed("available_before", a->available_before, b->available_before, difference) &&
+           same_signed("available_after", a->available_after, b->available_after, difference) &&
+           same_signed("retired", a->retired, b->retired, difference) &&
+           same_signed("warehouse_disabled", a->warehouse_disabled, b->warehouse_disabled,
+                       difference) &&
+           same_signed("crossed_zero", a->crossed_zero, b->crossed_zero, difference) &&
+           same_signed("low_stock_threshold_before", a->low_stock_threshold_before,
+                       b->low_stock_threshold_before, difference) &&
+           same_signed("safety_stock_before", a->safety_stock_before, b->safety_stock_before,
+                       difference) &&
+           same_signed("backorder_limit_before", a->backorder_limit_before,
+                       b->backorder_limit_before, difference) &&
+           same_signed("backorder_limit", a->backorder_limit, b->backorder_limit, difference) &&
            same_signed("requested", a->requested, b->requested, difference) &&
            same_signed("available", a->available, b->available, difference);
 }
@@ -217,6 +231,12 @@ static bool wrap_stock(struct error *error, const char *what, struct bytes sku, 
                       warehouse);
 }
 
+static bool is_disabled(const struct model *model, uint32_t number)
+{
+    const struct warehouse *warehouse = stocks_warehouse(model, number);
+    return warehouse != NULL && !warehouse->record.enabled;
+}
+
 bool model_compare_stock(const struct model *model, struct ledger *ledger, struct bytes sku,
                          uint32_t warehouse, struct error *error)
 {
@@ -227,7 +247,9 @@ bool model_compare_stock(const struct model *model, struct ledger *ledger, struc
         return false;
     }
     bool same = same_signed("found", stock != NULL, found, error) &&
-                (!found || model_stock_record_equal(state_stock_now(stock), &record, error));
+                (!found || (model_stock_record_equal(state_stock_now(stock), &record, error) &&
+                            same_signed("disabled", is_disabled(model, ledger_warehouse(warehouse)),
+                                        record.disabled, error)));
     return same || wrap_stock(error, "stock", sku, ledger_warehouse(warehouse));
 }
 
@@ -376,11 +398,12 @@ static bool compare_shipment(const struct shipment *shipment, struct ledger *led
     struct transfer_record b;
     bool found;
     uint32_t at = 0;
-    if (!ledger_get_transfer(ledger, shipment->id, &b, &found, error) ||
+    if (!ledger_get_transfer(ledger, shipment->id, a->closed_ms != 0, &b, &found, error) ||
         !same_signed("found", true, found, error) ||
         !same_unsigned("to_warehouse", a->to_warehouse, b.to_warehouse, error) ||
         !same_signed("from_outside", a->from_outside, b.from_outside, error) ||
         !same_signed("created_ms", a->created_ms, b.created_ms, error) ||
+        !same_signed("closed_ms", a->closed_ms, b.closed_ms, error) ||
         !same_signed("expected_ms", a->expected_ms, b.expected_ms, error) ||
         !same_bytes("actor", a->actor, b.actor, error) ||
         !same_bytes("reason", a->reason, b.reason, error)) {
@@ -388,11 +411,11 @@ static bool compare_shipment(const struct shipment *shipment, struct ledger *led
     }
     for (uint32_t i = 0; i < shipment->lines.count; i++) {
         const struct transfer_line *line = &shipment->lines.items[i];
-        if (line->quantity == 0) {
-            continue;
-        }
         if (at == b.line_count || !same_bytes("sku", line->sku, b.lines[at].sku, error) ||
             !same_unsigned("warehouse", line->warehouse, b.lines[at].warehouse, error) ||
+            !same_signed("shipped", line->shipped, b.lines[at].shipped, error) ||
+            !same_signed("received", line->received, b.lines[at].received, error) ||
+            !same_signed("lost", line->lost, b.lines[at].lost, error) ||
             !same_signed("quantity", line->quantity, b.lines[at].quantity, error)) {
             return error_wrap(error, "line %" PRIu32, at);
         }
@@ -487,7 +510,9 @@ static bool walk_stock(void *context, struct bytes sku, uint32_t warehouse,
     } else if (stock == NULL) {
         error_set(walk->error, "the ledger has it, the model does not");
         walk->same = wrap_stock(walk->error, "stock", sku, warehouse);
-    } else if (!model_stock_record_equal(state_stock_now(stock), record, walk->error)) {
+    } else if (!model_stock_record_equal(state_stock_now(stock), record, walk->error) ||
+               !same_signed("disabled", is_disabled(walk->model, warehouse), record->disabled,
+                            walk->error)) {
         walk->same = wrap_stock(walk->error, "stock", sku, warehouse);
     }
     walk->last = stock;

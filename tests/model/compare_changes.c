@@ -33,7 +33,7 @@ static bool is_ordered(const struct model *model, const struct history_record *r
 
 struct named_row *state_order_rows(const struct model *model, size_t *count)
 {
-    size_t all = 1;
+    size_t all = 1 + model->switches.count;
     for (uint32_t i = 0; i < model->stocks.count; i++) {
         all += model->stocks.items[i].changes.count;
     }
@@ -44,13 +44,27 @@ struct named_row *state_order_rows(const struct model *model, size_t *count)
         for (uint32_t k = 0; k < stock->changes.count; k++) {
             if (is_ordered(model, &stock->changes.items[k].row) &&
                 !stock->changes.items[k].is_gone) {
-                rows[*count] = (struct named_row){stock, &stock->changes.items[k].row};
+                rows[*count] =
+                    (struct named_row){.stock = stock, .row = &stock->changes.items[k].row};
                 ++*count;
             }
         }
     }
+    for (uint32_t i = 0; i < model->switches.count; i++) {
+        const struct warehouse_switch *each = &model->switches.items[i];
+        if (!each->change.is_gone) {
+            rows[(*count)++] = (struct named_row){NULL, &each->change.row, each->warehouse};
+        }
+    }
     qsort(rows, *count, sizeof *rows, by_place);
     return rows;
+}
+
+static bool is_named(const struct named_row *named, struct bytes sku, uint32_t warehouse)
+{
+    return named->stock == NULL
+               ? bytes_equal(sku, WAREHOUSE_SKU) && named->warehouse == warehouse
+               : bytes_equal(sku, named->stock->sku) && named->stock->warehouse == warehouse;
 }
 
 static bool walk_change(void *context, struct bytes sku, uint32_t warehouse,
@@ -58,9 +72,9 @@ static bool walk_change(void *context, struct bytes sku, uint32_t warehouse,
 {
     struct change_walk *walk = context;
     const struct named_row *expected = &walk->rows[walk->next];
-    walk->same = walk->next < walk->count && bytes_equal(expected->stock->sku, sku) &&
-                 expected->stock->warehouse == warehouse && expected->row->index == row->index &&
-                 expected->row->sub == row->sub && expected->row->op == row->op &&
+    walk->same = walk->next < walk->count && is_named(expected, sku, warehouse) &&
+                 expected->row->index == row->index && expected->row->sub == row->sub &&
+                 expected->row->op == row->op &&
                  expected->row->on_hand_after == row->on_hand_after &&
                  expected->row->reserved_after == row->reserved_after;
     if (!walk->same) {

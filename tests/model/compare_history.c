@@ -23,7 +23,8 @@ struct found_walk {
  * an order has done to a stock, or asked for in vain, nothing has changed the order. */
 static bool is_of_order(const struct history_record *row)
 {
-    bool was_moved = row->op == HISTORY_TRANSFER_OUT || row->op == HISTORY_TRANSFER_IN;
+    bool was_moved = row->op == HISTORY_TRANSFER_OUT || row->op == HISTORY_TRANSFER_IN ||
+                     row->op == HISTORY_WRITE_OFF;
     return !was_moved && row->op != HISTORY_COUNT && history_op_moves_units(row->op);
 }
 
@@ -31,6 +32,9 @@ static bool is_meant(const struct model *model, const struct ledger_history_filt
                      const struct named_row *named)
 {
     const struct history_record *row = named->row;
+    if (named->stock == NULL) {
+        return false; /* only the change feed has it */
+    }
     if (filter->sku.len != 0 && (!bytes_equal(filter->sku, named->stock->sku) ||
                                  filter->warehouse != named->stock->warehouse)) {
         return false;
@@ -198,6 +202,13 @@ static int64_t units_of(const struct history_record *row)
         return row->confirmed_after - row->confirmed_before;
     case HISTORY_BACKORDER:
         return row->backordered_after - row->backordered_before;
+    case HISTORY_MARK:
+        return (llabs(row->damaged_after - row->damaged_before) +
+                llabs(row->inspection_after - row->inspection_before) +
+                llabs(row->damaged_after + row->inspection_after - row->damaged_before -
+                      row->inspection_before)) /
+               2;
+    case HISTORY_LOST:
     case HISTORY_RESERVE_FAILED:
         return row->requested;
     case HISTORY_REJECTED:
@@ -234,7 +245,9 @@ static bool compare_sums(struct ledger *ledger, const struct ledger_history_filt
     }
     for (size_t i = 0; i < count; i++) {
         const struct history_record *row = rows[i].row;
-        if (row->time_ms >= filter->since_ms && row->time_ms < filter->until_ms) {
+        bool is_summed = row->op != HISTORY_POLICY && row->op != HISTORY_RETIRE &&
+                         row->op != HISTORY_REVIVE && row->op != HISTORY_CREATE;
+        if (is_summed && row->time_ms >= filter->since_ms && row->time_ms < filter->until_ms) {
             sum_row(&expected[row->op], row);
         }
     }
@@ -292,7 +305,7 @@ static bool compare_stock(const struct model *model, struct ledger *ledger,
     size_t count = 0;
     for (uint32_t i = 0; i < stock->changes.count; i++) {
         if (stock->changes.items[i].row.op != 0 && !stock->changes.items[i].is_gone) {
-            rows[count++] = (struct named_row){stock, &stock->changes.items[i].row};
+            rows[count++] = (struct named_row){.stock = stock, .row = &stock->changes.items[i].row};
         }
     }
     bool same = compare_both_ways(model, ledger, filter, rows, count, error);

@@ -42,7 +42,7 @@ static void add_stock(const struct model *model, const struct stock *stock,
     if (now->retired || (warehouse != NULL && !warehouse->record.enabled)) {
         return;
     }
-    int64_t left = now->on_hand - now->reserved - now->safety_stock - now->backordered;
+    int64_t left = conditions_sellable(now) - now->reserved - now->safety_stock - now->backordered;
     sum->available += left > 0 ? left : 0;
     sum->promisable += left + arriving > 0 ? left + arriving : 0;
 }

@@ -332,9 +332,10 @@ static void post(struct model *model, const struct ledger_command *command,
         struct want want = model->wants.items[i];
         const struct stock_record *now =
             state_stock_now(state_stock(model, want.sku, want.warehouse));
-        if (now->on_hand < now->reserved) {
+        if (conditions_sellable(now) < now->reserved) {
             want.quantity = now->reserved;
-            rules_fail_line(model, result, &want, now->on_hand, LEDGER_INSUFFICIENT_STOCK);
+            rules_fail_line(model, result, &want, conditions_sellable(now),
+                            LEDGER_INSUFFICIENT_STOCK);
         }
     }
     result->verdict = LEDGER_OK;

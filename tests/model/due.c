@@ -118,6 +118,16 @@ static uint64_t adjustment_bytes(const struct adjustment_record *record)
     return bytes;
 }
 
+static uint64_t transfer_bytes(const struct shipment *shipment)
+{
+    struct buffer encoded = {0};
+    const struct transfer_record record = shipments_record(shipment);
+    transfer_record_encode(&encoded, &record);
+    uint64_t bytes = encoded.len;
+    buffer_free(&encoded);
+    return bytes;
+}
+
 static void trim(struct model *model, uint64_t record_limit, uint64_t byte_limit)
 {
     struct due_list list = {.next_ms = INT64_MAX};
@@ -146,6 +156,14 @@ static void trim(struct model *model, uint64_t record_limit, uint64_t byte_limit
                  (struct due){counting->record.purge_ms, LEDGER_KIND_COUNT, counting->id,
                               (1 + (uint64_t)counting->lines.count) * COUNT_LINE_BYTES});
     }
+    for (uint32_t i = 0; i < model->shipments.count; i++) {
+        const struct shipment *shipment = &model->shipments.items[i];
+        if (shipment->record.closed_ms != 0) {
+            consider(&list, model->time_ms,
+                     (struct due){shipment->record.purge_ms, LEDGER_KIND_CLOSED_TRANSFER,
+                                  shipment->id, transfer_bytes(shipment)});
+        }
+    }
     uint64_t *numbers = memory_alloc((model->adjustments.count + 1) * sizeof *numbers);
     for (uint32_t i = 0; i < model->adjustments.count; i++) {
         const struct adjustment *adjustment = &model->adjustments.items[i];
@@ -163,6 +181,8 @@ static void trim(struct model *model, uint64_t record_limit, uint64_t byte_limit
             state_change_order(model, id, order->line_count)->present = false;
         } else if (list.all.items[i].kind == LEDGER_KIND_COUNT) {
             counts_remove(model, id);
+        } else if (list.all.items[i].kind == LEDGER_KIND_CLOSED_TRANSFER) {
+            shipments_purge(model, id);
         } else if (list.all.items[i].kind == LEDGER_KIND_ADJUSTMENT) {
             uint64_t number;
             memcpy(&number, id.data, sizeof number);
@@ -204,6 +224,10 @@ int64_t model_next_due_ms(const struct model *model)
     for (uint32_t i = 0; i < model->countings.count; i++) {
         int64_t due_ms = model->countings.items[i].record.purge_ms;
         next_ms = due_ms + 1 < next_ms ? due_ms + 1 : next_ms;
+    }
+    for (uint32_t i = 0; i < model->shipments.count; i++) {
+        int64_t due_ms = model->shipments.items[i].record.purge_ms;
+        next_ms = due_ms != 0 && due_ms + 1 < next_ms ? due_ms + 1 : next_ms;
     }
     for (uint32_t i = 0; i < model->adjustments.count; i++) {
         int64_t due_ms = model->adjustments.items[i].record.purge_ms;

@@ -70,7 +70,7 @@ bool form_is_good(const struct ledger_command *command)
     if ((command->request_id.len != 0 && !good_id(command->request_id)) ||
         !good_text(command->actor) || !good_text(command->reason) || !good_text(command->remark) ||
         !good_text(command->trace_id) || command->requested_at_ms < 0 ||
-        command->requested_at_ms > LIMIT_TIME_MS) {
+        command->requested_at_ms > LIMIT_TIME_MS || !conditions_form_is_good(command)) {
         return false;
     }
     switch (command->kind) {
@@ -83,6 +83,7 @@ bool form_is_good(const struct ledger_command *command)
                command->reason.len > 0;
     case LEDGER_SET_POLICY:
     case LEDGER_RETIRE_SKU:
+    case LEDGER_MARK_STOCK:
     case LEDGER_PUT_WAREHOUSE:
     case LEDGER_TRANSFER:
     case LEDGER_SHIP_TRANSFER:

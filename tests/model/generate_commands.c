@@ -215,6 +215,34 @@ static void warehouse_command(struct generator *g, struct ledger_command *comman
     }
 }
 
+/* Where the units of a return or a receipt go, and in what condition. */
+static void give_condition(struct generator *g, struct ledger_command *command)
+{
+    if (!chance(g, g->authenticates ? 400 : 50)) { /* else the version is probably too low */
+        return;
+    }
+    command->has_destination = chance(g, 400);
+    command->destination = command->has_destination ? below(g, g->shape.warehouses + 2) : 0;
+    command->discard = chance(g, 200);
+    if (!command->discard || chance(g, 50)) {
+        command->condition = (enum ledger_condition)below(g, 4);
+    }
+}
+
+static void mark_command(struct generator *g, struct ledger_command *command)
+{
+    command->kind = LEDGER_MARK_STOCK;
+    command->sku = some_sku(g);
+    command->warehouse = generator_warehouse(g);
+    command->quantity = generator_units(g, 1 + below(g, g->shape.quantity * 2));
+    command->force = chance(g, 200);
+    command->from_condition = (enum ledger_condition)below(g, 4);
+    command->discard = chance(g, 200);
+    if (!command->discard) {
+        command->condition = (enum ledger_condition)(1 + below(g, 3));
+    }
+}
+
 /* What was shipped not long ago; NULL if nothing is found. */
 static const struct ledger_command *some_shipment(struct generator *g)
 {
@@ -239,6 +267,11 @@ static void shipment_command(struct generator *g, struct ledger_command *command
         command->transfer_id = shipped->transfer_id;
         if (command->kind == LEDGER_RECEIVE_TRANSFER && chance(g, 600)) {
             give_lines_of(g, command, shipped);
+        }
+        if (command->kind == LEDGER_RECEIVE_TRANSFER) {
+            give_condition(g, command);
+        } else {
+            command->lost = chance(g, g->authenticates ? 400 : 50);
         }
         return;
     }
@@ -320,6 +353,10 @@ static void count_command(struct generator *g, struct ledger_command *command)
 /* Of a stock, beside its quantity. */
 static void care_command(struct generator *g, struct ledger_command *command)
 {
+    if (chance(g, g->authenticates ? 150 : 10)) {
+        mark_command(g, command);
+        return;
+    }
     if (chance(g, 300)) {
         count_command(g, command);
         return;
@@ -449,6 +486,9 @@ static void order_command(struct generator *g, struct ledger_command *command)
     if (command->kind == LEDGER_RETURN_ORDER && chance(g, 300)) {
         command->hold_again = generator_order(g);
         command->confirm = chance(g, 300);
+    }
+    if (command->kind == LEDGER_RETURN_ORDER && (command->hold_again.len == 0 || chance(g, 100))) {
+        give_condition(g, command);
     }
 }
 

@@ -24,8 +24,10 @@ static int64_t most_overcommitted(const struct stock *stock)
     uint64_t last = stock->changes.items[stock->changes.count - 1].row.index;
     for (uint32_t i = stock->changes.count; i > 0; i--) {
         const struct history_record *row = &stock->changes.items[i - 1].row;
-        int64_t missing = row->reserved_after - row->on_hand_after;
-        bool was_said = row->op == HISTORY_SET || row->op == HISTORY_COUNT;
+        int64_t missing =
+            row->reserved_after - conditions_sellable(&stock->changes.items[i - 1].after);
+        bool was_said = row->op == HISTORY_SET || row->op == HISTORY_COUNT ||
+                        row->op == HISTORY_MARK || row->op == HISTORY_WRITE_OFF;
         most = (was_said || row->index != last) && missing > most ? missing : most;
         if (row->index != last) {
             break;
@@ -41,9 +43,13 @@ static bool check_stock(const struct stock *stock, int64_t held, int64_t on_hand
     if (now->on_hand < 0 || now->on_hand > LIMIT_QUANTITY) {
         return broken(error, stock, "on_hand out of bounds", now->on_hand, LIMIT_QUANTITY);
     }
-    if (now->reserved < 0 || (now->reserved > now->on_hand &&
-                              now->reserved - now->on_hand > most_overcommitted(stock))) {
-        return broken(error, stock, "0 <= reserved <= on_hand fails", now->reserved, now->on_hand);
+    int64_t sellable = conditions_sellable(now);
+    if (now->damaged < 0 || now->inspection < 0 || sellable < 0) {
+        return broken(error, stock, "the marks do not fit on_hand", now->damaged, now->inspection);
+    }
+    if (now->reserved < 0 ||
+        (now->reserved > sellable && now->reserved - sellable > most_overcommitted(stock))) {
+        return broken(error, stock, "0 <= reserved <= sellable fails", now->reserved, sellable);
     }
     if (now->reserved != held) {
         return broken(error, stock, "reserved is not the sum of open holds", now->reserved, held);

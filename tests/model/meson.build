@@ -1,6 +1,6 @@
 # A second implementation of the ledger's rules, and the ledger against it. model_dep: the model alone, for whoever needs an oracle.
 model_sources = files('adjustments.c', 'apply.c', 'batch.c', 'compare.c', 'compare_changes.c', 'compare_sums.c', 'compare_counts.c', 'counts.c', 'compare_history.c', 'due.c', 'form.c', 'invariants.c', 'items.c', 'old_changes.c', 'order_edits.c', 'places.c', 'refusals.c', 'requests.c',
-  'confirm.c',
+  'conditions.c', 'confirm.c',
   'return_order.c', 'rules.c', 'settings.c', 'shipments.c', 'state.c', 'stocks.c', 'users.c', 'waiting.c')
 model_lib = static_library('model', model_sources,
   dependencies: ledger_dep)

@@ -59,6 +59,7 @@ struct model_counts {
     uint64_t closed_orders;
     uint64_t requests;
     uint64_t history_rows;
+    uint64_t closed_transfers;
     uint64_t nodes;
     uint64_t warehouses;
     uint64_t disabled_warehouses;

@@ -231,7 +231,7 @@ void rules_cancel(struct model *model, const struct ledger_command *command,
     result->existed = !order->tombstone;
     result->order_state = state_outcome(order, 2);
     rules_want_all_away(model, order);
-    if (!rules_can_come_back(model, order, result)) {
+    if (!rules_can_come_back(model, command, order, result)) {
         return;
     }
     if (order->state != ORDER_ACTIVE && model->wants.count == 0) {

@@ -100,7 +100,8 @@ bool requests_same(const struct wish *asked, const struct ledger_command *comman
     if (asked->kind == LEDGER_BATCH && command->kind == LEDGER_BATCH) {
         return same_members(asked, &command->commands);
     }
-    if (asked->kind != command->kind || !bytes_equal(asked->reason, command->reason)) {
+    if (asked->kind != command->kind || !bytes_equal(asked->reason, command->reason) ||
+        !conditions_same(&asked->stocks, command)) {
         return false;
     }
     if (command->kind == LEDGER_SET_STOCK || command->kind == LEDGER_ADJUST_STOCK) {

@@ -2,6 +2,8 @@
  * return_order.c - what was sold and comes back: the units are on hand again, and the order's lines
  * say so. A shipment that failed is held again, as an order of its own.
  */
+#include <stdlib.h>
+
 #include "base/limits.h"
 #include "state.h"
 
@@ -19,25 +21,50 @@ void rules_want_all_away(struct model *model, const struct order_record *order)
     }
 }
 
-bool rules_can_come_back(struct model *model, const struct order_record *order,
-                         struct ledger_result *result)
+static int64_t away_of(const struct order_record *order, const struct want *want)
 {
+    const struct order_line *line =
+        state_order_line(order, (struct order_line *)order->lines, want->sku, want->warehouse);
+    return line != NULL ? line->deducted - line->returned : 0;
+}
+
+/* What fits where the line goes. Lines that go to one stock fill it in the order of their keys. */
+static int64_t room_for(const struct model *model, const struct ledger_command *command,
+                        const struct order_record *order, const struct want *by_key,
+                        const struct want *want)
+{
+    const struct stock *stock =
+        state_stock(model, want->sku, conditions_destination(command, want->warehouse));
+    int64_t room = LIMIT_QUANTITY - (stock != NULL ? state_stock_now(stock)->on_hand : 0);
+    for (const struct want *line = by_key; command->has_destination && line->first != want->first;
+         line++) {
+        if (bytes_equal(line->sku, want->sku) && line->quantity <= away_of(order, line) &&
+            line->quantity <= room) {
+            room -= line->quantity;
+        }
+    }
+    return room;
+}
+
+bool rules_can_come_back(struct model *model, const struct ledger_command *command,
+                         const struct order_record *order, struct ledger_result *result)
+{
+    wants_sort_by_key(&model->wants);
+    struct want *by_key = memory_copy(model->wants.items, model->wants.count * sizeof *by_key);
     wants_sort_by_appearance(&model->wants);
     for (uint32_t i = 0; i < model->wants.count; i++) {
         const struct want *want = &model->wants.items[i];
-        const struct order_line *line =
-            state_order_line(order, (struct order_line *)order->lines, want->sku, want->warehouse);
-        int64_t away = line != NULL ? line->deducted - line->returned : 0;
+        int64_t away = away_of(order, want);
         if (want->quantity > away) {
             rules_fail_line(model, result, want, away, LEDGER_QUANTITY_EXCEEDS_OPEN);
             continue;
         }
-        int64_t room = LIMIT_QUANTITY -
-                       state_stock_now(state_stock(model, want->sku, want->warehouse))->on_hand;
+        int64_t room = room_for(model, command, order, by_key, want);
         if (want->quantity > room) {
             rules_fail_line(model, result, want, room, LEDGER_OVERFLOW);
         }
     }
+    free(by_key);
     return model->failed.count == 0;
 }
 
@@ -50,8 +77,9 @@ void rules_bring_back(struct model *model, const struct ledger_command *command,
         struct order_line *line =
             state_order_line(&version->record, version->lines, want->sku, want->warehouse);
         line->returned += want->quantity;
-        state_change_stock(model, line->sku, line->warehouse, HISTORY_RETURN, want->quantity, 0,
-                           command->order_id, command);
+        conditions_receive(model, command, line->sku,
+                           conditions_destination(command, line->warehouse), HISTORY_RETURN,
+                           want->quantity, command->order_id);
     }
 }
 
@@ -72,7 +100,7 @@ void rules_return_order(struct model *model, const struct ledger_command *comman
                                                        : rules_closed_verdict(order);
         return;
     }
-    if (!rules_can_come_back(model, order, result)) {
+    if (!rules_can_come_back(model, command, order, result)) {
         return;
     }
     bool holds = command->hold_again.len != 0;

@@ -55,7 +55,8 @@ static enum ledger_verdict set_stock(struct model *model, const struct ledger_co
     if (is_refused_for_size(model, command, change)) {
         return LEDGER_LIMIT_EXCEEDED;
     }
-    if (now != NULL && change != 0 && command->quantity < now->reserved && !command->force) {
+    if (now != NULL && change != 0 && now->reserved > 0 &&
+        conditions_sellable(now) + change < now->reserved && !command->force) {
         return LEDGER_BELOW_RESERVED;
     }
     enum ledger_verdict verdict = judge_size(model, command, change);
@@ -65,7 +66,8 @@ static enum ledger_verdict set_stock(struct model *model, const struct ledger_co
     if (now != NULL && now->retired) {
         struct stock_record back = *now;
         back.retired = false;
-        state_note_stock(model, state_stock(model, command->sku, warehouse), &back);
+        state_edit_stock(model, state_stock(model, command->sku, warehouse), &back, command,
+                         change != 0);
         now = state_stock_now(stock);
     }
     if (now != NULL && change != 0 && model_version(model) >= 2) {
@@ -101,7 +103,7 @@ static enum ledger_verdict adjust_stock(struct model *model, const struct ledger
     if (command->quantity > LIMIT_QUANTITY - now->on_hand) {
         return LEDGER_OVERFLOW;
     }
-    if (command->quantity < 0 && now->on_hand + command->quantity < now->reserved) {
+    if (command->quantity < 0 && conditions_sellable(now) + command->quantity < now->reserved) {
         return LEDGER_INSUFFICIENT_STOCK;
     }
     enum ledger_verdict verdict = judge_size(model, command, command->quantity);

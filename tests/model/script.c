@@ -62,6 +62,17 @@ static void put_named(struct buffer *out, const char *name, bool named, struct b
     }
 }
 
+static void put_condition_options(struct buffer *out, const struct ledger_command *command)
+{
+    static const char *const names[] = {"", "sellable", "damaged", "inspection"};
+    put_option(out, "from", bytes_of_string(names[command->from_condition]));
+    put_option(out, "as", bytes_of_string(names[command->condition]));
+    buffer_printf(out, "%s%s", command->discard ? " discard" : "", command->lost ? " lost" : "");
+    if (command->has_destination) {
+        buffer_printf(out, " into=%" PRIu32, command->destination);
+    }
+}
+
 static void put_count_options(struct buffer *out, const struct ledger_command *command,
                               int64_t now_ms)
 {
@@ -144,6 +155,7 @@ static void put_options(struct buffer *out, const struct ledger_command *command
         buffer_printf(out, " expected=%" PRId64 "ms", (int64_t)from_now_ms);
     }
     put_count_options(out, command, now_ms);
+    put_condition_options(out, command);
     if (command->has_enabled) {
         buffer_printf(out, command->enabled ? " on" : " off");
     }
@@ -228,6 +240,7 @@ static void put_command(struct buffer *out, const struct ledger_command *command
         [LEDGER_RECEIVE_TRANSFER] = "receive",
         [LEDGER_CANCEL_TRANSFER] = "recall",
         [LEDGER_RETIRE_SKU] = "retire",
+        [LEDGER_MARK_STOCK] = "mark",
         [LEDGER_OPEN_COUNT] = "open",
         [LEDGER_SUBMIT_COUNT] = "submit",
         [LEDGER_POST_COUNT] = "post",
@@ -243,6 +256,7 @@ static void put_command(struct buffer *out, const struct ledger_command *command
     buffer_printf(out, "%s ", verbs[command->kind]);
     switch (command->kind) {
     case LEDGER_SET_STOCK:
+    case LEDGER_MARK_STOCK:
     case LEDGER_ADJUST_STOCK:
         put_sku(out, command->sku, command->warehouse);
         buffer_printf(out, command->kind == LEDGER_ADJUST_STOCK ? " %+" PRId64 : " %" PRId64,
@@ -391,7 +405,7 @@ bool script_can_say(const struct ledger_command *command)
 {
     bool stock = command->kind == LEDGER_SET_STOCK || command->kind == LEDGER_ADJUST_STOCK ||
                  command->kind == LEDGER_PUT_ITEM || command->kind == LEDGER_SET_POLICY ||
-                 command->kind == LEDGER_RETIRE_SKU;
+                 command->kind == LEDGER_RETIRE_SKU || command->kind == LEDGER_MARK_STOCK;
     bool order = (command->kind >= LEDGER_RESERVE && command->kind <= LEDGER_RELEASE) ||
                  (command->kind >= LEDGER_DEDUCT_NOW && command->kind <= LEDGER_RETURN_ORDER);
     bool user = command->kind >= LEDGER_SET_USER && command->kind <= LEDGER_REMOVE_TOKEN;

@@ -109,7 +109,9 @@ int64_t settings_request_retention(const struct model *model, int64_t requested_
 void settings_note_row(struct model *model, const struct stock *stock)
 {
     *array_add(&model->ordered) =
-        (struct ordered_row){(uint32_t)(stock - model->stocks.items), stock->changes.count - 1};
+        stock == NULL ? (struct ordered_row){NONE, model->switches.count - 1}
+                      : (struct ordered_row){(uint32_t)(stock - model->stocks.items),
+                                             stock->changes.count - 1};
     if (model->ordered.count - model->paged == 256) {
         settings_end_page(model, 1);
     }
@@ -126,7 +128,8 @@ void settings_end_page(struct model *model, uint32_t least)
 static struct change *row_at(const struct model *model, uint32_t place)
 {
     const struct ordered_row *row = &model->ordered.items[place];
-    return &model->stocks.items[row->stock].changes.items[row->change];
+    return row->stock == NONE ? &model->switches.items[row->change].change
+                              : &model->stocks.items[row->stock].changes.items[row->change];
 }
 
 static bool may_end(const struct model *model, int64_t time_ms, uint64_t index)

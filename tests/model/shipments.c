@@ -6,10 +6,11 @@
 #include "base/limits.h"
 #include "state.h"
 
-static struct shipment *find(struct model *model, struct bytes id)
+static struct shipment *find(struct model *model, struct bytes id, bool closed)
 {
     for (uint32_t i = 0; i < model->shipments.count; i++) {
-        if (bytes_equal(model->shipments.items[i].id, id)) {
+        if (bytes_equal(model->shipments.items[i].id, id) &&
+            (model->shipments.items[i].record.closed_ms != 0) == closed) {
             return &model->shipments.items[i];
         }
     }
@@ -54,8 +55,8 @@ static void count_incoming(struct model *model, const struct ledger_command *com
                            struct bytes sku, uint32_t warehouse, int64_t change)
 {
     if (state_stock(model, sku, warehouse) == NULL) {
-        state_change_stock(model, sku, warehouse, HISTORY_TRANSFER_IN, 0, 0, command->transfer_id,
-                           command);
+        enum history_op op = model_version(model) < 4 ? HISTORY_TRANSFER_IN : HISTORY_CREATE;
+        state_change_stock(model, sku, warehouse, op, 0, 0, command->transfer_id, command);
     }
     struct stock *stock = state_stock(model, sku, warehouse);
     struct stock_record now = *state_stock_now(stock);
@@ -84,8 +85,10 @@ static void ship(struct model *model, const struct ledger_command *command,
     wants_sort_by_key(&model->wants);
     for (uint32_t i = 0; i < model->wants.count; i++) {
         const struct want *want = &model->wants.items[i];
-        *array_add(&shipment->lines) =
-            (struct transfer_line){state_text(model, want->sku), want->warehouse, want->quantity};
+        *array_add(&shipment->lines) = (struct transfer_line){.sku = state_text(model, want->sku),
+                                                              .warehouse = want->warehouse,
+                                                              .quantity = want->quantity,
+                                                              .shipped = want->quantity};
         if (!command->from_outside) {
             state_change_stock(model, want->sku, want->warehouse, HISTORY_TRANSFER_OUT,
                                -want->quantity, 0, command->transfer_id, command);
@@ -122,13 +125,14 @@ static void want_all(struct model *model, const struct shipment *shipment)
 
 static int64_t room_of(const struct model *model, struct bytes sku, uint32_t warehouse)
 {
-    return LIMIT_QUANTITY - state_stock_now(state_stock(model, sku, warehouse))->on_hand;
+    const struct stock *stock = state_stock(model, sku, warehouse);
+    return LIMIT_QUANTITY - (stock != NULL ? state_stock_now(stock)->on_hand : 0);
 }
 
 /* What a line finds: OK, or why not. `lines` are the wants by key: earlier ones fill the stock. */
 static enum ledger_verdict judge_receipt(const struct model *model, const struct shipment *shipment,
-                                         const struct want *lines, const struct want *want,
-                                         int64_t *available)
+                                         uint32_t to, const struct want *lines,
+                                         const struct want *want, int64_t *available)
 {
     int64_t room = -1;
     for (const struct want *line = lines;; line++) {
@@ -141,7 +145,7 @@ static enum ledger_verdict judge_receipt(const struct model *model, const struct
         if (line->quantity > *available) {
             reason = LEDGER_QUANTITY_EXCEEDS_OPEN;
         } else {
-            room = room < 0 ? room_of(model, line->sku, shipment->record.to_warehouse) : room;
+            room = room < 0 ? room_of(model, line->sku, to) : room;
             if (line->quantity > room) {
                 reason = LEDGER_OVERFLOW;
                 *available = room;
@@ -155,21 +159,69 @@ static enum ledger_verdict judge_receipt(const struct model *model, const struct
     }
 }
 
-static void forget_if_over(struct model *model, struct shipment *shipment)
+static void forget(struct model *model, struct shipment *shipment)
 {
+    free(shipment->lines.items);
+    *shipment = model->shipments.items[--model->shipments.count];
+}
+
+void shipments_purge(struct model *model, struct bytes id)
+{
+    forget(model, find(model, id, true));
+}
+
+struct transfer_record shipments_record(const struct shipment *shipment)
+{
+    struct transfer_record record = shipment->record;
+    record.has_progress = true;
+    record.lines = shipment->lines.items;
+    record.line_count = shipment->lines.count;
+    return record;
+}
+
+/* Before version 4 nothing is known but what is still on its way. */
+static void forget_progress(struct shipment *shipment)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < shipment->lines.count; i++) {
+        struct transfer_line line = shipment->lines.items[i];
+        line.shipped = line.quantity;
+        line.received = 0;
+        shipment->lines.items[kept] = line;
+        kept += line.quantity > 0;
+    }
+    shipment->lines.count = kept;
+}
+
+static void close_if_over(struct model *model, struct shipment *shipment)
+{
+    if (model_version(model) < 4) {
+        forget_progress(shipment);
+    }
     for (uint32_t i = 0; i < shipment->lines.count; i++) {
         if (shipment->lines.items[i].quantity > 0) {
             return;
         }
     }
-    free(shipment->lines.items);
-    *shipment = model->shipments.items[--model->shipments.count];
+    struct shipment *replaced =
+        model_version(model) < 4 ? shipment : find(model, shipment->id, true);
+    if (model_version(model) >= 4) {
+        shipment->record.closed_ms = model->time_ms;
+        shipment->record.purge_ms = model->time_ms + model->settings.order_retention;
+        if (shipment->record.purge_ms < model->no_trimming_before_ms) {
+            model->no_trimming_before_ms = shipment->record.purge_ms;
+        }
+    }
+    if (replaced != NULL) {
+        forget(model, replaced);
+    }
 }
 
 static void receive(struct model *model, const struct ledger_command *command,
                     struct shipment *shipment, struct ledger_result *result)
 {
     struct wants *wants = &model->wants;
+    uint32_t to = conditions_destination(command, shipment->record.to_warehouse);
     if (command->line_count == 0) {
         want_all(model, shipment);
     }
@@ -179,7 +231,7 @@ static void receive(struct model *model, const struct ledger_command *command,
     for (uint32_t i = 0; i < wants->count; i++) {
         int64_t available;
         enum ledger_verdict reason =
-            judge_receipt(model, shipment, lines, &wants->items[i], &available);
+            judge_receipt(model, shipment, to, lines, &wants->items[i], &available);
         if (reason != LEDGER_OK) {
             rules_fail_line(model, result, &wants->items[i], available, reason);
         }
@@ -191,14 +243,23 @@ static void receive(struct model *model, const struct ledger_command *command,
     wants_sort_by_key(wants);
     for (uint32_t i = 0; i < wants->count; i++) {
         const struct want *want = &wants->items[i];
-        uint32_t to = shipment->record.to_warehouse;
         line_of(shipment, want)->quantity -= want->quantity;
-        count_incoming(model, command, want->sku, to, -want->quantity);
-        state_change_stock(model, want->sku, to, HISTORY_TRANSFER_IN, want->quantity, 0,
-                           command->transfer_id, command);
+        line_of(shipment, want)->received += want->quantity;
+        count_incoming(model, command, want->sku, shipment->record.to_warehouse, -want->quantity);
+        conditions_receive(model, command, want->sku, to, HISTORY_TRANSFER_IN, want->quantity,
+                           command->transfer_id);
     }
-    forget_if_over(model, shipment);
+    close_if_over(model, shipment);
     result->verdict = LEDGER_OK;
+}
+
+static void lose(struct model *model, const struct ledger_command *command, uint32_t warehouse,
+                 const struct want *want)
+{
+    state_change_stock(model, want->sku, warehouse, HISTORY_LOST, 0, 0, command->transfer_id,
+                       command);
+    struct stock *stock = state_stock(model, want->sku, warehouse);
+    stock->changes.items[stock->changes.count - 1].row.requested = want->quantity;
 }
 
 static void cancel(struct model *model, const struct ledger_command *command,
@@ -206,7 +267,7 @@ static void cancel(struct model *model, const struct ledger_command *command,
 {
     bool outside = shipment->record.from_outside;
     want_all(model, shipment);
-    for (uint32_t i = 0; i < model->wants.count && !outside; i++) {
+    for (uint32_t i = 0; i < model->wants.count && !outside && !command->lost; i++) {
         const struct want *want = &model->wants.items[i];
         int64_t room = room_of(model, want->sku, want->warehouse);
         if (want->quantity > room) {
@@ -218,24 +279,25 @@ static void cancel(struct model *model, const struct ledger_command *command,
     }
     for (uint32_t i = 0; i < model->wants.count; i++) {
         const struct want *want = &model->wants.items[i];
-        if (!outside) {
+        if (command->lost) {
+            lose(model, command, outside ? shipment->record.to_warehouse : want->warehouse, want);
+            line_of(shipment, want)->lost = want->quantity;
+        } else if (!outside) {
             state_change_stock(model, want->sku, want->warehouse, HISTORY_TRANSFER_IN,
                                want->quantity, 0, command->transfer_id, command);
         }
         count_incoming(model, command, want->sku, shipment->record.to_warehouse, -want->quantity);
         line_of(shipment, want)->quantity = 0;
     }
-    forget_if_over(model, shipment);
+    close_if_over(model, shipment);
     result->verdict = LEDGER_OK;
 }
 
 void shipments_judge(struct model *model, const struct ledger_command *command,
                      struct ledger_result *result)
 {
-    struct shipment *shipment = find(model, command->transfer_id);
-    for (uint32_t i = 0; shipment != NULL && i < shipment->lines.count; i++) {
-        model->worked_lines += shipment->lines.items[i].quantity > 0;
-    }
+    struct shipment *shipment = find(model, command->transfer_id, false);
+    model->worked_lines += shipment != NULL ? shipment->lines.count : 0;
     if (command->kind == LEDGER_SHIP_TRANSFER) {
         if (shipment != NULL) {
             result->verdict = LEDGER_ALREADY_EXISTS;

@@ -233,6 +233,7 @@ static bool compare_store(struct pair *pair)
            same_count(pair, LEDGER_KIND_WAREHOUSE, counts.warehouses) &&
            same_count(pair, LEDGER_KIND_DISABLED, counts.disabled_warehouses) &&
            same_count(pair, LEDGER_KIND_TRANSFER, counts.transfers) &&
+           same_count(pair, LEDGER_KIND_CLOSED_TRANSFER, counts.closed_transfers) &&
            same_count(pair, LEDGER_KIND_COUNT, counts.counts + counts.counted_lines) &&
            same_count(pair, LEDGER_KIND_ADJUSTMENT, counts.adjustments) &&
            same_count(pair, LEDGER_KIND_USER, counts.users) &&
@@ -241,7 +242,8 @@ static bool compare_store(struct pair *pair)
            same_count(pair, LEDGER_KIND_TO_COVER, counts.stocks_to_cover) &&
            same_count(pair, LEDGER_KIND_EXPIRY, counts.open_orders) &&
            same_count(pair, LEDGER_KIND_PURGE,
-                      counts.closed_orders + counts.requests + counts.counts + counts.adjustments);
+                      counts.closed_orders + counts.closed_transfers + counts.requests +
+                          counts.counts + counts.adjustments);
 }
 
 static bool audit(struct pair *pair)

@@ -133,6 +133,7 @@ void model_free(struct model *model)
     free(model->requests.items);
     free(model->nodes.items);
     free(model->warehouses.items);
+    free(model->switches.items);
     free(model->adjustments.items);
     shipments_free(model);
     counts_forget(&model->countings);
@@ -235,11 +236,40 @@ static struct change *add_change(struct model *model, struct stock *stock)
     struct change *change = array_add(&stock->changes);
     change->told_low = before.told_low;
     change->told_missing = before.told_missing;
+    change->was_in_stock = before.was_in_stock;
     if (model->in_batch) {
         *array_add(&model->deeds) =
             (struct deed){DEED_CHANGE, (uint32_t)(stock - model->stocks.items), 0};
     }
     return change;
+}
+
+static int64_t for_sale(const struct stock_record *now)
+{
+    int64_t units = conditions_sellable(now) - now->reserved - now->safety_stock - now->backordered;
+    return units < 0 || now->retired ? 0 : units;
+}
+
+/* The stock's last change has its row and its result: from version 4 on, the row says what was for
+ * sale before and after it. */
+static void add_availability(const struct model *model, struct stock *stock, bool more_comes)
+{
+    struct change *change = &stock->changes.items[stock->changes.count - 1];
+    const struct change *before = stock->changes.count > 1 ? change - 1 : NULL;
+    const struct warehouse *warehouse = stocks_warehouse(model, stock->warehouse);
+    struct history_record *row = &change->row;
+    if (!more_comes) {
+        change->was_in_stock = for_sale(&change->after) > 0;
+    }
+    if (model_version(model) >= 4) {
+        row->has_available = true;
+        row->available_before = before != NULL ? for_sale(&before->after) : 0;
+        row->available_after = for_sale(&change->after);
+        row->retired = change->after.retired;
+        row->warehouse_disabled = warehouse != NULL && !warehouse->record.enabled;
+        row->crossed_zero = before != NULL && !row->warehouse_disabled &&
+                            before->was_in_stock != change->was_in_stock;
+    }
 }
 
 static struct change *add_alarm(struct model *model, struct stock *stock, enum history_op op,
@@ -251,6 +281,7 @@ static struct change *add_alarm(struct model *model, struct stock *stock, enum h
     alarm->row = make_row(model, op, &now, order_id, command);
     alarm->row.low_stock_threshold = now.low_stock_threshold;
     alarm->row.safety_stock = now.safety_stock;
+    add_availability(model, stock, false);
     settings_note_row(model, stock);
     return alarm;
 }
@@ -262,10 +293,9 @@ void state_tell_alarm(struct model *model, struct stock *stock, struct bytes ord
                       const struct ledger_command *command)
 {
     const struct stock_record now = *state_stock_now(stock);
-    int64_t for_sale = now.on_hand - now.reserved - now.safety_stock - now.backordered;
     bool is_low =
-        now.low_stock_threshold > 0 && for_sale <= now.low_stock_threshold && !now.retired;
-    bool is_missing = now.on_hand < now.reserved;
+        now.low_stock_threshold > 0 && for_sale(&now) <= now.low_stock_threshold && !now.retired;
+    bool is_missing = conditions_sellable(&now) < now.reserved;
     struct change told = stock->changes.items[stock->changes.count - 1];
     if (is_low != told.told_low) {
         add_alarm(model, stock, is_low ? HISTORY_LOW_STOCK : HISTORY_RECOVERED, order_id, command)
@@ -304,6 +334,12 @@ void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum 
     struct stock_record now = stock->changes.count != 0
                                   ? *state_stock_now(stock)
                                   : (struct stock_record){.created_ms = model->time_ms};
+    int64_t missing = -(conditions_sellable(&now) + by.on_hand - by.damaged - by.inspection);
+    if (missing > 0 && (op == HISTORY_SET || op == HISTORY_COUNT)) { /* the marks shrink */
+        int64_t damaged = missing < now.damaged + by.damaged ? missing : now.damaged + by.damaged;
+        by.damaged -= damaged;
+        by.inspection -= missing - damaged;
+    }
     struct change *change = add_change(model, stock);
     if (by.reserved != 0 && confirm_is_confirmed(model, order_id)) {
         by.confirmed = by.reserved;
@@ -334,7 +370,9 @@ void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum 
     if (model_version(model) >= 2) {
         settings_note_row(model, stock);
     }
-    if (!model->holds_wants_next || !is_wanted(model, sku, warehouse)) {
+    bool more_comes = model->holds_wants_next && is_wanted(model, sku, warehouse);
+    add_availability(model, stock, more_comes);
+    if (!more_comes) {
         state_tell_alarm(model, stock, order_id, command);
     }
 }
@@ -356,6 +394,43 @@ void state_note_stock(struct model *model, struct stock *stock, const struct sto
     change->after.last_index = model->last_index;
     stock->silent_changes++;
     touch_stock(model, stock);
+}
+
+void state_edit_stock(struct model *model, struct stock *stock, const struct stock_record *record,
+                      const struct ledger_command *command, bool more_comes)
+{
+    const struct stock_record was = *state_stock_now(stock);
+    state_note_stock(model, stock, record);
+    struct history_record *row = &stock->changes.items[stock->changes.count - 1].row;
+    if (model_version(model) >= 4) {
+        enum history_op op = record->retired ? HISTORY_RETIRE : HISTORY_REVIVE;
+        *row = make_row(model, was.retired == record->retired ? HISTORY_POLICY : op, record,
+                        (struct bytes){0}, command);
+        stock->silent_changes--;
+        settings_note_row(model, stock);
+    }
+    if (row->op == HISTORY_POLICY) {
+        row->low_stock_threshold_before = was.low_stock_threshold;
+        row->safety_stock_before = was.safety_stock;
+        row->backorder_limit_before = was.backorder_limit;
+        row->low_stock_threshold = record->low_stock_threshold;
+        row->safety_stock = record->safety_stock;
+        row->backorder_limit = record->backorder_limit;
+    }
+    add_availability(model, stock, more_comes);
+}
+
+void state_switch_warehouse(struct model *model, const struct ledger_command *command)
+{
+    const struct stock_record none = {0};
+    enum history_op op = command->enabled ? HISTORY_WAREHOUSE_ENABLED : HISTORY_WAREHOUSE_DISABLED;
+    if (model_version(model) >= 4) {
+        struct warehouse_switch *added = array_add(&model->switches);
+        added->warehouse = ledger_warehouse(command->warehouse);
+        added->change =
+            (struct change){.row = make_row(model, op, &none, (struct bytes){0}, command)};
+        settings_note_row(model, NULL);
+    }
 }
 
 /* ---- orders ---- */
@@ -637,11 +712,14 @@ struct model_counts model_count(const struct model *model)
         .aliases = model->further_requests,
         .nodes = model->nodes.count,
         .warehouses = model->warehouses.count,
-        .transfers = model->shipments.count,
         .counts = model->countings.count,
         .adjustments = model->adjustments.count,
         .users = model->users.count,
     };
+    for (uint32_t i = 0; i < model->shipments.count; i++) {
+        counts.transfers += model->shipments.items[i].record.closed_ms == 0;
+        counts.closed_transfers += model->shipments.items[i].record.closed_ms != 0;
+    }
     for (uint32_t i = 0; i < model->users.count; i++) {
         counts.tokens += model->users.items[i].token_count;
     }
@@ -652,6 +730,7 @@ struct model_counts model_count(const struct model *model)
         counts.history_rows +=
             model->stocks.items[i].changes.count - model->stocks.items[i].silent_changes;
     }
+    counts.history_rows += model->switches.count;
     counts.history_rows -= model->gone_rows;
     waiting_count(model, &counts);
     for (uint32_t i = 0; i < model->warehouses.count; i++) {

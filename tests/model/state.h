@@ -47,6 +47,7 @@ struct change {
     /* The last alarms up to here say so. */
     bool told_low;
     bool told_missing;
+    bool was_in_stock; /* when the last command ended, if the warehouse was enabled */
 };
 
 struct stock {
@@ -208,7 +209,13 @@ struct request_era {
     int64_t retention_ms;
 };
 
-/* Position of a stock, and of one of its changes. */
+/* A warehouse was enabled or disabled. */
+struct warehouse_switch {
+    uint32_t warehouse;
+    struct change change;
+};
+
+/* Position of a stock, and of one of its changes; or NONE, and the position of a switch. */
 struct ordered_row {
     uint32_t stock;
     uint32_t change;
@@ -259,8 +266,9 @@ struct model {
     ARRAY_OF(struct order) orders; /* every order that was ever seen */
     ARRAY_OF(struct request) requests;
     ARRAY_OF(struct node) nodes;
-    ARRAY_OF(struct warehouse) warehouses;   /* that somebody has put */
-    struct shipments shipments;              /* that are on their way */
+    ARRAY_OF(struct warehouse) warehouses; /* that somebody has put */
+    ARRAY_OF(struct warehouse_switch) switches;
+    struct shipments shipments;              /* on their way, or closed and not purged */
     struct countings countings;              /* open or not, until they are trimmed */
     ARRAY_OF(struct adjustment) adjustments; /* that wait, by number */
     uint64_t last_adjustment;
@@ -321,6 +329,12 @@ void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum 
 /* A stock that is there becomes this, and no unit moves: without a row. */
 void state_note_stock(struct model *model, struct stock *stock, const struct stock_record *record);
 
+/* The same for a change of its policies or of `retired`, which has a row from version 4 on. Alarms
+ * are the caller's. more_comes: the command changes the stock once more. */
+void state_edit_stock(struct model *model, struct stock *stock, const struct stock_record *record,
+                      const struct ledger_command *command, bool more_comes);
+void state_switch_warehouse(struct model *model, const struct ledger_command *command);
+
 /* After what may have changed how much of it can be sold, other than state_change_stock: a row, if
  * the stock is low by that, or is not any more; and one if orders come to hold more than is there,
  * or no more than that. */
@@ -357,8 +371,9 @@ void state_note_era(struct model *model);
 /* ---- compare_changes.c ---- */
 
 struct named_row {
-    const struct stock *stock;
+    const struct stock *stock; /* NULL: the row is a warehouse's */
     const struct history_record *row;
+    uint32_t warehouse; /* of such a row */
 };
 /* All that stand in the order of the log, in that order; the caller frees them. */
 struct named_row *state_order_rows(const struct model *model, size_t *count);
@@ -451,8 +466,8 @@ bool rules_repeats_first(struct model *model, const struct ledger_command *comma
 void rules_note_first(struct model *model, const struct ledger_command *command);
 /* Without lines everything is meant that was sold and is still away. */
 void rules_want_all_away(struct model *model, const struct order_record *order);
-bool rules_can_come_back(struct model *model, const struct order_record *order,
-                         struct ledger_result *result);
+bool rules_can_come_back(struct model *model, const struct ledger_command *command,
+                         const struct order_record *order, struct ledger_result *result);
 void rules_bring_back(struct model *model, const struct ledger_command *command,
                       struct order_version *version);
 
@@ -519,6 +534,9 @@ bool stocks_can_go(struct model *model, const struct ledger_command *command,
 void shipments_judge(struct model *model, const struct ledger_command *command,
                      struct ledger_result *result);
 void shipments_free(struct model *model);
+/* The record of one that is closed. It views the shipment. */
+struct transfer_record shipments_record(const struct shipment *shipment);
+void shipments_purge(struct model *model, struct bytes id);
 /* All of them, to be taken back: what holds now is freed then, or the copy is. */
 struct shipments shipments_copy(const struct model *model);
 void shipments_put_back(struct model *model, struct shipments *copy);
@@ -546,6 +564,20 @@ enum ledger_verdict stocks_judge_hold(const struct model *model, const struct wa
 /* What is to be kept of the command to know it again; and is it the same? */
 struct ledger_command stocks_note(struct model *model, const struct ledger_command *command);
 bool stocks_same(const struct ledger_command *asked, const struct ledger_command *command);
+
+/* ---- conditions.c: units that cannot be sold ---- */
+
+/* Does the command need version 4 for this? */
+bool conditions_are_used(const struct ledger_command *command);
+bool conditions_form_is_good(const struct ledger_command *command);
+bool conditions_same(const struct ledger_command *a, const struct ledger_command *b);
+int64_t conditions_sellable(const struct stock_record *now);
+uint32_t conditions_destination(const struct ledger_command *command, uint32_t otherwise);
+/* Units of a return or a receipt arrive, in the condition that the command names. */
+void conditions_receive(struct model *model, const struct ledger_command *command, struct bytes sku,
+                        uint32_t warehouse, enum history_op op, int64_t units, struct bytes id);
+void conditions_mark(struct model *model, const struct ledger_command *command,
+                     struct ledger_result *result);
 
 /* ---- adjustments.c ---- */
 
@@ -584,7 +616,7 @@ void settings_change(struct model *model, const struct ledger_command *command,
                      struct ledger_result *result);
 /* How long a request that was made then is remembered. */
 int64_t settings_request_retention(const struct model *model, int64_t requested_at_ms);
-/* The stock's last change has a row, which gets its place among all. */
+/* The stock's last change has a row, which gets its place among all. NULL: the last switch. */
 void settings_note_row(struct model *model, const struct stock *stock);
 /* If so many rows are on the last page, or more. */
 void settings_end_page(struct model *model, uint32_t least);

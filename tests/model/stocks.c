@@ -18,7 +18,8 @@ static bool is_shipment(enum ledger_command_kind kind)
 bool stocks_has(enum ledger_command_kind kind)
 {
     return kind == LEDGER_SET_POLICY || kind == LEDGER_RETIRE_SKU || kind == LEDGER_TRANSFER ||
-           kind == LEDGER_PUT_WAREHOUSE || is_shipment(kind) || ledger_is_on_count(kind);
+           kind == LEDGER_MARK_STOCK || kind == LEDGER_PUT_WAREHOUSE || is_shipment(kind) ||
+           ledger_is_on_count(kind);
 }
 
 /* ---- form ---- */
@@ -153,7 +154,8 @@ const struct warehouse *stocks_warehouse(const struct model *model, uint32_t num
 
 static int64_t free_of(const struct stock_record *now, struct part own)
 {
-    int64_t kept = now->reserved - own.held + now->backordered - own.waiting + now->safety_stock;
+    int64_t kept = now->reserved - own.held + now->backordered - own.waiting + now->safety_stock +
+                   now->damaged + now->inspection;
     return kept < now->on_hand ? now->on_hand - kept : 0;
 }
 
@@ -277,6 +279,9 @@ static void put_warehouse(struct model *model, const struct ledger_command *comm
     wanted.kind = command->has_kind ? state_text(model, command->warehouse_kind) : wanted.kind;
     wanted.enabled = command->has_enabled ? command->enabled : wanted.enabled;
     const struct warehouse_record *now = &warehouse->record;
+    if (wanted.enabled != (is_new || now->enabled)) {
+        state_switch_warehouse(model, command);
+    }
     if (is_new || wanted.enabled != now->enabled || !bytes_equal(wanted.name, now->name) ||
         !bytes_equal(wanted.address, now->address) || !bytes_equal(wanted.contact, now->contact) ||
         !bytes_equal(wanted.kind, now->kind)) {
@@ -313,7 +318,7 @@ static void set_policy(struct model *model, const struct ledger_command *command
     if (wanted.retired != before.retired || wanted.safety_stock != before.safety_stock ||
         wanted.backorder_limit != before.backorder_limit ||
         wanted.low_stock_threshold != before.low_stock_threshold) {
-        state_note_stock(model, stock, &wanted);
+        state_edit_stock(model, stock, &wanted, command, false);
         state_tell_alarm(model, stock, (struct bytes){0}, command);
     }
     result->verdict = LEDGER_OK;
@@ -327,6 +332,8 @@ void stocks_judge(struct model *model, const struct ledger_command *command,
         shipments_judge(model, command, result);
     } else if (command->kind == LEDGER_TRANSFER) {
         transfer(model, command, result);
+    } else if (command->kind == LEDGER_MARK_STOCK) {
+        conditions_mark(model, command, result);
     } else if (command->kind == LEDGER_PUT_WAREHOUSE) {
         put_warehouse(model, command, result);
     } else {

@@ -105,7 +105,7 @@ void waiting_show(struct model *model, const struct ledger_command *command,
 static int64_t units_for_them(const struct stock *stock)
 {
     const struct stock_record *now = state_stock_now(stock);
-    int64_t kept = now->reserved + now->safety_stock;
+    int64_t kept = now->reserved + now->safety_stock + now->damaged + now->inspection;
     int64_t rest = now->on_hand > kept ? now->on_hand - kept : 0;
     return rest < now->backordered ? rest : now->backordered;
 }

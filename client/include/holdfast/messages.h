@@ -41,7 +41,9 @@ typedef struct hf_v1_stock {
     uint32_t warehouse;
     int64_t on_hand;
     int64_t reserved;
-    int64_t available; /* on_hand - reserved - safety_stock - backordered, at least 0 */
+    /* sellable - reserved - safety_stock - backordered, at least 0; 0 if retired or if the
+     * warehouse is disabled */
+    int64_t available;
     uint64_t version; /* increases when on_hand changes */
     int64_t low_stock_threshold;
     int64_t created_at_ms;
@@ -50,11 +52,15 @@ typedef struct hf_v1_stock {
     int64_t safety_stock; /* units withheld from sale */
     bool retired; /* no longer sold */
     int64_t incoming; /* units in transit */
-    int64_t overcommitted; /* reserved units that are not on hand */
+    int64_t overcommitted; /* reserved units that exceed `sellable` */
     int64_t counted_at_ms; /* the last count, or SetStock that changed on_hand */
     int64_t backorder_limit; /* maximum backordered units */
     int64_t backordered; /* not included in `reserved` */
     int64_t confirmed; /* the part of `reserved` that confirmed orders hold */
+    int64_t damaged; /* included in `on_hand` */
+    int64_t inspection; /* included in `on_hand` */
+    int64_t sellable; /* on_hand - damaged - inspection */
+    int64_t available_if_enabled; /* `available`, regardless of whether the warehouse is disabled */
 } hf_v1_stock;
 
 typedef struct hf_v1_line {
@@ -119,10 +125,11 @@ typedef struct hf_v1_history_row {
     const char *trace_id;
     const char *sku;
     uint32_t warehouse;
-    int64_t low_stock_threshold; /* alerts: the value at that time */
+    int64_t low_stock_threshold; /* alerts: the value at that time; POLICY: the new value */
     int64_t safety_stock;
-    int64_t overcommitted; /* reserved units that are not on hand */
-    int64_t requested; /* RESERVE_FAILED: the quantity requested; REJECTED: the signed change */
+    int64_t overcommitted; /* reserved units that exceed the sellable ones */
+    /* RESERVE_FAILED: the quantity requested; REJECTED: the signed change; LOST: the units */
+    int64_t requested;
     int64_t available; /* alerts and RESERVE_FAILED: the quantity available at that time */
     /* Transfer: the source or destination; not set for shipped transfers */
     uint32_t other_warehouse;
@@ -133,6 +140,20 @@ typedef struct hf_v1_history_row {
     const char *asked_by; /* REJECTED: the requester */
     int64_t confirmed_before;
     int64_t confirmed_after;
+    bool has_available_before;
+    int64_t available_before;
+    bool has_available_after;
+    int64_t available_after;
+    /* available_after, regardless of whether the warehouse is disabled */
+    int64_t available_if_enabled;
+    int64_t damaged_change;
+    int64_t damaged_after;
+    int64_t inspection_change;
+    int64_t inspection_after;
+    int64_t low_stock_threshold_before; /* POLICY: the old values */
+    int64_t safety_stock_before;
+    int64_t backorder_limit_before;
+    int64_t backorder_limit; /* POLICY: the new value */
 } hf_v1_history_row;
 
 typedef struct hf_v1_order_line {
@@ -164,15 +185,27 @@ typedef struct hf_v1_order {
     const char *replaced_by;
 } hf_v1_order;
 
+/* A warehouse was disabled or enabled. `available` of each of its stock levels is now 0 or
+ * available_if_enabled. */
+typedef struct hf_v1_warehouse_change {
+    bool enabled;
+    uint64_t log_index;
+    int64_t time_ms;
+    const char *actor;
+    const char *reason;
+    const char *remark;
+} hf_v1_warehouse_change;
+
 typedef struct hf_v1_watch_event {
     const char *position; /* opaque; store it after processing the event */
     const char *sku; /* set with `change` */
-    uint32_t warehouse;
+    uint32_t warehouse; /* set with `change` and `warehouse_change` */
     const hf_v1_history_row *change;
     const hf_v1_order *expiring; /* EXPIRING: the order, without lines */
     /* Set in heartbeats, which are sent after 2 s without an event. All matching changes older
      * than `age` have been sent. */
     int64_t age_ms;
+    const hf_v1_warehouse_change *warehouse_change; /* passes the filters `skus` and sku_prefix */
 } hf_v1_watch_event;
 
 typedef struct hf_v1_get_stock_response {
@@ -353,6 +386,17 @@ typedef struct hf_v1_list_warehouses_response {
     const char *next_page_token;
 } hf_v1_list_warehouses_response;
 
+/* What became of shipped units. The rest of `shipped` is in transit. */
+typedef struct hf_v1_transfer_progress {
+    const char *sku; /* empty in a total */
+    uint32_t warehouse; /* the source; 0 in a total or for an external delivery */
+    /* if shipped before ledger version 4: the units in transit when the version was raised */
+    int64_t shipped;
+    int64_t received;
+    int64_t lost;
+    int64_t cancelled; /* returned to the source, or no longer expected */
+} hf_v1_transfer_progress;
+
 typedef struct hf_v1_transfer_on_its_way {
     const char *transfer_id;
     uint32_t to_warehouse;
@@ -364,10 +408,15 @@ typedef struct hf_v1_transfer_on_its_way {
     size_t lines_count;
     const hf_v1_line *const *lines; /* in transit, by SKU, then warehouse; omitted in lists */
     uint32_t line_count;
+    int64_t closed_at_ms; /* absent while units are in transit */
+    const hf_v1_transfer_progress *total;
+    size_t progress_count;
+    /* every line that was shipped; omitted in lists */
+    const hf_v1_transfer_progress *const *progress;
 } hf_v1_transfer_on_its_way;
 
 typedef struct hf_v1_get_transfer_response {
-    hf_verdict verdict; /* OK, or TRANSFER_STATE if nothing is in transit under this id */
+    hf_verdict verdict; /* OK, or TRANSFER_STATE if there is no such transfer */
     const char *message;
     uint32_t attempts;
     uint64_t log_index;
@@ -759,9 +808,12 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_list_warehouses(
 typedef struct hf_v1_get_transfer_request {
     size_t size;
     const char *transfer_id;
+    /* Return the last closed transfer with this id instead. It is kept for order_retention.
+     * Requires ledger version 4. */
+    bool closed;
 } hf_v1_get_transfer_request;
 
-/* Returns the part of a transfer that is in transit. */
+/* Returns a transfer that is in transit or, on request, closed. */
 HF_API HF_MUST_CHECK hf_verdict hf_v1_get_transfer(
     hf_client *client, const hf_v1_get_transfer_request *request,
     const hf_call_options *options, hf_v1_get_transfer_response **out);
@@ -770,9 +822,10 @@ typedef struct hf_v1_list_transfers_request {
     size_t size;
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
+    bool closed; /* list the closed transfers instead; requires ledger version 4 */
 } hf_v1_list_transfers_request;
 
-/* Lists transfers in transit by id, without their lines. */
+/* Lists transfers in transit, or closed ones, by id and without their lines. */
 HF_API HF_MUST_CHECK hf_verdict hf_v1_list_transfers(
     hf_client *client, const hf_v1_list_transfers_request *request,
     const hf_call_options *options, hf_v1_list_transfers_response **out);

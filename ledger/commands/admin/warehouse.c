@@ -10,6 +10,7 @@
 #include "commands/admin/warehouse.h"
 
 #include "commands/command.h"
+#include "commands/stock/stock.h"
 #include "records/record_parts.h"
 #include "records/store_access.h"
 
@@ -54,21 +55,24 @@ bool ledger_load_disabled(struct ledger *ledger, struct error *error)
     return ledger_take_error(ledger, error);
 }
 
-bool ledger_is_disabled(struct ledger *ledger, uint32_t warehouse, bool *disabled,
-                        struct error *error)
+bool ledger_is_disabled(struct ledger *ledger, uint32_t warehouse)
 {
     struct ledger_key row;
-    ledger_key_warehouse(&row, LEDGER_KIND_DISABLED, warehouse);
     struct bytes value;
-    return ledger_load(ledger, &row, &value, disabled, error);
+    return ledger->has_disabled_warehouse &&
+           ledger_get(ledger, ledger_key_warehouse(&row, LEDGER_KIND_DISABLED, warehouse), &value);
 }
 
-static void set_enabled(struct ledger *ledger, uint32_t warehouse, bool enabled)
+static void set_enabled(struct ledger *ledger, const struct ledger_command *command, bool enabled)
 {
+    uint32_t warehouse = ledger_warehouse(command->warehouse);
     struct ledger_key row;
     ledger_key_warehouse(&row, LEDGER_KIND_DISABLED, warehouse);
     (enabled ? ledger_remove_row : ledger_put_row)(ledger, &row);
     ledger->has_disabled_warehouse = !enabled || ledger_has_any(ledger, LEDGER_KIND_DISABLED);
+    if (ledger_version(ledger) >= LEDGER_VERSION_SHELF) {
+        ledger_record_warehouse(ledger, warehouse, enabled, command);
+    }
 }
 
 /* ---- the command ---- */
@@ -108,7 +112,7 @@ static void apply(struct ledger *ledger, const struct ledger_command *command)
     warehouse_record_encode(encoded, &warehouse); /* before the next read ends the views */
     ledger_overwrite(ledger, &key, buffer_bytes(encoded));
     if (switched) {
-        set_enabled(ledger, number, warehouse.enabled);
+        set_enabled(ledger, command, warehouse.enabled);
     }
 }
 

@@ -8,7 +8,7 @@
 
 /* Reads ledger->has_disabled_warehouse from the store. */
 bool ledger_load_disabled(struct ledger *ledger, struct error *error);
-bool ledger_is_disabled(struct ledger *ledger, uint32_t warehouse, bool *disabled,
-                        struct error *error);
+/* Reads the store only if some warehouse is disabled. */
+bool ledger_is_disabled(struct ledger *ledger, uint32_t warehouse);
 
 #endif

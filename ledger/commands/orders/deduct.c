@@ -34,7 +34,7 @@ static void judge_stocks(struct order_context *deduct, bool reacquires)
             continue;
         }
         if (reacquires) {
-            ledger_judge_hold(deduct->ledger, line, stock, (struct own_units){0});
+            ledger_judge_hold(line, stock, (struct own_units){0});
             continue;
         }
         int64_t held = order_line_held(ledger_order_line(deduct->order, &at, line));

@@ -200,10 +200,15 @@ static void trim_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind
     struct bytes value;
     struct order_record order;
     struct request_record request;
+    struct transfer_record transfer;
     bool matches = ledger_get(ledger, &key, &value);
     if (matches && kind == LEDGER_KIND_ORDER) {
         matches = order_record_decode(value, &order, &ledger->order.lines, &ledger->error) &&
                   order.purge_ms == when_ms;
+    } else if (matches && kind == LEDGER_KIND_CLOSED_TRANSFER) {
+        matches =
+            transfer_record_decode(value, &transfer, &ledger->transfer.lines, &ledger->error) &&
+            transfer.purge_ms == when_ms;
     } else if (matches) {
         matches = request_record_decode(value, &request, &ledger->failed, &ledger->error) &&
                   request.purge_ms == when_ms;

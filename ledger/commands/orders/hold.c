@@ -63,7 +63,7 @@ void ledger_judge_stocks(struct order_context *context, struct order_slot *edite
         struct own_units freed = units_of(context->replaced, &replaced_at, line);
         struct own_units kept = units_of(edited, &edited_at, line);
         struct own_units own = {freed.held + kept.held, freed.waiting + kept.waiting};
-        ledger_judge_hold(context->ledger, line, stock, own);
+        ledger_judge_hold(line, stock, own);
         if (may_wait) {
             ledger_judge_wait(line, stock, own);
         } else if (kept.waiting > 0 && !context->command->allow_backorder &&

@@ -71,10 +71,12 @@ void ledger_release_replaced(const struct order_context *context, bool more_come
     ledger_settle_order(ledger, context->replaced, ORDER_RELEASED);
     for (uint32_t i = 0; i < lines->count; i++) {
         struct stock_slot *stock = &context->stocks[i];
+        bool was_in_stock = stock->in_stock;
         bool was_low = stock->is_low;
         bool was_overcommitted = stock->is_overcommitted;
         ledger_load_stock(ledger, lines->items[i].sku, lines->items[i].warehouse, stock);
         if (more_comes) { /* no alarm was written */
+            stock->in_stock = was_in_stock;
             stock->is_low = was_low;
             stock->is_overcommitted = was_overcommitted;
         }

@@ -3,7 +3,8 @@
  *
  * The happy path: the units (all that were deducted and have not come back, or those of the lines)
  * go back to on_hand, and stand as returned in their lines. Nothing else of the order changes: what
- * is closed stays closed. With `hold_again`, for a shipment that failed, the same units are held at
+ * is closed stays closed. The units may go to another warehouse, or be marked or discarded on
+ * arrival (condition.h). With `hold_again`, for a shipment that failed, the same units are held at
  * once for a new order of that id, for the default time, so that nobody else gets them.
  *
  * Refusals, in this order: the order is not known; nothing of it can come back; a line returns more
@@ -19,7 +20,7 @@
 #include "commands/command_lines.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
-#include "commands/stock/stock.h"
+#include "commands/stock/condition.h"
 #include "records/store_access.h"
 
 static int64_t returnable_units(const struct order_line *line)
@@ -30,14 +31,17 @@ static int64_t returnable_units(const struct order_line *line)
 void ledger_judge_returns(struct order_context *context)
 {
     ledger_select_units(context, returnable_units);
-    context->stocks = ledger_load_stocks(context->ledger, context->lines);
+    const struct ledger_command *command = context->command;
+    int64_t room = 0;
+    context->stocks = ledger_stock_slots(context->ledger, context->lines);
     for (uint32_t i = 0; i < context->lines->count; i++) {
         struct summed_line *line = &context->lines->items[i];
-        int64_t capacity = LIMIT_QUANTITY - context->stocks[i].record.on_hand;
-        if (line->reason == LEDGER_VERDICT_UNSPECIFIED && line->quantity > capacity) {
-            line->reason = LEDGER_OVERFLOW;
-            line->available = capacity;
+        ledger_load_stock(context->ledger, line->sku, ledger_destination(command, line->warehouse),
+                          &context->stocks[i]);
+        if (!command->has_destination || line_set_begins_sku(context->lines, i)) {
+            room = LIMIT_QUANTITY - context->stocks[i].record.on_hand;
         }
+        room = line_check_room(line, room);
     }
 }
 
@@ -50,10 +54,15 @@ void ledger_take_back(const struct order_context *context)
         assert(of != NULL && line->quantity <= returnable_units(of));
         struct stock_change change = {.op = HISTORY_RETURN,
                                       .on_hand = line->quantity,
+                                      .order_id = context->order->id,
                                       .command = context->command,
                                       .more_comes = context->command->hold_again.len != 0};
-        ledger_change_order_stock(context->ledger, context->order, line->sku, line->warehouse,
-                                  &context->stocks[i], &change);
+        if (context->command->has_destination && !line_set_begins_sku(context->lines, i)) {
+            context->stocks[i] = context->stocks[i - 1]; /* the same stock level, now changed */
+        }
+        ledger_receive_units(context->ledger, line->sku,
+                             ledger_destination(context->command, line->warehouse),
+                             &context->stocks[i], change);
         of->returned += line->quantity;
     }
 }

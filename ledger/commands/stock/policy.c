@@ -1,6 +1,5 @@
 /*
- * policy.c - SetPolicy and RetireSku. Neither moves units, so the version stays, and the history
- * gets a row only if the stock level becomes low or recovers.
+ * policy.c - SetPolicy and RetireSku. Neither moves units, so the version stays.
  *
  * SetPolicy keeps the values that it does not specify. A retired SKU is not sold or listed until
  * SetStock revives it; existing holds stay.
@@ -26,10 +25,8 @@ static void apply(struct ledger *ledger, const struct ledger_command *command,
     if (stock->retired != before.retired || stock->safety_stock != before.safety_stock ||
         stock->low_stock_threshold != before.low_stock_threshold ||
         stock->backorder_limit != before.backorder_limit) {
-        uint32_t warehouse = ledger_warehouse(command->warehouse);
-        ledger_save_stock(ledger, command->sku, warehouse, slot);
-        ledger_tell_alarm(ledger, command->sku, warehouse, slot,
-                          &(struct stock_change){.command = command});
+        ledger_record_edit(ledger, command->sku, ledger_warehouse(command->warehouse), slot,
+                           &before, &(struct stock_change){.command = command});
     }
 }
 

@@ -24,13 +24,16 @@ void ledger_load_stock(struct ledger *ledger, struct bytes sku, uint32_t warehou
     struct ledger_key key;
     ledger_key_stock(&key, sku, warehouse);
     struct bytes value;
+    bool disabled = ledger->has_disabled_warehouse && ledger_is_disabled(ledger, warehouse);
     *slot = (struct stock_slot){0};
     slot->found = ledger_get(ledger, &key, &value) &&
                   stock_record_decode(value, &slot->record, &ledger->error);
+    slot->record.disabled = disabled;
     if (slot->found) {
         slot->hash = ledger_record_hash(&key, value);
         slot->is_low = stock_is_low(&slot->record);
         slot->is_overcommitted = stock_overcommitted(&slot->record) > 0;
+        slot->in_stock = stock_available(&slot->record) > 0;
         slot->to_cover = stock_is_to_cover(&slot->record);
     }
 }
@@ -51,24 +54,20 @@ void ledger_judge_free(struct summed_line *line, const struct stock_slot *stock,
     struct stock_record without = stock->record;
     without.reserved -= own.held;
     without.backordered -= own.waiting;
-    ledger_judge_line(line, stock, stock_available(&without));
+    ledger_judge_line(line, stock, stock_available_if_enabled(&without));
     if (stock->record.retired) {
         line->reason = LEDGER_SKU_NOT_FOUND;
     }
 }
 
-void ledger_judge_hold(struct ledger *ledger, struct summed_line *line,
-                       const struct stock_slot *stock, struct own_units own)
+void ledger_judge_hold(struct summed_line *line, const struct stock_slot *stock,
+                       struct own_units own)
 {
-    bool disabled = false;
     if (line->quantity <= own.held) {
         return; /* it has them, whatever the stock has become */
     }
     ledger_judge_free(line, stock, own);
-    if (ledger->has_disabled_warehouse && line->reason != LEDGER_SKU_NOT_FOUND) {
-        ledger_is_disabled(ledger, line->warehouse, &disabled, &ledger->error);
-    }
-    if (disabled) {
+    if (stock->record.disabled && line->reason != LEDGER_SKU_NOT_FOUND) {
         line->available = 0;
         line->reason = LEDGER_WAREHOUSE_DISABLED;
     }
@@ -160,7 +159,9 @@ static inline void fill_row(struct history_record *row, const struct ledger *led
     };
     if (ledger->clock.ledger_version >= LEDGER_VERSION_SHELF) {
         row->has_available = true;
-        row->available_before = stock_available(stock);
+        row->retired = stock->retired;
+        row->warehouse_disabled = stock->disabled;
+        row->available_before = stock_available_if_enabled(stock);
         row->available_after = row->available_before;
     }
     if (history_op_is_alarm(change->op)) {
@@ -179,12 +180,42 @@ static inline void fill_row(struct history_record *row, const struct ledger *led
     }
 }
 
+/* If an observation leaves fewer units than are marked, the damaged ones are missing first. */
+static void shrink_marks(struct history_record *row)
+{
+    if (row->inspection_after > row->on_hand_after) {
+        row->inspection_after = row->on_hand_after;
+    }
+    if (row->damaged_after > row->on_hand_after - row->inspection_after) {
+        row->damaged_after = row->on_hand_after - row->inspection_after;
+    }
+}
+
+/* The slot has the new values. Only a command's last row of a stock level can cross zero, so units
+ * that pass from one order to another are never reported as back in stock. */
+static inline void finish_row(struct history_record *row, struct stock_slot *slot,
+                              const struct stock_change *change)
+{
+    if (!row->has_available) {
+        return;
+    }
+    row->available_after = stock_available_if_enabled(&slot->record);
+    if (!change->more_comes) {
+        bool in_stock = row->available_after > 0 && !row->warehouse_disabled;
+        row->crossed_zero = slot->found && in_stock != slot->in_stock;
+        slot->in_stock = in_stock;
+    }
+}
+
 void ledger_change_stock(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
                          struct stock_slot *slot, const struct stock_change *change)
 {
     struct stock_record *stock = &slot->record;
     struct history_record row;
     fill_row(&row, ledger, stock, change);
+    if (change->op == HISTORY_SET || change->op == HISTORY_COUNT) {
+        shrink_marks(&row);
+    }
     if (row.on_hand_after < 0 || row.on_hand_after > LIMIT_QUANTITY || row.reserved_after < 0 ||
         row.reserved_after > LIMIT_QUANTITY || row.backordered_after < 0 ||
         (row.confirmed_after | row.damaged_after | row.inspection_after) < 0 ||
@@ -209,7 +240,7 @@ void ledger_change_stock(struct ledger *ledger, struct bytes sku, uint32_t wareh
     stock->confirmed = row.confirmed_after;
     stock->damaged = row.damaged_after;
     stock->inspection = row.inspection_after;
-    row.available_after = row.has_available ? stock_available(stock) : 0;
+    finish_row(&row, slot, change);
     ledger_save_stock(ledger, sku, warehouse, slot);
     slot->found = true;
     write_history(ledger, sku, warehouse, &row);
@@ -225,6 +256,62 @@ static void tell(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
 {
     ledger_save_stock(ledger, sku, warehouse, slot);
     write_history(ledger, sku, warehouse, row);
+}
+
+void ledger_record_edit(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
+                        struct stock_slot *slot, const struct stock_record *before,
+                        const struct stock_change *change)
+{
+    const struct stock_record *stock = &slot->record;
+    const struct stock_change edit = {
+        .op = stock->retired == before->retired ? HISTORY_POLICY
+              : stock->retired                  ? HISTORY_RETIRE
+                                                : HISTORY_REVIVE,
+        .command = change->command,
+        .more_comes = change->more_comes,
+    };
+    struct history_record row;
+    fill_row(&row, ledger, stock, &edit);
+    row.available_before = stock_available_if_enabled(before);
+    if (edit.op == HISTORY_POLICY) {
+        row.low_stock_threshold_before = before->low_stock_threshold;
+        row.low_stock_threshold = stock->low_stock_threshold;
+        row.safety_stock_before = before->safety_stock;
+        row.safety_stock = stock->safety_stock;
+        row.backorder_limit_before = before->backorder_limit;
+        row.backorder_limit = stock->backorder_limit;
+    }
+    finish_row(&row, slot, &edit);
+    ledger_save_stock(ledger, sku, warehouse, slot);
+    if (row.has_available) {
+        write_history(ledger, sku, warehouse, &row);
+    }
+    if (!edit.more_comes) {
+        ledger_tell_alarm(ledger, sku, warehouse, slot, &edit);
+    }
+}
+
+void ledger_record_lost(struct ledger *ledger, struct bytes sku, uint32_t warehouse, int64_t units,
+                        const struct ledger_command *command)
+{
+    const struct stock_change change = {
+        .op = HISTORY_LOST, .order_id = command->transfer_id, .command = command};
+    struct stock_slot slot;
+    struct history_record row;
+    ledger_load_stock(ledger, sku, warehouse, &slot);
+    fill_row(&row, ledger, &slot.record, &change);
+    row.requested = units;
+    tell(ledger, sku, warehouse, &slot, &row);
+}
+
+void ledger_record_warehouse(struct ledger *ledger, uint32_t warehouse, bool enabled,
+                             const struct ledger_command *command)
+{
+    const struct stock_change change = {
+        .op = enabled ? HISTORY_WAREHOUSE_ENABLED : HISTORY_WAREHOUSE_DISABLED, .command = command};
+    struct history_record row;
+    fill_row(&row, ledger, &(struct stock_record){.disabled = !enabled}, &change);
+    write_history(ledger, WAREHOUSE_SKU, warehouse, &row);
 }
 
 void ledger_tell_lacking(struct ledger *ledger, struct stock_slot *slot,

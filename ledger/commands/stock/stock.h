@@ -23,8 +23,8 @@ void ledger_judge_free(struct summed_line *line, const struct stock_slot *stock,
                        struct own_units own);
 /* Can a new hold have so much of the stock? What is held already it can have in any case. If not,
  * sets the line's `available` and its reason. */
-void ledger_judge_hold(struct ledger *ledger, struct summed_line *line,
-                       const struct stock_slot *stock, struct own_units own);
+void ledger_judge_hold(struct summed_line *line, const struct stock_slot *stock,
+                       struct own_units own);
 
 struct stock_change {
     enum history_op op;
@@ -53,6 +53,17 @@ void ledger_save_stock(struct ledger *ledger, struct bytes sku, uint32_t warehou
  * change says who did it. */
 void ledger_tell_alarm(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
                        struct stock_slot *slot, const struct stock_change *change);
+/* Saves a stock level whose policies or `retired` differ from `before`, with its alerts. From
+ * ledger version 4 on the edit has a history row. Uses `command` and `more_comes` of the change. */
+void ledger_record_edit(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
+                        struct stock_slot *slot, const struct stock_record *before,
+                        const struct stock_change *change);
+/* Writes a row that units of the command's transfer were lost. They were not on hand anywhere. */
+void ledger_record_lost(struct ledger *ledger, struct bytes sku, uint32_t warehouse, int64_t units,
+                        const struct ledger_command *command);
+/* Adds to the change feed that a warehouse was enabled or disabled. */
+void ledger_record_warehouse(struct ledger *ledger, uint32_t warehouse, bool enabled,
+                             const struct ledger_command *command);
 /* A row that the order of the command could not have the line. The stock is there, and no unit of
  * it moves. */
 void ledger_tell_lacking(struct ledger *ledger, struct stock_slot *slot,

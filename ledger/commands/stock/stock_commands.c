@@ -76,7 +76,9 @@ static enum ledger_verdict check_set(struct stock_command *set)
         return command->expected_version == 0 ? LEDGER_ALREADY_EXISTS : LEDGER_VERSION_MISMATCH;
     }
     set->change = command->quantity - stock->on_hand;
-    bool is_below = command->quantity < stock->reserved && set->change != 0 && !command->force;
+    bool is_below = stock->reserved > 0 &&
+                    command->quantity - stock_unsellable(stock) < stock->reserved &&
+                    set->change != 0 && !command->force;
     return check_size(set, is_below ? LEDGER_BELOW_RESERVED : LEDGER_OK);
 }
 
@@ -86,16 +88,18 @@ static void apply_set(struct stock_command *set)
     struct bytes sku = set->command->sku;
     const struct stock_change change = {
         .op = HISTORY_SET, .on_hand = set->change, .command = set->command};
-    bool revives = stock->record.retired;
-    stock->record.retired = false;
+    if (stock->record.retired) {
+        const struct stock_record before = stock->record;
+        stock->record.retired = false;
+        ledger_record_edit(
+            set->ledger, sku, set->warehouse, stock, &before,
+            &(struct stock_change){.command = set->command, .more_comes = set->change != 0});
+    }
     if (stock->found && set->change != 0) {
         ledger_note_counted(set->ledger, stock, true);
     }
     if (!stock->found || set->change != 0) {
         ledger_change_stock(set->ledger, sku, set->warehouse, stock, &change);
-    } else if (revives) {
-        ledger_save_stock(set->ledger, sku, set->warehouse, stock);
-        ledger_tell_alarm(set->ledger, sku, set->warehouse, stock, &change);
     }
 }
 
@@ -124,7 +128,7 @@ static enum ledger_verdict check_adjust(struct stock_command *adjust)
         return LEDGER_VERSION_MISMATCH;
     }
     adjust->change = change;
-    if (change < 0 && -change > stock->on_hand - stock->reserved) {
+    if (change < 0 && -change > stock_sellable(stock) - stock->reserved) {
         return check_size(adjust, LEDGER_INSUFFICIENT_STOCK);
     }
     return check_size(adjust,

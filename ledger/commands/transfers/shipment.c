@@ -3,16 +3,18 @@
  *
  * Shipped units leave their source and count as `incoming` at the destination until they are
  * received, at once or in parts. A delivery from outside has no source. Cancelling returns the
- * units that are still in transit to their source.
+ * units that are still in transit to their source, or writes them off as lost.
  *
- * A transfer has a record while any of it is in transit. History rows carry its id.
+ * From ledger version 4 on, a closed transfer is kept for order_retention under a key of its own.
+ * Its id is free at once, and the next transfer that closes under that id replaces it. History rows
+ * carry the id.
  */
 #include <assert.h>
 
 #include "base/planted.h"
 #include "commands/command.h"
 #include "commands/command_lines.h"
-#include "commands/stock/stock.h"
+#include "commands/stock/condition.h"
 #include "commands/transfers/transfer.h"
 #include "records/store_access.h"
 
@@ -41,26 +43,54 @@ static void load_transfer(struct ledger *ledger, struct bytes id, struct transfe
     }
 }
 
-/* Drops the lines that have nothing in transit, and the record with the last of them. */
+/* Keeps a closed transfer in place of any earlier one with its id. */
+static void keep_closed(struct ledger *ledger, struct bytes id, struct transfer_record *transfer)
+{
+    struct transfer_record earlier;
+    struct ledger_key key;
+    struct ledger_key purge;
+    struct bytes value;
+    ledger_key_of(&key, LEDGER_KIND_CLOSED_TRANSFER, id);
+    if (ledger_get(ledger, &key, &value) &&
+        transfer_record_decode(value, &earlier, &ledger->query_transfer_lines, &ledger->error)) {
+        ledger_key_purge(&purge, earlier.purge_ms, LEDGER_KIND_CLOSED_TRANSFER, id);
+        ledger_remove_row(ledger, &purge);
+    }
+    transfer->closed_ms = ledger_now_ms(ledger);
+    transfer->purge_ms = transfer->closed_ms + ledger->settings.order_retention;
+    struct buffer *encoded = ledger_value(ledger);
+    transfer_record_encode(encoded, transfer);
+    ledger_overwrite(ledger, &key, buffer_bytes(encoded));
+    ledger_schedule_purge(ledger, LEDGER_KIND_CLOSED_TRANSFER, id, transfer->purge_ms);
+}
+
 static void save_transfer(struct ledger *ledger, struct bytes id, struct transfer_slot *transfer)
 {
+    struct transfer_record *record = &transfer->record;
     struct ledger_key key;
-    ledger_key_transfer(&key, id);
+    bool in_transit = false;
     uint32_t kept = 0;
-    for (uint32_t i = 0; i < transfer->record.line_count; i++) {
-        if (transfer->lines.items[i].quantity > 0) {
+    record->has_progress = ledger_version(ledger) >= LEDGER_VERSION_SHELF;
+    for (uint32_t i = 0; i < record->line_count; i++) {
+        in_transit = in_transit || transfer->lines.items[i].quantity > 0;
+        if (record->has_progress || transfer->lines.items[i].quantity > 0) {
             transfer->lines.items[kept++] = transfer->lines.items[i];
         }
     }
-    transfer->record.lines = transfer->lines.items;
-    transfer->record.line_count = kept;
-    if (kept == 0) {
-        ledger_remove(ledger, &key, transfer->hash);
+    record->lines = transfer->lines.items;
+    record->line_count = kept;
+    ledger_key_transfer(&key, id);
+    if (in_transit) {
+        struct buffer *value = ledger_value(ledger);
+        transfer_record_encode(value, record);
+        ledger_put(ledger, &key, transfer->found ? &transfer->hash : NULL, buffer_bytes(value),
+                   NULL);
         return;
     }
-    struct buffer *value = ledger_value(ledger);
-    transfer_record_encode(value, &transfer->record);
-    ledger_put(ledger, &key, transfer->found ? &transfer->hash : NULL, buffer_bytes(value), NULL);
+    ledger_remove(ledger, &key, transfer->hash);
+    if (record->has_progress) {
+        keep_closed(ledger, id, record);
+    }
 }
 
 /* The lines are those of the command or, if it has none, everything in transit. */
@@ -74,7 +104,9 @@ static struct shipment begin(struct ledger *ledger, const struct ledger_command 
         line_set_start(lines, transfer->record.line_count);
         for (uint32_t i = 0; i < transfer->record.line_count; i++) {
             const struct transfer_line *line = &transfer->record.lines[i];
-            line_set_add(lines, line->sku, line->warehouse, line->quantity);
+            if (line->quantity > 0) {
+                line_set_add(lines, line->sku, line->warehouse, line->quantity);
+            }
         }
     }
     return (struct shipment){ledger,   command, result,
@@ -106,21 +138,30 @@ static void change_source(struct shipment *shipment, uint32_t i, enum history_op
     }
 }
 
-/* The first incoming units create the destination's stock level, with a history row. */
-static void change_target(struct shipment *shipment, struct bytes sku, int64_t incoming,
-                          int64_t received)
+/* Loads the destination's stock level, with its incoming units changed. The caller saves it. */
+static void load_target(struct shipment *shipment, struct bytes sku, int64_t incoming,
+                        struct stock_slot *target)
+{
+    const struct transfer_record *transfer = &shipment->transfer->record;
+    ledger_load_stock(shipment->ledger, sku, transfer->to_warehouse, target);
+    target->record.incoming += incoming;
+    ledger_expect(shipment->ledger, sku, transfer->to_warehouse, transfer->expected_ms, incoming);
+}
+
+/* The first incoming units create the stock level, which takes a history row. */
+static void change_incoming(struct shipment *shipment, struct bytes sku, int64_t incoming)
 {
     struct ledger *ledger = shipment->ledger;
-    const struct transfer_record *transfer = &shipment->transfer->record;
-    const struct stock_change change = movement(shipment, HISTORY_TRANSFER_IN, received);
+    uint32_t to = shipment->transfer->record.to_warehouse;
+    const struct stock_change creation = movement(
+        shipment,
+        ledger_version(ledger) < LEDGER_VERSION_SHELF ? HISTORY_TRANSFER_IN : HISTORY_CREATE, 0);
     struct stock_slot target;
-    ledger_load_stock(ledger, sku, transfer->to_warehouse, &target);
-    target.record.incoming += incoming;
-    ledger_expect(ledger, sku, transfer->to_warehouse, transfer->expected_ms, incoming);
-    if (target.found && received == 0) {
-        ledger_save_stock(ledger, sku, transfer->to_warehouse, &target);
+    load_target(shipment, sku, incoming, &target);
+    if (target.found) {
+        ledger_save_stock(ledger, sku, to, &target);
     } else {
-        ledger_change_stock(ledger, sku, transfer->to_warehouse, &target, &change);
+        ledger_change_stock(ledger, sku, to, &target, &creation);
     }
 }
 
@@ -155,10 +196,12 @@ static void apply_ship(struct shipment *shipment)
     };
     for (uint32_t i = 0; i < count; i++) {
         const struct summed_line *line = &shipment->lines->items[i];
-        transfer->lines.items[i] =
-            (struct transfer_line){line->sku, line->warehouse, line->quantity};
+        transfer->lines.items[i] = (struct transfer_line){.sku = line->sku,
+                                                          .warehouse = line->warehouse,
+                                                          .quantity = line->quantity,
+                                                          .shipped = line->quantity};
         change_source(shipment, i, HISTORY_TRANSFER_OUT, -line->quantity);
-        change_target(shipment, line->sku, line->quantity, 0);
+        change_incoming(shipment, line->sku, line->quantity);
     }
     save_transfer(shipment->ledger, command->transfer_id, transfer);
 }
@@ -194,6 +237,7 @@ static enum ledger_verdict check_receive(struct shipment *shipment)
     struct line_set *lines = shipment->lines;
     int64_t room = 0;
     uint32_t at = 0;
+    uint32_t to = ledger_destination(shipment->command, shipment->transfer->record.to_warehouse);
     if (!shipment->transfer->found) {
         return refuse_unknown(shipment);
     }
@@ -202,8 +246,7 @@ static enum ledger_verdict check_receive(struct shipment *shipment)
         const struct transfer_line *shipped = find_line(shipment->transfer, &at, line);
         if (line_set_begins_sku(lines, i)) {
             struct stock_slot target;
-            ledger_load_stock(shipment->ledger, line->sku, shipment->transfer->record.to_warehouse,
-                              &target);
+            ledger_load_stock(shipment->ledger, line->sku, to, &target);
             room = LIMIT_QUANTITY - target.record.on_hand;
         }
         line->available = shipped != NULL ? shipped->quantity : 0;
@@ -221,6 +264,8 @@ static enum ledger_verdict check_receive(struct shipment *shipment)
 
 static void apply_receive(struct shipment *shipment)
 {
+    uint32_t planned = shipment->transfer->record.to_warehouse;
+    uint32_t to = ledger_destination(shipment->command, planned);
     uint32_t at = 0;
     for (uint32_t i = 0; i < shipment->lines->count; i++) {
         const struct summed_line *line = &shipment->lines->items[i];
@@ -228,7 +273,16 @@ static void apply_receive(struct shipment *shipment)
         int64_t arrived = PLANTED(TRANSFER_STAYS_ON_ITS_WAY) ? 0 : line->quantity;
         assert(shipped != NULL && shipped->quantity >= line->quantity);
         shipped->quantity -= arrived;
-        change_target(shipment, line->sku, -arrived, line->quantity);
+        shipped->received += arrived;
+        struct stock_slot target;
+        if (to == planned) {
+            load_target(shipment, line->sku, -arrived, &target);
+        } else {
+            change_incoming(shipment, line->sku, -arrived);
+            ledger_load_stock(shipment->ledger, line->sku, to, &target);
+        }
+        ledger_receive_units(shipment->ledger, line->sku, to, &target,
+                             movement(shipment, HISTORY_TRANSFER_IN, line->quantity));
     }
     save_transfer(shipment->ledger, shipment->command->transfer_id, shipment->transfer);
 }
@@ -250,7 +304,7 @@ static enum ledger_verdict check_cancel(struct shipment *shipment)
     if (!shipment->transfer->found) {
         return refuse_unknown(shipment);
     }
-    if (shipment->transfer->record.from_outside) {
+    if (shipment->transfer->record.from_outside || shipment->command->lost) {
         return LEDGER_OK;
     }
     shipment->sources = ledger_load_stocks(shipment->ledger, shipment->lines);
@@ -263,12 +317,22 @@ static enum ledger_verdict check_cancel(struct shipment *shipment)
 
 static void apply_cancel(struct shipment *shipment)
 {
-    assert(shipment->lines->count == shipment->transfer->record.line_count);
+    const struct transfer_record *transfer = &shipment->transfer->record;
+    uint32_t at = 0;
     for (uint32_t i = 0; i < shipment->lines->count; i++) {
         const struct summed_line *line = &shipment->lines->items[i];
-        shipment->transfer->lines.items[i].quantity = 0;
-        change_source(shipment, i, HISTORY_TRANSFER_IN, line->quantity);
-        change_target(shipment, line->sku, -line->quantity, 0);
+        struct transfer_line *shipped = find_line(shipment->transfer, &at, line);
+        assert(shipped != NULL && shipped->quantity == line->quantity);
+        shipped->quantity = 0;
+        if (shipment->command->lost) {
+            shipped->lost = line->quantity;
+            ledger_record_lost(shipment->ledger, line->sku,
+                               transfer->from_outside ? transfer->to_warehouse : line->warehouse,
+                               line->quantity, shipment->command);
+        } else {
+            change_source(shipment, i, HISTORY_TRANSFER_IN, line->quantity);
+        }
+        change_incoming(shipment, line->sku, -line->quantity);
     }
     save_transfer(shipment->ledger, shipment->command->transfer_id, shipment->transfer);
 }

@@ -48,6 +48,13 @@ enum ledger_reserve_mode {
     LEDGER_RESERVE_SET_LINES = 2,
 };
 
+enum ledger_condition {
+    LEDGER_CONDITION_UNSPECIFIED = 0,
+    LEDGER_SELLABLE = 1,
+    LEDGER_DAMAGED = 2,
+    LEDGER_INSPECTION = 3,
+};
+
 struct ledger_line {
     struct bytes sku;
     uint32_t warehouse; /* 0 reads as 1: ledger_warehouse */
@@ -131,6 +138,13 @@ struct ledger_command {
     struct bytes transfer_id;
     bool from_outside;      /* the lines come from none of our warehouses, and name none */
     int64_t expected_at_ms; /* 0: not said */
+    bool lost;              /* CancelTransfer: write the units off */
+    /* MarkStock, ReturnOrder, ReceiveTransfer */
+    bool discard;
+    bool has_destination;
+    uint32_t destination;
+    enum ledger_condition from_condition;
+    enum ledger_condition condition;
     /* OpenCount, SubmitCount, PostCount, CancelCount: the lines name no warehouse */
     struct bytes count_id;
     bool strict;

@@ -81,6 +81,12 @@
     X(43, counted_at, TIME, counted_at_ms)                                                         \
     X(44, add, FLAG, add)                                                                          \
     X(45, force, FLAG, force)                                                                      \
+    X(88, quantity, QUANTITY, quantity)                                                            \
+    X(89, from_condition, CHOICE, from_condition)                                                  \
+    X(90, condition, CHOICE, condition)                                                            \
+    X(91, discard, FLAG, discard)                                                                  \
+    MAYBE(92, destination, WAREHOUSE, destination)                                                 \
+    X(93, lost, FLAG, lost)                                                                        \
     /* of ChangeSettings; their bounds stand in settings.h */                                      \
     MAYBE(46, larger_adjustments_wait, SETTING, settings.larger_adjustments_wait)                  \
     MAYBE(47, default_ttl, SETTING_MS, settings.default_ttl)                                       \
@@ -104,9 +110,15 @@
 /* What a field that is a CHOICE may say: field; number, as in the field's enum in ledger.proto; the
  * ledger version since which it exists. */
 #define LEDGER_CHOICES(X)                                                                          \
-    X(mode, 0, 1) /* WHOLE */                                                                      \
-    X(mode, 1, 1) /* ADD_LINES */                                                                  \
-    X(mode, 2, 2) /* SET_LINES */
+    X(from_condition, 1, 4) /* SELLABLE */                                                         \
+    X(from_condition, 2, 4) /* DAMAGED */                                                          \
+    X(from_condition, 3, 4) /* INSPECTION */                                                       \
+    X(condition, 1, 4)      /* SELLABLE */                                                         \
+    X(condition, 2, 4)      /* DAMAGED */                                                          \
+    X(condition, 3, 4)      /* INSPECTION */                                                       \
+    X(mode, 0, 1)           /* WHOLE */                                                            \
+    X(mode, 1, 1)           /* ADD_LINES */                                                        \
+    X(mode, 2, 2)           /* SET_LINES */
 
 enum ledger_field_type {
     FIELD_NONE,      /* there is no field of this number */

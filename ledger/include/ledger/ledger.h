@@ -147,8 +147,8 @@ bool ledger_get_token_user(struct ledger *ledger, struct bytes hash, struct user
  * is the same, so are all users. */
 uint64_t ledger_users_changed(const struct ledger *ledger);
 
-/* *found: something of it is on its way. */
-bool ledger_get_transfer(struct ledger *ledger, struct bytes transfer_id,
+/* The transfer in transit, or the last one that was `closed` under this id. */
+bool ledger_get_transfer(struct ledger *ledger, struct bytes transfer_id, bool closed,
                          struct transfer_record *transfer, bool *found, struct error *error);
 
 /* Units that are expected in a stock at one time, whatever transfers bring them. */
@@ -222,8 +222,8 @@ bool ledger_list_users(struct ledger *ledger, struct bytes cursor, ledger_user_v
                        void *context, struct error *error);
 typedef bool (*ledger_transfer_visit)(void *context, struct bytes transfer_id,
                                       const struct transfer_record *transfer, struct bytes cursor);
-bool ledger_list_transfers(struct ledger *ledger, struct bytes cursor, ledger_transfer_visit visit,
-                           void *context, struct error *error);
+bool ledger_list_transfers(struct ledger *ledger, bool closed, struct bytes cursor,
+                           ledger_transfer_visit visit, void *context, struct error *error);
 /* What waits for a second person, by number. */
 typedef bool (*ledger_adjustment_visit)(void *context, uint64_t number,
                                         const struct adjustment_record *adjustment,

@@ -75,6 +75,7 @@ struct stock_record {
     struct stock_observed observed;
     struct row_link last_dated;            /* the last history row that has occurred_ms */
     int64_t policy_import[STOCK_POLICIES]; /* the tag of the import that set each; 0: none */
+    bool disabled; /* its warehouse is; not stored, but set whenever the ledger reads the record */
 };
 
 static inline int64_t stock_unsellable(const struct stock_record *stock)
@@ -101,18 +102,24 @@ static inline int64_t stock_free(const struct stock_record *stock)
     return stock_sellable(stock) - stock->reserved - stock->safety_stock;
 }
 
-/* What a new hold can take. */
-static inline int64_t stock_available(const struct stock_record *stock)
+/* Alerts and transfers go by this quantity, which disabling a warehouse does not change. */
+static inline int64_t stock_available_if_enabled(const struct stock_record *stock)
 {
     int64_t available = stock_free(stock) - stock->backordered;
     return available > 0 && !stock->retired ? available : 0;
+}
+
+/* What a new hold can take. Every reply that has `available` takes it from here. */
+static inline int64_t stock_available(const struct stock_record *stock)
+{
+    return stock->disabled ? 0 : stock_available_if_enabled(stock);
 }
 
 /* So little that somebody wants to know, if anybody has said from how many on. */
 static inline bool stock_is_low(const struct stock_record *stock)
 {
     return stock->low_stock_threshold != 0 && !stock->retired &&
-           stock_available(stock) <= stock->low_stock_threshold;
+           stock_available_if_enabled(stock) <= stock->low_stock_threshold;
 }
 
 enum order_state {
@@ -217,6 +224,8 @@ enum history_op {
     HISTORY_BACKORDER = 11, /* units are promised that are not there yet */
     HISTORY_COVER = 12,     /* they are there, and reserved */
     HISTORY_CONFIRM = 15,   /* reserved units become confirmed */
+    HISTORY_MARK = 17,      /* units changed their condition */
+    HISTORY_WRITE_OFF = 18,
     /* From here on no unit moves. Alarms: rows of their own after the change that made it so, or
      * the policy. */
     HISTORY_LOW_STOCK = 20,
@@ -225,8 +234,32 @@ enum history_op {
     HISTORY_MADE_GOOD = 23,      /* it is enough for them again */
     HISTORY_RESERVE_FAILED = 24, /* an order lacked stock (refusal.c) */
     HISTORY_REJECTED = 25,       /* a change that waited for a second person (adjustments.c) */
+    /* From ledger version 4 on: */
+    HISTORY_POLICY = 26,
+    HISTORY_RETIRE = 27,
+    HISTORY_REVIVE = 28,
+    HISTORY_CREATE = 29, /* a shipment created its destination's stock level, without units */
+    /* 30 to 32 are events of Watch that have no rows. The next two are rows of WAREHOUSE_SKU. */
+    HISTORY_WAREHOUSE_DISABLED = 33,
+    HISTORY_WAREHOUSE_ENABLED = 34,
+    HISTORY_LOST = 35, /* units in transit were written off */
 };
 #define HISTORY_KINDS 40 /* above each of them */
+
+/* A warehouse's own rows are stored under this SKU, which no command can name because it is not
+ * UTF-8. That gives them a position in the change feed, and purges them with the history. */
+#define WAREHOUSE_SKU BYTES_LITERAL("\xff")
+
+static inline bool history_op_is_of_warehouse(enum history_op op)
+{
+    return op == HISTORY_WAREHOUSE_DISABLED || op == HISTORY_WAREHOUSE_ENABLED;
+}
+
+/* Whether the row records a change of settings, rather than anything about units. */
+static inline bool history_op_is_edit(enum history_op op)
+{
+    return op >= HISTORY_POLICY && op <= HISTORY_WAREHOUSE_ENABLED;
+}
 
 static inline bool history_op_moves_units(enum history_op op)
 {
@@ -276,15 +309,15 @@ struct history_record {
     struct bytes trace_id;
     int64_t low_stock_threshold; /* of alarms: as they were */
     int64_t safety_stock;
-    int64_t requested; /* RESERVE_FAILED: units; REJECTED: the change, with its sign */
+    int64_t requested; /* RESERVE_FAILED, LOST: units; REJECTED: the change, with its sign */
     int64_t available; /* RESERVE_FAILED: how many there were for the order */
     int64_t backordered_before;
     int64_t backordered_after;
     struct bytes approved_by; /* SET and ADJUST that have waited for a second person: who it was */
     struct bytes asked_by;    /* REJECTED: whose change it would have been */
     /* From ledger version 4 on: */
-    bool has_available; /* the row is of that version */
-    int64_t available_before;
+    bool has_available;       /* the row is of that version */
+    int64_t available_before; /* these two: as stock_available_if_enabled */
     int64_t available_after;
     int64_t confirmed_before;
     int64_t confirmed_after;
@@ -298,7 +331,7 @@ struct history_record {
     int64_t backorder_limit;
     bool retired;
     bool warehouse_disabled;
-    bool crossed_zero;
+    bool crossed_zero; /* the command, which ends with this row, sold it out or restocked it */
     /* When the movement occurred or the level was observed; 0: when it was booked. Rows that have
      * it are called dated, and form a chain from stock_record.last_dated. */
     int64_t occurred_ms;
@@ -314,6 +347,11 @@ static inline int64_t history_units(const struct history_record *row)
     int64_t reserved = row->reserved_after - row->reserved_before;
     if (row->op >= HISTORY_RESERVE_FAILED) {
         return row->requested < 0 ? -row->requested : row->requested;
+    }
+    if (row->op == HISTORY_MARK) { /* if both counters change, they do so by the same amount */
+        int64_t damaged = row->damaged_after - row->damaged_before;
+        int64_t marked = damaged != 0 ? damaged : row->inspection_after - row->inspection_before;
+        return marked < 0 ? -marked : marked;
     }
     if (on_hand != 0) {
         return on_hand < 0 ? -on_hand : on_hand;
@@ -402,14 +440,22 @@ struct warehouse_record {
 struct transfer_line {
     struct bytes sku;
     uint32_t warehouse; /* where it comes from */
-    int64_t quantity;   /* still on its way; never 0 */
+    int64_t quantity;   /* in transit */
+    /* The rest of `shipped` was cancelled. */
+    int64_t shipped;
+    int64_t received;
+    int64_t lost;
 };
 
-/* What is on its way. Once all of it has come, or is back, there is no record any more. */
+/* A transfer in transit, or a closed one. Before ledger version 4 the record has only what is in
+ * transit: no finished lines, no progress, and nothing once the transfer is closed. */
 struct transfer_record {
     uint32_t to_warehouse;
     bool from_outside;
+    bool has_progress; /* written at ledger version 4 or later */
     int64_t created_ms;
+    int64_t closed_ms; /* 0: in transit */
+    int64_t purge_ms;
     int64_t expected_ms; /* 0: nobody has said */
     struct bytes actor;
     struct bytes reason;

@@ -41,6 +41,8 @@ enum ledger_kind {
     LEDGER_KIND_ITEM_INDEX = 'g', /* term sku: for the search (item.h) */
     LEDGER_KIND_USER = 'U',       /* name */
     LEDGER_KIND_TOKEN = 'K',      /* a token's hash: whose it is */
+
+    LEDGER_KIND_CLOSED_TRANSFER = 't', /* transfer id: the last one that was closed */
 };
 
 enum store_result { STORE_FOUND, STORE_ABSENT, STORE_ERROR };

@@ -12,10 +12,11 @@
  *   reject NUMBER                => VERDICT
  *   policy SKU                   => the same; options low=N safety=N backorders=N
  *   retire SKU                   => the same
+ *   mark SKU N                   => the same; options from=CONDITION as=CONDITION discard force
  *   transfer WAREHOUSE SKU=N...  => VERDICT [| SKU asked>available WHY]...
  *   ship TRANSFER SKU=N...       => the same; options to=WAREHOUSE outside expected=DURATION
  *   receive TRANSFER [SKU=N...]  => the same
- *   recall TRANSFER              => the same: CancelTransfer
+ *   recall TRANSFER              => the same: CancelTransfer; option lost
  *   open COUNT [SKU...]          => VERDICT [LINES/COUNTED/POSTED] [| SKU asked>available WHY]...
  *                                   options in=WAREHOUSE strict
  *   submit COUNT SKU=N...        => the same; options add seen=DURATION (counted_at, from now)
@@ -56,11 +57,14 @@
  *                                   beginning, or unknown
  *   history SKU                  => OP(on_hand,reserved)... after each row; then ACTOR+ACTOR if two
  *                                   were needed
+ *   availability SKU             => OP:BEFORE>AFTER..., with ! if it crossed zero and (off) if the
+ *                                   warehouse was disabled
+ *   closed TRANSFER              => closed SKU=SHIPPED:RECEIVED/LOST..., or absent
  *   due                          => next due, from now, in ms, or never
  *   count KIND                   => how many records of that kind letter
  *
  * STOCK is on_hand/reserved vVERSION [low=N] [safety=N] [incoming=N] [backordered=N/LIMIT]
- * [confirmed=N] [retired].
+ * [confirmed=N] [damaged=N] [inspection=N] [retired].
  * After a line of an order, and after what the history tells of a stock, stands ~N if N units are
  * backordered, and after FAILED the order, with what it asked for and could have had.
  *
@@ -68,6 +72,7 @@
  * reason=T remark=T at=DURATION (requested_at, from now) version=N ttl=DURATION hold-again=ORDER
  * replaces=ORDER sources=W,W split add set final reacquire force resent
  * confirm split-lines backorder (Reserve may be promised what is not there)
+ * into=WAREHOUSE as=CONDITION discard (receive and return)
  *
  * Commands that need a request id get a fresh one unless they say id= or no-id; adjust has the
  * reason TEST unless it says reason=.

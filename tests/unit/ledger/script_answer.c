@@ -8,12 +8,34 @@
 
 static const char *const state_names[] = {"NONE",     "ACTIVE",  "DEDUCTED",
                                           "RELEASED", "EXPIRED", "RETURNED"};
-static const char *const op_names[] = {
-    "?",      "SET", "ADJUST", "RESERVE", "DEDUCT",  "RELEASE", "EXPIRE",
-    "RETURN", "OUT", "IN",     "COUNT",   "PROMISE", "COVER",   [HISTORY_CONFIRM] = "CONFIRM"};
-/* From LOW_STOCK on. */
-static const char *const told_names[] = {"LOW",       "RECOVERED", "OVERCOMMITTED",
-                                         "MADE_GOOD", "FAILED",    "REJECTED"};
+static const char *const op_names[HISTORY_KINDS] = {
+    [HISTORY_SET] = "SET",
+    [HISTORY_ADJUST] = "ADJUST",
+    [HISTORY_RESERVE] = "RESERVE",
+    [HISTORY_DEDUCT] = "DEDUCT",
+    [HISTORY_RELEASE] = "RELEASE",
+    [HISTORY_EXPIRE] = "EXPIRE",
+    [HISTORY_RETURN] = "RETURN",
+    [HISTORY_TRANSFER_OUT] = "OUT",
+    [HISTORY_TRANSFER_IN] = "IN",
+    [HISTORY_COUNT] = "COUNT",
+    [HISTORY_BACKORDER] = "PROMISE",
+    [HISTORY_COVER] = "COVER",
+    [HISTORY_LOW_STOCK] = "LOW",
+    [HISTORY_RECOVERED] = "RECOVERED",
+    [HISTORY_OVERCOMMITTED] = "OVERCOMMITTED",
+    [HISTORY_MADE_GOOD] = "MADE_GOOD",
+    [HISTORY_RESERVE_FAILED] = "FAILED",
+    [HISTORY_REJECTED] = "REJECTED",
+    [HISTORY_POLICY] = "POLICY",
+    [HISTORY_RETIRE] = "RETIRE",
+    [HISTORY_REVIVE] = "REVIVE",
+    [HISTORY_CREATE] = "CREATE",
+    [HISTORY_MARK] = "MARK",
+    [HISTORY_WRITE_OFF] = "WRITE_OFF",
+    [HISTORY_LOST] = "LOST",
+    [HISTORY_CONFIRM] = "CONFIRM",
+};
 
 static void note_added(struct text *text, int len)
 {
@@ -52,6 +74,12 @@ static void text_add_stock(struct text *text, const struct stock_record *stock)
     }
     if (stock->confirmed != 0) {
         text_add(text, " confirmed=%" PRId64, stock->confirmed);
+    }
+    if (stock->damaged != 0) {
+        text_add(text, " damaged=%" PRId64, stock->damaged);
+    }
+    if (stock->inspection != 0) {
+        text_add(text, " inspection=%" PRId64, stock->inspection);
     }
     if (stock->retired) {
         text_add(text, " retired");
@@ -275,8 +303,7 @@ static bool add_history_row(void *context, const struct history_record *row, str
 {
     struct text *answer = context;
     (void)cursor;
-    const char *op =
-        row->op < HISTORY_LOW_STOCK ? op_names[row->op] : told_names[row->op - HISTORY_LOW_STOCK];
+    const char *op = op_names[row->op];
     text_add(answer, "%s%s(%" PRId64 ",%" PRId64 ")", answer->len > 0 ? " " : "", op,
              row->on_hand_after, row->reserved_after);
     if (row->backordered_after != 0) {
@@ -305,6 +332,42 @@ static void ask_history(struct fixture *fixture, struct words *words, struct tex
     struct bytes sku = words_sku(words, words_next(words), &warehouse);
     assert_true(ledger_list_history(fixture->ledger, sku, warehouse, TEXT(""), add_history_row,
                                     answer, &error));
+}
+
+static bool add_availability(void *context, const struct history_record *row, struct bytes cursor)
+{
+    struct text *answer = context;
+    (void)cursor;
+    text_add(answer, "%s%s:%" PRId64 ">%" PRId64 "%s%s", answer->len > 0 ? " " : "",
+             op_names[row->op], row->available_before, row->available_after,
+             row->crossed_zero ? "!" : "", row->warehouse_disabled ? "(off)" : "");
+    return true;
+}
+
+static void ask_availability(struct fixture *fixture, struct words *words, struct text *answer)
+{
+    struct error error;
+    uint32_t warehouse;
+    struct bytes sku = words_sku(words, words_next(words), &warehouse);
+    assert_true(ledger_list_history(fixture->ledger, sku, warehouse, TEXT(""), add_availability,
+                                    answer, &error));
+}
+
+static void ask_closed(struct fixture *fixture, struct words *words, struct text *answer)
+{
+    struct transfer_record transfer;
+    struct error error;
+    bool found;
+    assert_true(ledger_get_transfer(fixture->ledger, bytes_of_string(words_next(words)), true,
+                                    &transfer, &found, &error));
+    text_add(answer, "%s", found ? "closed" : "absent");
+    for (uint32_t i = 0; i < transfer.line_count; i++) {
+        const struct transfer_line *line = &transfer.lines[i];
+        text_add(answer, " ");
+        text_add_sku(answer, line->sku, line->warehouse);
+        text_add(answer, "=%" PRId64 ":%" PRId64 "/%" PRId64, line->shipped, line->received,
+                 line->lost);
+    }
 }
 
 static bool add_counted(void *context, const struct ledger_counted *line, struct bytes cursor)
@@ -390,6 +453,10 @@ bool script_ask(struct fixture *fixture, const char *verb, struct words *words, 
         ask_expiry(fixture, words, answer);
     } else if (strcmp(verb, "history") == 0) {
         ask_history(fixture, words, answer);
+    } else if (strcmp(verb, "availability") == 0) {
+        ask_availability(fixture, words, answer);
+    } else if (strcmp(verb, "closed") == 0) {
+        ask_closed(fixture, words, answer);
     } else if (strcmp(verb, "lines") == 0) {
         ask_lines(fixture, words, answer);
     } else if (strcmp(verb, "waiting") == 0) {

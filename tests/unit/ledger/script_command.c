@@ -62,6 +62,38 @@ static void read_user_command(char *const *rest, size_t rest_count, struct scrip
     }
 }
 
+static enum ledger_condition read_condition(const char *name)
+{
+    static const char *const names[] = {"", "sellable", "damaged", "inspection"};
+    unsigned condition = 0;
+    while (strcmp(name, names[condition]) != 0) {
+        condition++;
+        assert_true(condition < sizeof names / sizeof names[0]);
+    }
+    return (enum ledger_condition)condition;
+}
+
+static bool read_condition_option(const struct words *words, const char *word,
+                                  struct ledger_command *command)
+{
+    const char *value;
+    if ((value = words_option(word, "from=")) != NULL) {
+        command->from_condition = read_condition(value);
+    } else if ((value = words_option(word, "as=")) != NULL) {
+        command->condition = read_condition(value);
+    } else if ((value = words_option(word, "into=")) != NULL) {
+        command->has_destination = true;
+        command->destination = (uint32_t)words_number(words, value);
+    } else if (strcmp(word, "discard") == 0) {
+        command->discard = true;
+    } else if (strcmp(word, "lost") == 0) {
+        command->lost = true;
+    } else {
+        return false;
+    }
+    return true;
+}
+
 /* "most_lines=5" */
 static bool read_setting(const struct words *words, const char *word,
                          struct ledger_command *command)
@@ -177,7 +209,7 @@ bool script_read_option(struct fixture *fixture, const struct words *words, cons
     } else if (strcmp(word, "resent") == 0) {
         command->resent = true;
     } else {
-        return read_setting(words, word, command);
+        return read_condition_option(words, word, command) || read_setting(words, word, command);
     }
     return true;
 }
@@ -244,6 +276,7 @@ enum ledger_command_kind script_command_kind(const char *verb)
         {"receive", LEDGER_RECEIVE_TRANSFER},
         {"recall", LEDGER_CANCEL_TRANSFER},
         {"retire", LEDGER_RETIRE_SKU},
+        {"mark", LEDGER_MARK_STOCK},
         {"open", LEDGER_OPEN_COUNT},
         {"submit", LEDGER_SUBMIT_COUNT},
         {"post", LEDGER_POST_COUNT},
@@ -280,7 +313,8 @@ void script_read_command(struct fixture *fixture, struct words *words,
         /* all of it are options */
     } else if (kind >= LEDGER_SET_USER && kind <= LEDGER_REMOVE_TOKEN) {
         read_user_command(rest, rest_count, into);
-    } else if (kind == LEDGER_SET_STOCK || kind == LEDGER_ADJUST_STOCK) {
+    } else if (kind == LEDGER_SET_STOCK || kind == LEDGER_ADJUST_STOCK ||
+               kind == LEDGER_MARK_STOCK) {
         read_stock_command(words, rest[0], rest + 1, rest_count - 1, into);
     } else if (kind == LEDGER_SET_POLICY || kind == LEDGER_RETIRE_SKU) {
         assert_int_equal(rest_count, 1);

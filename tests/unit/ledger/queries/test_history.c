@@ -26,6 +26,7 @@ static const char *op_letter(enum history_op op)
                                           "count",   "wait",   "cover"};
     return op == HISTORY_RESERVE_FAILED ? "failed"
            : op == HISTORY_REJECTED     ? "rejected"
+           : op == HISTORY_POLICY       ? "policy"
            : history_op_is_alarm(op)    ? "alarm"
                                         : letters[op];
 }
@@ -138,8 +139,8 @@ static void an_order_has_its_own_changes(void **state)
                           "ship 7 A=1 to=2 => OK\n"
                           "release 7 => OK RELEASED existed\n");
     assert_found(&fixture, (struct ledger_history_filter){.sku = TEXT("A")},
-                 "A@1:set A@1:reserve A@1:alarm A@1:wait A@1:count A@1:alarm A@1:cover A@1:out "
-                 "A@1:release ");
+                 "A@1:set A@1:policy A@1:reserve A@1:alarm A@1:wait A@1:count A@1:alarm A@1:cover "
+                 "A@1:out A@1:release ");
     assert_found(&fixture, (struct ledger_history_filter){.order_id = TEXT("7")},
                  "A@1:reserve A@1:wait A@1:cover A@1:release ");
     assert_found(&fixture,

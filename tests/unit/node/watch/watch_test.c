@@ -23,7 +23,8 @@ static void assert_text(const struct watch_position *position, const char *text)
 static void test_a_position_has_one_text(void **state)
 {
     static const char *const good[] = {"0000000000000000.0.0", "3f2a9c0d11aa22bb.1234.4294967295",
-                                       "ffffffffffffffff.4611686018427387904.7.65ab"};
+                                       "ffffffffffffffff.4611686018427387904.7.65ab",
+                                       "3f2a9c0d11aa22bb.1.2+", "3f2a9c0d11aa22bb.1.2+.65ab"};
     static const char *const bad[] = {"",
                                       ".",
                                       "3f2a9c0d11aa22bb",
@@ -33,6 +34,9 @@ static void test_a_position_has_one_text(void **state)
                                       "3f2a9c0d11aa22bb.1.2.6",
                                       "3f2a9c0d11aa22bb.1.2.6g",
                                       "3f2a9c0d11aa22bb.01.2",
+                                      "3f2a9c0d11aa22bb.1.2++",
+                                      "3f2a9c0d11aa22bb.1.2+65ab",
+                                      "3f2a9c0d11aa22bb.1.265ab",
                                       "3f2a9c0d11aa22bb.+1.2",
                                       "3f2a9c0d11aa22bb.1.4294967296",
                                       "3f2a9c0d11aa22bb.4611686018427387905.0",

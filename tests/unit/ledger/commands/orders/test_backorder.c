@@ -27,14 +27,14 @@ static const struct fixture_case cases[] = {
                            "reserve p A=4 backorder => " SHORT(
                                "4>3") "reserve p A=3 backorder => OK ACTIVE waits A=3\n"
                                       "reserve q A=1 backorder => " SHORT(
-                                          "1>0") "history A => SET(3,0) RESERVE(3,3) "
+                                          "1>0") "history A => SET(3,0) POLICY(3,0) RESERVE(3,3) "
                                                  "PROMISE(3,3)~2 PROMISE(3,3)~5\n"
                                                  "count B => 2\n"},
     {"what is there is held, and nothing waits", "set A 3 => OK 3/0 v1\n"
                                                  "policy A backorders=5 => OK 3/0 v1 "
                                                  "backordered=0/5\n"
                                                  "reserve o A=3 backorder => OK ACTIVE\n"
-                                                 "history A => SET(3,0) RESERVE(3,3)\n"
+                                                 "history A => SET(3,0) POLICY(3,0) RESERVE(3,3)\n"
                                                  "count B => 0\n"},
     {"a lower limit takes nothing back",
      "set A 0 => OK 0/0 v1\n"
@@ -89,16 +89,16 @@ static const struct fixture_case cases[] = {
      "reserve z A=3 backorder => OK ACTIVE waits A=3\n"
      "reserve a A=3 backorder => OK ACTIVE waits A=3\n"
      "+ adjust A +4 => OK 4/0 v2 backordered=6/9\n"
-     "reserve new A=1 => " SHORT("1>0") "order z => ACTIVE A=3:0/0/0\n"
-                                        "order a => ACTIVE A=3:0/0/0~2\n"
-                                        "stock A => 4/4 v2 backordered=2/9\n"
-                                        "adjust A +5 => OK 9/4 v3 backordered=2/9\n"
-                                        "stock A => 9/6 v3 backordered=0/9\n"
-                                        "reserve new A=3 => OK ACTIVE\n"
-                                        "history A => SET(0,0) PROMISE(0,0)~3 PROMISE(0,0)~6 "
-                                        "ADJUST(4,0)~6 COVER(4,3)~3 COVER(4,4)~2 "
-                                        "ADJUST(9,4)~2 COVER(9,6) RESERVE(9,9)\n"
-                                        "count B => 0\n"},
+     "reserve new A=1 => " SHORT(
+         "1>0") "order z => ACTIVE A=3:0/0/0\n"
+                "order a => ACTIVE A=3:0/0/0~2\n"
+                "stock A => 4/4 v2 backordered=2/9\n"
+                "adjust A +5 => OK 9/4 v3 backordered=2/9\n"
+                "stock A => 9/6 v3 backordered=0/9\n"
+                "reserve new A=3 => OK ACTIVE\n"
+                "history A => SET(0,0) POLICY(0,0) PROMISE(0,0)~3 PROMISE(0,0)~6 ADJUST(4,0)~6 "
+                "COVER(4,3)~3 COVER(4,4)~2 ADJUST(9,4)~2 COVER(9,6) RESERVE(9,9)\n"
+                "count B => 0\n"},
     {"units come free in many ways",
      "set A 2 => OK 2/0 v1\n"
      "set A@2 5 => OK 5/0 v1\n"

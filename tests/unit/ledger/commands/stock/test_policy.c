@@ -10,15 +10,16 @@ static const struct fixture_case cases[] = {
                                                   "policy A safety=3 => MALFORMED_COMMAND\n"
                                                   "raise 2 => OK\n"
                                                   "policy A safety=3 => OK 10/0 v1 safety=3\n"},
-    {"each part is set only where it is named", "set A 10 => OK 10/0 v1\n"
-                                                "policy A low=5 => OK 10/0 v1 low=5\n"
-                                                "policy A safety=3 => OK 10/0 v1 low=5 safety=3\n"
-                                                "policy A => OK 10/0 v1 low=5 safety=3\n"
-                                                "policy A low=0 => OK 10/0 v1 safety=3\n"
-                                                "policy A safety=0 => OK 10/0 v1\n"
-                                                "history A => SET(10,0)\n"
-                                                "policy B low=5 => SKU_NOT_FOUND\n"
-                                                "policy A low=-1 => MALFORMED_COMMAND\n"},
+    {"each part is set only where it is named",
+     "set A 10 => OK 10/0 v1\n"
+     "policy A low=5 => OK 10/0 v1 low=5\n"
+     "policy A safety=3 => OK 10/0 v1 low=5 safety=3\n"
+     "policy A => OK 10/0 v1 low=5 safety=3\n"
+     "policy A low=0 => OK 10/0 v1 safety=3\n"
+     "policy A safety=0 => OK 10/0 v1\n"
+     "history A => SET(10,0) POLICY(10,0) POLICY(10,0) POLICY(10,0) POLICY(10,0)\n"
+     "policy B low=5 => SKU_NOT_FOUND\n"
+     "policy A low=-1 => MALFORMED_COMMAND\n"},
     {"it is one warehouse's", "set A 10 => OK 10/0 v1\n"
                               "set A@2 10 => OK 10/0 v1\n"
                               "policy A@2 safety=3 => OK 10/0 v1 safety=3\n"
@@ -70,7 +71,7 @@ static const struct fixture_case cases[] = {
                                     "reserve o A=1 => SKU_NOT_FOUND | A 1>0 SKU_NOT_FOUND\n"
                                     "transfer 3 A=1 => SKU_NOT_FOUND | A 1>0 SKU_NOT_FOUND\n"
                                     "reserve o A@2=1 => OK ACTIVE\n"
-                                    "history A => SET(10,0)\n"},
+                                    "history A => SET(10,0) RETIRE(10,0)\n"},
     {"what was promised of it is kept", "set A 10 => OK 10/0 v1\n"
                                         "reserve o A=4 => OK ACTIVE\n"
                                         "reserve p A=4 => OK ACTIVE\n"
@@ -92,7 +93,8 @@ static const struct fixture_case cases[] = {
      "reserve o A=6 => OK ACTIVE\n"
      "retire A => OK 7/6 v2 safety=1 retired\n"
      "set A 9 => OK 9/6 v3 safety=1\n"
-     "history A => SET(10,0) ADJUST(7,0) RESERVE(7,6) SET(9,6)\n"},
+     "history A => SET(10,0) POLICY(10,0) RETIRE(10,0) ADJUST(7,0) REVIVE(7,0) RESERVE(7,6) "
+     "RETIRE(7,6) REVIVE(7,6) SET(9,6)\n"},
 };
 
 int main(void)

@@ -28,7 +28,7 @@ static const struct fixture_case cases[] = {
      "stock B@2 => 5/0 v2\n"
      "receive t => TRANSFER_STATE\n"
      "history A => SET(10,0) OUT(4,0)\n"
-     "history A@2 => IN(0,0) IN(2,0) IN(6,0)\n"},
+     "history A@2 => CREATE(0,0) IN(2,0) IN(6,0)\n"},
     {"what does not come is back where it was", "set A 10 => OK 10/0 v1\n"
                                                 "set A@2 1 => OK 1/0 v1\n"
                                                 "ship t A=6 to=2 => OK\n"

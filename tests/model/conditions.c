@@ -1,0 +1,99 @@
+/*
+ * conditions.c - damaged units and units in inspection: marking them, writing them off, and
+ * receiving them.
+ */
+#include "base/limits.h"
+#include "state.h"
+
+bool conditions_are_used(const struct ledger_command *command)
+{
+    return command->kind == LEDGER_MARK_STOCK || command->condition != 0 || command->discard ||
+           command->has_destination || command->lost;
+}
+
+bool conditions_form_is_good(const struct ledger_command *command)
+{
+    enum ledger_condition from = command->from_condition;
+    enum ledger_condition to = command->condition;
+    bool is_marked = to == LEDGER_DAMAGED || to == LEDGER_INSPECTION;
+    if (from > LEDGER_INSPECTION || to > LEDGER_INSPECTION || (command->discard && to != 0)) {
+        return false;
+    }
+    if (command->kind != LEDGER_MARK_STOCK) {
+        return command->hold_again.len == 0 ||
+               !(is_marked || command->discard || command->has_destination);
+    }
+    return command->quantity >= 1 && command->quantity <= LIMIT_QUANTITY &&
+           (command->discard || to != 0) && (from != 0 || is_marked) && from != to;
+}
+
+bool conditions_same(const struct ledger_command *a, const struct ledger_command *b)
+{
+    return a->from_condition == b->from_condition && a->condition == b->condition &&
+           a->discard == b->discard && a->lost == b->lost &&
+           a->has_destination == b->has_destination && a->destination == b->destination &&
+           (a->kind != LEDGER_MARK_STOCK || (a->quantity == b->quantity && a->force == b->force));
+}
+
+int64_t conditions_sellable(const struct stock_record *now)
+{
+    return now->on_hand - now->damaged - now->inspection;
+}
+
+uint32_t conditions_destination(const struct ledger_command *command, uint32_t otherwise)
+{
+    return command->has_destination ? ledger_warehouse(command->destination) : otherwise;
+}
+
+void conditions_receive(struct model *model, const struct ledger_command *command, struct bytes sku,
+                        uint32_t warehouse, enum history_op op, int64_t units, struct bytes id)
+{
+    struct moved by = {
+        .on_hand = units,
+        .damaged = command->condition == LEDGER_DAMAGED || command->discard ? units : 0,
+        .inspection = command->condition == LEDGER_INSPECTION ? units : 0,
+    };
+    state_move(model, sku, warehouse, op, by, id, command);
+    if (command->discard) {
+        by = (struct moved){.on_hand = -units, .damaged = -units};
+        state_move(model, sku, warehouse, HISTORY_WRITE_OFF, by, id, command);
+    }
+}
+
+static enum ledger_verdict mark(struct model *model, const struct ledger_command *command)
+{
+    uint32_t warehouse = ledger_warehouse(command->warehouse);
+    const struct stock *stock = state_stock(model, command->sku, warehouse);
+    if (stock == NULL) {
+        return LEDGER_SKU_NOT_FOUND;
+    }
+    if (command->discard && adjustments_is_too_large(model, command->quantity)) {
+        return LEDGER_LIMIT_EXCEEDED;
+    }
+    const struct stock_record *now = state_stock_now(stock);
+    /* By condition; the first pile is the waste bin. */
+    int64_t piles[] = {0, conditions_sellable(now), now->damaged, now->inspection};
+    enum ledger_condition from =
+        command->from_condition != 0 ? command->from_condition : LEDGER_SELLABLE;
+    piles[from] -= command->quantity;
+    piles[command->condition] += command->quantity;
+    if (piles[from] < 0) {
+        return LEDGER_INSUFFICIENT_STOCK;
+    }
+    if (from == LEDGER_SELLABLE && piles[from] < now->reserved && !command->force) {
+        return LEDGER_BELOW_RESERVED;
+    }
+    struct moved by = {.on_hand = -piles[0],
+                       .damaged = piles[LEDGER_DAMAGED] - now->damaged,
+                       .inspection = piles[LEDGER_INSPECTION] - now->inspection};
+    state_move(model, command->sku, warehouse, command->discard ? HISTORY_WRITE_OFF : HISTORY_MARK,
+               by, (struct bytes){0}, command);
+    return LEDGER_OK;
+}
+
+void conditions_mark(struct model *model, const struct ledger_command *command,
+                     struct ledger_result *result)
+{
+    result->verdict = mark(model, command);
+    rules_show_stock(model, command, result);
+}
