@@ -27,6 +27,8 @@ OMITTED_UNLESS = {
     "HistoryRow.available": f"{ALERT} || value->op == HF_OP_RESERVE_FAILED",
     "HistoryRow.low_stock_threshold": ALERT,
     "HistoryRow.safety_stock": ALERT,
+    "CheckStockResponse.placed_lines": "false",
+    "Order.replaced_by": "false",
     "StatusResponse.predecessor_cluster_id": "false",
     "TransferOnItsWay.lines": "false",
     **{f"StockSum.{name}": "render_options.promise" for name in PROMISE},

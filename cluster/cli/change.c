@@ -144,6 +144,8 @@ static void append_way_out(struct buffer *line, const hf_request *request, const
         {HF_ADJUST_STOCK, HF_SKU_NOT_FOUND, "to create the stock level, use holdfast stock set"},
         {HF_DEDUCT, HF_ORDER_EXPIRED, "to sell it anyway if stock is available, use --reacquire"},
         {HF_DEDUCT, HF_ORDER_RELEASED, "to sell it anyway if stock is available, use --reacquire"},
+        {HF_CONFIRM, HF_ORDER_EXPIRED, "to hold it again if stock is available, use --reacquire"},
+        {HF_CONFIRM, HF_ORDER_RELEASED, "to hold it again if stock is available, use --reacquire"},
         {HF_RELEASE, HF_ORDER_DEDUCTED, "to return sold units, use holdfast order return"},
         {HF_RESERVE, HF_ORDER_CONFLICT,
          "use --add-lines to add other SKUs, or --set-lines to replace its lines"},
@@ -168,7 +170,11 @@ static void append_way_out(struct buffer *line, const hf_request *request, const
         {HF_REMOVE_TOKEN, HF_USER_NOT_FOUND, "to list the users, run: holdfast user list"},
         {HF_REMOVE_USER, HF_USER_NOT_FOUND, "to list the users, run: holdfast user list"},
     };
-    for (size_t i = 0; i < sizeof ways / sizeof *ways; i++) {
+    /* --reacquire would be refused, too. */
+    bool is_final = (command->kind == HF_DEDUCT || command->kind == HF_CONFIRM) &&
+                    (result->order_state == HF_STATE_RETURNED ||
+                     strstr(result->message, "was replaced by") != NULL);
+    for (size_t i = 0; i < sizeof ways / sizeof *ways && !is_final; i++) {
         if (command->kind == ways[i].kind && result->verdict == ways[i].verdict &&
             !command->add_lines && !command->reacquire && request->replaces == NULL) {
             buffer_printf(line, "; %s", ways[i].text);
@@ -192,7 +198,10 @@ static void append_way_out(struct buffer *line, const hf_request *request, const
     }
     if (request->source_count > 1 && result->failed_line_count > 0) {
         buffer_printf(line,
-                      request->split
+                      request->split_lines
+                          ? "; the warehouses in --sources together have too little stock (the "
+                            "shortfall is shown at the first)"
+                      : request->split
                           ? "; no warehouse in --sources has enough stock (the first is shown)"
                           : "; no warehouse in --sources can fill all lines (the first is shown); "
                             "use --split to allow a different warehouse for each line");
@@ -285,7 +294,10 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
             line,
             "; the order was not reserved, and a later reservation with this id will be refused");
     }
-    if (result->expires_at_ms != 0 && result->verdict == HF_OK) {
+    if (result->expires_at_ms == HF_NEVER_EXPIRES_MS && result->verdict == HF_OK) {
+        buffer_printf(line, ", %sconfirmed; the hold does not expire",
+                      command->kind == HF_RETURN_ORDER ? "its units are held again and " : "");
+    } else if (result->expires_at_ms != 0 && result->verdict == HF_OK) {
         char time[READABLE_BYTES];
         buffer_printf(line, ", %s until %s",
                       command->kind == HF_RETURN_ORDER ? "its units are held again" : "held",
@@ -320,7 +332,7 @@ static void print_failed_lines(const hf_v1_command_result *result)
     buffer_free(&hints);
 }
 
-static void print_lines(const char *const *headings, const hf_v1_line *const *lines, size_t count)
+void change_print_line_table(const char *const *headings, const hf_v1_line *const *lines, size_t count)
 {
     struct table table;
     if (count == 0) {
@@ -336,9 +348,9 @@ static void print_lines(const char *const *headings, const hf_v1_line *const *li
 void change_print_lines(const hf_v1_command_result *message)
 {
     print_failed_lines(message);
-    print_lines(placed_line_headings, message->placed_lines, message->placed_lines_count);
-    print_lines(backordered_line_headings, message->backordered_lines,
-                message->backordered_lines_count);
+    change_print_line_table(placed_line_headings, message->placed_lines, message->placed_lines_count);
+    change_print_line_table(backordered_line_headings, message->backordered_lines,
+                       message->backordered_lines_count);
 }
 
 static void print_table(struct verb *verb, const hf_request *request, const hf_result *result)

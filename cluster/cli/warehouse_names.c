@@ -132,12 +132,17 @@ bool take_warehouse(struct verb *verb, const char *what, const char *text, uint3
     return true;
 }
 
-bool take_sources(struct verb *verb, const char *sources)
+const char *sources_option;
+
+bool take_sources(struct verb *verb)
 {
     static uint32_t warehouses[LIMIT_SOURCES];
     char text[LIMIT_ID_BYTES + 1];
     char *rest = text;
-    snprintf(text, sizeof text, "%s", sources);
+    if (sources_option == NULL) {
+        return true;
+    }
+    snprintf(text, sizeof text, "%s", sources_option);
     request.sources = warehouses;
     for (char *one; (one = strsep(&rest, ",")) != NULL;) {
         if (request.source_count == LIMIT_SOURCES) {

@@ -21,6 +21,19 @@ bool warehouse_find_name(struct verb *verb, const char *name, uint32_t *warehous
 bool warehouse_names_are_unused(void);
 
 /* Sets request.sources from the value of --sources, such as "2,Berlin". */
-bool take_sources(struct verb *verb, const char *sources);
+bool take_sources(struct verb *verb);
+
+extern const char *sources_option;
+#define SOURCES_OPTIONS                                                                            \
+    ID_OPTION("sources", &sources_option, "W,W",                                                   \
+              "Candidate warehouses for lines that name none; the first that can supply all "      \
+              "of those lines is used"),                                                           \
+        FLAG_OPTION("split", &request.split,                                                       \
+                    "If no warehouse in --sources can supply all lines, take each line from the "  \
+                    "first warehouse that can supply it",                                          \
+                    .requires = "sources"),                                                        \
+        FLAG_OPTION("split-lines", &request.split_lines,                                           \
+                    "Like --split, but divide a line among the warehouses if none has all of it",  \
+                    .requires = "sources")
 
 #endif

@@ -82,6 +82,9 @@ static void append_special(struct buffer *out, const hf_v1_stock *stock)
     } else if (stock->low_stock_threshold > 0 && stock->available <= stock->low_stock_threshold) {
         buffer_printf(out, ", low");
     }
+    if (stock->confirmed > 0) {
+        buffer_printf(out, ", %s confirmed", readable_number(stock->confirmed, number));
+    }
     if (stock->safety_stock > 0) {
         buffer_printf(out, ", %s safety stock", readable_number(stock->safety_stock, number));
     }
@@ -201,6 +204,10 @@ void tabulate_about(struct table *table, const hf_v1_history_row *row)
     if (change != 0 && change != -row->reserved_change) { /* else it has come, and is held */
         snprintf(waits, sizeof waits, "backordered %s", readable_number(change, number));
     }
+    if (row->op == HF_OP_CONFIRM) {
+        snprintf(waits, sizeof waits, "%s confirmed",
+                 readable_number(row->confirmed_after - row->confirmed_before, number));
+    }
     struct buffer approved = {0};
     if (row->approved_by[0] != '\0') {
         buffer_printf(&approved, "approved by %s", row->approved_by);
@@ -262,6 +269,7 @@ void tabulate_kind_sum(struct table *table, const hf_v1_stock_movements *stock,
     char mean[READABLE_BYTES];
     /* Of these kinds the units are none that moved. */
     const char *what = kind->op == HF_OP_RESERVE_FAILED || kind->op == HF_OP_REJECTED ? "refused"
+                       : kind->op == HF_OP_CONFIRM                                    ? "confirmed"
                        : kind->op == HF_OP_BACKORDER                                  ? "promised"
                                                                                       : NULL;
     table_text(table, stock->sku);

@@ -37,7 +37,9 @@ const columns = [
 function factsOf(order) {
   return facts([
     ['Status', stateMark(order)],
-    ['Expires in', order.state === 'ACTIVE' && left(order.expiresAt)],
+    ['Expires in', order.state === 'ACTIVE' && !order.confirmedAt && left(order.expiresAt)],
+    ['Confirmed', time(order.confirmedAt)],
+    ['Replaced by', order.replacedBy],
     ['Created', time(order.createdAt)],
     ['Closed', time(order.closedAt)],
     ['Created by', order.actor],

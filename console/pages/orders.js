@@ -45,7 +45,7 @@ export function orderColumns(key) {
       kind: 'time',
       main: true,
       value: (order) => (order.state === 'ACTIVE' ? order.expiresAt : undefined),
-      show: (order) => (order.state === 'ACTIVE' ? left(order.expiresAt) : ''),
+      show: (order) => (order.state !== 'ACTIVE' ? '' : order.confirmedAt ? 'never (confirmed)' : left(order.expiresAt)),
     },
     { head: 'Created', csv: 'Made', kind: 'time', value: (order) => order.createdAt },
     { head: 'Actor', csv: 'Who', quiet: true, value: (order) => order.actor, show: (order) => name(order.actor) },

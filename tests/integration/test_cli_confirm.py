@@ -1,6 +1,10 @@
 #!/usr/bin/python3
 """Confirmed orders, divided lines and late payments, through the holdfast command."""
 
+import csv
+import io
+import json
+
 import harness  # first: it finds grpcio and the stubs
 from command import REFUSED, ClusterCase
 
@@ -16,8 +20,21 @@ class Confirm(ClusterCase):
         self.assertResult(confirmed, "OK", order_state="ACTIVE", replayed=False)
         self.assertRegex(confirmed["expires_at"], "^2200-01-01T00:00:00")
         self.holdfast("stock", "set", "paid", "2")
-        self.assertEqual(self.stock("paid")["available"], 0)
+        self.assertEqual([self.stock("paid")[key] for key in ("on_hand", "confirmed", "available")], [2, 2, 0])
+        self.assertIn("2 confirmed", self.holdfast("stock", "get", "paid").stdout)
         self.assertResult(self.json_line("order", "deduct", "paid-1"), "OK", order_state="DEDUCTED")
+
+    def test_forgotten_orders_are_visible(self) -> None:
+        self.holdfast("stock", "set", "old", "9")
+        self.assertIn("does not expire", self.holdfast("order", "reserve", "old-z", "old=1", "--confirm").stdout)
+        for order in ("old-a", "old-cart"):
+            self.holdfast("order", "reserve", order, "old=1")
+        self.holdfast("order", "confirm", "old-a")
+        lines = self.holdfast("order", "list", "--confirmed", "--sku", "old", "-o", "json").stdout.splitlines()
+        self.assertEqual([json.loads(line)["order_id"] for line in lines], ["old-z", "old-a"])
+        rows = csv.DictReader(io.StringIO(self.holdfast("export", "orders").stdout))
+        exported = {row["order_id"]: bool(row["confirmed_at"]) for row in rows if row["sku"] == "old"}
+        self.assertEqual(exported, {"old-z": True, "old-a": True, "old-cart": False})
 
     def test_a_replaced_cart_is_not_sold_again(self) -> None:
         self.holdfast("stock", "set", "twice", "5")
@@ -26,12 +43,17 @@ class Confirm(ClusterCase):
         late = self.json_line("order", "deduct", "cart", "--reacquire", status=REFUSED)
         self.assertIn("replaced by order successor", late["message"])
         self.assertEqual(self.stock("twice")["on_hand"], 3)
+        self.assertEqual(self.json_line("order", "get", "cart")["order"]["replaced_by"], "successor")
+        self.assertNotIn("--reacquire", self.holdfast("order", "deduct", "cart", status=REFUSED).stdout)
 
     def test_a_line_is_divided(self) -> None:
         for warehouse in ("1", "2"):
             self.holdfast("stock", "set", "pair", "1", "--warehouse", warehouse)
+        self.holdfast("stock", "check", "pair=2", "--sources", "1,2", "--split", status=REFUSED)
+        checked = self.json_line("stock", "check", "pair=2", "--sources", "1,2", "--split-lines")
         held = self.json_line("order", "reserve", "pair-1", "pair=2", "--sources", "1,2", "--split-lines")
         self.assertEqual([(line["warehouse"], line["quantity"]) for line in held["placed_lines"]], [(1, 1), (2, 1)])
+        self.assertEqual(checked["placed_lines"], held["placed_lines"])
 
     def test_a_missing_warehouse_is_named(self) -> None:
         self.holdfast("stock", "set", "far", "2", "--warehouse", "2")

@@ -202,10 +202,7 @@ typedef struct hf_tls {
     const char *key_file;         /* its private key */
 } hf_tls;
 
-#define HF_TLS                                                                                     \
-    {                                                                                              \
-        sizeof(hf_tls), NULL, NULL, NULL                                                           \
-    }
+#define HF_TLS {sizeof(hf_tls), NULL, NULL, NULL}
 
 /* Like hf_client_open, but connects with TLS 1.2 or 1.3. If `tls` is NULL, uses plaintext. */
 HF_API HF_MUST_CHECK hf_client *hf_client_open_tls(const hf_options *options, const hf_tls *tls);
@@ -270,10 +267,7 @@ typedef struct hf_guest {
     const char *address; /* the caller's address, for the audit log; may be NULL */
 } hf_guest;
 
-#define HF_GUEST                                                                                   \
-    {                                                                                              \
-        sizeof(hf_guest), NULL, NULL                                                               \
-    }
+#define HF_GUEST {sizeof(hf_guest), NULL, NULL}
 
 /* Creates a lightweight delegated client that shares this client's connections, limits and options.
  * Nodes authorize its calls as the guest, ignoring the parent's token and certificate, and record
@@ -780,10 +774,7 @@ typedef struct hf_stock_filter {
     bool retired_too;
 } hf_stock_filter;
 
-#define HF_STOCK_FILTER                                                                            \
-    {                                                                                              \
-        sizeof(hf_stock_filter), NULL, 0, false, false, false                                      \
-    }
+#define HF_STOCK_FILTER {sizeof(hf_stock_filter), NULL, 0, false, false, false}
 
 /* Like hf_list_stock, but only stock levels that match the whole filter, which may be NULL. */
 HF_API HF_MUST_CHECK hf_verdict hf_find_stock(hf_client *client, const hf_stock_filter *filter,
@@ -822,10 +813,7 @@ typedef struct hf_order_check {
     bool allow_backorder; /* count units that can be backordered as available */
 } hf_order_check;
 
-#define HF_ORDER_CHECK                                                                             \
-    {                                                                                              \
-        sizeof(hf_order_check), NULL, 0, NULL, false                                               \
-    }
+#define HF_ORDER_CHECK {sizeof(hf_order_check), NULL, 0, NULL, false}
 
 /* Like hf_check_stock, with the additional options of a Reserve. */
 HF_API HF_MUST_CHECK hf_verdict hf_check_order(hf_client *client, const hf_order_check *check,
@@ -1173,6 +1161,9 @@ typedef struct hf_order {
 HF_API HF_MUST_CHECK hf_verdict hf_get_order(hf_client *client, const char *order_id,
                                              const hf_call_options *options, hf_order **out);
 
+/* The expiry of a confirmed order, which never expires: 2200-01-01. */
+#define HF_NEVER_EXPIRES_MS INT64_C(7258118400000)
+
 /* Initialize with HF_ORDER_FILTER. Zero fields do not filter. */
 typedef struct hf_order_filter {
     size_t size;               /* sizeof this struct, set by the initializer */
@@ -1182,10 +1173,7 @@ typedef struct hf_order_filter {
     int64_t expires_before_ms; /* only with HF_STATE_ACTIVE */
 } hf_order_filter;
 
-#define HF_ORDER_FILTER                                                                            \
-    {                                                                                              \
-        sizeof(hf_order_filter), HF_STATE_NONE, NULL, 0, 0                                         \
-    }
+#define HF_ORDER_FILTER {sizeof(hf_order_filter), HF_STATE_NONE, NULL, 0, 0}
 
 typedef struct hf_order_list {
     hf_verdict verdict;
@@ -1222,7 +1210,7 @@ typedef enum hf_history_op {
     HF_OP_RESERVE_FAILED = 24, /* an order lacked stock: with the setting reserve_failed_events */
     HF_OP_REJECTED = 25,       /* a pending adjustment was rejected */
     HF_OP_EXPIRING = 30 /* events only: a hold expires soon */,
-    HF_OP_CONFIRM = 15, /* reserved units were confirmed */
+    HF_OP_CONFIRM = 15,   /* reserved units were confirmed */
     HF_OP_MARK = 17,      /* units became damaged, in inspection or sellable */
     HF_OP_WRITE_OFF = 18, /* units were discarded */
     HF_OP_POLICY = 26,
@@ -1333,9 +1321,7 @@ typedef struct hf_watch_options {
 } hf_watch_options;
 
 #define HF_WATCH_OPTIONS                                                                           \
-    {                                                                                              \
-        sizeof(hf_watch_options), NULL, false, NULL, 0, NULL, NULL, 0, NULL, 0, NULL, 0            \
-    }
+    {sizeof(hf_watch_options), NULL, false, NULL, 0, NULL, NULL, 0, NULL, 0, NULL, 0}
 
 typedef struct hf_event {
     hf_verdict verdict;
@@ -1680,10 +1666,7 @@ typedef struct hf_enrollment_plan {
     bool standby;                /* likewise: the replaced member was a standby */
 } hf_enrollment_plan;
 
-#define HF_ENROLLMENT_PLAN                                                                         \
-    {                                                                                              \
-        sizeof(hf_enrollment_plan), NULL, 0, 0, NULL, 0, false                                     \
-    }
+#define HF_ENROLLMENT_PLAN {sizeof(hf_enrollment_plan), NULL, 0, 0, NULL, 0, false}
 
 /* Reports whether a node is empty, prepared or a member. */
 HF_API HF_MUST_CHECK hf_verdict hf_get_enrollment(hf_client *client, const char *endpoint,
@@ -1714,10 +1697,7 @@ typedef struct hf_history_filter {
     bool newest_first;
 } hf_history_filter;
 
-#define HF_HISTORY_FILTER                                                                          \
-    {                                                                                              \
-        sizeof(hf_history_filter), NULL, 0, NULL, NULL, 0, 0, false                                \
-    }
+#define HF_HISTORY_FILTER {sizeof(hf_history_filter), NULL, 0, NULL, NULL, 0, 0, false}
 
 /* Lists changes by SKU, order, time and actor; all of them if `filter` is NULL. Returns HF_OK,
  * HF_SKU_NOT_FOUND or HF_ORDER_NOT_FOUND. Paginated like hf_list_stock. For a few minutes after the

@@ -12,13 +12,14 @@
 
 /* `quantity`, `created_at` and `expires_at` are what an import of open holds looks for. */
 static const char *const columns[] = {
-    "order_id",  "sku",      "warehouse", "quantity",  "state",       "reserved",
-    "deducted",  "released", "expired",   "returned",  "created_at",  "expires_at",
-    "closed_at", "actor",    "reason",    "log_index", "backordered", NULL};
+    "order_id", "sku",       "warehouse",   "quantity",     "state",      "reserved",  "deducted",
+    "released", "expired",   "returned",    "created_at",   "expires_at", "closed_at", "actor",
+    "reason",   "log_index", "backordered", "confirmed_at", NULL};
 
-static void write_line(struct export *export, const hf_order *order, size_t at, uint64_t log_index)
+static void write_line(struct export *export, const hf_v1_order *order, size_t at,
+                       uint64_t log_index)
 {
-    const hf_order_line *line = &order->lines[at];
+    const hf_v1_order_line *line = order->lines[at];
     struct sheet *sheet = &export->sheet;
     sheet_text(sheet, order->order_id);
     sheet_text(sheet, line->sku);
@@ -36,7 +37,8 @@ static void write_line(struct export *export, const hf_order *order, size_t at, 
     sheet_text(sheet, order->actor);
     sheet_text(sheet, order->reason);
     sheet_uint(sheet, log_index);
-    sheet_int(sheet, order->backordered[at]);
+    sheet_int(sheet, line->backordered);
+    sheet_time(sheet, order->confirmed_at_ms);
     export->rows++;
 }
 
@@ -44,9 +46,9 @@ static void write_page(struct export *export, const hf_order_list *page)
 {
     const bool *closed_too = export->user;
     for (size_t i = 0; i < page->count; i++) {
-        const hf_order *order = &page->items[i];
-        for (size_t k = 0; k < order->line_count; k++) {
-            if (*closed_too || order->lines[k].open > 0) {
+        const hf_v1_order *order = hf_order_message_at(page, i);
+        for (size_t k = 0; k < order->lines_count; k++) {
+            if (*closed_too || order->lines[k]->open > 0) {
                 write_line(export, order, k, page->log_index);
             }
         }

@@ -12,12 +12,12 @@
 static const char *const states[] = {"any",     "active",   "deducted", "released",
                                      "expired", "returned", NULL};
 
-static const char *const headings[] = {"ORDER",         "STATE", ">LINES",  ">HELD",
-                                       "?>BACKORDERED", ">SOLD", "EXPIRES", NULL};
+static const char *const headings[] = {"ORDER", "STATE",   ">LINES",     ">HELD", "?>BACKORDERED",
+                                       ">SOLD", "EXPIRES", "?CONFIRMED", NULL};
 
 static void tabulate_order(struct table *table, const hf_v1_order *order)
 {
-    char expires[READABLE_BYTES] = "";
+    char time[READABLE_BYTES];
     int64_t held = 0;
     int64_t backordered = 0;
     int64_t sold = 0;
@@ -32,12 +32,16 @@ static void tabulate_order(struct table *table, const hf_v1_order *order)
     table_int(table, held);
     table_some(table, backordered);
     table_int(table, sold);
-    table_text(table, order->state == HF_STATE_ACTIVE
-                          ? readable_local_time(order->expires_at_ms, expires)
-                          : expires);
+    table_text(table, order->state != HF_STATE_ACTIVE ? ""
+                      : order->confirmed_at_ms != 0
+                          ? "never"
+                          : readable_local_time(order->expires_at_ms, time));
+    table_text(table, order->confirmed_at_ms != 0
+                          ? readable_local_time(order->confirmed_at_ms, time)
+                          : "");
 }
 
-static hf_order_filter filter = HF_ORDER_FILTER;
+static hf_v1_list_orders_request filter = {.size = sizeof filter, .page_size = LIMIT_PAGE_ROWS};
 static int state = HF_STATE_ACTIVE;
 static int64_t within_ms;
 
@@ -45,21 +49,24 @@ static bool check_filter(struct verb *verb)
 {
     filter.state = (hf_order_state)state;
     filter.expires_before_ms = within_ms != 0 ? clock_wall_ms() + within_ms : 0;
+    if (filter.confirmed_only && state != HF_STATE_ACTIVE) {
+        return verb_misused(verb, "--confirmed applies only to active orders; omit --state");
+    }
     return within_ms == 0 || state == HF_STATE_ACTIVE ||
            verb_misused(verb, "--expires-within applies only to active orders; omit --state");
 }
 
 static hf_verdict fetch_orders(struct verb *verb, const char *token, void *page)
 {
-    return hf_list_orders(verb->client, &filter, LIMIT_PAGE_ROWS, token, &verb->reading.options,
-                          page);
+    filter.page_token = token;
+    return hf_v1_list_orders(verb->client, &filter, &verb->reading.options, page);
 }
 
 static void print_order(struct table *table, const void *page, size_t at)
 {
-    const hf_order_list *list = page;
-    table != NULL ? tabulate_order(table, hf_order_message_at(list, at))
-                  : PRINT_JSON(render_order, hf_order_message_at(list, at));
+    const hf_v1_list_orders_response *list = page;
+    table != NULL ? tabulate_order(table, list->items[at])
+                  : PRINT_JSON(render_order, list->items[at]);
 }
 
 const struct subcommand order_list_subcommand = {
@@ -70,6 +77,7 @@ const struct subcommand order_list_subcommand = {
     .details = "Listing any state other than active scans all orders, which is slow if there "
                "are millions.",
     .examples = "holdfast order list --expires-within 5m\n"
+                "holdfast order list --confirmed\n"
                 "holdfast order list --sku apple --state any\n",
     .options = OPTIONS(
         CHOICE_OPTION("state", &state, "S", states,
@@ -77,6 +85,9 @@ const struct subcommand order_list_subcommand = {
         ID_OPTION("sku", &filter.sku, "SKU", "Show only orders that contain this SKU"),
         WAREHOUSE_OPTION("warehouse", &filter.warehouse,
                          "With --sku, match only this warehouse (default: any)", .requires = "sku"),
+        FLAG_OPTION("confirmed", &filter.confirmed_only,
+                    "Show only confirmed orders that are still open, oldest first",
+                    .excludes = "expires-within"),
         DURATION_OPTION("expires-within", &within_ms, 1, INT64_C(24) * 3600 * 1000 * LIMIT_TTL_DAYS,
                         "Show only active orders that expire within this time")),
     .check = check_filter,

@@ -27,21 +27,10 @@ static const char ttl_help[] =
 
 #define ORDER_ID {"the order id", &request.command.order_id}
 
-static const char *sources;
-
 #define PLACES_OPTIONS                                                                             \
     ID_OPTION("replaces", &request.replaces, "ORDER",                                              \
               "Replace this order, such as a cart; the units it holds count as available"),        \
-        ID_OPTION("sources", &sources, "W,W",                                                      \
-                  "Candidate warehouses for lines that name none; the first that can supply all "  \
-                  "of those lines is used"),                                                       \
-        FLAG_OPTION("split", &request.split,                                                       \
-                    "If no warehouse in --sources can supply all lines, take each line from the "  \
-                    "first warehouse that can supply it",                                          \
-                    .requires = "sources"),                                                        \
-        FLAG_OPTION("split-lines", &request.split_lines,                                           \
-                    "Like --split, but divide a line among the warehouses if none has all of it",  \
-                    .requires = "sources")
+        SOURCES_OPTIONS
 
 /* An order that nobody has reserved is released for good: its Reserve, if it was only late, is then
  * refused. Programs count on that. A person has mostly mistyped the id: so it is looked for first.
@@ -65,7 +54,7 @@ static bool is_known(struct verb *verb, const char *order_id, const char *otherw
 
 static bool check_places(struct verb *verb)
 {
-    return (sources == NULL || take_sources(verb, sources)) &&
+    return take_sources(verb) &&
            (request.replaces == NULL || !verb_is_watched(verb) ||
             is_known(verb, request.replaces, "to continue without it, omit --replaces"));
 }
@@ -253,7 +242,7 @@ static void print_order_fact(const char *name, const char *value)
 {
     struct buffer line = {0};
     if (value != NULL && *value != '\0') {
-        buffer_printf(&line, "%-8s  ", name);
+        buffer_printf(&line, "%-9s  ", name);
         append_name(&line, bytes_of_string(value));
         verb_print_line(&line);
     }
@@ -274,8 +263,9 @@ static void print_what_it_waits_for(const hf_v1_order *order)
     for (size_t i = 0; i < order->lines_count; i++) {
         units += order->lines[i]->backordered;
     }
-    snprintf(text, sizeof text, "%s backordered %s; to wait longer, use order extend --ttl",
-             readable_number(units, number), readable_words((uint64_t)units, "unit", "units"));
+    snprintf(text, sizeof text, "%s backordered %s%s", readable_number(units, number),
+             readable_words((uint64_t)units, "unit", "units"),
+             order->confirmed_at_ms == 0 ? "; to wait longer, use order extend --ttl" : "");
     print_order_fact("pending", units > 0 ? text : NULL);
 }
 
@@ -292,9 +282,11 @@ static void print_order_table(const hf_v1_get_order_response *reply)
     print_order_fact("order", order->order_id);
     print_order_fact("state", hf_order_state_name(order->state));
     print_order_time("created", order->created_at_ms);
-    print_order_time("expires", order->expires_at_ms);
+    print_order_time("confirmed", order->confirmed_at_ms);
+    print_order_time("expires", order->confirmed_at_ms == 0 ? order->expires_at_ms : 0);
     print_what_it_waits_for(order);
     print_order_time("closed", order->closed_at_ms);
+    print_order_fact("successor", order->replaced_by);
     print_order_fact("actor", order->actor);
     print_order_fact("reason", order->reason);
     struct table table;

@@ -10,6 +10,7 @@
 #include "base/limits.h"
 #include "cli/change.h"
 #include "cli/subcommand.h"
+#include "cli/warehouse_names.h"
 #include "output/render.h"
 #include "output/tabulate.h"
 #include "past_stocks.h"
@@ -300,6 +301,8 @@ static void print_availability(const struct verb *verb,
     if (availability->failed_lines_count == 0) {
         puts(check.allow_backorder ? "all lines are available or can be backordered"
                                    : "all lines are available");
+        change_print_line_table(placed_line_headings, availability->placed_lines,
+                           availability->placed_lines_count);
         return;
     }
     struct table table;
@@ -315,6 +318,10 @@ static void run_check(struct verb *verb)
     hf_v1_check_stock_response *availability;
     check.lines = request.command.lines;
     check.lines_count = request.command.line_count;
+    check.sources = request.sources;
+    check.sources_count = request.source_count;
+    check.split = request.split;
+    check.split_lines = request.split_lines;
     hf_verdict verdict = VERB_CALL(
         verb, hf_v1_check_stock(verb->client, &check, &verb->reading.options, &availability));
     if (reply_take(verb, verdict, availability)) {
@@ -330,14 +337,17 @@ const struct subcommand stock_check_subcommand = {
     .operands = "SKU=QTY[@WAREHOUSE]...",
     .summary = "Check whether all lines are available, at one log index, without reserving "
                "them. Exits with status 1 if any line is not.",
-    .examples = "holdfast stock check apple=3 pear=1@2\n",
+    .examples = "holdfast stock check apple=3 pear=1@2\n"
+                "holdfast stock check apple=3 --sources 2,1 --split-lines\n",
     .options =
         OPTIONS(LINES_WAREHOUSE_OPTION("Warehouse"),
                 ID_OPTION("replaces", &check.replaces, "ORDER",
                           "Count the units held by this order, such as a cart, as available"),
                 FLAG_OPTION("allow-backorder", &check.allow_backorder,
-                            "Count units that can be backordered as available")),
+                            "Count units that can be backordered as available"),
+                SOURCES_OPTIONS),
     .lines = true,
+    .check = take_sources,
     .reads = true,
     .run = run_check,
 };
