@@ -332,7 +332,8 @@ static void print_failed_lines(const hf_v1_command_result *result)
     buffer_free(&hints);
 }
 
-void change_print_line_table(const char *const *headings, const hf_v1_line *const *lines, size_t count)
+void change_print_line_table(const char *const *headings, const hf_v1_line *const *lines,
+                             size_t count)
 {
     struct table table;
     if (count == 0) {
@@ -348,9 +349,10 @@ void change_print_line_table(const char *const *headings, const hf_v1_line *cons
 void change_print_lines(const hf_v1_command_result *message)
 {
     print_failed_lines(message);
-    change_print_line_table(placed_line_headings, message->placed_lines, message->placed_lines_count);
+    change_print_line_table(placed_line_headings, message->placed_lines,
+                            message->placed_lines_count);
     change_print_line_table(backordered_line_headings, message->backordered_lines,
-                       message->backordered_lines_count);
+                            message->backordered_lines_count);
 }
 
 static void print_table(struct verb *verb, const hf_request *request, const hf_result *result)

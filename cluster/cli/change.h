@@ -19,6 +19,7 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
                            const hf_v1_command_result *message);
 void change_print_lines(const hf_v1_command_result *message);
 /* Prints a table of lines, unless there are none. */
-void change_print_line_table(const char *const *headings, const hf_v1_line *const *lines, size_t count);
+void change_print_line_table(const char *const *headings, const hf_v1_line *const *lines,
+                             size_t count);
 
 #endif

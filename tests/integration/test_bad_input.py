@@ -226,6 +226,9 @@ class BadInput(harness.TestCase):
         self.refused("Reserve", reserve("new"), words="lines")
         self.refused("BatchGetStock", ledger_pb2.BatchGetStockRequest())
         self.refused("CheckStock", ledger_pb2.CheckStockRequest())
+        one = [ledger_pb2.Line(sku="sku", quantity=1)]
+        self.refused("CheckStock", ledger_pb2.CheckStockRequest(lines=one, sources=range(1, 18)), words="sources")
+        self.refused("CheckStock", ledger_pb2.CheckStockRequest(lines=one, split_lines=True), words="requires sources")
         for method in ("SetStock", "AdjustStock", "Reserve", "Deduct", "Release", "GetStock", "GetOrder", "ListHistory"):
             self.refused(method, b"")
 

@@ -3,7 +3,7 @@
 
 import csv
 import io
-import json
+import urllib.request
 
 import harness  # first: it finds grpcio and the stubs
 from command import REFUSED, ClusterCase
@@ -12,6 +12,14 @@ from command import REFUSED, ClusterCase
 class Confirm(ClusterCase):
     def stock(self, sku: str) -> dict:
         return self.json_line("stock", "get", sku)["stock"]
+
+    def oldest_age(self) -> float:
+        node = self.cluster.nodes[0]
+        self.run_holdfast("order", "list", endpoints=node.client_address)  # the node has applied all earlier commands
+        with urllib.request.urlopen(f"http://{node.client_address}/metrics", timeout=harness.seconds(10)) as answer:
+            lines = answer.read().decode().splitlines()
+        (sample,) = (line for line in lines if line.startswith("holdfast_oldest_confirmed_order_age_seconds "))
+        return float(sample.split()[1])
 
     def test_paid_units_stay_off_sale(self) -> None:
         self.holdfast("stock", "set", "paid", "2")
@@ -30,11 +38,15 @@ class Confirm(ClusterCase):
         for order in ("old-a", "old-cart"):
             self.holdfast("order", "reserve", order, "old=1")
         self.holdfast("order", "confirm", "old-a")
-        lines = self.holdfast("order", "list", "--confirmed", "--sku", "old", "-o", "json").stdout.splitlines()
-        self.assertEqual([json.loads(line)["order_id"] for line in lines], ["old-z", "old-a"])
+        listed = self.json_lines("order", "list", "--confirmed")
+        self.assertEqual([order["order_id"] for order in listed], ["old-z", "old-a"])
+        self.assertTrue(0 < self.oldest_age() < harness.seconds(60))
         rows = csv.DictReader(io.StringIO(self.holdfast("export", "orders").stdout))
         exported = {row["order_id"]: bool(row["confirmed_at"]) for row in rows if row["sku"] == "old"}
         self.assertEqual(exported, {"old-z": True, "old-a": True, "old-cart": False})
+        for order in ("old-z", "old-a"):
+            self.holdfast("order", "deduct", order)
+        self.assertEqual(self.oldest_age(), 0)
 
     def test_a_replaced_cart_is_not_sold_again(self) -> None:
         self.holdfast("stock", "set", "twice", "5")

@@ -242,7 +242,7 @@ static void print_order_fact(const char *name, const char *value)
 {
     struct buffer line = {0};
     if (value != NULL && *value != '\0') {
-        buffer_printf(&line, "%-9s  ", name);
+        buffer_printf(&line, "%-9s ", name);
         append_name(&line, bytes_of_string(value));
         verb_print_line(&line);
     }

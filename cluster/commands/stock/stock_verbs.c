@@ -302,7 +302,7 @@ static void print_availability(const struct verb *verb,
         puts(check.allow_backorder ? "all lines are available or can be backordered"
                                    : "all lines are available");
         change_print_line_table(placed_line_headings, availability->placed_lines,
-                           availability->placed_lines_count);
+                                availability->placed_lines_count);
         return;
     }
     struct table table;
