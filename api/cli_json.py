@@ -21,16 +21,21 @@ from google.protobuf.descriptor_pb2 import FieldDescriptorProto as Field
 SPARSE_FROM = {"CommandResult": 11, "HistoryRow": 20, "WatchEvent": 2}
 
 ALERT = "value->op == HF_OP_LOW_STOCK || value->op == HF_OP_RECOVERED"
+POLICY = "value->op == HF_OP_POLICY"
 PROMISE = ("arriving", "overdue", "undated", "promisable")
 # These fields are omitted if they are 0 or empty, unless the C condition holds.
 OMITTED_UNLESS = {
     "HistoryRow.available": f"{ALERT} || value->op == HF_OP_RESERVE_FAILED",
-    "HistoryRow.low_stock_threshold": ALERT,
-    "HistoryRow.safety_stock": ALERT,
     "CheckStockResponse.placed_lines": "false",
     "Order.replaced_by": "false",
+    "HistoryRow.low_stock_threshold": f"{ALERT} || {POLICY}",
+    "HistoryRow.safety_stock": f"{ALERT} || {POLICY}",
+    "HistoryRow.available_if_enabled": "value->has_available_after",
+    "HistoryRow.backorder_limit": POLICY,
+    **{f"HistoryRow.{name}_before": POLICY for name in ("low_stock_threshold", "safety_stock", "backorder_limit")},
     "StatusResponse.predecessor_cluster_id": "false",
     "TransferOnItsWay.lines": "false",
+    "TransferOnItsWay.progress": "false",
     **{f"StockSum.{name}": "render_options.promise" for name in PROMISE},
     **{f"StockPlace.{name}": "render_options.promise" for name in (*PROMISE, "arrivals")},
 }

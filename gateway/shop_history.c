@@ -69,6 +69,7 @@ static bool take_rows(struct shop_history *history, const hf_history *part, size
             (*skip)--;
             continue;
         }
+        history->messages[history->count] = hf_history_message_at(part, i);
         history->rows[history->count++] = &part->rows[i];
         taken = true;
     }

@@ -19,8 +19,9 @@ struct shop_history_question {
 struct shop_history {
     int64_t total; /* changes that fit, on all pages */
     size_t count;
-    const hf_history_row *rows[SHOP_PAGE_MOST_ROWS]; /* newest first */
-    hf_history *parts[SHOP_PAGE_MOST_ROWS + 1];      /* private */
+    const hf_history_row *rows[SHOP_PAGE_MOST_ROWS];        /* newest first */
+    const hf_v1_history_row *messages[SHOP_PAGE_MOST_ROWS]; /* the same, with all fields */
+    hf_history *parts[SHOP_PAGE_MOST_ROWS + 1];             /* private */
     size_t part_count;
 };
 

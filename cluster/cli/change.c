@@ -153,6 +153,7 @@ static void append_way_out(struct buffer *line, const hf_request *request, const
          "to hold its lines again, use holdfast order reserve with a new order id"},
         {HF_DEDUCT_NOW, HF_ORDER_DEDUCTED, "to sell more, use a new order id"},
         {HF_SET_STOCK, HF_BELOW_RESERVED, "to set it anyway, use --force"},
+        {HF_MARK_STOCK, HF_BELOW_RESERVED, "to mark them anyway, use --force"},
         {HF_SUBMIT_COUNT, HF_COUNT_CLOSED, "to list the counts, run: holdfast count list"},
         {HF_POST_COUNT, HF_COUNT_CLOSED, "to list the counts, run: holdfast count list"},
         {HF_CANCEL_COUNT, HF_COUNT_CLOSED, "to list the counts, run: holdfast count list"},

@@ -17,6 +17,7 @@
     X(NULL, stock_waiting) \
     X(NULL, stock_approve) \
     X(NULL, stock_reject) \
+    X(NULL, stock_mark) \
     X(NULL, stock_policy) \
     X(NULL, stock_transfer) \
     X(NULL, stock_retire) \

@@ -122,19 +122,24 @@ void sheet_uint(struct sheet *sheet, uint64_t value)
     end_cell(sheet);
 }
 
+void sheet_none(struct sheet *sheet)
+{
+    (sheet->as_json ? begin_row : begin_cell)(sheet);
+    end_cell(sheet);
+}
+
 void sheet_time(struct sheet *sheet, int64_t time_ms)
 {
     char text[TIME_TEXT_BYTES];
-    if (time_ms == 0 && sheet->as_json) {
-        begin_row(sheet);
-        end_cell(sheet);
+    if (time_ms == 0) {
+        sheet_none(sheet);
         return;
     }
     begin_cell(sheet);
     if (sheet->as_json) {
         json_put_text(&sheet->json, bytes_of_string(time_text(time_ms, text)));
     } else {
-        buffer_printf(&sheet->line, "%s", time_ms != 0 ? time_text(time_ms, text) : "");
+        buffer_printf(&sheet->line, "%s", time_text(time_ms, text));
     }
     end_cell(sheet);
 }

@@ -32,7 +32,9 @@ void sheet_begin(struct sheet *sheet, FILE *out, bool as_json, const char *const
 void sheet_text(struct sheet *sheet, const char *text);
 void sheet_int(struct sheet *sheet, int64_t value);
 void sheet_uint(struct sheet *sheet, uint64_t value);
-/* 2026-11-20T07:35:00.125Z; 0: an empty cell, and no member of JSON. */
+/* An empty cell, and no member of JSON. */
+void sheet_none(struct sheet *sheet);
+/* 2026-11-20T07:35:00.125Z; 0: as sheet_none. */
 void sheet_time(struct sheet *sheet, int64_t time_ms);
 void sheet_end(struct sheet *sheet);
 

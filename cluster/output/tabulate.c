@@ -27,14 +27,19 @@ void tabulate_transfer(struct table *table, const hf_v1_transfer_on_its_way *tra
 
 const char *const transfer_line_headings[] = {"SKU", ">FROM WAREHOUSE", ">IN TRANSIT", NULL};
 
-void tabulate_transfer_line(struct table *table, const hf_v1_line *line)
+void tabulate_transfer_source(struct table *table, const char *sku, uint32_t warehouse)
 {
-    table_text(table, line->sku);
-    if (line->warehouse != 0) {
-        table_uint(table, line->warehouse);
+    table_text(table, sku);
+    if (warehouse != 0) {
+        table_uint(table, warehouse);
     } else {
         table_text(table, "outside");
     }
+}
+
+void tabulate_transfer_line(struct table *table, const hf_v1_line *line)
+{
+    tabulate_transfer_source(table, line->sku, line->warehouse);
     table_int(table, line->quantity);
 }
 
@@ -79,11 +84,19 @@ static void append_special(struct buffer *out, const hf_v1_stock *stock)
     }
     if (stock->retired) {
         buffer_printf(out, ", retired");
+    } else if (stock->available_if_enabled > stock->available) {
+        buffer_printf(out, ", warehouse disabled");
     } else if (stock->low_stock_threshold > 0 && stock->available <= stock->low_stock_threshold) {
         buffer_printf(out, ", low");
     }
     if (stock->confirmed > 0) {
         buffer_printf(out, ", %s confirmed", readable_number(stock->confirmed, number));
+    }
+    if (stock->damaged > 0) {
+        buffer_printf(out, ", %s damaged", readable_number(stock->damaged, number));
+    }
+    if (stock->inspection > 0) {
+        buffer_printf(out, ", %s in inspection", readable_number(stock->inspection, number));
     }
     if (stock->safety_stock > 0) {
         buffer_printf(out, ", %s safety stock", readable_number(stock->safety_stock, number));
@@ -188,11 +201,40 @@ static const char *told_in_words(const hf_v1_history_row *row, char out[NOTE_BYT
     } else if (row->op == HF_OP_REJECTED) {
         snprintf(out, NOTE_BYTES, "%s%s, requested by %s", row->requested > 0 ? "+" : "",
                  readable_number(row->requested, other), row->asked_by);
+    } else if (row->op == HF_OP_LOST) {
+        snprintf(out, NOTE_BYTES, "%s lost", readable_number(row->requested, other));
+    } else if (row->op == HF_OP_BACK_IN_STOCK) {
+        snprintf(out, NOTE_BYTES, "%s available", available);
     } else if (row->other_warehouse != 0) {
         snprintf(out, NOTE_BYTES, "%s warehouse %" PRIu32,
                  row->op == HF_OP_TRANSFER_OUT ? "to" : "from", row->other_warehouse);
     }
     return out;
+}
+
+static void append_edit(struct buffer *out, const char *name, int64_t before, int64_t after)
+{
+    char from[READABLE_BYTES];
+    char to[READABLE_BYTES];
+    if (before != after) {
+        buffer_printf(out, "%s%s %s to %s", out->len != 0 ? ", " : "", name,
+                      readable_number(before, from), readable_number(after, to));
+    }
+}
+
+/* The marks and policies that the row changed, NUL-terminated. */
+static void append_edits(struct buffer *out, const hf_v1_history_row *row)
+{
+    append_edit(out, "damaged", row->damaged_after - row->damaged_change, row->damaged_after);
+    append_edit(out, "inspection", row->inspection_after - row->inspection_change,
+                row->inspection_after);
+    if (row->op == HF_OP_POLICY) {
+        append_edit(out, "safety stock", row->safety_stock_before, row->safety_stock);
+        append_edit(out, "low-stock threshold", row->low_stock_threshold_before,
+                    row->low_stock_threshold);
+        append_edit(out, "backorder limit", row->backorder_limit_before, row->backorder_limit);
+    }
+    buffer_append(out, "", 1);
 }
 
 void tabulate_about(struct table *table, const hf_v1_history_row *row)
@@ -208,15 +250,18 @@ void tabulate_about(struct table *table, const hf_v1_history_row *row)
         snprintf(waits, sizeof waits, "%s confirmed",
                  readable_number(row->confirmed_after - row->confirmed_before, number));
     }
+    struct buffer edits = {0};
+    append_edits(&edits, row);
     struct buffer approved = {0};
     if (row->approved_by[0] != '\0') {
         buffer_printf(&approved, "approved by %s", row->approved_by);
     }
     buffer_append(&approved, "", 1);
-    table_texts(table,
-                (const char *[]){row->order_id, waits, told_in_words(row, note),
-                                 (const char *)approved.data, row->reason, row->remark, NULL});
+    table_texts(table, (const char *[]){row->order_id, waits, told_in_words(row, note),
+                                        (const char *)edits.data, (const char *)approved.data,
+                                        row->reason, row->remark, NULL});
     buffer_free(&approved);
+    buffer_free(&edits);
 }
 
 void tabulate_history_row(struct table *table, bool with_stock, const hf_v1_history_row *row)
@@ -270,6 +315,8 @@ void tabulate_kind_sum(struct table *table, const hf_v1_stock_movements *stock,
     /* Of these kinds the units are none that moved. */
     const char *what = kind->op == HF_OP_RESERVE_FAILED || kind->op == HF_OP_REJECTED ? "refused"
                        : kind->op == HF_OP_CONFIRM                                    ? "confirmed"
+                       : kind->op == HF_OP_MARK                                       ? "marked"
+                       : kind->op == HF_OP_LOST                                       ? "lost"
                        : kind->op == HF_OP_BACKORDER                                  ? "promised"
                                                                                       : NULL;
     table_text(table, stock->sku);

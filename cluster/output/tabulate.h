@@ -24,6 +24,8 @@ void tabulate_adjustment(struct table *table, const hf_v1_waiting_adjustment *ad
 extern const char *const transfer_headings[];
 void tabulate_transfer(struct table *table, const hf_v1_transfer_on_its_way *transfer);
 extern const char *const transfer_line_headings[];
+/* The first two cells of such a line. Warehouse 0 is a supplier. */
+void tabulate_transfer_source(struct table *table, const char *sku, uint32_t warehouse);
 void tabulate_transfer_line(struct table *table, const hf_v1_line *line);
 extern const char *const warehouse_headings[];
 void tabulate_warehouse(struct table *table, const hf_warehouse *warehouse);

@@ -129,7 +129,8 @@ struct shelf_log {
     Google__Protobuf__Timestamp created_at;
 };
 
-static Shelf__Log *make_log(struct job *job, const hf_history_row *row)
+static Shelf__Log *make_log(struct job *job, const hf_history_row *row,
+                            const hf_v1_history_row *message)
 {
     const Shelf__ListLogsRequest *in = job_input(job);
     struct shelf_log *made = job_alloc(job, sizeof *made);
@@ -138,8 +139,12 @@ static Shelf__Log *make_log(struct job *job, const hf_history_row *row)
     log->id = shop_change_id(row);
     log->product_id = in->product_id;
     log->operation = job_text(job, "%s", operation_of(row, &log->quantity));
-    log->available_before = row->on_hand_before - row->reserved_before;
-    log->available_after = row->on_hand_after - row->reserved_after;
+    /* Rows from before ledger version 4 do not say what was withheld from sale. */
+    bool is_known = message->has_available_after;
+    log->available_before =
+        is_known ? message->available_before : row->on_hand_before - row->reserved_before;
+    log->available_after =
+        is_known ? message->available_after : row->on_hand_after - row->reserved_after;
     log->reserved_before = row->reserved_before;
     log->reserved_after = row->reserved_after;
     log->order_id = job_text(job, "%s", row->order_id);
@@ -172,7 +177,7 @@ void shelf_list_logs(struct job *job, const void *input)
     out.n_logs = history.count;
     out.logs = job_alloc(job, history.count * sizeof(Shelf__Log *));
     for (size_t i = 0; i < history.count; i++) {
-        out.logs[i] = make_log(job, history.rows[i]);
+        out.logs[i] = make_log(job, history.rows[i], history.messages[i]);
     }
     job_reply(job, &out);
     shop_history_free(&history);

@@ -320,7 +320,8 @@ class Faults(QueueCase):
         self.broker.start()
         self.broker.wait_ready()
         shop = self.open_shop("*", "change.#")
-        self.assertEqual([told["data"]["on_hand_after"] for _, told in shop.hear(5)], [1, 2, 3, 4, 5])
+        heard = [(told["data"]["op"], told["data"]["on_hand_after"]) for _, told in shop.hear(6)]
+        self.assertEqual(heard, [("ADJUST", 1), ("BACK_IN_STOCK", 1), *(("ADJUST", units) for units in range(2, 6))])
         wait_until(lambda: gateway.log_events("broker is back"), "it does not say that the broker is back")
         shop.send("OrderCreated", {"order_id": "after", "items": [{"sku_id": product, "quantity": 2}]})
         self.assertEqual(sorted(key for key, _ in shop.hear(2)), ["StockDeducted", f"change.DEDUCT.{product}"])
@@ -355,6 +356,9 @@ class Changes(QueueCase):
             if event["event"] != "StockChanged":
                 self.assertEqual(key, "StockDeducted")
                 answers.add(event["id"])
+                continue
+            if key == f"change.SOLD_OUT.{data['sku']}":
+                self.assertEqual(data["on_hand_after"], 0)
                 continue
             self.assertEqual(key, f"change.DEDUCT.{data['sku']}")
             place = (data["log_index"], data["sub"])

@@ -15,7 +15,8 @@ STOCK_KEYS = {
 ROW_KEYS = {
     "log_index", "sub", "op", "on_hand_change", "on_hand_before", "on_hand_after", "reserved_change", "reserved_before",
     "reserved_after", "order_id", "request_id", "time", "actor", "reason", "remark", "trace_id", "sku", "warehouse",
-    "backordered_change", "backordered_before", "backordered_after",
+    "backordered_change", "backordered_before", "backordered_after", "available_before", "available_after",
+    "available_if_enabled",
 }  # fmt: skip
 
 DONE, REFUSED, USAGE, UNREACHED, UNKNOWN = range(5)

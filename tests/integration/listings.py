@@ -15,9 +15,16 @@ from holdfast.v1.ledger_pb2 import (
     HistoryRow, ListHistoryRequest, ListOrdersRequest, ListPastStockRequest, Order, StockKey, SumHistoryRequest, WatchRequest,
 )  # fmt: skip
 
+NOT_SUMMED = (HistoryRow.POLICY, HistoryRow.RETIRE, HistoryRow.REVIVE, HistoryRow.CREATE)
+
 
 def place(row):
     return row.log_index, row.sub
+
+
+def is_history_row(event):
+    """Watch derives SOLD_OUT and BACK_IN_STOCK from the row before them."""
+    return event.HasField("change") and event.change.op not in (HistoryRow.SOLD_OUT, HistoryRow.BACK_IN_STOCK)
 
 
 def is_whole(ledger):
@@ -73,7 +80,7 @@ class Listings:
             self.expect(lambda row, order=order: row.order_id == order, order, order_id=order)
         sums = list_all(self.ledger.SumHistory, SumHistoryRequest(since=middle.time, until=later.time), "stocks")
         counts = {(stock.sku, kind.op): kind.count for stock in sums for kind in stock.kinds}
-        rows = sorted((row.sku, row.op) for row in filter(within, self.rows))
+        rows = sorted((row.sku, row.op) for row in filter(within, self.rows) if row.op not in NOT_SUMMED)
         self.case.assertEqual(counts, {key: len(list(group)) for key, group in itertools.groupby(rows)})
 
     def check_past_stocks(self):
@@ -97,7 +104,7 @@ class Listings:
 
     def check_watch(self):
         stream = self.ledger.Watch(WatchRequest(from_oldest=True), timeout=seconds(60))
-        events = itertools.islice((event for event in stream if event.HasField("change")), len(self.rows))
+        events = itertools.islice(filter(is_history_row, stream), len(self.rows))
         self.case.assertEqual([place(event.change) for event in events], [place(row) for row in self.rows])
         stream.cancel()
 

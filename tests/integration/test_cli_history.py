@@ -64,8 +64,8 @@ class History(ClusterCase):
         self.assertEqual(rows["OVERCOMMITTED"]["overcommitted"], 3)
         self.assertRegex(self.holdfast("stock", "movements", "cli-told").stdout, r"RESERVE_FAILED +1 +12 refused")
         exported = self.holdfast("export", "history").stdout
-        self.assertRegex(exported, r"(?m)^sku,.*,requested,available,other_warehouse,approved_by,asked_by$")
-        self.assertRegex(exported, r"(?m)^cli-told,1,.*,RESERVE_FAILED,.*,cli-told-1,.*,12,10,0,,$")
+        self.assertRegex(exported, r"(?m)^sku,.*,requested,available,other_warehouse,approved_by,asked_by,")
+        self.assertRegex(exported, r"(?m)^cli-told,1,.*,RESERVE_FAILED,.*,cli-told-1,.*,12,10,0,,,")
         self.holdfast("watch", "--op", "overcommitted,made_good,reserve_failed", "--from-oldest", "--exit-after", "2", "cli-told")
 
 

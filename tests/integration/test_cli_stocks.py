@@ -139,7 +139,8 @@ class Stocks(ClusterCase):
         self.holdfast("order", "deduct", "cli-soon-1")
         rows = self.json_lines("stock", "history", "cli-soon")
         self.assertEqual([(row["op"], row["reserved_change"], row["backordered_change"]) for row in rows[1:]],
-                         [("RESERVE", 2, 0), ("BACKORDER", 0, 3), ("BACKORDER", 0, 1), ("ADJUST", 0, 0), ("COVER", 3, -3), ("DEDUCT", -5, 0)])
+                         [("POLICY", 0, 0), ("RESERVE", 2, 0), ("BACKORDER", 0, 3), ("BACKORDER", 0, 1), ("ADJUST", 0, 0),
+                          ("COVER", 3, -3), ("DEDUCT", -5, 0)])
 
     def test_retire(self):
         self.holdfast("stock", "set", "cli-old", "10")

@@ -15,7 +15,9 @@ import skips
 from harness import BUILD, WORK, seconds
 
 # Cases of that release's tests that expect what was wrong, and has been corrected since: "FILE CLASS.CASE", and what was wrong.
-CORRECTED = {}
+CORRECTED = {
+    "test_cli_stocks.py Stocks.test_presale": "the history had no row for a change of the backorder limit",
+}
 
 # Message texts are not an interface. The released tests run with these string literals replaced by the current wording.
 REWORDED = {

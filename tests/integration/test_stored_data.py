@@ -17,6 +17,12 @@ from harness import HOLDFAST, HOLDFASTD, HOLDFASTD_NEXT, SOURCES, WORK, seconds
 FIXTURES = SOURCES / "tests" / "fixtures" / "released"
 PORT = 23000  # the stored playgrounds have their members' addresses in their logs
 
+# Answers that were wrong, and their corrections. docs/operating/upgrade.md has a note for each.
+CORRECTED = {
+    # Nothing is available in a disabled warehouse.
+    '"warehouse":3,"on_hand":5,"reserved":0,"available":5,': '"warehouse":3,"on_hand":5,"reserved":0,"available":0,',
+}
+
 
 class StoredData(harness.TestCase):
     def unpack(self, archive):
@@ -44,7 +50,10 @@ class StoredData(harness.TestCase):
         run = subprocess.run(
             command, env=environment, capture_output=True, text=True, timeout=seconds(120), check=False
         )
-        expected = (fixture / "answers.json").read_text().splitlines()
+        answers = (fixture / "answers.json").read_text()
+        for wrong, right in CORRECTED.items():
+            answers = answers.replace(wrong, right)
+        expected = answers.splitlines()
         found = run.stdout.splitlines()
         self.assertEqual(len(found), len(expected), run.stderr)
         for was, now in zip(expected, found, strict=True):

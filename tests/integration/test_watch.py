@@ -22,6 +22,7 @@ from holdfast.v1 import ledger_pb2, ledger_pb2_grpc
 
 from cluster import CHANNEL_OPTIONS, Client, adjust_stock, deduct, history_of, release, reserve, set_stock
 from harness import BUILD, holdfast, seconds, spawn, wait_until
+from listings import is_history_row
 
 Row = ledger_pb2.HistoryRow
 WATCHERS = int(os.environ.get("HOLDFAST_WATCHERS", "40"))
@@ -38,7 +39,8 @@ def watch(node, timeout=30, **request):
 
 
 def is_news(event):
-    return event.HasField("change") or event.HasField("expiring")
+    """Omits the events that Watch derives from a row; test_availability.py covers them."""
+    return is_history_row(event) or event.HasField("expiring")
 
 
 def take(stream, count):

@@ -61,8 +61,11 @@ static void keep(struct record *record, const hf_event *event)
     unsigned now = atomic_load(&record->counts);
     const struct kept *before = &record->halves[now];
     struct kept *after = &record->halves[1 - now];
-    after->events = before->events + (event->change != NULL);
-    after->sum = event->change != NULL ? sum_of(before->sum, event) : before->sum;
+    /* The test compares the sum with the history, which lacks the events that Watch derives. */
+    bool is_row =
+        event->change != NULL && event->op != HF_OP_SOLD_OUT && event->op != HF_OP_BACK_IN_STOCK;
+    after->events = before->events + is_row;
+    after->sum = is_row ? sum_of(before->sum, event) : before->sum;
     snprintf(after->position, sizeof after->position, "%s", event->position);
     atomic_store(&record->counts, 1 - now);
 }

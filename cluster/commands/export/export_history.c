@@ -48,6 +48,16 @@ static const char *const history_columns[] = {"sku",
                                               "other_warehouse",
                                               "approved_by",
                                               "asked_by",
+                                              "available_before",
+                                              "available_after",
+                                              "damaged_change",
+                                              "damaged_after",
+                                              "inspection_change",
+                                              "inspection_after",
+                                              "low_stock_threshold_before",
+                                              "safety_stock_before",
+                                              "backorder_limit_before",
+                                              "backorder_limit",
                                               NULL};
 
 struct history_export {
@@ -105,6 +115,26 @@ static bool is_wanted(const struct export *export, const hf_history_row *row)
     return row->log_index > wanted->place.log_index && row->log_index <= export->first_index;
 }
 
+/* Rows from before ledger version 4 do not have the first two columns. */
+static void write_availability(struct sheet *sheet, const hf_v1_history_row *row)
+{
+    if (row->has_available_after) {
+        sheet_int(sheet, row->available_before);
+        sheet_int(sheet, row->available_after);
+    } else {
+        sheet_none(sheet);
+        sheet_none(sheet);
+    }
+    sheet_int(sheet, row->damaged_change);
+    sheet_int(sheet, row->damaged_after);
+    sheet_int(sheet, row->inspection_change);
+    sheet_int(sheet, row->inspection_after);
+    sheet_int(sheet, row->low_stock_threshold_before);
+    sheet_int(sheet, row->safety_stock_before);
+    sheet_int(sheet, row->backorder_limit_before);
+    sheet_int(sheet, row->backorder_limit);
+}
+
 static void write_history_page(struct export *export, const struct history_page *history)
 {
     struct sheet *sheet = &export->sheet;
@@ -146,6 +176,7 @@ static void write_history_page(struct export *export, const struct history_page 
         sheet_uint(sheet, details->other_warehouse);
         sheet_text(sheet, details->approved_by);
         sheet_text(sheet, details->asked_by);
+        write_availability(sheet, hf_history_message_at(history->page, i));
         export->rows++;
     }
 }

@@ -8,6 +8,7 @@
 #include "cli/change.h"
 #include "cli/subcommand.h"
 #include "cli/warehouse_names.h"
+#include "commands/stock/conditions.h"
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/tabulate.h"
@@ -224,7 +225,8 @@ const struct subcommand order_return_subcommand = {
         "Return sold units to stock. Returns the given lines, or everything not yet returned.",
     .details = "A return does not reopen a closed order. For each line, you can return at most "
                "the quantity that was deducted.",
-    .examples = "holdfast order return order-1 apple=1\n",
+    .examples = "holdfast order return order-1 apple=1\n"
+                "holdfast order return order-1 apple=1 --as damaged --to 2\n",
     .options = OPTIONS(
         ID_OPTION("hold-again", &request.hold_again, "ORDER",
                   "Immediately hold the returned units for a new order with this id, such as after "
@@ -232,9 +234,10 @@ const struct subcommand order_return_subcommand = {
         FLAG_OPTION("confirm", &request.confirm,
                     "Confirm the new order, so that its hold does not expire",
                     .requires = "hold-again"),
-        LINES_WAREHOUSE_OPTION("Warehouse")),
+        ARRIVAL_OPTIONS("the one that sold them"), LINES_WAREHOUSE_OPTION("Warehouse")),
     .id = ORDER_ID,
     .lines = true,
+    .check = check_arrival,
     .sends = HF_RETURN_ORDER,
 };
 

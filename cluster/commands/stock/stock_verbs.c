@@ -28,7 +28,7 @@ bool check_skus(struct verb *verb)
     return true;
 }
 
-static bool take_quantity(struct verb *verb, int operand, int64_t min, int64_t *quantity)
+bool take_quantity(struct verb *verb, int operand, int64_t min, int64_t *quantity)
 {
     struct error error;
     return parse_number("the quantity", verb->arguments.operands[operand], min, LIMIT_QUANTITY,

@@ -16,4 +16,7 @@ void fail_missing_stock(struct verb *verb, const char *sku, hf_verdict verdict);
  * as they are now; else how many can be promised for then. */
 void show_stock_sums(struct verb *verb, int64_t promise_by_ms);
 
+/* Reads an operand as a quantity of at least `min`. */
+bool take_quantity(struct verb *verb, int operand, int64_t min, int64_t *quantity);
+
 #endif

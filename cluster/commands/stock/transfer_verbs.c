@@ -7,6 +7,7 @@
 #include "cli/change.h"
 #include "cli/moment.h"
 #include "cli/subcommand.h"
+#include "conditions.h"
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/tabulate.h"
@@ -90,10 +91,13 @@ const struct subcommand transfer_receive_subcommand = {
                "partial receipt, the outstanding lines are shown. If they will never arrive, "
                "use transfer cancel.",
     .examples = "holdfast transfer receive truck-1\n"
-                "holdfast transfer receive po-1001 apple=200\n",
-    .options = OPTIONS(LINES_WAREHOUSE_OPTION("Source warehouse")),
+                "holdfast transfer receive po-1001 apple=200\n"
+                "holdfast transfer receive po-1001 apple=5 --as damaged\n",
+    .options = OPTIONS(ARRIVAL_OPTIONS("the transfer's destination"),
+                       LINES_WAREHOUSE_OPTION("Source warehouse")),
     .id = {"the transfer id", &request.transfer_id},
     .lines = true,
+    .check = check_arrival,
     .sends = HF_RECEIVE_TRANSFER,
     .run = run_receive,
 };
@@ -104,7 +108,12 @@ const struct subcommand transfer_cancel_subcommand = {
     .operands = "TRANSFER",
     .summary = "Cancel the rest of a transfer. Units not yet received go back to their source "
                "warehouse; for a supplier delivery, they are no longer expected.",
-    .examples = "holdfast transfer cancel po-1001\n",
+    .details = "If the units left the source and will never arrive, use --lost. Otherwise they are "
+               "for sale there again.",
+    .examples = "holdfast transfer cancel po-1001\n"
+                "holdfast transfer cancel truck-1 --lost\n",
+    .options = OPTIONS(
+        FLAG_OPTION("lost", &request.lost, "Write the units off instead of returning them")),
     .id = {"the transfer id", &request.transfer_id},
     .sends = HF_CANCEL_TRANSFER,
 };
@@ -112,6 +121,7 @@ const struct subcommand transfer_cancel_subcommand = {
 /* ---- list ---- */
 
 static const char *only;
+static bool closed;
 
 static hf_verdict fetch_transfers(struct verb *verb, const char *token, void *page)
 {
@@ -137,16 +147,105 @@ static void refuse_transfer(struct verb *verb, hf_verdict verdict)
               hf_verdict_name(verdict));
 }
 
+/* ---- list --closed ---- */
+
+static const char *const closed_headings[] = {"TRANSFER",  ">TO",    "CLOSED",      ">SHIPPED",
+                                              ">RECEIVED", "?>LOST", "?>CANCELLED", NULL};
+static const char *const progress_headings[] = {
+    "SKU", ">FROM WAREHOUSE", ">SHIPPED", ">RECEIVED", "?>LOST", "?>CANCELLED", NULL};
+
+static void tabulate_progress(struct table *table, const hf_v1_transfer_progress *progress)
+{
+    table_int(table, progress->shipped);
+    table_int(table, progress->received);
+    table_some(table, progress->lost);
+    table_some(table, progress->cancelled);
+}
+
+static void print_closed(struct table *table, const hf_v1_transfer_on_its_way *transfer)
+{
+    char time[READABLE_BYTES];
+    if (table == NULL) {
+        PRINT_JSON(render_transfer_on_its_way, transfer);
+        return;
+    }
+    table_text(table, transfer->transfer_id);
+    table_uint(table, transfer->to_warehouse);
+    table_text(table, readable_local_time(transfer->closed_at_ms, time));
+    tabulate_progress(table, transfer->total);
+}
+
+static hf_verdict fetch_closed(struct verb *verb, const char *token, void *page)
+{
+    const hf_v1_list_transfers_request list = {
+        .size = sizeof list, .page_size = LIMIT_PAGE_ROWS, .page_token = token, .closed = true};
+    return hf_v1_list_transfers(verb->client, &list, &verb->reading.options, page);
+}
+
+static void print_listed_closed(struct table *table, const void *page, size_t at)
+{
+    print_closed(table, ((const hf_v1_list_transfers_response *)page)->items[at]);
+}
+
+static void tabulate_closed_lines(const hf_v1_transfer_on_its_way *transfer)
+{
+    struct table table;
+    table_begin(&table, stdout, closed_headings);
+    print_closed(&table, transfer);
+    table_end(&table);
+    table_begin(&table, stdout, progress_headings);
+    for (size_t i = 0; i < transfer->progress_count; i++) {
+        tabulate_transfer_source(&table, transfer->progress[i]->sku,
+                                 transfer->progress[i]->warehouse);
+        tabulate_progress(&table, transfer->progress[i]);
+    }
+    table_end(&table);
+}
+
+static void show_closed(struct verb *verb)
+{
+    const hf_v1_get_transfer_request get = {
+        .size = sizeof get, .transfer_id = only, .closed = true};
+    hf_v1_get_transfer_response *reply;
+    hf_verdict verdict =
+        VERB_CALL(verb, hf_v1_get_transfer(verb->client, &get, &verb->reading.options, &reply));
+    if (reply_take(verb, verdict, reply) && verdict != HF_OK) {
+        verb_fail(verb, EXIT_CODE_REFUSED, "%s: no closed transfer has this id",
+                  hf_verdict_name(verdict));
+    } else if (verdict == HF_OK && verb->output == OUTPUT_JSON) {
+        print_closed(NULL, reply->transfer);
+    } else if (verdict == HF_OK) {
+        tabulate_closed_lines(reply->transfer);
+    }
+    hf_free(reply);
+}
+
+static void run_list(struct verb *verb)
+{
+    static const struct listing open_ones = {fetch_transfers, transfer_headings, print_transfer,
+                                             refuse_transfer};
+    static const struct listing closed_ones = {fetch_closed, closed_headings, print_listed_closed,
+                                               NULL};
+    if (closed && only != NULL) {
+        show_closed(verb);
+    } else {
+        listing_print(verb, closed ? &closed_ones : &open_ones);
+    }
+}
+
 const struct subcommand transfer_list_subcommand = {
     .name = "transfer list",
-    .title = "List open transfers",
+    .title = "List open or closed transfers",
     .operands = "[TRANSFER]",
     .summary = "List open transfers, or show one transfer with its lines. Exits with status 1 "
                "if no open transfer has that id.",
     .examples = "holdfast transfer list\n"
-                "holdfast transfer list truck-1\n",
+                "holdfast transfer list truck-1\n"
+                "holdfast transfer list --closed\n",
+    .options = OPTIONS(FLAG_OPTION(
+        "closed", &closed,
+        "Show closed transfers instead, with the units that were shipped, received and lost")),
     .id = {"the transfer id", &only},
     .reads = true,
-    .list = &(const struct listing){fetch_transfers, transfer_headings, print_transfer,
-                                    refuse_transfer},
+    .run = run_list,
 };

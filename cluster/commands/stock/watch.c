@@ -78,9 +78,24 @@ static void tabulate_expiring(struct table *table, const hf_order *order)
     table_texts(table, (const char *[]){order->order_id, order->reason, note, NULL});
 }
 
+static void tabulate_switch(struct table *table, const hf_v1_watch_event *event)
+{
+    const hf_v1_warehouse_change *change = event->warehouse_change;
+    char time[READABLE_BYTES];
+    table_text(table, readable_local_time(change->time_ms, time));
+    table_text(table, change->enabled ? "ENABLED" : "DISABLED");
+    table_text(table, "");
+    table_uint(table, event->warehouse);
+    for (int i = 0; i < 4; i++) {
+        table_text(table, "");
+    }
+    table_texts(table, (const char *[]){"whole warehouse", change->reason, change->remark, NULL});
+}
+
 static void show(struct watch_run *run, const hf_event *event)
 {
-    bool is_news = event->op != 0;
+    const hf_v1_watch_event *message = hf_event_message(event);
+    bool is_news = event->op != 0 || (message != NULL && message->warehouse_change != NULL);
     bool has_moved = strcmp(run->position, event->position) != 0;
     if (has_moved) {
         free(run->position);
@@ -89,16 +104,17 @@ static void show(struct watch_run *run, const hf_event *event)
     run->shown += is_news;
     if (run->verb->output == OUTPUT_JSON) {
         if (is_news || has_moved) { /* a program goes on from there */
-            PRINT_JSON(render_watch_event, is_news
-                                               ? hf_event_message(event)
-                                               : &(hf_v1_watch_event){.position = event->position});
+            PRINT_JSON(render_watch_event,
+                       is_news ? message : &(hf_v1_watch_event){.position = event->position});
             stdout_flush();
         }
     } else if (is_news) {
         if (event->change != NULL) {
             tabulate_change(&run->table, event);
-        } else {
+        } else if (event->expiring != NULL) {
             tabulate_expiring(&run->table, event->expiring);
+        } else {
+            tabulate_switch(&run->table, message);
         }
         table_flush(&run->table);
         stdout_flush();
@@ -274,7 +290,8 @@ const struct subcommand watch_subcommand = {
         ID_OPTION("sku-prefix", &run.options.sku_prefix, "TEXT",
                   "Also watch SKUs with this prefix"),
         WAREHOUSE_OPTION("warehouse", &warehouse, "Show only this warehouse"),
-        ID_OPTION("op", &ops, "OP,...", "Show only these operations, such as low_stock,recovered"),
+        ID_OPTION("op", &ops, "OP,...",
+                  "Show only these operations, such as sold_out,back_in_stock"),
         ID_OPTION("order", &run.options.order_id, "ORDER", "Show only events of this order"),
         DURATION_OPTION("expiring", &run.options.expiring_ahead_ms, 1,
                         INT64_C(24) * 3600 * 1000 * LIMIT_TTL_DAYS,

@@ -1,0 +1,66 @@
+/*
+ * conditions.c - `holdfast stock mark`, and the options of conditions.h.
+ */
+#include "conditions.h"
+
+#include "stock_verbs.h"
+
+const char *const condition_names[] = {"sellable", "damaged", "inspection", NULL};
+int condition_choice = -1;
+bool has_condition;
+static int from_choice = -1;
+
+static hf_v1_condition condition_of(int choice)
+{
+    return (hf_v1_condition)(HF_V1_CONDITION_SELLABLE + choice);
+}
+
+bool check_arrival(struct verb *verb)
+{
+    request.condition = condition_of(condition_choice);
+    bool is_redirected =
+        request.has_destination || request.discard || request.condition > HF_V1_CONDITION_SELLABLE;
+    return request.hold_again == NULL || !is_redirected ||
+           verb_misused(verb, "--hold-again cannot be used with --to, --as or --discard");
+}
+
+static bool check_mark(struct verb *verb)
+{
+    request.condition = condition_of(condition_choice);
+    request.from_condition = condition_of(from_choice);
+    if (!take_quantity(verb, 1, 1, &request.command.quantity)) {
+        return false;
+    }
+    if (!has_condition && !request.discard) {
+        return verb_misused(verb, "--as or --discard is required");
+    }
+    if (from_choice < 0 && request.condition <= HF_V1_CONDITION_SELLABLE) {
+        return verb_misused(verb, "--from is required with --as sellable and with --discard: "
+                                  "specify the units' current condition");
+    }
+    return from_choice != condition_choice || verb_misused(verb, "--as must differ from --from");
+}
+
+const struct subcommand stock_mark_subcommand = {
+    .name = "stock mark",
+    .title = "Mark units as damaged, in inspection or sellable",
+    .operands = "SKU N",
+    .summary = "Change the condition of N units, or write them off.",
+    .details = "Damaged units and units in inspection stay on hand, but cannot be held or sold. "
+               "Writing units off removes them from the stock level.",
+    .examples = "holdfast stock mark apple 3 --as damaged\n"
+                "holdfast stock mark apple 1 --from damaged --as sellable\n"
+                "holdfast stock mark apple 2 --from damaged --discard\n",
+    .options = OPTIONS(
+        CHOICE_OPTION("as", &condition_choice, "CONDITION", condition_names,
+                      "New condition: damaged, inspection or sellable", .given = &has_condition),
+        CHOICE_OPTION("from", &from_choice, "CONDITION", condition_names,
+                      "Current condition (default: sellable)"),
+        FLAG_OPTION("discard", &request.discard, "Write the units off; requires --from",
+                    .excludes = "as"),
+        FLAG_OPTION("force", &request.force, "Allow fewer sellable units than orders hold"),
+        WAREHOUSE_OPTION("warehouse", &request.command.warehouse, "Warehouse (default: 1)")),
+    .id = {"the SKU", &request.command.sku},
+    .check = check_mark,
+    .sends = HF_MARK_STOCK,
+};
