@@ -1,5 +1,6 @@
 """A gateway beside a cluster, and calls of it. Import it first: it finds the integration tests' modules, grpcio and the stubs."""
 
+import contextlib
 import json
 import os
 import pathlib
@@ -11,6 +12,7 @@ import cluster  # noqa: E402
 import grpc  # noqa: E402
 import health_pb2  # noqa: E402
 import health_pb2_grpc  # noqa: E402
+from holdfast.v1 import ledger_pb2  # noqa: E402
 
 sys.path.insert(0, str(harness.BUILD / "tests" / "gateway" / "stubs"))
 PROGRAM = harness.BUILD / "gateway" / "holdfast-gateway"
@@ -83,6 +85,18 @@ class TestCase(harness.TestCase):
         cls.addClassCleanup(gateway.stop)
         gateway.wait_ready()
         return gateway
+
+    @contextlib.contextmanager
+    def disabled_warehouse(self):
+        def put(enabled):
+            request_id = f"{self.order}-{enabled}"
+            self.ledger.PutWarehouse(ledger_pb2.PutWarehouseRequest(warehouse=1, enabled=enabled, request_id=request_id))
+
+        put(False)
+        try:
+            yield
+        finally:
+            put(True)
 
     def new_product(self):
         return next(self._products)

@@ -220,6 +220,12 @@ class Products(paths.TestCase):
         self.assertEqual(stub.UpdateInventory(shop.UpdateInventoryRequest(product_id=product, operation="set")).current_quantity, 0)
         self.assertEqual(stub.GetInventoryHistory(shop.GetInventoryHistoryRequest(product_id=product)).total, 5)
 
+    def test_a_disabled_warehouse_has_nothing_available(self):
+        check = shop.CheckInventoryRequest(product_id=self.new_stock(5), required_quantity=1)
+        with self.disabled_warehouse():
+            self.assertFalse(self.service.CheckInventory(check).available)
+        self.assertTrue(self.service.CheckInventory(check).available)
+
     def test_the_operator_is_warned(self):
         (warning,) = [each for each in self.gateway.log_events("service") if each["name"] == "InventoryService"]
         self.assertIn("expires", warning["message"])

@@ -2,6 +2,7 @@
 """shelf.Inventory, a shop's inventory under /inventory, by Python's http.client and curl: each operation, with its answers and its errors."""
 
 import paths  # first: it finds grpcio and the stubs, as gateways.py does
+from holdfast.v1 import ledger_pb2
 
 import cluster
 import harness
@@ -53,6 +54,22 @@ class Shelf(paths.TestCase):
         self.assertEqual([each["available"] for each in answer["items"]], [True, False, True, False])
         self.assertDone(self.post("check/batch", {"product_ids": [a]}), all_available=True)
         self.assertFailed(self.post("check/batch", {}), 400, "invalid_argument")
+
+    def test_a_disabled_warehouse_has_nothing_available(self):
+        product = self.new_stock(5)
+        with self.disabled_warehouse():
+            self.assertDone(self.call("GET", f"/inventory/check/{product}"), available=False, available_stock=0)
+            self.assertDone(self.post("check/batch", {"product_ids": [product]}), all_available=False)
+            self.assertDone(self.call("GET", f"/inventory/product/{product}"), total_stock=5, available_stock=0)
+        self.assertDone(self.call("GET", f"/inventory/check/{product}"), available=True, available_stock=5)
+
+    def test_logs_agree_with_the_stock_level(self):
+        product = self.new_stock(5)
+        self.ledger.SetPolicy(ledger_pb2.SetPolicyRequest(sku=product, safety_stock=3, request_id=self.order))
+        self.post("restock", {"product_id": product, "quantity": 1})
+        self.assertDone(self.call("GET", f"/inventory/product/{product}"), available_stock=3)
+        newest = self.call("GET", f"/inventory/logs/{product}")[1]["logs"][0]
+        self.assertEqual((newest["available_before"], newest["available_after"]), (2, 3))
 
     def test_a_batch_check_adds_up_the_items_of_a_product(self):
         a, b = self.new_stock(2), self.new_stock(1)
