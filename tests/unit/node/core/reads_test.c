@@ -70,7 +70,7 @@ static struct reads *setup(void)
 {
     collecting = 1;
     answers = 0;
-    const struct reads_env env = {NULL, join};
+    const struct reads_env env = {.join = join};
     return reads_new(&env);
 }
 
