@@ -250,6 +250,11 @@ static bool check_fields(const struct ledger_command *command, unsigned *since, 
     if (command->confirm && command->kind == LEDGER_RETURN_ORDER && command->hold_again.len == 0) {
         return error_set(error, "confirm requires hold_again");
     }
+    if (command->occurred_at_ms != 0 && command->hold_again.len != 0) {
+        return error_set(
+            error, "occurred_at cannot be combined with hold_again, because the returned units "
+                   "may have been sold since; reserve them separately");
+    }
     return !(command->split || command->split_lines) || command->sources.count != 0 ||
            error_set(error, "%s requires sources", command->split ? "split" : "split_lines");
 }

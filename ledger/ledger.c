@@ -28,6 +28,7 @@
 #include "commands/orders/refusal.h"
 #include "commands/repetition.h"
 #include "commands/shared_ids.h"
+#include "commands/stock/observation.h"
 #include "foresight.h"
 #include "queries/changes.h"
 #include "records/store_access.h"
@@ -162,6 +163,11 @@ const struct ledger_moves *ledger_last_moves(const struct ledger *ledger)
 static void execute(struct ledger *ledger, const struct ledger_command *command,
                     struct ledger_result *result)
 {
+    if ((command->as_of_ms | command->occurred_at_ms) != 0 &&
+        ledger_has_future_time(ledger, command, result)) {
+        result->verdict = LEDGER_TIME_OUT_OF_RANGE;
+        return;
+    }
     switch (command->kind) {
 #define X(number, NAME, name, ...)                                                                 \
     case LEDGER_##NAME:                                                                            \

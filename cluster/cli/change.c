@@ -189,6 +189,13 @@ static void append_way_out(struct buffer *line, const hf_request *request, const
         buffer_printf(line, "; --counted-at was read as %s",
                       readable_time(request->counted_at_ms, time));
     }
+    if ((result->verdict == HF_COUNT_STALE || result->verdict == HF_TIME_OUT_OF_RANGE) &&
+        (request->as_of_ms | request->occurred_at_ms) != 0) {
+        char time[READABLE_BYTES];
+        buffer_printf(line, "; --%s was read as %s",
+                      request->as_of_ms != 0 ? "as-of" : "occurred-at",
+                      readable_time(request->as_of_ms | request->occurred_at_ms, time));
+    }
     if (command->kind == HF_RECEIVE_TRANSFER && result->verdict == HF_QUANTITY_EXCEEDS_OPEN &&
         result->failed_line_count > 0) {
         buffer_printf(
@@ -242,6 +249,11 @@ static void append_count(struct buffer *line, const hf_request *request, const h
     }
 }
 
+bool change_has_note(const hf_result *result)
+{
+    return result->message[0] != '\0' && strcmp(result->message, hf_verdict_text(HF_OK)) != 0;
+}
+
 void change_append_outcome(struct buffer *line, const hf_request *request, const hf_result *result,
                            const hf_v1_command_result *message)
 {
@@ -257,8 +269,15 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
     }
     if (command->kind == HF_ADJUST_STOCK && result->verdict == HF_OK && !result->replayed) {
         char change[READABLE_BYTES]; /* "5" may have been meant as the new stock */
-        buffer_printf(line, ", changed by %s%s", command->quantity > 0 ? "+" : "",
-                      readable_number(command->quantity, change));
+        buffer_printf(line, ", %s %s%s",
+                      request->occurred_at_ms != 0 ? "recorded a movement of" : "changed by",
+                      command->quantity > 0 ? "+" : "", readable_number(command->quantity, change));
+    }
+    if (request->as_of_ms != 0 && result->verdict == HF_OK && !result->replayed) {
+        char change[READABLE_BYTES];
+        int64_t correction = message->correction;
+        buffer_printf(line, ", correction: %s%s", correction > 0 ? "+" : "",
+                      readable_number(correction, change));
     }
     if (command->kind == HF_SET_POLICY && result->stock != NULL) {
         char kept[READABLE_BYTES];
@@ -284,6 +303,10 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
         append_deed(line, request, result);
     }
     append_count(line, request, result, message->count);
+    if (result->verdict == HF_OK && change_has_note(result)) {
+        buffer_printf(line, "; ");
+        append_printable(line, bytes_of_string(result->message));
+    }
     append_way_out(line, request, result);
     if (result->verdict == HF_AWAITS_APPROVAL) {
         buffer_printf(line, "; to approve it, they run: holdfast stock approve %" PRIu64,

@@ -21,5 +21,7 @@ void change_print_lines(const hf_v1_command_result *message);
 /* Prints a table of lines, unless there are none. */
 void change_print_line_table(const char *const *headings, const hf_v1_line *const *lines,
                              size_t count);
+/* Whether a successful result has a message that says more than its verdict. */
+bool change_has_note(const hf_result *result);
 
 #endif

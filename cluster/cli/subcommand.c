@@ -11,6 +11,7 @@
 
 #include "change.h"
 #include "help.h"
+#include "moment.h"
 #include "warehouse_names.h"
 
 #define MAX_ENDPOINTS_BYTES 16384
@@ -78,6 +79,14 @@ static void append_common_options(struct command_option *table, struct verb *ver
             FLAG_OPTION("wide", &verb->wide, "Show all table columns and do not wrap rows")));
 }
 
+static bool moves_units(hf_command_kind kind)
+{
+    return kind == HF_ADJUST_STOCK || kind == HF_MARK_STOCK || kind == HF_DEDUCT ||
+           kind == HF_DEDUCT_NOW || kind == HF_RETURN_ORDER || kind == HF_CANCEL ||
+           kind == HF_TRANSFER || kind == HF_SHIP_TRANSFER || kind == HF_RECEIVE_TRANSFER ||
+           kind == HF_CANCEL_TRANSFER;
+}
+
 static const struct command_option *const change_options =
     OPTIONS(TEXT_OPTION("actor", &request.command.actor, "NAME", LIMIT_TEXT_BYTES,
                         "Actor to record in the history (default: $HOLDFAST_ACTOR, then $USER)"),
@@ -110,6 +119,12 @@ static void frame_init(struct frame *frame, const struct subcommand *subcommand)
     }
     append_common_options(frame->common, verb);
     append_options(frame->options, subcommand->options);
+    if (moves_units(subcommand->sends)) {
+        append_options(
+            frame->options,
+            OPTIONS(PAST_OPTION("occurred-at", &request.occurred_at_ms,
+                                "When the units came or left (default: now), " MOMENT_HELP)));
+    }
     if (subcommand->sends != 0) {
         append_options(frame->options, change_options);
     }

@@ -82,6 +82,9 @@ const char *event_verdict_name(int verdict)
         [HF_AWAITS_APPROVAL] = "awaits-approval",
         [HF_NOT_APPROVED] = "not-approved",
         [HF_ADJUSTMENT_NOT_FOUND] = "adjustment-not-found",
+        [HF_TIME_OUT_OF_RANGE] = "time-out-of-range",
+        [HF_IMPORT_UNDONE] = "import-undone",
+        [HF_IMPORT_NOT_FOUND] = "import-not-found",
     };
     return verdict < 0 ? "unrecognised" : NAME(names, verdict);
 }
@@ -115,6 +118,7 @@ const char *event_history_op_name(hf_history_op op)
         [HF_OP_RESERVE_FAILED] = "reserve-failed",
         [HF_OP_REJECTED] = "rejected",
         [HF_OP_MARK] = "mark",
+        [HF_OP_CORRECTION] = "correction",
         [HF_OP_WRITE_OFF] = "write-off",
         [HF_OP_POLICY] = "policy",
         [HF_OP_RETIRE] = "retire",

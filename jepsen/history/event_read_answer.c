@@ -107,7 +107,7 @@ static bool read_verdict(struct reading *reading, uint32_t map, const char *key,
 {
     uint32_t node = edn_get(reading->edn, map, key);
     return node == EDN_NONE ||
-           reading_word(reading, node, key, HF_ADJUSTMENT_NOT_FOUND + 1, verdict_name, verdict);
+           reading_word(reading, node, key, HF_IMPORT_NOT_FOUND + 1, verdict_name, verdict);
 }
 
 static bool read_failed(struct reading *reading, uint32_t value)

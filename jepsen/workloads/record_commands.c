@@ -58,6 +58,7 @@ static enum event_function function_of(hf_command_kind kind)
         return FUNCTION_CHANGE_SETTINGS;
     case HF_APPROVE_ADJUSTMENT: /* no workload sends them */
     case HF_REJECT_ADJUSTMENT:
+    case HF_UNDO_IMPORT:
     case HF_MARK_STOCK:
     case HF_SET_USER:
     case HF_REMOVE_USER:

@@ -279,6 +279,10 @@ static void check_sums(struct audit_run *run)
         audit_violation(run, "found %" PRIu64 " pending adjustments, expected %" PRIu32,
                         run->adjustments_found, run->adjustments.waiting);
     }
+    if (run->rows_of_pending != run->adjustments_indexed) {
+        audit_violation(run, "%" PRIu64 " index rows for %" PRIu64 " pending adjustments",
+                        run->rows_of_pending, run->adjustments_indexed);
+    }
     if (run->backorder_records != run->waiting_lines) {
         audit_violation(
             run, "%" PRIu64 " backorder records for %" PRIu64 " backordered lines and stock levels",
@@ -330,6 +334,8 @@ bool ledger_audit_run_until(struct ledger_store store, const atomic_bool *stop,
                 check_kind(&run, LEDGER_KIND_ARRIVALS, audit_arrivals, error) &&
                 check_kind(&run, LEDGER_KIND_COUNT, audit_count, error) &&
                 check_kind(&run, LEDGER_KIND_ADJUSTMENT, audit_adjustment, error) &&
+                check_kind(&run, LEDGER_KIND_PENDING, audit_pending, error) &&
+                check_kind(&run, LEDGER_KIND_IMPORT, audit_import, error) &&
                 check_kind(&run, LEDGER_KIND_BACKORDER, audit_backorder, error) &&
                 check_kind(&run, LEDGER_KIND_TO_COVER, audit_backorder, error) &&
                 check_kind(&run, LEDGER_KIND_ITEM, check_item, error) &&

@@ -55,8 +55,26 @@ bool audit_adjustment(struct audit_run *run, struct bytes key, struct bytes valu
     int length = snprintf(id, sizeof id, "adjustment %" PRIu64, number);
     struct ledger_key row;
     ledger_key_purge(&row, adjustment.purge_ms, LEDGER_KIND_ADJUSTMENT, key);
-    run->adjustments_found++;
+    struct bytes name = bytes_of(id, (size_t)length);
     run->records_to_purge++;
-    return audit_row(run, &row, "the purge row", bytes_of(id, (size_t)length), error) &&
+    if (!audit_row(run, &row, "the purge row", name, error)) {
+        return false;
+    }
+    if (adjustment.is_superseded) {
+        return true;
+    }
+    run->adjustments_found++;
+    run->adjustments_indexed += adjustment.from.index != 0;
+    ledger_key_pending(&row, adjustment.sku, adjustment.warehouse, number);
+    return (adjustment.from.index == 0 || audit_row(run, &row, "the index row", name, error)) &&
            check_request(run, number, &adjustment, error);
+}
+
+bool audit_pending(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
+{
+    (void)key;
+    (void)value;
+    (void)error;
+    run->rows_of_pending++;
+    return true;
 }

@@ -29,6 +29,7 @@ struct stock_total {
     int64_t backordered;
     int64_t confirmed;
     uint64_t version;
+    struct row_link last_dated;
     bool begun;
     /* By so much orders may hold more than there is: since the entry that the last row was of */
     int64_t overcommitted;
@@ -70,6 +71,9 @@ struct audit_run {
     uint64_t lines_of_counts; /* those that counts have */
     struct adjustments_record adjustments; /* as the ledger counts them, and */
     uint64_t adjustments_found;
+    uint64_t adjustments_indexed; /* those that should have a PENDING row, and */
+    uint64_t rows_of_pending;
+    int64_t import_tag;     /* of the last import record */
     uint64_t waiting_lines; /* and stocks that have units for those who wait */
     uint64_t backorder_records;
     struct users_record users; /* as the ledger counts them, and */
@@ -108,6 +112,8 @@ audit_record audit_transfer, audit_closed_transfer;
 audit_record audit_arrivals;
 audit_record audit_count;
 audit_record audit_adjustment;
+audit_record audit_pending;
+audit_record audit_import;
 audit_record audit_backorder;
 audit_record audit_user;
 audit_record audit_token;

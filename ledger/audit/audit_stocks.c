@@ -191,7 +191,7 @@ static void check_overcommitted(struct audit_run *run, struct stock_total *total
         total->overcommitted = row->reserved_before -
                                (row->on_hand_before - row->damaged_before - row->inspection_before);
     }
-    if (row->op == HISTORY_SET || row->op == HISTORY_COUNT || row->op == HISTORY_MARK ||
+    if (history_op_is_correction(row->op) || row->op == HISTORY_MARK ||
         row->op == HISTORY_WRITE_OFF) {
         total->overcommitted = missing > total->overcommitted ? missing : total->overcommitted;
     }
@@ -302,6 +302,40 @@ static void check_history_row(struct audit_run *run, struct stock_total *total, 
     total->confirmed = row->confirmed_after;
 }
 
+/* Dated rows form a chain, which begins again after a plain observation of the present. */
+static void check_dated(struct audit_run *run, struct stock_total *total, struct bytes sku,
+                        uint32_t warehouse, struct ledger_position at,
+                        const struct history_record *row)
+{
+    struct row_link *last = &total->last_dated;
+    if (row->occurred_ms == 0) {
+        *last = history_op_is_correction(row->op) ? (struct row_link){0} : *last;
+        return;
+    }
+    bool is_linked =
+        (row->previous_dated.index == last->index && row->previous_dated.sub == last->sub) ||
+        (total->is_cut && last->index == 0);
+    if (!is_linked || row->occurred_ms > row->time_ms) {
+        audit_violation(run,
+                        "history of %.*s@%" PRIu32 ": the dated row at index %" PRIu64
+                        " has a wrong time or link",
+                        (int)sku.len, (const char *)sku.data, warehouse, at.index);
+    }
+    *last = (struct row_link){(int64_t)at.index, at.sub};
+}
+
+static void check_last_dated(struct audit_run *run, const struct stock_total *total,
+                             struct bytes sku, uint32_t warehouse)
+{
+    struct row_link link = total->stock.last_dated;
+    if ((link.index != total->last_dated.index || link.sub != total->last_dated.sub) &&
+        (!total->is_cut || total->last_dated.index != 0)) {
+        audit_violation(run,
+                        "stock %.*s@%" PRIu32 ": it does not link to its last dated history row",
+                        (int)sku.len, (const char *)sku.data, warehouse);
+    }
+}
+
 bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
 {
     (void)error;
@@ -349,6 +383,7 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
         return true;
     }
     check_history_row(run, &run->totals[run->history_at], sku, warehouse, index, &row);
+    check_dated(run, &run->totals[run->history_at], sku, warehouse, at, &row);
     return true;
 }
 
@@ -386,6 +421,7 @@ void audit_totals(struct audit_run *run)
                 run, "stock %.*s@%" PRIu32 ": incoming %" PRId64 ", transfers total %" PRIu64,
                 (int)sku.len, (const char *)sku.data, warehouse, stock->incoming, total->incoming);
         }
+        check_last_dated(run, total, sku, warehouse);
         if (total->is_cut && !total->begun) {
             continue; /* nothing is left that could tell */
         }

@@ -46,6 +46,7 @@
 #include "commands/orders/refusal.h"
 #include "commands/shared_ids.h"
 #include "commands/stock/adjustments.h"
+#include "commands/stock/imports.h"
 #include "commands/stock/stock.h"
 #include "entry_codec.h"
 #include "records/store_access.h"
@@ -280,7 +281,11 @@ bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *c
                            struct ledger_result *result)
 {
     struct request_record record;
-    /* The count first: the answer views what was read last. */
+    struct import_record import = {0};
+    /* The count and the import first: the answer views what was read last. */
+    if (command->import_id.len != 0) {
+        import = ledger_import_of(ledger, command);
+    }
     if (ledger_is_on_count(command->kind)) {
         ledger_load_count(ledger, command->count_id);
     }
@@ -295,6 +300,7 @@ bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *c
     if (ledger_is_on_count(command->kind)) {
         ledger_show_count(&ledger->count, result); /* as it is now */
     }
+    import_update_replay(&import, command, result);
     bool shows_hold = command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW ||
                       command->kind == LEDGER_EXTEND || command->kind == LEDGER_CONFIRM;
     if (shows_hold && record.verdict == LEDGER_OK) {
@@ -315,6 +321,9 @@ bool ledger_request_is_kept(const struct ledger *ledger, const struct ledger_com
     if ((command->resent && result->verdict != LEDGER_OK) ||
         ledger_refusal_is_told(ledger, command, result)) {
         return true;
+    }
+    if (ledger_is_feed_row(command) && result->verdict == LEDGER_OK && result->correction == 0) {
+        return false; /* most rows of a feed; the import's own record recognizes a retry */
     }
     if (PLANTED(LATE_ATTEMPT_COUNTS) && command->order_id.len != 0) {
         return false;

@@ -209,6 +209,10 @@ static bool show_line(struct line_list *list, struct bytes sku)
     struct count_line_slot slot = ledger_load_count_line(list->ledger, &list->ledger->count, sku);
     struct stock_slot stock;
     ledger_load_stock(list->ledger, sku, list->count.warehouse, &stock);
+    const struct level level = {sku, list->count.warehouse, &stock};
+    bool is_stale =
+        slot.record.is_counted && !slot.record.is_posted &&
+        ledger_review_count_line(list->ledger, &list->count, level, &slot.record) != NULL;
     if (!ledger_take_error(list->ledger, list->error)) {
         return false;
     }
@@ -216,8 +220,7 @@ static bool show_line(struct line_list *list, struct bytes sku)
         .sku = sku,
         .line = slot.record,
         .stock = stock.record,
-        .is_stale = slot.record.is_counted && !slot.record.is_posted &&
-                    ledger_count_is_stale(&list->count, &slot.record, &stock.record),
+        .is_stale = is_stale,
     };
     list->ended = is_meant(list, &line) &&
                   !list->visit(list->context, &line, make_cursor(&list->cursor, LINE_CURSOR, sku));

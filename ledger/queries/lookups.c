@@ -376,7 +376,8 @@ static bool list_adjustment_visit(void *context, struct bytes key, struct bytes 
         list->failed = true;
         return false;
     }
-    return list->visit(list->context, number, &adjustment,
+    return adjustment.is_superseded ||
+           list->visit(list->context, number, &adjustment,
                        make_cursor(&list->cursor, ADJUSTMENT_CURSOR, key));
 }
 

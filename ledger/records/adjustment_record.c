@@ -3,14 +3,17 @@
  *
  *   adjustment   is_set u8, force u8, sku, warehouse u32, change, on_hand i64, version u64, asked,
  *                purge i64, request_id, actor, reason, remark, trace_id
- *   adjustments  last u64, waiting u32
+ *   adjustment,  the same, and from (index i64, sub u32), given, quantity i64, net_of u8,
+ * import_id, format 2     is_superseded u8 adjustments  last u64, waiting u32
  */
 #include "ledger/record.h"
 #include "record_parts.h"
 
+#define OBSERVING_FORMAT 2
+
 void adjustment_record_encode(struct buffer *out, const struct adjustment_record *adjustment)
 {
-    write_u8(out, RECORD_FORMAT);
+    write_u8(out, adjustment->from.index != 0 ? OBSERVING_FORMAT : RECORD_FORMAT);
     write_u8(out, adjustment->is_set);
     write_u8(out, adjustment->force);
     write_bytes16(out, adjustment->sku);
@@ -25,6 +28,14 @@ void adjustment_record_encode(struct buffer *out, const struct adjustment_record
     write_bytes16(out, adjustment->reason);
     write_bytes16(out, adjustment->remark);
     write_bytes16(out, adjustment->trace_id);
+    if (adjustment->from.index != 0) {
+        write_row_link(out, adjustment->from);
+        write_i64(out, adjustment->given_ms);
+        write_i64(out, adjustment->quantity);
+        write_u8(out, (uint8_t)adjustment->net_of);
+        write_bytes16(out, adjustment->import_id);
+        write_u8(out, adjustment->is_superseded);
+    }
 }
 
 bool adjustment_record_decode(struct bytes value, struct adjustment_record *adjustment,
@@ -32,7 +43,8 @@ bool adjustment_record_decode(struct bytes value, struct adjustment_record *adju
 {
     struct reader in = reader_of(value);
     *adjustment = (struct adjustment_record){0};
-    if (!read_format(&in, "adjustment", error)) {
+    uint8_t format = read_format_to(&in, "adjustment", OBSERVING_FORMAT, error);
+    if (format == 0) {
         return false;
     }
     adjustment->is_set = read_flag(&in);
@@ -49,6 +61,14 @@ bool adjustment_record_decode(struct bytes value, struct adjustment_record *adju
     adjustment->reason = read_bytes16(&in);
     adjustment->remark = read_bytes16(&in);
     adjustment->trace_id = read_bytes16(&in);
+    if (format == OBSERVING_FORMAT) {
+        adjustment->from = read_row_link(&in);
+        adjustment->given_ms = read_within(&in, LIMIT_TIME_MS);
+        adjustment->quantity = read_quantity(&in);
+        adjustment->net_of = read_enum(&in, 0, NET_OF_ALL);
+        adjustment->import_id = read_bytes16(&in);
+        adjustment->is_superseded = read_flag(&in);
+    }
     in.failed = in.failed || adjustment->sku.len == 0 || adjustment->sku.len > LIMIT_ID_BYTES ||
                 adjustment->warehouse == 0 || adjustment->request_id.len == 0 ||
                 adjustment->request_id.len > LIMIT_ID_BYTES || adjustment->change == 0 ||

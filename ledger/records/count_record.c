@@ -1,23 +1,26 @@
 /*
  * count_record.c - a stocktaking and its lines, to bytes and back (record.c has the rules).
  *
- *   count   warehouse u32, state u8, flags u8 (1: strict, 2: whole), opened i64, opened_index u64,
- *           opened_sub u32, closed, purge i64, lines, counted, posted u32, actor, reason,
+ *   count   warehouse u32, state u8, flags u8 (1: strict, 2: whole, 4: observes), opened i64,
+ * opened_index u64, opened_sub u32, closed, purge i64, lines, counted, posted u32, actor, reason,
  *           waiting_from, lines_from
  *   line    state u8 (0: to be counted, 1: counted, 2: posted), and unless it is 0 counted,
  *           expected i64, version u64, when i64, actor
+ *   line,   the same, but expected may be negative; and from (index i64, sub u32), until i64
+ *   format 2
  */
 #include "ledger/record.h"
 #include "record_parts.h"
 
-enum { COUNT_STRICT = 1, COUNT_WHOLE = 2 };
+enum { COUNT_STRICT = 1, COUNT_WHOLE = 2, COUNT_OBSERVES = 4 };
 
 void count_record_encode(struct buffer *out, const struct count_record *count)
 {
     write_u8(out, RECORD_FORMAT);
     write_u32(out, count->warehouse);
     write_u8(out, (uint8_t)count->state);
-    write_u8(out, (count->strict ? COUNT_STRICT : 0) | (count->whole ? COUNT_WHOLE : 0));
+    write_u8(out, (uint8_t)((count->strict ? COUNT_STRICT : 0) | (count->whole ? COUNT_WHOLE : 0) |
+                            (count->observes ? COUNT_OBSERVES : 0)));
     write_i64(out, count->opened_ms);
     write_u64(out, count->opened_index);
     write_u32(out, count->opened_sub);
@@ -41,7 +44,8 @@ bool count_record_decode(struct bytes value, struct count_record *count, struct 
     }
     count->warehouse = read_u32(&in);
     count->state = (enum count_state)read_enum(&in, COUNT_OPEN, COUNT_CANCELLED);
-    uint8_t flags = read_enum(&in, 0, COUNT_STRICT | COUNT_WHOLE);
+    uint8_t flags = read_enum(&in, 0, COUNT_STRICT | COUNT_WHOLE | COUNT_OBSERVES);
+    count->observes = (flags & COUNT_OBSERVES) != 0;
     count->strict = (flags & COUNT_STRICT) != 0;
     count->whole = (flags & COUNT_WHOLE) != 0;
     count->opened_ms = read_time(&in);
@@ -65,9 +69,11 @@ bool count_record_decode(struct bytes value, struct count_record *count, struct 
 
 enum { LINE_TO_COUNT, LINE_COUNTED, LINE_POSTED };
 
+#define OBSERVING_FORMAT 2
+
 void count_line_encode(struct buffer *out, const struct count_line *line)
 {
-    write_u8(out, RECORD_FORMAT);
+    write_u8(out, line->from.index != 0 ? OBSERVING_FORMAT : RECORD_FORMAT);
     write_u8(out, !line->is_counted ? LINE_TO_COUNT : line->is_posted ? LINE_POSTED : LINE_COUNTED);
     if (line->is_counted) {
         write_i64(out, line->counted);
@@ -76,13 +82,18 @@ void count_line_encode(struct buffer *out, const struct count_line *line)
         write_i64(out, line->counted_ms);
         write_bytes16(out, line->actor);
     }
+    if (line->from.index != 0) {
+        write_row_link(out, line->from);
+        write_i64(out, line->until_ms);
+    }
 }
 
 bool count_line_decode(struct bytes value, struct count_line *line, struct error *error)
 {
     struct reader in = reader_of(value);
     *line = (struct count_line){0};
-    if (!read_format(&in, "count line", error)) {
+    uint8_t format = read_format_to(&in, "count line", OBSERVING_FORMAT, error);
+    if (format == 0) {
         return false;
     }
     uint8_t state = read_enum(&in, LINE_TO_COUNT, LINE_POSTED);
@@ -90,10 +101,16 @@ bool count_line_decode(struct bytes value, struct count_line *line, struct error
     line->is_posted = state == LINE_POSTED;
     if (line->is_counted) {
         line->counted = read_quantity(&in);
-        line->expected = read_quantity(&in);
+        line->expected = format == OBSERVING_FORMAT ? read_i64(&in) : read_quantity(&in);
         line->version = read_u64(&in);
         line->counted_ms = read_time(&in);
         line->actor = read_bytes16(&in);
+    }
+    if (format == OBSERVING_FORMAT) {
+        line->from = read_row_link(&in);
+        line->until_ms = read_time(&in);
+        in.failed = in.failed || line->expected < -2 * LIMIT_EXPECTED ||
+                    line->expected > 2 * LIMIT_EXPECTED;
     }
     return read_end(&in, "count line", error);
 }

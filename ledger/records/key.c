@@ -191,6 +191,38 @@ struct ledger_key *ledger_key_adjustment(struct ledger_key *key, uint64_t number
     return key;
 }
 
+struct ledger_key *ledger_key_pending(struct ledger_key *key, struct bytes sku, uint32_t warehouse,
+                                      uint64_t number)
+{
+    ledger_key_history_begin(key, sku, warehouse);
+    key->data[0] = LEDGER_KIND_PENDING;
+    add_number(key, number, 8);
+    return key;
+}
+
+struct ledger_key *ledger_key_import(struct ledger_key *key, int64_t tag)
+{
+    key_begin(key, LEDGER_KIND_IMPORT);
+    add_number(key, (uint64_t)tag, 8);
+    return key;
+}
+
+struct ledger_key *ledger_key_imported(struct ledger_key *key, int64_t tag, struct bytes sku,
+                                       uint32_t warehouse)
+{
+    struct ledger_key stock;
+    add_bytes(ledger_key_import(key, tag),
+              ledger_key_bytes(ledger_key_stock(&stock, sku, warehouse)));
+    return key;
+}
+
+/* A SKU is UTF-8 without NUL, so it begins with neither of these bytes. */
+struct ledger_key *ledger_key_imported_bound(struct ledger_key *key, int64_t tag, bool after)
+{
+    add_number(ledger_key_import(key, tag), after ? UINT8_MAX : 0, 1);
+    return key;
+}
+
 struct ledger_key *ledger_key_count(struct ledger_key *key, struct bytes count_id)
 {
     key_begin(key, LEDGER_KIND_COUNT);
@@ -300,6 +332,29 @@ bool ledger_key_read_adjustment(struct bytes key, uint64_t *number)
     return ledger_key_read_node(key, number) && *number != 0;
 }
 
+bool ledger_key_read_pending(struct bytes key, uint64_t *number)
+{
+    struct reader in = reader_of(key);
+    struct bytes sku;
+    uint32_t warehouse;
+    return read_stock_part(&in, 8, &sku, &warehouse) &&
+           ledger_key_read_adjustment(read_raw(&in, 8), number);
+}
+
+bool ledger_key_read_import(struct bytes key, int64_t *tag)
+{
+    struct reader in = reader_of(key);
+    *tag = (int64_t)read_u64_be(&in);
+    return reader_finished(&in) && *tag > 0;
+}
+
+bool ledger_key_read_imported(struct bytes key, int64_t *tag, struct bytes *sku,
+                              uint32_t *warehouse)
+{
+    struct reader in = reader_of(key);
+    return ledger_key_read_import(read_raw(&in, 8), tag) && read_stock_part(&in, 0, sku, warehouse);
+}
+
 bool ledger_key_read_changes(struct bytes key, uint64_t *index, uint32_t *sub)
 {
     struct reader in = reader_of(key);
@@ -347,7 +402,7 @@ bool ledger_key_read_purge(struct bytes key, int64_t *when_ms, enum ledger_kind 
         return false;
     }
     uint64_t number;
-    return *kind == LEDGER_KIND_ADJUSTMENT
+    return *kind == LEDGER_KIND_ADJUSTMENT || *kind == LEDGER_KIND_IMPORT
                ? ledger_key_read_adjustment(*id, &number)
                : valid_id(*id) &&
                      (*kind == LEDGER_KIND_ORDER || *kind == LEDGER_KIND_REQUEST ||

@@ -18,6 +18,8 @@
  *   COUNT    count id; its lines stand in front of all counts: NUL, index u64 and sub u32 of when
  *            it was opened, sku
  *   ADJUSTMENT number u64
+ *   PENDING  sku NUL warehouse u32, number u64: an adjustment of ledger version 4 that is pending
+ *   IMPORT   tag u64; followed by its levels: tag u64, sku NUL warehouse u32
  *   BACKORDER as HISTORY, of the row by which an order's line began to wait for the stock; the
  *            value is a format byte and the order's id
  *   TO_COVER as STOCK: it has units for those who wait (cover.c)
@@ -86,6 +88,17 @@ struct ledger_key *ledger_key_sku_end(struct ledger_key *key, enum ledger_kind k
                                       struct bytes sku);
 struct ledger_key *ledger_key_adjustment(struct ledger_key *key, uint64_t number);
 bool ledger_key_read_adjustment(struct bytes key, uint64_t *number);
+struct ledger_key *ledger_key_pending(struct ledger_key *key, struct bytes sku, uint32_t warehouse,
+                                      uint64_t number);
+bool ledger_key_read_pending(struct bytes key, uint64_t *number);
+struct ledger_key *ledger_key_import(struct ledger_key *key, int64_t tag);
+bool ledger_key_read_import(struct bytes key, int64_t *tag);
+struct ledger_key *ledger_key_imported(struct ledger_key *key, int64_t tag, struct bytes sku,
+                                       uint32_t warehouse);
+/* Before the first of an import's levels, or after the last. */
+struct ledger_key *ledger_key_imported_bound(struct ledger_key *key, int64_t tag, bool after);
+bool ledger_key_read_imported(struct bytes key, int64_t *tag, struct bytes *sku,
+                              uint32_t *warehouse);
 struct ledger_key *ledger_key_count(struct ledger_key *key, struct bytes count_id);
 /* An empty SKU: where the count's lines begin; after all of them. */
 struct ledger_key *ledger_key_count_line(struct ledger_key *key, const struct count_record *count,

@@ -8,6 +8,7 @@
 #include "base/codec.h"
 #include "base/error.h"
 #include "base/limits.h"
+#include "ledger/record.h"
 
 #define RECORD_FORMAT 1 /* of all that have no other */
 
@@ -80,6 +81,21 @@ static inline int64_t read_quantity(struct reader *in)
 static inline int64_t read_time(struct reader *in)
 {
     return read_within(in, LIMIT_DUE_MS);
+}
+
+static inline void write_row_link(struct buffer *out, struct row_link link)
+{
+    write_i64(out, link.index);
+    write_u32(out, (uint32_t)link.sub);
+}
+
+/* One that names a row. */
+static inline struct row_link read_row_link(struct reader *in)
+{
+    struct row_link link = {.index = read_within(in, INT64_MAX)};
+    link.sub = read_u32(in);
+    in->failed = in->failed || link.index == 0;
+    return link;
 }
 
 #endif

@@ -81,6 +81,9 @@ Holdfast__V1__Stock *reply_stock(struct arena *arena, struct bytes sku, uint32_t
     message->incoming = stock->incoming;
     message->overcommitted = stock_overcommitted(stock);
     message->counted_at = timestamp(arena, stock->counted_ms);
+    int64_t observed_ms = stock_newest_observed_ms(stock);
+    message->observed_at = timestamp(arena, observed_ms != NEVER_OBSERVED_MS ? observed_ms : 0);
+    message->shortfall = stock->observed.shortfall;
     message->backorder_limit = stock->backorder_limit;
     message->backordered = stock->backordered;
     message->confirmed = stock->confirmed;
@@ -372,6 +375,9 @@ Holdfast__V1__HistoryRow *reply_history(struct arena *arena, const struct histor
     message->confirmed_after = row->confirmed_after;
     message->approved_by = copy_text(arena, row->approved_by);
     message->asked_by = copy_text(arena, row->asked_by);
+    message->occurred_at =
+        timestamp(arena, row->occurred_ms != row->time_ms ? row->occurred_ms : 0);
+    message->import_id = copy_text(arena, row->import_id);
     return message;
 }
 

@@ -101,6 +101,14 @@ void result_reply_pack(struct buffer *out, struct arena *arena, const struct led
         put_count(out, 13, &result->count);
     }
     put_number(out, 14, result->adjustment);
+    put_number(out, 20, (uint64_t)result->correction);
+    if (result->has_undo) {
+        size_t began = begin_message(out, 21);
+        put_number(out, 1, result->undo.restored);
+        put_number(out, 2, result->undo.skipped);
+        put_number(out, 3, result->undo.done);
+        wire_end_part(out, began);
+    }
 }
 
 void result_reply_pack_item(struct buffer *out, struct arena *arena,

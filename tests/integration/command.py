@@ -9,7 +9,7 @@ RESULT_KEYS = {"verdict", "replayed", "message", "log_index", "log_position", "o
 STOCK_KEYS = {
     "sku", "warehouse", "on_hand", "reserved", "available", "version",
     "low_stock_threshold", "created_at", "updated_at", "last_index", "safety_stock", "retired", "incoming",
-    "overcommitted",
+    "overcommitted", "observed_at",
     "backorder_limit", "backordered",
 } | {field.name for field in harness.ledger_pb2.Stock.DESCRIPTOR.fields if field.message_type is None}  # fmt: skip
 ROW_KEYS = {
@@ -57,7 +57,7 @@ class ClusterCase(CommandCase):
 
     def assertResult(self, result, verdict, **fields):
         self.assertLessEqual(RESULT_KEYS, set(result))
-        self.assertLessEqual(set(result), RESULT_KEYS | {"expires_at", "stock", "request_id", "count", "adjustment"})
+        self.assertLessEqual(set(result), RESULT_KEYS | {"expires_at", "stock", "request_id", "count", "adjustment", "undo", "correction"})
         self.assertEqual(result["verdict"], verdict, result)
         for name, value in fields.items():
             self.assertEqual(result[name], value, name)

@@ -84,6 +84,7 @@ foreach each : [
     ['history', 90, 1],
     ['availability', 90, 1],
     ['cli_stocks', 60, 1],
+    ['cli_observations', 60, 1],
     ['cli_warehouses', 60, 1],
     ['cli_conditions', 60, 1],
     ['cli_items', 60, 1],

@@ -2,6 +2,7 @@
  * adjustments.c - what changes a stock by more than one person may is refused, or waits until
  * another one agrees.
  */
+#include <ctype.h>
 #include <stdlib.h>
 
 #include "base/limits.h"
@@ -13,6 +14,43 @@ bool adjustments_is_too_large(const struct model *model, int64_t change)
 {
     int64_t units = change < 0 ? -change : change;
     return model->settings.largest_adjustment > 0 && units > model->settings.largest_adjustment;
+}
+
+/* The generator's names are ASCII; the unit tests have others. */
+static void write_name(struct buffer *out, struct bytes name)
+{
+    while (name.len > 0 && name.data[name.len - 1] == ' ') {
+        name.len--;
+    }
+    for (size_t i = 0; i < name.len; i++) {
+        if (out->len > 0 || name.data[i] != ' ') {
+            buffer_printf(out, "%c", tolower(name.data[i]));
+        }
+    }
+}
+
+bool adjustments_same_person(const struct model *model, const struct ledger_command *command,
+                             struct bytes actor)
+{
+    struct buffer a = {0};
+    struct buffer b = {0};
+    write_name(&a, command->actor);
+    write_name(&b, actor);
+    bool is_exact = command->authenticated || model_version(model) < 4;
+    bool same = is_exact ? bytes_equal(command->actor, actor)
+                         : bytes_equal(buffer_bytes(&a), buffer_bytes(&b));
+    buffer_free(&a);
+    buffer_free(&b);
+    return same;
+}
+
+static uint32_t count_pending(const struct model *model)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < model->adjustments.count; i++) {
+        count += !model->adjustments.items[i].record.is_superseded;
+    }
+    return count;
 }
 
 static struct adjustment_record *find(struct model *model, uint64_t number)
@@ -30,7 +68,7 @@ enum ledger_verdict adjustments_wait(struct model *model, const struct ledger_co
 {
     uint32_t warehouse = ledger_warehouse(command->warehouse);
     const struct stock *stock = state_stock(model, command->sku, warehouse);
-    bool can_wait = !model->in_batch && command->actor.len != 0 && model->adjustments.count < 1000;
+    bool can_wait = !model->in_batch && command->actor.len != 0 && count_pending(model) < 1000;
     if (!can_wait) {
         return LEDGER_LIMIT_EXCEEDED;
     }
@@ -51,10 +89,31 @@ enum ledger_verdict adjustments_wait(struct model *model, const struct ledger_co
                    .remark = state_text(model, command->remark),
                    .trace_id = state_text(model, command->trace_id)},
     };
+    if (model_version(model) >= 4) {
+        struct adjustment_record *record = find(model, model->last_adjustment);
+        record->from = observations_here(model);
+        record->given_ms = command->as_of_ms + command->occurred_at_ms; /* it has only one */
+        record->quantity = record->is_set ? command->quantity : 0;
+        record->net_of = command->net_of_confirmed + 2 * command->net_of_unsellable;
+        record->import_id = state_text(model, command->import_id);
+    }
     if (model->time_ms + week_ms < model->no_trimming_before_ms) {
         model->no_trimming_before_ms = model->time_ms + week_ms;
     }
     return LEDGER_AWAITS_APPROVAL;
+}
+
+/* The reply to the request that asked for it, which says `verdict` so far. */
+static struct request_record *reply_of(struct model *model, const struct adjustment *adjustment,
+                                       enum ledger_verdict verdict)
+{
+    struct request *request = model->requests.items;
+    while (request->reply.adjustment != adjustment->number ||
+           !bytes_equal(request->asked->request_id, adjustment->record.request_id) ||
+           request->reply.verdict != verdict) {
+        request++;
+    }
+    return &request->reply;
 }
 
 /* It waits no more, and who asks again hears why. */
@@ -64,19 +123,15 @@ static void forget(struct model *model, uint64_t number, struct request_record a
     while (waiting->number != number) {
         waiting++;
     }
-    struct request *request = model->requests.items;
-    while (request->reply.adjustment != number ||
-           !bytes_equal(request->asked->request_id, waiting->record.request_id) ||
-           request->reply.verdict != LEDGER_AWAITS_APPROVAL) {
-        request++;
-    }
-    struct request_record *reply = &request->reply;
-    reply->verdict = answer.verdict;
-    reply->rejected_by = state_text(model, answer.rejected_by);
-    reply->rejected_why = state_text(model, answer.rejected_why);
-    if (answer.has_stock) {
-        reply->has_stock = true;
-        reply->stock = answer.stock;
+    if (!waiting->record.is_superseded) {
+        struct request_record *reply = reply_of(model, waiting, LEDGER_AWAITS_APPROVAL);
+        reply->verdict = answer.verdict;
+        reply->rejected_by = state_text(model, answer.rejected_by);
+        reply->rejected_why = state_text(model, answer.rejected_why);
+        if (answer.has_stock) {
+            reply->has_stock = true;
+            reply->stock = answer.stock;
+        }
     }
     uint32_t behind = model->adjustments.count - 1 - (uint32_t)(waiting - model->adjustments.items);
     memmove(waiting, waiting + 1, behind * sizeof *waiting);
@@ -88,19 +143,33 @@ void adjustments_end(struct model *model, uint64_t number)
     forget(model, number, (struct request_record){.verdict = LEDGER_NOT_APPROVED});
 }
 
-/* What would have been set is still so much more or less than what is there. */
+static int64_t time_of(const struct adjustment_record *record)
+{
+    return record->given_ms == 0 || record->given_ms > record->asked_ms ? record->asked_ms
+                                                                        : record->given_ms;
+}
+
+/* What it found then, held against what is now known of that time. Before version 4: what would
+ * have been set is still so much more or less than what is there. */
 static enum ledger_verdict set_later(struct model *model, const struct adjustment_record *record,
-                                     struct ledger_command *asked)
+                                     struct sighting *sighting)
 {
     const struct stock *stock = state_stock(model, record->sku, record->warehouse);
     const struct stock_record none = {0};
     const struct stock_record *now = stock != NULL ? state_stock_now(stock) : &none;
-    bool is_new_since = record->version == 0 && stock != NULL;
-    if (is_new_since || now->counted_version > record->version) {
-        return LEDGER_COUNT_STALE;
+    if (record->from.index != 0) {
+        sighting->time_ms = time_of(record);
+        sighting->difference =
+            record->quantity -
+            observations_expected(stock, sighting->time_ms, record->from, record->net_of);
+        return observations_look_back(stock, record->from, &model->worked_lines)
+                   ? LEDGER_OK
+                   : LEDGER_TIME_OUT_OF_RANGE;
     }
-    asked->quantity = now->on_hand + record->change < 0 ? 0 : now->on_hand + record->change;
-    return asked->quantity > LIMIT_QUANTITY ? LEDGER_OVERFLOW : LEDGER_OK;
+    bool is_new_since = record->version == 0 && stock != NULL;
+    sighting->time_ms = model->time_ms;
+    sighting->difference = now->on_hand + record->change < 0 ? -now->on_hand : record->change;
+    return is_new_since || now->counted_version > record->version ? LEDGER_COUNT_STALE : LEDGER_OK;
 }
 
 static void approve(struct model *model, const struct ledger_command *command,
@@ -119,9 +188,21 @@ static void approve(struct model *model, const struct ledger_command *command,
         .force = record->force,
         .approved_by = command->actor,
     };
-    result->verdict = record->is_set ? set_later(model, record, &asked) : LEDGER_OK;
+    struct sighting sighting = {0};
+    if (record->from.index != 0) {
+        asked.adjustment = command->adjustment;
+        asked.as_of_ms = record->is_set ? record->given_ms : 0;
+        asked.quantity = record->is_set ? record->quantity : record->change;
+        asked.net_of_confirmed = record->net_of % 2 == 1;
+        asked.net_of_unsellable = record->net_of >= 2;
+        asked.import_id = record->import_id;
+        asked.pending_since_ms = record->is_set ? 0 : time_of(record);
+        asked.occurred_at_ms =
+            asked.pending_since_ms != record->asked_ms ? asked.pending_since_ms : 0;
+    }
+    result->verdict = record->is_set ? set_later(model, record, &sighting) : LEDGER_OK;
     if (result->verdict == LEDGER_OK) {
-        rules_stock(model, &asked, result);
+        rules_approved(model, &asked, &sighting, result);
     } else {
         rules_show_stock(model, &asked, result);
     }
@@ -141,12 +222,52 @@ static void tell_rejected(struct model *model, const struct ledger_command *comm
     }
 }
 
+void adjustments_supersede(struct model *model, struct bytes sku, uint32_t warehouse,
+                           int64_t time_ms, bool only_feed_rows,
+                           const struct ledger_command *command)
+{
+    const struct ledger_command observer = {.actor = command->actor,
+                                            .reason = BYTES_LITERAL("COUNT_STALE")};
+    for (uint32_t i = 0; i < model->adjustments.count; i++) {
+        struct adjustment *adjustment = &model->adjustments.items[i];
+        struct adjustment_record *record = &adjustment->record;
+        if (record->from.index == 0 || record->is_superseded || record->warehouse != warehouse ||
+            !bytes_equal(record->sku, sku)) {
+            continue;
+        }
+        model->worked_lines++;
+        bool wins_tie = command->adjustment != 0 && adjustment->number >= command->adjustment;
+        bool is_feed_row = record->given_ms != 0 && record->import_id.len != 0;
+        if (time_of(record) + wins_tie <= time_ms && (is_feed_row || !only_feed_rows)) {
+            tell_rejected(model, &observer, record);
+            reply_of(model, adjustment, LEDGER_AWAITS_APPROVAL)->verdict = LEDGER_COUNT_STALE;
+            record->is_superseded = true;
+        }
+    }
+}
+
+void adjustments_put_back(struct model *model, const struct adjustment *before)
+{
+    for (uint32_t i = 0; i < model->adjustments.count; i++) {
+        if (model->adjustments.items[i].record.is_superseded != before[i].record.is_superseded) {
+            reply_of(model, &before[i], LEDGER_COUNT_STALE)->verdict = LEDGER_AWAITS_APPROVAL;
+            model->adjustments.items[i] = before[i];
+        }
+    }
+}
+
 void adjustments_judge(struct model *model, const struct ledger_command *command,
                        struct ledger_result *result)
 {
     const struct adjustment_record *record = find(model, command->adjustment);
     if (record == NULL) {
         result->verdict = LEDGER_ADJUSTMENT_NOT_FOUND;
+    } else if (record->is_superseded) {
+        const struct ledger_command level = {.sku = record->sku, .warehouse = record->warehouse};
+        result->verdict = LEDGER_COUNT_STALE;
+        if (command->kind == LEDGER_APPROVE_ADJUSTMENT) {
+            rules_show_stock(model, &level, result);
+        }
     } else if (command->kind == LEDGER_REJECT_ADJUSTMENT) {
         result->verdict = LEDGER_OK;
         tell_rejected(model, command, record);
@@ -154,7 +275,7 @@ void adjustments_judge(struct model *model, const struct ledger_command *command
                (struct request_record){.verdict = LEDGER_NOT_APPROVED,
                                        .rejected_by = command->actor,
                                        .rejected_why = command->reason});
-    } else if (bytes_equal(command->actor, record->actor)) {
+    } else if (adjustments_same_person(model, command, record->actor)) {
         result->verdict = LEDGER_NOT_APPROVED;
     } else {
         approve(model, command, record, result);
@@ -171,6 +292,7 @@ void adjustments_judge(struct model *model, const struct ledger_command *command
 struct adjustment_walk {
     const struct model *model;
     uint32_t next;
+    uint32_t listed;
     struct error *error;
     bool same;
 };
@@ -182,6 +304,11 @@ static bool walk_adjustment(void *context, uint64_t number, const struct adjustm
     struct buffer expected = {0};
     struct buffer actual = {0};
     (void)cursor;
+    while (walk->next < walk->model->adjustments.count &&
+           walk->model->adjustments.items[walk->next].record.is_superseded) {
+        walk->next++;
+    }
+    walk->listed++;
     adjustment_record_encode(&actual, record);
     if (walk->next < walk->model->adjustments.count &&
         walk->model->adjustments.items[walk->next].number == number) {
@@ -200,7 +327,7 @@ bool adjustments_compare(const struct model *model, struct ledger *ledger, struc
     struct adjustment_walk walk = {.model = model, .error = error, .same = true};
     return ledger_list_adjustments(ledger, bytes_of(NULL, 0), walk_adjustment, &walk, error) &&
            walk.same &&
-           (walk.next == model->adjustments.count ||
+           (walk.listed == count_pending(model) ||
             error_set(error, "%d adjustments are expected to wait, not %d",
-                      (int)model->adjustments.count, (int)walk.next));
+                      (int)count_pending(model), (int)walk.listed));
 }

@@ -57,6 +57,11 @@ static void rules_raise_version(struct model *model, const struct ledger_command
 static void judge_kind(struct model *model, const struct ledger_command *command,
                        struct ledger_result *result)
 {
+    if (command->as_of_ms > model->time_ms + 10000 ||
+        command->occurred_at_ms > model->time_ms + 10000) {
+        result->verdict = LEDGER_TIME_OUT_OF_RANGE;
+        return;
+    }
     const struct order *order = state_order(model, command->order_id);
     const struct order_record *now = order != NULL ? state_order_now(order) : NULL;
     model->worked_lines += now != NULL ? now->line_count : 0;
@@ -87,6 +92,9 @@ static void judge_kind(struct model *model, const struct ledger_command *command
         return;
     case LEDGER_PUT_ITEM:
         items_put(model, command, result);
+        return;
+    case LEDGER_UNDO_IMPORT:
+        imports_undo(model, command, result);
         return;
     case LEDGER_SET_USER:
     case LEDGER_REMOVE_USER:
@@ -152,7 +160,7 @@ static bool is_of_version_4(const struct ledger_command *command)
 {
     return command->authenticated || command->kind == LEDGER_PUT_ITEM ||
            command->kind == LEDGER_CONFIRM || command->confirm || command->split_lines ||
-           conditions_are_used(command);
+           conditions_are_used(command) || observations_are_used(command);
 }
 
 /* A batch is as new as its newest member. */
@@ -184,6 +192,7 @@ static bool judge_form(struct model *model, const struct ledger_command *command
     model->replaced = command->replaces;
     model->confirmed_ms = 0;
     model->keeps_waiting = model_version(model) >= 4 && !command->allow_backorder;
+    model->occurred_at_ms = command->occurred_at_ms;
     bool is_early = (model_version(model) < 4 && is_or_has(command, is_of_version_4)) ||
                     (model_version(model) < 2 && is_of_version_2(command)) ||
                     (model_version(model) < 3 && is_or_has(command, is_of_version_3));
@@ -238,6 +247,10 @@ static void judge(struct model *model, const struct ledger_command *command,
     }
     if (result->verdict == LEDGER_IDEMPOTENCY_MISMATCH) {
         return; /* whoever uses the id of the request that made an order must not take its place */
+    }
+    if (command->as_of_ms != 0 && command->import_id.len != 0 && result->verdict == LEDGER_OK &&
+        result->correction == 0) {
+        return; /* an unchanged feed row is remembered by its import */
     }
     if ((model->is_to_be_kept && !by_id) || (by_id && result->verdict != LEDGER_REQUEST_EXPIRED) ||
         (command->resent && result->verdict != LEDGER_OK) ||

@@ -75,6 +75,9 @@ static void judge_batch(struct model *model, const struct ledger_command *comman
     uint32_t paged = model->paged;
     struct warehouse *warehouses =
         memory_copy(model->warehouses.items, warehouse_count * sizeof *warehouses);
+    struct imports_copy imports = imports_copy(model);
+    struct adjustment *adjustments =
+        memory_copy(model->adjustments.items, model->adjustments.count * sizeof *adjustments);
     model->deeds.count = 0;
     model->in_batch = true;
     struct ledger_command last = judge_members(model, command, results, whole);
@@ -83,6 +86,7 @@ static void judge_batch(struct model *model, const struct ledger_command *comman
     if (whole->verdict != LEDGER_OK) {
         whole->refused = (uint32_t)results->count;
         state_undo(model);
+        adjustments_put_back(model, adjustments);
         shipments_put_back(model, &shipments);
         counts_put_back(model, &countings);
         if (warehouse_count > 0) {
@@ -106,9 +110,12 @@ static void judge_batch(struct model *model, const struct ledger_command *comman
         model->no_trimming_before_ms = no_trimming_before_ms;
         refusals_tell(model, &last, model->failed.items, model->failed.count);
     } else {
+        model->failed.count = 0; /* lines of a member that was granted are not the batch's */
         shipments_forget(&shipments);
         counts_forget(&countings);
     }
+    imports_settle(model, &imports, whole->verdict != LEDGER_OK);
+    free(adjustments);
     free(warehouses);
     free(users);
 }

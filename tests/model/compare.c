@@ -54,6 +54,11 @@ bool model_stock_record_equal(const struct stock_record *a, const struct stock_r
            same_signed("confirmed", a->confirmed, b->confirmed, difference) &&
            same_signed("damaged", a->damaged, b->damaged, difference) &&
            same_signed("inspection", a->inspection, b->inspection, difference) &&
+           same_signed("observed", stock_observed_ms(a), stock_observed_ms(b), difference) &&
+           same_signed("newest", stock_newest_observed_ms(a), stock_newest_observed_ms(b),
+                       difference) &&
+           same_signed("basis", stock_basis_ms(a), stock_basis_ms(b), difference) &&
+           same_signed("shortfall", a->observed.shortfall, b->observed.shortfall, difference) &&
            same_unsigned("version", a->version, b->version, difference) &&
            same_signed("created_ms", a->created_ms, b->created_ms, difference) &&
            same_signed("updated_ms", a->updated_ms, b->updated_ms, difference) &&
@@ -124,6 +129,8 @@ static bool history_row_equal(const struct history_record *a, const struct histo
                        difference) &&
            same_signed("inspection_after", a->inspection_after, b->inspection_after, difference) &&
            same_signed("time_ms", a->time_ms, b->time_ms, difference) &&
+           same_signed("occurred_ms", a->occurred_ms, b->occurred_ms, difference) &&
+           same_bytes("import_id", a->import_id, b->import_id, difference) &&
            same_bytes("order_id", a->order_id, b->order_id, difference) &&
            same_bytes("request_id", a->request_id, b->request_id, difference) &&
            same_bytes("actor", a->actor, b->actor, difference) &&
@@ -213,6 +220,11 @@ bool model_result_equal(const struct ledger_result *a, const struct ledger_resul
         !same_unsigned("counted", a->count.counted, b->count.counted, difference) ||
         !same_unsigned("posted", a->count.posted, b->count.posted, difference) ||
         !same_unsigned("adjustment", a->adjustment, b->adjustment, difference) ||
+        !same_signed("correction", a->correction, b->correction, difference) ||
+        !same_signed("has_undo", a->has_undo, b->has_undo, difference) ||
+        !same_unsigned("restored", a->undo.restored, b->undo.restored, difference) ||
+        !same_unsigned("skipped", a->undo.skipped, b->undo.skipped, difference) ||
+        !same_signed("done", a->undo.done, b->undo.done, difference) ||
         !same_signed("has_stock", a->has_stock, b->has_stock, difference)) {
         return false;
     }

@@ -5,6 +5,7 @@
 #include "state.h"
 
 struct line_walk {
+    const struct model *model;
     const struct counting *counting;
     uint32_t next;
     struct error *error;
@@ -31,7 +32,12 @@ static bool walk_line(void *context, const struct ledger_counted *line, struct b
     encode_line(&actual, line->sku, &line->line);
     if (walk->next < counting->lines.count) {
         const struct counted_sku *own = &counting->lines.items[walk->next++];
-        encode_line(&expected, own->sku, &own->line);
+        struct count_line reviewed = own->line;
+        uint32_t work = 0;
+        if (!reviewed.is_posted) {
+            counts_review(walk->model, counting, own->sku, &reviewed, &work);
+        }
+        encode_line(&expected, own->sku, &reviewed);
     }
     walk->same = bytes_equal(buffer_bytes(&expected), buffer_bytes(&actual)) ||
                  error_set(walk->error, "its line of %.*s is another one", (int)line->sku.len,
@@ -41,10 +47,10 @@ static bool walk_line(void *context, const struct ledger_counted *line, struct b
     return walk->same;
 }
 
-static bool compare_count(const struct counting *counting, struct ledger *ledger,
-                          struct error *error)
+static bool compare_count(const struct model *model, const struct counting *counting,
+                          struct ledger *ledger, struct error *error)
 {
-    struct line_walk walk = {.counting = counting, .error = error, .same = true};
+    struct line_walk walk = {.model = model, .counting = counting, .error = error, .same = true};
     struct buffer expected = {0};
     struct buffer actual = {0};
     struct buffer stopped = {0};
@@ -73,7 +79,7 @@ bool compare_counts(const struct model *model, struct ledger *ledger, struct err
 {
     for (uint32_t i = 0; i < model->countings.count; i++) {
         const struct counting *counting = &model->countings.items[i];
-        if (!compare_count(counting, ledger, error)) {
+        if (!compare_count(model, counting, ledger, error)) {
             return error_wrap(error, "count %.*s", (int)counting->id.len,
                               (const char *)counting->id.data);
         }

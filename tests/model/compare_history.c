@@ -25,7 +25,7 @@ static bool is_of_order(const struct history_record *row)
 {
     bool was_moved = row->op == HISTORY_TRANSFER_OUT || row->op == HISTORY_TRANSFER_IN ||
                      row->op == HISTORY_WRITE_OFF;
-    return !was_moved && row->op != HISTORY_COUNT && history_op_moves_units(row->op);
+    return !was_moved && !observations_corrects(row) && history_op_moves_units(row->op);
 }
 
 static bool is_meant(const struct model *model, const struct ledger_history_filter *filter,

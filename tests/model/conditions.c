@@ -77,10 +77,13 @@ static enum ledger_verdict mark(struct model *model, const struct ledger_command
         command->from_condition != 0 ? command->from_condition : LEDGER_SELLABLE;
     piles[from] -= command->quantity;
     piles[command->condition] += command->quantity;
-    if (piles[from] < 0) {
+    bool is_gone =
+        command->discard && from == LEDGER_SELLABLE &&
+        observations_saw_leave(model, command, command->sku, warehouse, command->quantity);
+    if (piles[from] < 0 && !is_gone) {
         return LEDGER_INSUFFICIENT_STOCK;
     }
-    if (from == LEDGER_SELLABLE && piles[from] < now->reserved && !command->force) {
+    if (from == LEDGER_SELLABLE && piles[from] < now->reserved && !command->force && !is_gone) {
         return LEDGER_BELOW_RESERVED;
     }
     struct moved by = {.on_hand = -piles[0],

@@ -129,6 +129,7 @@ static void open_count(struct model *model, const struct ledger_command *command
         .state = COUNT_OPEN,
         .strict = command->strict,
         .whole = command->line_count == 0,
+        .observes = model_version(model) >= 4,
         .opened_ms = model->time_ms,
         .opened_index = model->last_index,
         .purge_ms = model->time_ms + LEDGER_COUNT_RETENTION_MS,
@@ -156,6 +157,63 @@ static int64_t on_hand_at(const struct stock *stock, int64_t moment_ms)
         }
     }
     return on_hand;
+}
+
+bool counts_review(const struct model *model, const struct counting *counting, struct bytes sku,
+                   struct count_line *line, uint32_t *work)
+{
+    const struct stock *stock = state_stock(model, sku, counting->record.warehouse);
+    const struct stock_record *now = state_stock_now(stock);
+    bool is_overtaken = line->version < now->counted_version;
+    if (counting->record.observes) {
+        bool is_tie =
+            line->counted_ms == stock_observed_ms(now) && line->counted_ms == now->counted_ms;
+        is_overtaken = is_tie ? is_overtaken : line->counted_ms < stock_observed_ms(now);
+    }
+    if (is_overtaken || line->version == 0 ||
+        (counting->record.strict && line->version != now->version)) {
+        return false;
+    }
+    if (!counting->record.observes) {
+        return true;
+    }
+    if (!observations_look_back(stock, line->from, work)) {
+        return false;
+    }
+    line->expected = observations_expected(stock, line->counted_ms, line->from, 0);
+    return !observations_late_between(stock, line->from, line->counted_ms, line->until_ms);
+}
+
+/* From version 4 on. `other` is the shelf that it is added to, or NULL. False: it is refused. */
+static bool observe_want(struct model *model, const struct counting *counting,
+                         const struct want *want, const struct count_line *other,
+                         struct count_line *line)
+{
+    const struct stock *stock = state_stock(model, want->sku, want->warehouse);
+    line->version = state_stock_now(stock)->version;
+    line->from = observations_here(model);
+    line->until_ms = line->counted_ms;
+    if (other != NULL) {
+        struct count_line reviewed = *other;
+        bool is_first = other->counted_ms <= line->counted_ms;
+        line->counted += other->counted;
+        line->counted_ms = is_first ? other->counted_ms : line->counted_ms;
+        line->until_ms = other->until_ms > line->until_ms ? other->until_ms : line->until_ms;
+        if (!observations_still_between(model, stock, is_first ? other->from : line->from,
+                                        line->counted_ms, line->until_ms)) {
+            return false;
+        }
+        line->version *= counts_review(model, counting, want->sku, &reviewed, &model->worked_lines);
+    }
+    line->expected = observations_expected(stock, line->counted_ms, line->from, 0);
+    line->version *= !counting->record.strict || line->expected == state_stock_now(stock)->on_hand;
+    return observations_know_since(model, stock, line->counted_ms);
+}
+
+static const struct count_line *other_shelf(const struct ledger_command *command,
+                                            const struct counted_sku *known)
+{
+    return command->add && known != NULL && known->line.is_counted ? &known->line : NULL;
 }
 
 static struct count_line count_want(const struct model *model, const struct counting *counting,
@@ -187,7 +245,8 @@ static void submit(struct model *model, const struct ledger_command *command,
 {
     if (command->counted_at_ms != 0 &&
         (command->counted_at_ms + 60000 < counting->record.opened_ms ||
-         command->counted_at_ms > model->time_ms + LEDGER_REQUEST_MARGIN_MS)) {
+         command->counted_at_ms >
+             model->time_ms + (counting->record.observes ? 10000 : LEDGER_REQUEST_MARGIN_MS))) {
         result->verdict = LEDGER_COUNT_STALE;
         return;
     }
@@ -199,7 +258,7 @@ static void submit(struct model *model, const struct ledger_command *command,
         return;
     }
     place_wants(model, counting->record.warehouse, NULL);
-    if (command->counted_at_ms != 0 && seen_ms < model->time_ms) {
+    if (command->counted_at_ms != 0 && seen_ms < model->time_ms && !counting->record.observes) {
         model->worked_lines += 50; /* the past has to be looked up */
     }
     for (uint32_t i = 0; i < model->wants.count; i++) {
@@ -210,6 +269,14 @@ static void submit(struct model *model, const struct ledger_command *command,
             rules_fail_line(model, result, want, 0, LEDGER_SKU_NOT_FOUND);
         } else if (want->quantity > room) {
             rules_fail_line(model, result, want, room, LEDGER_OVERFLOW);
+        } else if (counting->record.observes) {
+            struct count_line line = count_want(model, counting, command, want);
+            if (!observe_want(model, counting, want, other_shelf(command, known), &line)) {
+                rules_fail_line(
+                    model, result, want,
+                    state_stock_now(state_stock(model, want->sku, want->warehouse))->on_hand,
+                    LEDGER_COUNT_STALE);
+            }
         }
     }
     for (uint32_t i = 0; model->failed.count == 0 && i < model->wants.count; i++) {
@@ -217,9 +284,10 @@ static void submit(struct model *model, const struct ledger_command *command,
         struct count_line line = count_want(model, counting, command, want);
         struct counted_sku *known = line_of(counting, want->sku);
         line.actor = state_text(model, line.actor);
-        if (known == NULL) {
-            known = add_line(model, counting, want->sku);
-        } else if (command->add && known->line.is_counted) {
+        known = known != NULL ? known : add_line(model, counting, want->sku);
+        if (counting->record.observes) {
+            observe_want(model, counting, want, other_shelf(command, known), &line);
+        } else if (other_shelf(command, known) != NULL) {
             line.counted += known->line.counted;
             line.expected = known->line.is_posted ? known->line.counted : known->line.expected;
             line.version = known->line.is_posted ? line.version : known->line.version;
@@ -231,13 +299,6 @@ static void submit(struct model *model, const struct ledger_command *command,
 }
 
 /* ---- and is posted ---- */
-
-static bool is_stale(const struct counting *counting, const struct count_line *line,
-                     const struct stock_record *now)
-{
-    return line->version < now->counted_version || line->version == 0 ||
-           (counting->record.strict && line->version != now->version);
-}
 
 /* Without lines, all that wait. */
 static void want_waiting(struct model *model, const struct counting *counting)
@@ -266,7 +327,7 @@ static bool is_alone(const struct model *model, const struct ledger_command *com
                      const struct count_line *line)
 {
     bool are_two = command->actor.len != 0 && line->actor.len != 0 &&
-                   !bytes_equal(command->actor, line->actor);
+                   !adjustments_same_person(model, command, line->actor);
     return model->settings.larger_adjustments_wait != 0 && !are_two &&
            adjustments_is_too_large(model, line->counted - line->expected);
 }
@@ -281,32 +342,38 @@ static void judge_posting(struct model *model, const struct ledger_command *comm
         const struct stock_record none = {0};
         const struct stock_record *now = stock != NULL ? state_stock_now(stock) : &none;
         want->quantity = line != NULL ? line->line.counted : 0;
-        if (line == NULL || !line->line.is_counted) {
+        struct count_line counted = line != NULL ? line->line : (struct count_line){0};
+        if (!counted.is_counted) {
             rules_fail_line(model, result, want, now->on_hand, LEDGER_SKU_NOT_FOUND);
-        } else if (!line->line.is_posted && is_stale(counting, &line->line, now)) {
+        } else if (counted.is_posted) {
+            continue;
+        } else if (!counts_review(model, counting, want->sku, &counted, &model->worked_lines)) {
             rules_fail_line(model, result, want, now->on_hand, LEDGER_COUNT_STALE);
-        } else if (!line->line.is_posted && on_hand_after(&line->line, now) > LIMIT_QUANTITY) {
+        } else if (on_hand_after(&counted, now) > LIMIT_QUANTITY ||
+                   counted.expected - counted.counted > LIMIT_QUANTITY) {
             rules_fail_line(model, result, want, now->on_hand, LEDGER_OVERFLOW);
-        } else if (!line->line.is_posted && is_alone(model, command, &line->line)) {
+        } else if (is_alone(model, command, &counted)) {
             rules_fail_line(model, result, want, now->on_hand, LEDGER_NOT_APPROVED);
         }
     }
 }
 
 static void post_want(struct model *model, const struct ledger_command *command,
-                      const struct want *want, struct count_line *line)
+                      const struct counting *counting, const struct want *want,
+                      struct count_line *line)
 {
-    struct stock *stock = state_stock(model, want->sku, want->warehouse);
-    struct stock_record now = *state_stock_now(stock);
-    int64_t change = on_hand_after(line, &now) - now.on_hand;
-    now.counted_ms = model->time_ms;
-    now.counted_version = change != 0 ? now.version + 1 : now.version;
-    state_note_stock(model, stock, &now);
-    if (change != 0) {
-        state_change_stock(model, want->sku, want->warehouse, HISTORY_COUNT, change, 0,
-                           command->count_id, command);
+    const struct stock *stock = state_stock(model, want->sku, want->warehouse);
+    const struct stock_record *now = state_stock_now(stock);
+    struct sighting sighting = {.time_ms = model->time_ms,
+                                .difference = on_hand_after(line, now) - now->on_hand};
+    if (counting->record.observes) {
+        counts_review(model, counting, want->sku, line, &model->worked_lines);
+        sighting = (struct sighting){.time_ms = line->counted_ms,
+                                     .difference = line->counted - line->expected};
     }
+    observations_book(model, want->sku, want->warehouse, &sighting, command);
     line->is_posted = true;
+    line->version = counting->record.observes ? state_stock_now(stock)->version : line->version;
 }
 
 static void post(struct model *model, const struct ledger_command *command,
@@ -325,7 +392,7 @@ static void post(struct model *model, const struct ledger_command *command,
     for (uint32_t i = 0; i < model->wants.count; i++) {
         struct counted_sku *line = line_of(counting, model->wants.items[i].sku);
         if (!line->line.is_posted) {
-            post_want(model, command, &model->wants.items[i], &line->line);
+            post_want(model, command, counting, &model->wants.items[i], &line->line);
         }
     }
     for (uint32_t i = 0; i < model->wants.count; i++) {

@@ -164,6 +164,14 @@ static void trim(struct model *model, uint64_t record_limit, uint64_t byte_limit
                                   shipment->id, transfer_bytes(shipment)});
         }
     }
+    uint64_t *tags = memory_alloc((model->imports.count + 1) * sizeof *tags);
+    for (uint32_t i = 0; i < model->imports.count; i++) {
+        tags[i] = htobe64((uint64_t)model->imports.items[i].tag);
+        consider(&list, model->time_ms,
+                 (struct due){model->imports.items[i].purge_ms, LEDGER_KIND_IMPORT,
+                              bytes_of(&tags[i], sizeof tags[i]),
+                              (uint64_t)LIMIT_PURGED_IMPORT_LEVELS * IMPORTED_LEVEL_BYTES});
+    }
     uint64_t *numbers = memory_alloc((model->adjustments.count + 1) * sizeof *numbers);
     for (uint32_t i = 0; i < model->adjustments.count; i++) {
         const struct adjustment *adjustment = &model->adjustments.items[i];
@@ -183,6 +191,10 @@ static void trim(struct model *model, uint64_t record_limit, uint64_t byte_limit
             counts_remove(model, id);
         } else if (list.all.items[i].kind == LEDGER_KIND_CLOSED_TRANSFER) {
             shipments_purge(model, id);
+        } else if (list.all.items[i].kind == LEDGER_KIND_IMPORT) {
+            uint64_t tag;
+            memcpy(&tag, id.data, sizeof tag);
+            imports_purge(model, (int64_t)be64toh(tag));
         } else if (list.all.items[i].kind == LEDGER_KIND_ADJUSTMENT) {
             uint64_t number;
             memcpy(&number, id.data, sizeof number);
@@ -193,6 +205,7 @@ static void trim(struct model *model, uint64_t record_limit, uint64_t byte_limit
         }
     }
     model->no_trimming_before_ms = list.next_ms;
+    free(tags);
     free(numbers);
     free(list.all.items);
 }
@@ -231,6 +244,10 @@ int64_t model_next_due_ms(const struct model *model)
     }
     for (uint32_t i = 0; i < model->adjustments.count; i++) {
         int64_t due_ms = model->adjustments.items[i].record.purge_ms;
+        next_ms = due_ms + 1 < next_ms ? due_ms + 1 : next_ms;
+    }
+    for (uint32_t i = 0; i < model->imports.count; i++) {
+        int64_t due_ms = model->imports.items[i].purge_ms;
         next_ms = due_ms + 1 < next_ms ? due_ms + 1 : next_ms;
     }
     for (uint32_t i = 0; i < model->requests.count; i++) {

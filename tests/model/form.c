@@ -73,7 +73,12 @@ bool form_is_good(const struct ledger_command *command)
         command->requested_at_ms > LIMIT_TIME_MS || !conditions_form_is_good(command)) {
         return false;
     }
+    if (!observations_form_is_good(command)) {
+        return false;
+    }
     switch (command->kind) {
+    case LEDGER_UNDO_IMPORT:
+        return command->request_id.len > 0 && good_id(command->import_id);
     case LEDGER_SET_STOCK:
         return command->request_id.len > 0 && good_id(command->sku) && command->quantity >= 0 &&
                command->quantity <= LIMIT_QUANTITY;
@@ -148,7 +153,7 @@ bool form_needs_request_id(const struct ledger_command *command)
            command->kind == LEDGER_REJECT_ADJUSTMENT || command->kind == LEDGER_CHANGE_SETTINGS ||
            command->kind == LEDGER_SET_STOCK || command->kind == LEDGER_ADJUST_STOCK ||
            command->kind == LEDGER_RETURN_ORDER || command->kind == LEDGER_CANCEL ||
-           command->kind == LEDGER_EXTEND ||
+           command->kind == LEDGER_EXTEND || command->kind == LEDGER_UNDO_IMPORT ||
            (command->kind == LEDGER_CONFIRM && command->reacquire) ||
            (command->kind == LEDGER_RESERVE && command->mode == LEDGER_RESERVE_SET_LINES) ||
            ((command->kind == LEDGER_DEDUCT || command->kind == LEDGER_RELEASE) &&

@@ -182,6 +182,10 @@ void generate_sequence(struct sequence *sequence, struct command_pool *pool, uin
         generator_make_second(&g, sequence, commands);
         return;
     }
+    if (seed % 10 == 6) {
+        generator_make_late(&g, sequence, commands);
+        return;
+    }
     draw_shape(&g);
     if (seed % 10 == 3) { /* a world in which one line may be all that a stock can have */
         g.unit = LIMIT_QUANTITY / g.shape.quantity;

@@ -122,6 +122,11 @@ const struct ledger_command *generator_command(struct generator *g);
  * it trims. */
 void generator_make_wide(struct generator *g, struct sequence *sequence);
 
+/* ---- generate_late.c ---- */
+
+/* Observations and movements that are reported late. */
+void generator_make_late(struct generator *g, struct sequence *sequence, uint32_t commands);
+
 /* ---- generate_second.c ---- */
 
 /* Changes of stocks that need a second person. */

@@ -65,7 +65,9 @@ struct model_counts {
     uint64_t disabled_warehouses;
     uint64_t transfers;
     uint64_t counts;
-    uint64_t adjustments;   /* that wait */
+    uint64_t adjustments; /* that wait */
+    uint64_t imports;
+    uint64_t imported_levels;
     uint64_t counted_lines; /* of all counts */
     uint64_t users;
     uint64_t tokens; /* of all users */

@@ -104,6 +104,9 @@ bool requests_same(const struct wish *asked, const struct ledger_command *comman
         !conditions_same(&asked->stocks, command)) {
         return false;
     }
+    if (!observations_same(&asked->stocks, command)) {
+        return false;
+    }
     if (command->kind == LEDGER_SET_STOCK || command->kind == LEDGER_ADJUST_STOCK) {
         return bytes_equal(asked->sku, command->sku) &&
                asked->warehouse == ledger_warehouse(command->warehouse) &&
@@ -199,6 +202,7 @@ bool requests_answer(struct model *model, const struct ledger_command *command,
     if (ledger_is_on_count(command->kind)) {
         counts_show(model, command, result); /* the same */
     }
+    imports_show(model, command, result);
     bool holds = command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW ||
                  command->kind == LEDGER_EXTEND || command->kind == LEDGER_CONFIRM;
     if (holds && reply->verdict == LEDGER_OK) {

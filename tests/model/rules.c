@@ -42,47 +42,76 @@ static enum ledger_verdict judge_size(struct model *model, const struct ledger_c
                : adjustments_wait(model, command, change);
 }
 
-static enum ledger_verdict set_stock(struct model *model, const struct ledger_command *command)
+/* All that can speak against it, but for its size. */
+static enum ledger_verdict judge_sighting(struct model *model, const struct ledger_command *command,
+                                          const struct stock *stock, struct sighting *sighting)
 {
-    uint32_t warehouse = ledger_warehouse(command->warehouse);
-    const struct stock *stock = state_stock(model, command->sku, warehouse);
-    const struct stock_record *now = stock != NULL ? state_stock_now(stock) : NULL;
-    uint64_t version = now != NULL ? now->version : 0; /* a missing stock has version 0 */
-    if (command->has_expected_version && command->expected_version != version) {
+    const struct stock_record none = {0}; /* a missing stock has version 0 */
+    const struct stock_record *now = stock != NULL ? state_stock_now(stock) : &none;
+    if (command->has_expected_version && command->expected_version != now->version) {
         return command->expected_version == 0 ? LEDGER_ALREADY_EXISTS : LEDGER_VERSION_MISMATCH;
     }
-    int64_t change = command->quantity - (now != NULL ? now->on_hand : 0);
+    if (sighting->time_ms < stock_observed_ms(now) ||
+        (sighting->is_feed && sighting->time_ms < stock_newest_observed_ms(now))) {
+        return LEDGER_COUNT_STALE;
+    }
+    if (command->approved_by.len == 0) {
+        if (!observations_know_since(model, stock, sighting->time_ms)) {
+            return LEDGER_TIME_OUT_OF_RANGE;
+        }
+        sighting->difference =
+            command->quantity - observations_expected(stock, sighting->time_ms,
+                                                      observations_here(model), sighting->net_of);
+    }
+    return now->on_hand + sighting->difference > LIMIT_QUANTITY ||
+                   sighting->difference < -LIMIT_QUANTITY
+               ? LEDGER_OVERFLOW
+               : LEDGER_OK;
+}
+
+static enum ledger_verdict set_stock(struct model *model, const struct ledger_command *command,
+                                     struct sighting sighting, struct ledger_result *result)
+{
+    uint32_t warehouse = ledger_warehouse(command->warehouse);
+    struct stock *stock = state_stock(model, command->sku, warehouse);
+    struct stock_record now = stock != NULL ? *state_stock_now(stock) : (struct stock_record){0};
+    sighting.net_of = command->net_of_confirmed + 2 * command->net_of_unsellable;
+    sighting.import = imports_tag(command);
+    sighting.is_feed = sighting.import != 0 && command->as_of_ms != 0;
+    result->existed = sighting.import != 0 && stock != NULL;
+    if (imports_is_undone(model, command)) {
+        return LEDGER_IMPORT_UNDONE;
+    }
+    result->replayed =
+        sighting.is_feed && command->approved_by.len == 0 && imports_has_row(model, command);
+    enum ledger_verdict verdict =
+        result->replayed ? LEDGER_OK : judge_sighting(model, command, stock, &sighting);
+    if (verdict != LEDGER_OK || result->replayed) {
+        return verdict;
+    }
+    int64_t change = now.on_hand + sighting.difference < 0 ? -now.on_hand : sighting.difference;
     if (is_refused_for_size(model, command, change)) {
         return LEDGER_LIMIT_EXCEEDED;
     }
-    if (now != NULL && change != 0 && now->reserved > 0 &&
-        conditions_sellable(now) + change < now->reserved && !command->force) {
+    if (change != 0 && now.reserved > 0 && conditions_sellable(&now) + change < now.reserved &&
+        !command->force && command->as_of_ms == 0) {
         return LEDGER_BELOW_RESERVED;
     }
-    enum ledger_verdict verdict = judge_size(model, command, change);
-    if (verdict != LEDGER_OK) {
-        return verdict;
+    if (command->approved_by.len == 0 && adjustments_is_too_large(model, change)) {
+        return adjustments_wait(model, command, sighting.difference);
     }
-    if (now != NULL && now->retired) {
-        struct stock_record back = *now;
-        back.retired = false;
-        state_edit_stock(model, state_stock(model, command->sku, warehouse), &back, command,
-                         change != 0);
-        now = state_stock_now(stock);
+    if (sighting.import != 0) {
+        imports_note_stock(model, command, &sighting, change);
     }
-    if (now != NULL && change != 0 && model_version(model) >= 2) {
-        struct stock_record counted = *now;
-        counted.counted_ms = model->time_ms;
-        counted.counted_version = now->version + 1;
-        state_note_stock(model, state_stock(model, command->sku, warehouse), &counted);
+    if (now.retired && !sighting.is_feed) {
+        now.retired = false;
+        state_edit_stock(model, stock, &now, command, change != 0);
+        if (change == 0) {
+            state_tell_alarm(model, stock, command->order_id, command);
+        }
     }
-    if (now == NULL || change != 0) {
-        state_change_stock(model, command->sku, warehouse, HISTORY_SET, change, 0,
-                           command->order_id, command);
-    } else {
-        state_tell_alarm(model, state_stock(model, command->sku, warehouse), command->order_id,
-                         command);
-    }
+    observations_book(model, command->sku, warehouse, &sighting, command);
+    result->correction = model_version(model) >= 4 ? change : 0;
     return LEDGER_OK;
 }
 
@@ -103,7 +132,8 @@ static enum ledger_verdict adjust_stock(struct model *model, const struct ledger
     if (command->quantity > LIMIT_QUANTITY - now->on_hand) {
         return LEDGER_OVERFLOW;
     }
-    if (command->quantity < 0 && conditions_sellable(now) + command->quantity < now->reserved) {
+    if (command->quantity < 0 && conditions_sellable(now) + command->quantity < now->reserved &&
+        !observations_saw_leave(model, command, command->sku, warehouse, -command->quantity)) {
         return LEDGER_INSUFFICIENT_STOCK;
     }
     enum ledger_verdict verdict = judge_size(model, command, command->quantity);
@@ -118,8 +148,17 @@ static enum ledger_verdict adjust_stock(struct model *model, const struct ledger
 void rules_stock(struct model *model, const struct ledger_command *command,
                  struct ledger_result *result)
 {
-    result->verdict = command->kind == LEDGER_SET_STOCK ? set_stock(model, command)
-                                                        : adjust_stock(model, command);
+    bool is_past = command->as_of_ms != 0 && command->as_of_ms < model->time_ms;
+    const struct sighting sighting = {.time_ms = is_past ? command->as_of_ms : model->time_ms};
+    rules_approved(model, command, &sighting, result);
+}
+
+void rules_approved(struct model *model, const struct ledger_command *command,
+                    const struct sighting *sighting, struct ledger_result *result)
+{
+    result->verdict = command->kind == LEDGER_SET_STOCK
+                          ? set_stock(model, command, *sighting, result)
+                          : adjust_stock(model, command);
     if (result->verdict == LEDGER_AWAITS_APPROVAL) {
         result->adjustment = model->last_adjustment;
     }
@@ -356,6 +395,14 @@ static bool adds_something(struct model *model, const struct order_record *order
     return true;
 }
 
+/* The units are missing only because an observation has already seen this sale. */
+static bool has_left(const struct model *model, const struct want *want, enum ledger_verdict reason)
+{
+    const struct ledger_command sale = {.occurred_at_ms = model->occurred_at_ms};
+    return reason == LEDGER_INSUFFICIENT_STOCK &&
+           observations_saw_leave(model, &sale, want->sku, want->warehouse, want->quantity);
+}
+
 bool rules_all_available(struct model *model, bool to_be_sold, bool may_wait,
                          struct ledger_result *result)
 {
@@ -373,7 +420,7 @@ bool rules_all_available(struct model *model, bool to_be_sold, bool may_wait,
             reason = LEDGER_INSUFFICIENT_STOCK; /* promised, and not there */
             available = confirm_shippable(model, want, is_paid);
         }
-        if (reason != LEDGER_OK) {
+        if (reason != LEDGER_OK && !has_left(model, want, reason)) {
             rules_fail_line(model, result, want, available, reason);
         }
         waiting_note(model, want, none, lacking);
@@ -619,12 +666,17 @@ static bool all_deductible(struct model *model, const struct order_record *order
         enum ledger_verdict reason = stocks_judge_hold(model, want, (struct part){0}, &available);
         if (want->quantity > most) {
             rules_fail_line(model, result, want, most, LEDGER_QUANTITY_EXCEEDS_OPEN);
-        } else if (reacquire && reason != LEDGER_OK) {
+        } else if (reacquire && reason != LEDGER_OK && !has_left(model, want, reason)) {
             rules_fail_line(model, result, want, available, reason);
         } else if (to_be_sold && !reacquire) {
             int64_t there = confirm_shippable(model, want, order->confirmed_ms != 0);
             there = there < most - line->backordered ? there : most - line->backordered;
-            if (want->quantity > there) {
+            const struct stock_record *now =
+                state_stock_now(state_stock(model, want->sku, want->warehouse));
+            bool was_not_seen = order->confirmed_ms != 0 && now->observed.net_of % 2 == 1;
+            if (want->quantity > there &&
+                (want->quantity > most - line->backordered || was_not_seen ||
+                 !has_left(model, want, LEDGER_INSUFFICIENT_STOCK))) {
                 rules_fail_line(model, result, want, there, LEDGER_INSUFFICIENT_STOCK);
             }
         }

@@ -73,6 +73,22 @@ static void put_condition_options(struct buffer *out, const struct ledger_comman
     }
 }
 
+static void put_observation_options(struct buffer *out, const struct ledger_command *command,
+                                    int64_t now_ms)
+{
+    if (command->as_of_ms != 0) {
+        buffer_printf(out, " as-of=%" PRId64 "ms", command->as_of_ms - now_ms);
+    }
+    if (command->occurred_at_ms != 0) {
+        buffer_printf(out, " occurred=%" PRId64 "ms", command->occurred_at_ms - now_ms);
+    }
+    buffer_printf(out, "%s%s", command->net_of_confirmed ? " net-confirmed" : "",
+                  command->net_of_unsellable ? " net-unsellable" : "");
+    if (command->kind != LEDGER_UNDO_IMPORT) {
+        put_option(out, "import", command->import_id);
+    }
+}
+
 static void put_count_options(struct buffer *out, const struct ledger_command *command,
                               int64_t now_ms)
 {
@@ -156,6 +172,7 @@ static void put_options(struct buffer *out, const struct ledger_command *command
     }
     put_count_options(out, command, now_ms);
     put_condition_options(out, command);
+    put_observation_options(out, command, now_ms);
     if (command->has_enabled) {
         buffer_printf(out, command->enabled ? " on" : " off");
     }
@@ -247,6 +264,7 @@ static void put_command(struct buffer *out, const struct ledger_command *command
         [LEDGER_CANCEL_COUNT] = "drop",
         [LEDGER_APPROVE_ADJUSTMENT] = "approve",
         [LEDGER_REJECT_ADJUSTMENT] = "reject",
+        [LEDGER_UNDO_IMPORT] = "undo",
         [LEDGER_CHANGE_SETTINGS] = "settings",
         [LEDGER_SET_USER] = "user",
         [LEDGER_REMOVE_USER] = "drop-user",
@@ -272,6 +290,9 @@ static void put_command(struct buffer *out, const struct ledger_command *command
         break;
     case LEDGER_PUT_ITEM:
         put_text(out, command->sku);
+        break;
+    case LEDGER_UNDO_IMPORT:
+        put_text(out, command->import_id);
         break;
     case LEDGER_PUT_WAREHOUSE:
         buffer_printf(out, "%" PRIu32, command->warehouse);

@@ -236,6 +236,7 @@ static bool compare_store(struct pair *pair)
            same_count(pair, LEDGER_KIND_CLOSED_TRANSFER, counts.closed_transfers) &&
            same_count(pair, LEDGER_KIND_COUNT, counts.counts + counts.counted_lines) &&
            same_count(pair, LEDGER_KIND_ADJUSTMENT, counts.adjustments) &&
+           same_count(pair, LEDGER_KIND_IMPORT, counts.imports + counts.imported_levels) &&
            same_count(pair, LEDGER_KIND_USER, counts.users) &&
            same_count(pair, LEDGER_KIND_TOKEN, counts.tokens) &&
            same_count(pair, LEDGER_KIND_BACKORDER, counts.waiting_lines) &&
@@ -243,7 +244,7 @@ static bool compare_store(struct pair *pair)
            same_count(pair, LEDGER_KIND_EXPIRY, counts.open_orders) &&
            same_count(pair, LEDGER_KIND_PURGE,
                       counts.closed_orders + counts.closed_transfers + counts.requests +
-                          counts.counts + counts.adjustments);
+                          counts.counts + counts.adjustments + counts.imports);
 }
 
 static bool audit(struct pair *pair)

@@ -135,6 +135,8 @@ void model_free(struct model *model)
     free(model->warehouses.items);
     free(model->switches.items);
     free(model->adjustments.items);
+    free(model->imports.items);
+    free(model->imported.items);
     shipments_free(model);
     counts_forget(&model->countings);
     free(model->touched_stocks.items);
@@ -225,6 +227,7 @@ static struct history_record make_row(struct model *model, enum history_op op,
         .remark = state_text(model, who->remark),
         .trace_id = state_text(model, who->trace_id),
         .approved_by = state_text(model, who->approved_by),
+        .import_id = state_text(model, who->import_id),
     };
 }
 
@@ -330,12 +333,21 @@ void state_change_stock(struct model *model, struct bytes sku, uint32_t warehous
 void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum history_op op,
                 struct moved by, struct bytes order_id, const struct ledger_command *command)
 {
+    if (observations_move_late(model, sku, warehouse, op, by, order_id, command)) {
+        return;
+    }
     struct stock *stock = make_stock(model, sku, warehouse);
     struct stock_record now = stock->changes.count != 0
                                   ? *state_stock_now(stock)
                                   : (struct stock_record){.created_ms = model->time_ms};
+    if (by.observed != NULL) {
+        now.observed = *by.observed;
+    } else if (stock->changes.count == 0 && model_version(model) >= 4) {
+        now.observed.time_ms = NEVER_OBSERVED_MS;
+    }
     int64_t missing = -(conditions_sellable(&now) + by.on_hand - by.damaged - by.inspection);
-    if (missing > 0 && (op == HISTORY_SET || op == HISTORY_COUNT)) { /* the marks shrink */
+    if (missing > 0 && (op == HISTORY_SET || op == HISTORY_COUNT ||
+                        op == HISTORY_CORRECTION)) { /* the marks shrink */
         int64_t damaged = missing < now.damaged + by.damaged ? missing : now.damaged + by.damaged;
         by.damaged -= damaged;
         by.inspection -= missing - damaged;
@@ -345,6 +357,7 @@ void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum 
         by.confirmed = by.reserved;
     }
     change->row = make_row(model, op, &now, order_id, command);
+    change->row.occurred_ms = by.occurred_ms;
     change->row.on_hand_after += by.on_hand;
     change->row.reserved_after += by.reserved;
     change->row.backordered_after += by.backordered;
@@ -370,7 +383,8 @@ void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum 
     if (model_version(model) >= 2) {
         settings_note_row(model, stock);
     }
-    bool more_comes = model->holds_wants_next && is_wanted(model, sku, warehouse);
+    bool more_comes =
+        by.more_comes || (model->holds_wants_next && is_wanted(model, sku, warehouse));
     add_availability(model, stock, more_comes);
     if (!more_comes) {
         state_tell_alarm(model, stock, order_id, command);
@@ -394,6 +408,12 @@ void state_note_stock(struct model *model, struct stock *stock, const struct sto
     change->after.last_index = model->last_index;
     stock->silent_changes++;
     touch_stock(model, stock);
+}
+
+void state_note_quietly(struct model *model, struct stock *stock, const struct stock_record *record)
+{
+    state_note_stock(model, stock, record);
+    stock->changes.items[stock->changes.count - 1].after = *record;
 }
 
 void state_edit_stock(struct model *model, struct stock *stock, const struct stock_record *record,
@@ -731,6 +751,8 @@ struct model_counts model_count(const struct model *model)
             model->stocks.items[i].changes.count - model->stocks.items[i].silent_changes;
     }
     counts.history_rows += model->switches.count;
+    counts.imports = model->imports.count;
+    counts.imported_levels = model->imported.count;
     counts.history_rows -= model->gone_rows;
     waiting_count(model, &counts);
     for (uint32_t i = 0; i < model->warehouses.count; i++) {

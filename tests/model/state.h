@@ -173,6 +173,29 @@ struct adjustment {
     struct adjustment_record record;
 };
 
+/* An observation that is about to be booked. */
+struct sighting {
+    int64_t time_ms;
+    int64_t net_of;
+    int64_t difference; /* what was found, less what should have been there */
+    int64_t import;
+    bool is_feed;
+};
+
+struct import {
+    int64_t tag;
+    int64_t purge_ms;
+    bool is_undone;
+    struct undo_totals undo;
+};
+
+struct imported {
+    int64_t tag;
+    struct bytes sku;
+    uint32_t warehouse;
+    struct imported_level did;
+};
+
 struct wants {
     struct want *items; /* by SKU, then warehouse */
     uint32_t count;
@@ -270,9 +293,11 @@ struct model {
     ARRAY_OF(struct warehouse_switch) switches;
     struct shipments shipments;              /* on their way, or closed and not purged */
     struct countings countings;              /* open or not, until they are trimmed */
-    ARRAY_OF(struct adjustment) adjustments; /* that wait, by number */
+    ARRAY_OF(struct adjustment) adjustments; /* that wait or were superseded, by number */
     uint64_t last_adjustment;
-    ARRAY_OF(struct item) items;        /* every change, oldest first */
+    ARRAY_OF(struct item) items; /* every change, oldest first */
+    ARRAY_OF(struct import) imports;
+    ARRAY_OF(struct imported) imported;
     ARRAY_OF(struct user_record) users; /* in no order */
     uint64_t users_changed;             /* by this entry */
     ARRAY_OF(struct era) eras;          /* never empty */
@@ -288,9 +313,10 @@ struct model {
     uint32_t further_requests; /* among the requests */
     bool is_to_be_kept;        /* its answer, whatever its kind */
     bool holds_wants_next;     /* so that no alarm of their stocks comes before that */
-    struct bytes replaced;     /* order whose holds count as free; empty: none */
-    int64_t confirmed_ms;      /* of its order afterwards; 0: not confirmed */
-    bool keeps_waiting;        /* an edit may keep backorders, though it does not ask for any */
+    int64_t occurred_at_ms;
+    struct bytes replaced; /* order whose holds count as free; empty: none */
+    int64_t confirmed_ms;  /* of its order afterwards; 0: not confirmed */
+    bool keeps_waiting;    /* an edit may keep backorders, though it does not ask for any */
     ARRAY_OF(struct ledger_line) placed;
     ARRAY_OF(struct promise) promises;
     ARRAY_OF(struct ledger_line) backordered;
@@ -322,6 +348,9 @@ struct moved {
     int64_t confirmed;
     int64_t damaged;
     int64_t inspection;
+    int64_t occurred_ms;
+    bool more_comes;
+    const struct stock_observed *observed; /* if that changes too */
 };
 void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum history_op op,
                 struct moved by, struct bytes order_id, const struct ledger_command *command);
@@ -334,6 +363,10 @@ void state_note_stock(struct model *model, struct stock *stock, const struct sto
 void state_edit_stock(struct model *model, struct stock *stock, const struct stock_record *record,
                       const struct ledger_command *command, bool more_comes);
 void state_switch_warehouse(struct model *model, const struct ledger_command *command);
+
+/* The same, and it does not even count as a change. */
+void state_note_quietly(struct model *model, struct stock *stock,
+                        const struct stock_record *record);
 
 /* After what may have changed how much of it can be sold, other than state_change_stock: a row, if
  * the stock is low by that, or is not any more; and one if orders come to hold more than is there,
@@ -394,6 +427,9 @@ void wants_sort_by_appearance(struct wants *wants);
 
 void rules_stock(struct model *model, const struct ledger_command *command,
                  struct ledger_result *result);
+/* The same for one that has waited; `sighting` is that of a SetStock. */
+void rules_approved(struct model *model, const struct ledger_command *command,
+                    const struct sighting *sighting, struct ledger_result *result);
 void rules_show_stock(const struct model *model, const struct ledger_command *command,
                       struct ledger_result *result);
 void rules_reserve(struct model *model, const struct ledger_command *command,
@@ -548,6 +584,9 @@ void counts_judge(struct model *model, const struct ledger_command *command,
 void counts_show(const struct model *model, const struct ledger_command *command,
                  struct ledger_result *result);
 struct count_totals counts_totals(const struct counting *counting);
+/* Can the line still be posted? Updates what it is held against, and counts the work. */
+bool counts_review(const struct model *model, const struct counting *counting, struct bytes sku,
+                   struct count_line *line, uint32_t *work);
 void counts_remove(struct model *model, struct bytes id);
 /* As those of shipments. */
 struct countings counts_copy(const struct model *model);
@@ -587,6 +626,14 @@ enum ledger_verdict adjustments_wait(struct model *model, const struct ledger_co
                                      int64_t change);
 void adjustments_judge(struct model *model, const struct ledger_command *command,
                        struct ledger_result *result);
+bool adjustments_same_person(const struct model *model, const struct ledger_command *command,
+                             struct bytes actor);
+/* An observation ends those of its stock that are older. */
+void adjustments_supersede(struct model *model, struct bytes sku, uint32_t warehouse,
+                           int64_t time_ms, bool only_feed_rows,
+                           const struct ledger_command *command);
+/* A batch was refused: what it superseded is pending again. */
+void adjustments_put_back(struct model *model, const struct adjustment *before);
 /* Nobody has agreed in time. */
 void adjustments_end(struct model *model, uint64_t number);
 bool adjustments_compare(const struct model *model, struct ledger *ledger, struct error *error);
@@ -598,6 +645,63 @@ bool items_same(const struct ledger_command *a, const struct ledger_command *b);
 void items_put(struct model *model, const struct ledger_command *command,
                struct ledger_result *result);
 bool compare_items(const struct model *model, struct ledger *ledger, struct error *error);
+/* ---- observations.c ---- */
+
+bool observations_are_used(const struct ledger_command *command);
+bool observations_form_is_good(const struct ledger_command *command);
+bool observations_same(const struct ledger_command *a, const struct ledger_command *b);
+bool observations_corrects(const struct history_record *row);
+/* By how much the row changes what an observation with these NET_OF flags finds. */
+int64_t observations_seen_change(const struct history_record *row, int64_t net_of);
+struct row_link observations_here(const struct model *model);
+bool observations_is_from(const struct history_record *row, struct row_link from);
+/* Can the ledger still read the dated rows from there on, or all that it needs since that time?
+ * Both count the work. `stock` may be NULL, here and in the next function. */
+bool observations_look_back(const struct stock *stock, struct row_link from, uint32_t *work);
+bool observations_know_since(struct model *model, const struct stock *stock, int64_t time_ms);
+/* What was there at that time, as reported at that position. */
+int64_t observations_expected(const struct stock *stock, int64_t time_ms, struct row_link from,
+                              int64_t net_of);
+/* Has a movement between those times been reported late, from that position on? */
+bool observations_late_between(const struct stock *stock, struct row_link from, int64_t time_ms,
+                               int64_t until_ms);
+/* Is it known that nothing moved between those times? */
+bool observations_still_between(struct model *model, const struct stock *stock,
+                                struct row_link from, int64_t time_ms, int64_t until_ms);
+void observations_book(struct model *model, struct bytes sku, uint32_t warehouse,
+                       const struct sighting *sighting, const struct ledger_command *command);
+/* Were these units already missing from the newest observation? */
+bool observations_saw_leave(const struct model *model, const struct ledger_command *command,
+                            struct bytes sku, uint32_t warehouse, int64_t units);
+/* True: it is a movement that occurred earlier, and has been booked. */
+bool observations_move_late(struct model *model, struct bytes sku, uint32_t warehouse,
+                            enum history_op op, struct moved by, struct bytes id,
+                            const struct ledger_command *command);
+
+/* ---- imports.c ---- */
+
+int64_t imports_tag(const struct ledger_command *command);
+bool imports_is_undone(const struct model *model, const struct ledger_command *command);
+bool imports_has_row(const struct model *model, const struct ledger_command *command);
+void imports_note_stock(struct model *model, const struct ledger_command *command,
+                        const struct sighting *sighting, int64_t change);
+void imports_note_policies(struct model *model, const struct ledger_command *command,
+                           struct stock_record before, struct stock_record *wanted);
+void imports_undo(struct model *model, const struct ledger_command *command,
+                  struct ledger_result *result);
+/* What a result says of the command's import, as that is now. */
+void imports_show(const struct model *model, const struct ledger_command *command,
+                  struct ledger_result *result);
+void imports_purge(struct model *model, int64_t tag);
+struct imports_copy {
+    struct import *imports;
+    uint32_t import_count;
+    struct imported *levels;
+    uint32_t level_count;
+};
+struct imports_copy imports_copy(const struct model *model);
+/* Puts the copy back, or drops it. */
+void imports_settle(struct model *model, struct imports_copy *copy, bool put_back);
 
 /* ---- users.c ---- */
 

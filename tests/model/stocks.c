@@ -93,6 +93,7 @@ struct ledger_command stocks_note(struct model *model, const struct ledger_comma
     struct ledger_command noted = *command;
     noted.sku = state_text(model, command->sku);
     noted.transfer_id = state_text(model, command->transfer_id);
+    noted.import_id = state_text(model, command->import_id);
     noted.count_id = state_text(model, command->count_id);
     noted.name = state_text(model, command->name);
     noted.barcode = state_text(model, command->barcode);
@@ -208,7 +209,9 @@ static enum ledger_verdict judge_move(const struct model *model,
         *available = is_sold(stock) ? free_of(state_stock_now(stock), (struct part){0}) : 0;
         if (!command->from_outside && !is_sold(stock)) {
             reason = LEDGER_SKU_NOT_FOUND;
-        } else if (!command->from_outside && line->quantity > *available) {
+        } else if (!command->from_outside && line->quantity > *available &&
+                   !observations_saw_leave(model, command, line->sku, line->warehouse,
+                                           line->quantity)) {
             reason = LEDGER_INSUFFICIENT_STOCK;
         } else if (line->quantity > room) {
             reason = LEDGER_OVERFLOW;
@@ -301,6 +304,10 @@ static void set_policy(struct model *model, const struct ledger_command *command
         result->verdict = LEDGER_SKU_NOT_FOUND;
         return;
     }
+    if (imports_is_undone(model, command)) {
+        result->verdict = LEDGER_IMPORT_UNDONE;
+        return;
+    }
     struct stock_record wanted = *state_stock_now(stock);
     struct stock_record before = wanted;
     if (command->kind == LEDGER_RETIRE_SKU) {
@@ -315,11 +322,15 @@ static void set_policy(struct model *model, const struct ledger_command *command
     if (command->has_backorder_limit) {
         wanted.backorder_limit = command->backorder_limit;
     }
+    imports_note_policies(model, command, before, &wanted);
     if (wanted.retired != before.retired || wanted.safety_stock != before.safety_stock ||
         wanted.backorder_limit != before.backorder_limit ||
         wanted.low_stock_threshold != before.low_stock_threshold) {
         state_edit_stock(model, stock, &wanted, command, false);
         state_tell_alarm(model, stock, (struct bytes){0}, command);
+    } else if (memcmp(wanted.policy_import, before.policy_import, sizeof before.policy_import) !=
+               0) {
+        state_note_quietly(model, stock, &wanted);
     }
     result->verdict = LEDGER_OK;
     rules_show_stock(model, command, result);

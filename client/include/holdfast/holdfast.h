@@ -107,6 +107,9 @@ typedef enum hf_verdict {
                                 pending adjustment */
     HF_NOT_APPROVED = 27,    /* rejected, expired, or the approver is the requester */
     HF_ADJUSTMENT_NOT_FOUND = 28, /* no pending adjustment has this number */
+    HF_TIME_OUT_OF_RANGE = 29,    /* as_of or occurred_at is in the future, or too far back */
+    HF_IMPORT_UNDONE = 30,
+    HF_IMPORT_NOT_FOUND = 31,
 
     /* Errors. Except after HF_OUTCOME_UNKNOWN and HF_CLOSED, the command was not executed. */
 
@@ -335,6 +338,8 @@ typedef enum hf_command_kind {
     HF_PUT_ITEM = 29, /* Sets the name or barcode of a SKU. */
     HF_APPROVE_ADJUSTMENT = 30, /* Approves and applies a pending adjustment. */
     HF_REJECT_ADJUSTMENT = 31, /* Rejects a pending adjustment. */
+    /* Withdraws an import's observations and policies, for up to 1,000 stock levels. */
+    HF_UNDO_IMPORT = 32,
     HF_MARK_STOCK = 40, /* Marks units as damaged, in inspection or sellable, or writes them off. */
     /* End of generated code */
     /* clang-format on */
@@ -518,6 +523,22 @@ typedef struct hf_request {
      * to_warehouse */
     uint32_t destination;
     bool lost; /* CancelTransfer: write them off instead; requires ledger version 4 */
+    /* SetStock: When on_hand was observed. Movements that occurred later are added to it,
+     * whenever they are booked. It is recorded even if orders hold more, and refused with
+     * COUNT_STALE if there is a newer observation. Default: now. This field and the next three
+     * require ledger version 4. */
+    int64_t as_of_ms;
+    bool net_of_confirmed; /* SetStock: on_hand leaves out the units of confirmed orders */
+    bool net_of_unsellable; /* SetStock: on_hand leaves out damaged and inspection units */
+    /* SetStock, UndoImport, SetPolicy: Groups commands for UndoImport. Together with as_of it
+     * makes this a feed row, which does not revive a retired SKU, and supersedes only older feed
+     * rows if it makes no correction. Use a new id for each import. */
+    const char *import_id;
+    /* AdjustStock, MarkStock, Transfer, ShipTransfer, ReceiveTransfer, CancelTransfer, Deduct,
+     * DeductNow, Cancel, ReturnOrder: When the units came or left. Default: now. If the newest
+     * observation already includes the movement, it is booked with an offsetting CORRECTION, and
+     * on_hand stays. Requires ledger version 4. */
+    int64_t occurred_at_ms;
     /* End of generated code */
     /* clang-format on */
 } hf_request;
@@ -1223,9 +1244,10 @@ typedef enum hf_history_op {
      * hf_event_message(event)->warehouse_change. */
     HF_OP_WAREHOUSE_DISABLED = 33,
     HF_OP_WAREHOUSE_ENABLED = 34,
-    HF_OP_LOST = 35,      /* units in transit were written off */
-    HF_OP_BACKORDER = 11, /* units were backordered */
-    HF_OP_COVER = 12      /* backordered units arrived and were reserved */
+    HF_OP_LOST = 35,       /* units in transit were written off */
+    HF_OP_CORRECTION = 13, /* offsets a late movement, or undoes an import */
+    HF_OP_BACKORDER = 11,  /* units were backordered */
+    HF_OP_COVER = 12       /* backordered units arrived and were reserved */
 } hf_history_op;
 
 /* Returns a static name such as "RESERVE", or "UNRECOGNISED" for an unlisted value. */

@@ -61,6 +61,11 @@ typedef struct hf_v1_stock {
     int64_t inspection; /* included in `on_hand` */
     int64_t sellable; /* on_hand - damaged - inspection */
     int64_t available_if_enabled; /* `available`, regardless of whether the warehouse is disabled */
+    /* The time of the newest observation: a SetStock, feed row or count line. Absent if there
+     * was none. */
+    int64_t observed_at_ms;
+    /* the last observation gave a negative result by so many units, and on_hand became 0 */
+    int64_t shortfall;
 } hf_v1_stock;
 
 typedef struct hf_v1_line {
@@ -75,6 +80,13 @@ typedef struct hf_v1_count_totals {
     uint32_t posted; /* lines posted */
 } hf_v1_count_totals;
 
+/* The progress of an undo, in stock levels. Feed rows that made no correction are not counted. */
+typedef struct hf_v1_undo_totals {
+    uint64_t restored;
+    uint64_t skipped; /* observed again, or their history was purged */
+    bool done;
+} hf_v1_undo_totals;
+
 /* The result of a command. Commands are ordered by (log_index, log_position). */
 typedef struct hf_v1_command_result {
     hf_verdict verdict;
@@ -83,7 +95,7 @@ typedef struct hf_v1_command_result {
     uint64_t log_index; /* the command's log entry */
     uint32_t log_position;
     hf_order_state order_state; /* the order's current state */
-    bool existed; /* Release: the order existed */
+    bool existed; /* Release: the order existed. SetStock with import_id: the level did. */
     /* Reserve, Confirm, Extend, ReturnOrder with hold_again: the hold's expiry */
     int64_t expires_at_ms;
     size_t failed_lines_count;
@@ -104,6 +116,9 @@ typedef struct hf_v1_command_result {
     const hf_v1_line *const *backordered_lines;
     /* SetStock, AdjustStock: the adjustment number, if approval was required */
     uint64_t adjustment;
+    /* SetStock, from ledger version 4 on: the change of on_hand; 0 in a replay */
+    int64_t correction;
+    const hf_v1_undo_totals *undo; /* UndoImport: the progress */
 } hf_v1_command_result;
 
 typedef struct hf_v1_history_row {
@@ -154,6 +169,9 @@ typedef struct hf_v1_history_row {
     int64_t safety_stock_before;
     int64_t backorder_limit_before;
     int64_t backorder_limit; /* POLICY: the new value */
+    /* When the movement occurred or the level was observed. Absent if that was at `time`. */
+    int64_t occurred_at_ms;
+    const char *import_id;
 } hf_v1_history_row;
 
 typedef struct hf_v1_order_line {

@@ -16,6 +16,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "cli/change.h"
 #include "commands/import/import.h"
 #include "commands/import/import_send.h"
 #include "commands/import/shop_columns.h"
@@ -318,6 +319,9 @@ static bool settle(void *user, struct turn turn, const hf_result *result)
     struct part *part = &run->parts[turn.item];
     if (result->verdict == HF_OK) {
         run->submitted += part->count;
+        if (change_has_note(result)) {
+            verb_note(run->file->verb, "%s", result->message);
+        }
         return true;
     }
     if (is_old_refusal(turn, result)) {

@@ -9,6 +9,7 @@
 
 #include "base/limits.h"
 #include "cli/change.h"
+#include "cli/moment.h"
 #include "cli/subcommand.h"
 #include "cli/warehouse_names.h"
 #include "output/render.h"
@@ -86,11 +87,32 @@ static int64_t expected_version;
             "Fail unless the stock level has this version; 0 means that it must not exist",        \
             .given = &request.command.has_expected_version)
 
+static const char *net_of;
+
+bool take_net_of(struct verb *verb, const char *text, bool *confirmed, bool *unsellable)
+{
+    for (const char *at = text; at != NULL; at = strchr(at, ',')) {
+        at += *at == ',';
+        struct bytes word = bytes_of(at, strcspn(at, ","));
+        if (bytes_equal(word, BYTES_LITERAL("confirmed"))) {
+            *confirmed = true;
+        } else if (bytes_equal(word, BYTES_LITERAL("unsellable"))) {
+            *unsellable = true;
+        } else {
+            return verb_misused(verb,
+                                "--net-of must be confirmed, unsellable, or both with a comma");
+        }
+    }
+    return true;
+}
+
 static bool check_set(struct verb *verb)
 {
     hf_command *command = &request.command;
     command->expected_version = (uint64_t)expected_version;
-    return take_count(verb, command->sku, &command->quantity) && means_its_name(verb, command);
+    return take_count(verb, command->sku, &command->quantity) &&
+           take_net_of(verb, net_of, &request.net_of_confirmed, &request.net_of_unsellable) &&
+           means_its_name(verb, command);
 }
 
 const struct subcommand stock_set_subcommand = {
@@ -98,10 +120,18 @@ const struct subcommand stock_set_subcommand = {
     .title = "Set the units on hand of a SKU",
     .operands = "SKU N",
     .summary = "Set the number of units on hand. Creates the stock level if it does not exist.",
+    .details =
+        "With --as-of, N is what was there at that time, and the sales and other movements since "
+        "then are added to it. It is refused with COUNT_STALE if the stock level has a newer "
+        "observation.",
     .examples = "holdfast stock set apple 100\n"
+                "holdfast stock set apple 97 --as-of 10m --net-of confirmed\n"
                 "holdfast stock set apple 40 --warehouse 2\n",
     .options = OPTIONS(
         LEVEL_OPTIONS,
+        PAST_OPTION("as-of", &request.as_of_ms, "When N was observed (default: now), " MOMENT_HELP),
+        TEXT_OPTION("net-of", &net_of, "UNITS", 64,
+                    "Units that N leaves out: confirmed, unsellable, or both with a comma"),
         FLAG_OPTION("force", &request.force,
                     "Allow a quantity below the reserved units, leaving the stock overcommitted")),
     .id = {"the SKU", &request.command.sku},

@@ -4,7 +4,7 @@
 #ifndef LEDGER_COMMANDS_COUNTS_COUNT_H
 #define LEDGER_COMMANDS_COUNTS_COUNT_H
 
-#include "state.h"
+#include "commands/stock/observation.h"
 
 /* The context of a command on a count. */
 struct count_command {
@@ -38,8 +38,9 @@ void ledger_save_count_line(struct ledger *ledger, struct count_slot *count, str
  * gone. */
 bool ledger_trim_count(struct ledger *ledger, struct count_slot *count, struct bytes count_id);
 
-/* Whether the stock level has changed so that the line can no longer be posted. */
-bool ledger_count_is_stale(const struct count_record *count, const struct count_line *line,
-                           const struct stock_record *stock);
+/* Brings the `expected` of an unposted line up to date with movements and corrections that were
+ * booked late. Returns NULL, or why the line can no longer be posted. */
+const char *ledger_review_count_line(struct ledger *ledger, const struct count_record *count,
+                                     struct level level, struct count_line *line);
 
 #endif

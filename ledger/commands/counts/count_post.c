@@ -1,18 +1,20 @@
 /*
  * count_post.c - PostCount: applies counted lines to the stock levels, all of them or none.
  *
- * Each line's difference between counted and expected is added to the current on_hand, so sales and
- * transfers can continue during a count. A negative result becomes 0. Without lines, the command
- * posts as many unposted lines as one command may touch, and closes the count when none are left.
+ * Each line is an observation of the time when it was counted (observation.h), so sales and
+ * transfers can continue during a count. A count that was opened before ledger version 4 adds the
+ * differences that it found on submission. Without lines, the command posts as many unposted lines
+ * as one command may touch, and closes the count when none are left.
  *
  * A count may leave less than orders hold. The result lists such stock levels as failed lines.
  */
+#include <stdio.h>
+
 #include "base/planted.h"
 #include "commands/command.h"
 #include "commands/command_lines.h"
 #include "commands/counts/count.h"
 #include "commands/stock/adjustments.h"
-#include "commands/stock/stock.h"
 #include "records/store_access.h"
 
 /* ---- which lines ---- */
@@ -64,60 +66,92 @@ static void load_unposted(struct count_command *post)
 
 /* ---- check ---- */
 
-bool ledger_count_is_stale(const struct count_record *count, const struct count_line *line,
-                           const struct stock_record *stock)
+static bool is_stale(const struct count_record *count, const struct count_line *line,
+                     const struct stock_record *stock)
 {
-    return line->version == 0 || line->version < stock->counted_version ||
+    bool was_corrected = line->version < stock->counted_version;
+    if (count->observes) { /* within one millisecond, the versions tell which came first */
+        was_corrected = line->counted_ms < stock_observed_ms(stock) ||
+                        (was_corrected && line->counted_ms == stock->counted_ms &&
+                         line->counted_ms == stock_observed_ms(stock));
+    }
+    return line->version == 0 || was_corrected ||
            (count->strict && line->version != stock->version);
 }
 
-static int64_t posted_on_hand(const struct count_line *line, const struct stock_record *stock)
+const char *ledger_review_count_line(struct ledger *ledger, const struct count_record *count,
+                                     struct level level, struct count_line *line)
+{
+    const struct dated_range range = {
+        .from = line->from, .time_ms = line->counted_ms, .until_ms = line->until_ms};
+    struct dated_sums sums = {0};
+    if (is_stale(count, line, &level.slot->record)) {
+        return "a stock level was corrected after it was counted (or changed, in a strict count); "
+               "count it again";
+    }
+    const char *unknown = count->observes ? ledger_sum_dated(ledger, level, range, &sums) : NULL;
+    if (unknown != NULL) {
+        return unknown;
+    }
+    line->expected += sums.net;
+    return sums.has_between
+               ? "units moved between the times when the shelves of a line were counted, and may "
+                 "have been on either; count all its shelves again"
+               : NULL;
+}
+
+static struct observation observation_of(const struct count_command *post,
+                                         const struct count_line *line,
+                                         const struct stock_record *stock)
 {
     int64_t expected = PLANTED(COUNT_FORGETS_SALES) ? stock->on_hand : line->expected;
-    int64_t on_hand = stock->on_hand + line->counted - expected;
-    return on_hand > 0 ? on_hand : 0;
+    struct observation observation = {.time_ms = line->counted_ms,
+                                      .difference = line->counted - expected};
+    if (!post->count->record.observes) {
+        observation.time_ms = ledger_now_ms(post->ledger);
+        observation.difference = observation_correction(&observation, stock);
+    }
+    return observation;
 }
 
 static bool needs_second_person(const struct count_command *post, const struct count_line *line)
 {
-    struct bytes poster = post->command->actor;
     return ledger_is_large_change(post->ledger, line->counted - line->expected) &&
            post->ledger->settings.larger_adjustments_wait != 0 &&
-           (poster.len == 0 || line->actor.len == 0 || bytes_equal(poster, line->actor));
+           (post->command->actor.len == 0 || line->actor.len == 0 ||
+            ledger_is_same_person(post->ledger, post->command, line->actor));
 }
 
-static void check_line(struct count_command *post, struct summed_line *line,
-                       const struct stock_record *stock)
+/* Returns a message if the line is stale. */
+static const char *check_line(struct count_command *post, struct summed_line *line,
+                              struct stock_slot *slot)
 {
+    const struct level level = {line->sku, line->warehouse, slot};
     struct count_line counted = ledger_load_count_line(post->ledger, post->count, line->sku).record;
     line->quantity = counted.counted;
-    line->available = stock->on_hand;
+    line->available = slot->record.on_hand;
     if (!counted.is_counted) {
         line->reason = LEDGER_SKU_NOT_FOUND;
-    } else if (counted.is_posted) {
-        return;
-    } else if (ledger_count_is_stale(&post->count->record, &counted, stock)) {
+    }
+    if (!counted.is_counted || counted.is_posted) {
+        return NULL;
+    }
+    const char *stale =
+        ledger_review_count_line(post->ledger, &post->count->record, level, &counted);
+    const struct observation observation = observation_of(post, &counted, &slot->record);
+    if (stale != NULL) {
         line->reason = LEDGER_COUNT_STALE;
-    } else if (posted_on_hand(&counted, stock) > LIMIT_QUANTITY) {
+    } else if (observation_overflows(&observation, &slot->record)) {
         line->reason = LEDGER_OVERFLOW;
     } else if (needs_second_person(post, &counted)) {
         line->reason = LEDGER_NOT_APPROVED;
     }
-}
-
-static const char *message_of(enum ledger_verdict verdict)
-{
-    return verdict == LEDGER_SKU_NOT_FOUND ? "a line specifies a SKU that was not counted"
-           : verdict == LEDGER_COUNT_STALE ? "a stock level was corrected after it was counted (or "
-                                             "changed, in a strict count); count it again"
-           : verdict == LEDGER_NOT_APPROVED
-               ? "a line's difference exceeds the setting largest_adjustment: it must be posted by "
-                 "someone other than the person who counted it, and both must set actor"
-               : NULL;
+    return stale;
 }
 
 static enum ledger_verdict check(struct count_command *post)
 {
+    const char *stale = NULL;
     enum ledger_verdict verdict = count_check_open(post);
     if (verdict != LEDGER_OK) {
         return verdict;
@@ -128,10 +162,17 @@ static enum ledger_verdict check(struct count_command *post)
         count_load_lines(post);
     }
     for (uint32_t i = 0; i < post->lines->count; i++) {
-        check_line(post, &post->lines->items[i], &post->stocks[i].record);
+        const char *message = check_line(post, &post->lines->items[i], &post->stocks[i]);
+        stale = stale != NULL ? stale : message;
     }
     verdict = ledger_lines_verdict(post->ledger, post->lines, post->result);
-    post->result->words = message_of(verdict);
+    post->result->words =
+        verdict == LEDGER_SKU_NOT_FOUND ? "a line specifies a SKU that was not counted"
+        : verdict == LEDGER_COUNT_STALE ? stale
+        : verdict == LEDGER_NOT_APPROVED
+            ? "a line's difference exceeds the setting largest_adjustment: it must be posted by "
+              "someone other than the person who counted it, and both must set actor"
+            : NULL;
     return verdict;
 }
 
@@ -141,23 +182,29 @@ static void post_line(struct count_command *post, const struct summed_line *line
                       struct stock_slot *stock)
 {
     struct ledger *ledger = post->ledger;
+    const struct level level = {line->sku, line->warehouse, stock};
     struct count_line_slot slot = ledger_load_count_line(ledger, post->count, line->sku);
     struct count_line posted = slot.record;
-    if (posted.is_posted) {
-        return;
+    if (!posted.is_counted || posted.is_posted ||
+        ledger_review_count_line(ledger, &post->count->record, level, &posted) != NULL) {
+        return; /* posted earlier, or the store has failed since the check */
     }
-    const struct stock_change change = {.op = HISTORY_COUNT,
-                                        .on_hand = posted_on_hand(&posted, &stock->record) -
-                                                   stock->record.on_hand,
-                                        .order_id = post->command->count_id,
-                                        .command = post->command};
-    ledger_note_counted(ledger, stock, change.on_hand != 0);
-    if (change.on_hand != 0) {
-        ledger_change_stock(ledger, line->sku, line->warehouse, stock, &change);
-    } else {
-        ledger_save_stock(ledger, line->sku, line->warehouse, stock);
+    const struct observation observation = observation_of(post, &posted, &stock->record);
+    if (observation_correction(&observation, &stock->record) != observation.difference) {
+        snprintf(ledger->words, sizeof ledger->words,
+                 "more units of %.*s have left since it was counted than were found, so its "
+                 "on_hand is 0",
+                 (int)line->sku.len, (const char *)line->sku.data);
+        post->result->words = ledger->words;
     }
+    ledger_observe(ledger, level, &observation,
+                   (struct stock_change){.op = HISTORY_COUNT,
+                                         .order_id = post->command->count_id,
+                                         .command = post->command});
     posted.is_posted = true;
+    if (post->count->record.observes) { /* so that its own correction does not make it stale */
+        posted.version = stock->record.version;
+    }
     ledger_save_count_line(ledger, post->count, line->sku, &slot, &posted);
 }
 

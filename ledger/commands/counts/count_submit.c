@@ -5,8 +5,13 @@
  * when it was counted: at `counted_at`, or now. The history has that quantity.
  *
  * A line that is submitted again replaces the first. With `add` it is another shelf of the same
- * SKU, and keeps the time of the first.
+ * SKU, and has the earlier of the two times. If units moved between those, nobody can know on which
+ * shelf, and it is refused. A count that was opened before ledger version 4 keeps the time of the
+ * first.
  */
+#include <inttypes.h>
+#include <stdio.h>
+
 #include "commands/command.h"
 #include "commands/command_lines.h"
 #include "commands/counts/count.h"
@@ -15,10 +20,13 @@
 struct submission {
     struct count_command base; /* first: count_command_run passes it on */
     int64_t counted_ms;
-    uint64_t later_index; /* rows from this index on are later than counted_ms */
+    uint64_t later_index; /* rows from this index on are later than counted_ms; not if the count
+                             observes */
+    uint32_t replaced;    /* lines, and */
+    struct bytes replaced_later; /* the first of them that had been counted later */
 };
 
-/* ---- the past ---- */
+/* ---- a count that was opened before ledger version 4 ---- */
 
 struct first_change {
     uint64_t index;
@@ -71,19 +79,99 @@ static bool note_row(void *context, struct bytes key, struct bytes value)
     return false;
 }
 
-static int64_t on_hand_before(struct ledger *ledger, const struct summed_line *line,
-                              const struct stock_record *stock, uint64_t index)
+static int64_t on_hand_before(struct ledger *ledger, struct level level, uint64_t index)
 {
+    const struct stock_record *stock = &level.slot->record;
     struct first_row first = {.on_hand = stock->on_hand, .error = &ledger->error};
     struct ledger_key from;
     struct ledger_key to;
     if (stock->last_index >= index) {
-        ledger_key_history(&from, line->sku, line->warehouse, index, 0);
-        ledger_key_history_end(&to, line->sku, line->warehouse);
+        ledger_key_history(&from, level.sku, level.warehouse, index, 0);
+        ledger_key_history_end(&to, level.sku, level.warehouse);
         ledger_scan(ledger, LEDGER_KIND_HISTORY, ledger_key_bytes(&from), ledger_key_bytes(&to),
                     note_row, &first);
     }
     return first.on_hand;
+}
+
+static struct count_line make_old_line(struct submission *submit, struct level level,
+                                       const struct count_line *earlier, struct count_line line)
+{
+    const struct stock_record *stock = &level.slot->record;
+    line.expected = on_hand_before(submit->base.ledger, level, submit->later_index);
+    if (stock->counted_ms > line.counted_ms ||
+        (submit->base.count->record.strict && line.expected != stock->on_hand)) {
+        line.version = 0;
+    }
+    if (earlier->is_posted) { /* on_hand already has the first part */
+        line.expected = earlier->counted;
+    } else if (earlier->is_counted) {
+        line.expected = earlier->expected;
+        line.version = earlier->version;
+        line.counted_ms = earlier->counted_ms;
+    }
+    return line;
+}
+
+/* ---- a count whose lines are observations ---- */
+
+/* Merges the times of two shelves. Returns NULL, or why they cannot be added. */
+static const char *add_shelf(struct count_command *submit, struct level level,
+                             struct count_line earlier, struct count_line *line)
+{
+    bool moved = false;
+    struct row_link from = earlier.counted_ms <= line->counted_ms ? earlier.from : line->from;
+    line->counted_ms =
+        earlier.counted_ms < line->counted_ms ? earlier.counted_ms : line->counted_ms;
+    line->until_ms = earlier.until_ms > line->until_ms ? earlier.until_ms : line->until_ms;
+    const char *unknown =
+        ledger_moved_between(submit->ledger, level, line->counted_ms, from, line->until_ms, &moved);
+    if (unknown == NULL && moved) {
+        return "units have moved since the other shelf was counted, and may have been on either; "
+               "count all "
+               "shelves again, or give the counted_at at which both quantities were right";
+    }
+    if (ledger_review_count_line(submit->ledger, &submit->count->record, level, &earlier) != NULL) {
+        line->version = 0;
+    }
+    return unknown;
+}
+
+static const char *observe_line(struct count_command *submit, struct level level,
+                                const struct count_line *earlier, struct count_line *line)
+{
+    line->from = ledger_next_row(submit->ledger);
+    line->until_ms = line->counted_ms;
+    const char *refusal = earlier->is_counted ? add_shelf(submit, level, *earlier, line) : NULL;
+    if (refusal == NULL) {
+        refusal = ledger_expected_at(submit->ledger, level, line->counted_ms, 0, &line->expected);
+    }
+    if (submit->count->record.strict && line->expected != level.slot->record.on_hand) {
+        line->version = 0;
+    }
+    return refusal;
+}
+
+/* Makes the line that replaces the stored one. Returns NULL, or why it is refused. */
+static const char *make_line(struct submission *submit, uint32_t i, const struct count_line *stored,
+                             struct count_line *line)
+{
+    struct count_command *base = &submit->base;
+    const struct summed_line *given = &base->lines->items[i];
+    const struct level level = {given->sku, given->warehouse, &base->stocks[i]};
+    const struct count_line earlier = base->command->add ? *stored : (struct count_line){0};
+    *line = (struct count_line){
+        .is_counted = true,
+        .counted = earlier.counted + given->quantity,
+        .version = level.slot->record.version,
+        .counted_ms = submit->counted_ms,
+        .actor = base->command->actor,
+    };
+    if (base->count->record.observes) {
+        return observe_line(base, level, &earlier, line);
+    }
+    *line = make_old_line(submit, level, &earlier, *line);
+    return NULL;
 }
 
 /* ---- check ---- */
@@ -108,6 +196,8 @@ static enum ledger_verdict check_time(struct submission *submit)
         *message = "counted_at is before the count was opened; check that it is in UTC";
     } else if (given_ms > now_ms + LEDGER_REQUEST_MARGIN_MS) {
         *message = "counted_at is more than an hour ahead of ledger time; check that it is in UTC";
+    } else if (given_ms > now_ms + LIMIT_TIME_AHEAD_MS && submit->base.count->record.observes) {
+        *message = "counted_at is in the future; check the time zone and the sender's clock";
     } else if (submit->counted_ms < ledger->trimmed.last_ms) {
         *message = "the stock levels at counted_at are unknown because that history has been "
                    "purged; count again";
@@ -117,74 +207,107 @@ static enum ledger_verdict check_time(struct submission *submit)
     return LEDGER_COUNT_STALE;
 }
 
-static void check_added(struct count_command *submit, struct summed_line *line)
+/* Returns a message if the line is refused as stale. */
+static const char *check_line(struct submission *submit, uint32_t i)
 {
-    int64_t earlier =
-        ledger_load_count_line(submit->ledger, submit->count, line->sku).record.counted;
-    if (line->quantity > LIMIT_QUANTITY - earlier) {
+    struct count_command *base = &submit->base;
+    struct summed_line *line = &base->lines->items[i];
+    const struct count_line stored =
+        ledger_load_count_line(base->ledger, base->count, line->sku).record;
+    struct count_line made;
+    if (base->command->add && line->quantity > LIMIT_QUANTITY - stored.counted) {
         line->reason = LEDGER_OVERFLOW;
-        line->available = LIMIT_QUANTITY - earlier;
+        line->available = LIMIT_QUANTITY - stored.counted;
+        return NULL;
     }
+    const char *refusal =
+        base->count->record.observes ? make_line(submit, i, &stored, &made) : NULL;
+    if (refusal != NULL) {
+        line->reason = LEDGER_COUNT_STALE;
+        line->available = base->stocks[i].record.on_hand;
+    }
+    return refusal;
 }
 
 static enum ledger_verdict check(struct count_command *base)
 {
     struct submission *submit = (struct submission *)base;
     struct ledger *ledger = base->ledger;
+    const char *stale = NULL;
     enum ledger_verdict verdict = count_check_open(base);
     verdict = verdict == LEDGER_OK ? check_time(submit) : verdict;
     if (verdict != LEDGER_OK) {
         return verdict;
     }
     count_load_lines(base);
-    for (uint32_t i = 0; base->command->add && i < base->lines->count; i++) {
-        if (base->stocks[i].found) {
-            check_added(base, &base->lines->items[i]);
-        }
+    for (uint32_t i = 0; i < base->lines->count; i++) {
+        const char *message = base->stocks[i].found ? check_line(submit, i) : NULL;
+        stale = stale != NULL ? stale : message;
     }
     submit->later_index =
-        submit->counted_ms < ledger_now_ms(ledger)
+        submit->counted_ms < ledger_now_ms(ledger) && !base->count->record.observes
             ? find_later_index(ledger, base->count->record.opened_index, submit->counted_ms)
             : ledger->index + 1;
-    return ledger_lines_verdict(ledger, base->lines, base->result);
+    verdict = ledger_lines_verdict(ledger, base->lines, base->result);
+    base->result->words = verdict == LEDGER_COUNT_STALE ? stale : NULL;
+    return verdict;
 }
 
 /* ---- apply ---- */
 
-static void submit_line(struct submission *submit, const struct summed_line *line,
-                        const struct stock_record *stock)
+static void submit_line(struct submission *submit, uint32_t i)
 {
     struct count_command *base = &submit->base;
-    struct count_line_slot slot = ledger_load_count_line(base->ledger, base->count, line->sku);
-    const struct count_line *earlier = &slot.record;
-    struct count_line counted = {
-        .is_counted = true,
-        .counted = line->quantity,
-        .expected = on_hand_before(base->ledger, line, stock, submit->later_index),
-        .counted_ms = submit->counted_ms,
-        .actor = base->command->actor,
-    };
-    bool is_stale = stock->counted_ms > counted.counted_ms ||
-                    (base->count->record.strict && counted.expected != stock->on_hand);
-    counted.version = is_stale ? 0 : stock->version;
-    if (base->command->add && earlier->is_counted) {
-        counted.counted += earlier->counted;
-        if (earlier->is_posted) { /* on_hand already has the first part */
-            counted.expected = earlier->counted;
-        } else {
-            counted.expected = earlier->expected;
-            counted.version = earlier->version;
-            counted.counted_ms = earlier->counted_ms;
+    struct bytes sku = base->lines->items[i].sku;
+    struct count_line_slot slot = ledger_load_count_line(base->ledger, base->count, sku);
+    struct count_line line;
+    (void)make_line(submit, i, &slot.record, &line); /* the check has accepted it */
+    if (slot.record.is_counted && !base->command->add) {
+        submit->replaced++;
+        if (slot.record.counted_ms > line.counted_ms && submit->replaced_later.len == 0) {
+            submit->replaced_later = sku;
         }
     }
-    ledger_save_count_line(base->ledger, base->count, line->sku, &slot, &counted);
+    ledger_save_count_line(base->ledger, base->count, sku, &slot, &line);
+}
+
+/* Reports what the sender may not have intended. */
+static void explain(const struct submission *submit)
+{
+    struct ledger *ledger = submit->base.ledger;
+    int64_t given_ms = submit->base.command->counted_at_ms;
+    struct bytes later = submit->replaced_later;
+    struct buffer text = {0};
+    if (submit->replaced != 0) {
+        buffer_printf(&text,
+                      "; %" PRIu32
+                      " %s submitted before and replaced (to count another shelf, use add)",
+                      submit->replaced, submit->replaced == 1 ? "line was" : "lines were");
+    }
+    if (later.len != 0) {
+        buffer_printf(&text, "; warning: the replaced quantity of %.*s was counted more recently",
+                      (int)later.len, (const char *)later.data);
+    }
+    if (given_ms != 0 && given_ms < submit->counted_ms) {
+        buffer_printf(
+            &text,
+            "; counted_at is just before the count was opened, so the opening time was used");
+    }
+    if (text.len != 0) {
+        snprintf(ledger->words, sizeof ledger->words, "%.*s", (int)text.len - 2,
+                 (const char *)text.data + 2);
+        submit->base.result->words = ledger->words;
+    }
+    buffer_free(&text);
 }
 
 static void apply(struct count_command *base)
 {
+    struct submission *submit = (struct submission *)base;
     for (uint32_t i = 0; i < base->lines->count; i++) {
-        submit_line((struct submission *)base, &base->lines->items[i], &base->stocks[i].record);
+        submit_line(submit, i);
     }
+    explain(submit);
 }
 
 void ledger_execute_submit_count(struct ledger *ledger, const struct ledger_command *command,

@@ -20,7 +20,7 @@
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
 #include "commands/repetition.h"
-#include "commands/stock/stock.h"
+#include "commands/stock/observation.h"
 
 /* Held units can be deducted if they are present. Reacquired ones must be available. */
 static void judge_stocks(struct order_context *deduct, bool reacquires)
@@ -35,11 +35,18 @@ static void judge_stocks(struct order_context *deduct, bool reacquires)
         }
         if (reacquires) {
             ledger_judge_hold(line, stock, (struct own_units){0});
+            ledger_excuse_observed(deduct->ledger, deduct->command, line, stock);
             continue;
         }
         int64_t held = order_line_held(ledger_order_line(deduct->order, &at, line));
         int64_t present = ledger_shippable(deduct->order, &stock->record);
         ledger_judge_line(line, stock, held < present ? held : present);
+        /* An observation that is net of confirmed units does not change when they leave. */
+        bool was_left_out = deduct->order->record.confirmed_ms != 0 &&
+                            (stock->record.observed.net_of & NET_OF_CONFIRMED) != 0;
+        if (line->quantity <= held && !was_left_out) {
+            ledger_excuse_observed(deduct->ledger, deduct->command, line, stock);
+        }
     }
 }
 

@@ -17,7 +17,7 @@
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
 #include "commands/repetition.h"
-#include "commands/stock/stock.h"
+#include "commands/stock/observation.h"
 #include "records/store_access.h"
 
 static enum ledger_verdict check_existing(struct order_context *sale)
@@ -64,6 +64,9 @@ static enum ledger_verdict check(struct order_context *sale)
             ledger_judge_line(line, &sale->stocks[i],
                               ledger_shippable(sale->replaced, &sale->stocks[i].record));
         }
+    }
+    for (uint32_t i = 0; i < sale->lines->count; i++) {
+        ledger_excuse_observed(ledger, sale->command, &sale->lines->items[i], &sale->stocks[i]);
     }
     return ledger_lines_verdict(ledger, sale->lines, sale->result);
 }

@@ -28,6 +28,7 @@
 #include "commands/orders/order.h"
 #include "commands/shared_ids.h"
 #include "commands/stock/adjustments.h"
+#include "commands/stock/imports.h"
 #include "records/store_access.h"
 
 /* The keys of the first rows that lie before `now`. */
@@ -239,6 +240,9 @@ static void end_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind 
         break;
     case LEDGER_KIND_ADJUSTMENT:
         ledger_end_adjustment(ledger, when_ms, id, bytes_left);
+        break;
+    case LEDGER_KIND_IMPORT:
+        ledger_purge_import(ledger, when_ms, id, bytes_left);
         break;
     default:
         trim_record(ledger, when_ms, kind, id, bytes_left);

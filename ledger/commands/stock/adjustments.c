@@ -3,8 +3,9 @@
  *
  * With the setting larger_adjustments_wait, a SetStock or AdjustStock above largest_adjustment is
  * stored and gets a number. When another person approves it, it is evaluated against the stock
- * level as it is then, and stays pending if it is refused. A SetStock applies the difference that
- * it would have made when it was requested, as a count does.
+ * level as it is then, and stays pending if it is refused. It is an observation or a movement of
+ * the time when it was requested, and a later observation ends it (observation.h). One that was
+ * requested before ledger version 4 applies its difference at the time of approval.
  *
  * A retry of the original request learns the outcome: its request record outlives the adjustment,
  * and is rewritten when the adjustment ends.
@@ -20,6 +21,58 @@
 #include "records/store_access.h"
 
 enum { LIFE_DAYS = LEDGER_ADJUSTMENT_LIFE_MS / SETTING_DAY_MS };
+
+static const char SUPERSEDED[] =
+    "the stock level was set or counted after this adjustment was requested, so the "
+    "adjustment has ended; request it again if it is still needed";
+
+/* ---- who is who ---- */
+
+/* Takes the first character of a UTF-8 name, in lowercase if it is Latin, Greek or Cyrillic. Longer
+ * sequences are taken byte by byte. Locales are not used, because all nodes must agree. */
+static unsigned take_lowercase(struct reader *name)
+{
+    unsigned c = read_u8(name);
+    if ((c & 0xe0) != 0xc0) {
+        return c >= 'A' && c <= 'Z' ? c + 0x20 : c < 0x80 ? c : c << 16;
+    }
+    c = (c & 0x1f) << 6 | (read_u8(name) & 0x3fu);
+    if ((c >= 0xc0 && c <= 0xde) || (c >= 0x391 && c <= 0x3ab) || (c >= 0x410 && c <= 0x42f)) {
+        return c + 0x20;
+    }
+    if ((c >= 0x139 && c <= 0x148) || (c >= 0x179 && c <= 0x17e)) {
+        return c + (c & 1);
+    }
+    return c >= 0x100 && c <= 0x177 ? c | 1 : c >= 0x400 && c <= 0x40f ? c + 0x50 : c;
+}
+
+static struct reader without_spaces(struct bytes name)
+{
+    struct reader in = reader_of(name);
+    while (in.next != in.end && in.next[0] == ' ') {
+        in.next++;
+    }
+    while (in.next != in.end && in.end[-1] == ' ') {
+        in.end--;
+    }
+    return in;
+}
+
+bool ledger_is_same_person(const struct ledger *ledger, const struct ledger_command *command,
+                           struct bytes actor)
+{
+    if (command->authenticated || ledger_version(ledger) < LEDGER_VERSION_SHELF) {
+        return bytes_equal(command->actor, actor);
+    }
+    struct reader a = without_spaces(command->actor);
+    struct reader b = without_spaces(actor);
+    while (reader_left(&a) > 0 && reader_left(&b) > 0) {
+        if (take_lowercase(&a) != take_lowercase(&b)) {
+            return false;
+        }
+    }
+    return reader_left(&a) == reader_left(&b);
+}
 
 /* ---- records ---- */
 
@@ -51,9 +104,9 @@ static void save_totals(struct ledger *ledger, const struct totals_slot *totals)
                totals->found ? &totals->hash : NULL, buffer_bytes(value), NULL);
 }
 
-static struct adjustment_slot *load(struct ledger *ledger, uint64_t number)
+static struct adjustment_slot *load(struct ledger *ledger, uint64_t number,
+                                    struct adjustment_slot *slot)
 {
-    struct adjustment_slot *slot = &ledger->adjustment;
     struct ledger_key key;
     struct bytes value;
     slot->number = number;
@@ -97,7 +150,7 @@ void ledger_add_pending(struct ledger *ledger, const struct ledger_command *comm
                         struct ledger_result *result)
 {
     struct totals_slot totals = load_totals(ledger);
-    const struct adjustment_record record = {
+    struct adjustment_record record = {
         .is_set = command->kind == LEDGER_SET_STOCK,
         .force = command->force,
         .sku = command->sku,
@@ -117,6 +170,15 @@ void ledger_add_pending(struct ledger *ledger, const struct ledger_command *comm
     result->adjustment = ++totals.record.last;
     ledger_explain_adjustment(ledger, &(struct request_record){0}, result);
     struct ledger_key key;
+    if (ledger_version(ledger) >= LEDGER_VERSION_SHELF) {
+        record.from = ledger_next_row(ledger);
+        record.given_ms = record.is_set ? command->as_of_ms : command->occurred_at_ms;
+        record.quantity = record.is_set ? command->quantity : 0;
+        record.net_of = command_net_of(command);
+        record.import_id = command->import_id;
+        ledger_put_row(ledger,
+                       ledger_key_pending(&key, record.sku, record.warehouse, result->adjustment));
+    }
     ledger_key_adjustment(&key, result->adjustment);
     struct buffer *value = ledger_value(ledger);
     adjustment_record_encode(value, &record);
@@ -140,6 +202,8 @@ void ledger_explain_adjustment(struct ledger *ledger, const struct request_recor
                  " is pending until another person approves it, for up to %d days",
                  result->adjustment, LIFE_DAYS);
         result->words = ledger->words;
+    } else if (result->verdict == LEDGER_COUNT_STALE) {
+        result->words = SUPERSEDED;
     } else if (result->verdict == LEDGER_NOT_APPROVED && by.len == 0) {
         snprintf(ledger->words, sizeof ledger->words,
                  "the adjustment expired because it was not approved within %d days", LIFE_DAYS);
@@ -189,14 +253,13 @@ static void answer_request(struct ledger *ledger, const struct adjustment_slot *
     ledger_put(ledger, &key, &before, buffer_bytes(encoded), NULL);
 }
 
-static void conclude(struct ledger *ledger, const struct adjustment_slot *slot,
-                     struct outcome outcome)
+/* It is no longer pending, but its record is left. */
+static void close_pending(struct ledger *ledger, const struct adjustment_slot *slot,
+                          struct outcome outcome)
 {
+    const struct adjustment_record *record = &slot->record;
     struct totals_slot totals = load_totals(ledger);
     struct ledger_key key;
-    ledger_key_adjustment(&key, slot->number);
-    struct ledger_key row;
-    ledger_key_purge(&row, slot->record.purge_ms, LEDGER_KIND_ADJUSTMENT, ledger_key_bytes(&key));
     if (totals.record.waiting == 0) {
         ledger_inconsistent(
             ledger, "adjustment %" PRIu64 " is pending, but the number of pending adjustments is 0",
@@ -204,10 +267,85 @@ static void conclude(struct ledger *ledger, const struct adjustment_slot *slot,
         return;
     }
     totals.record.waiting--;
+    save_totals(ledger, &totals);
     answer_request(ledger, slot, outcome);
+    if (record->from.index != 0) {
+        ledger_remove_row(ledger,
+                          ledger_key_pending(&key, record->sku, record->warehouse, slot->number));
+    }
+}
+
+static void conclude(struct ledger *ledger, const struct adjustment_slot *slot,
+                     struct outcome outcome)
+{
+    struct ledger_key key;
+    ledger_key_adjustment(&key, slot->number);
+    struct ledger_key row;
+    ledger_key_purge(&row, slot->record.purge_ms, LEDGER_KIND_ADJUSTMENT, ledger_key_bytes(&key));
+    if (!slot->record.is_superseded) {
+        close_pending(ledger, slot, outcome);
+    }
     ledger_remove(ledger, &key, slot->hash);
     ledger_remove_row(ledger, &row);
-    save_totals(ledger, &totals);
+}
+
+static bool note_number(void *context, struct bytes key, struct bytes value)
+{
+    uint64_t number = 0; /* no adjustment has this one */
+    (void)value;
+    (void)ledger_key_read_pending(key, &number);
+    write_u64(context, number);
+    return true;
+}
+
+static void supersede(struct ledger *ledger, struct level level, struct adjustment_slot *slot,
+                      struct bytes actor)
+{
+    const struct ledger_command rejection = {.actor = actor,
+                                             .reason = BYTES_LITERAL("COUNT_STALE")};
+    struct ledger_key key;
+    ledger_tell_rejected(ledger, level.slot, &slot->record, &rejection);
+    close_pending(ledger, slot, (struct outcome){.verdict = LEDGER_COUNT_STALE});
+    slot->record.is_superseded = true;
+    struct buffer *value = ledger_value(ledger);
+    adjustment_record_encode(value, &slot->record);
+    ledger_put(ledger, ledger_key_adjustment(&key, slot->number), &slot->hash, buffer_bytes(value),
+               NULL);
+}
+
+void ledger_supersede_pending(struct ledger *ledger, struct level level, int64_t time_ms,
+                              bool only_feed_rows, const struct ledger_command *command)
+{
+    struct adjustment_slot slot = {
+        0}; /* the ledger's slot may hold the one that is being approved */
+    struct buffer numbers = {0};
+    struct ledger_key first;
+    struct ledger_key end;
+    if (load_totals(ledger).record.waiting == 0) {
+        return;
+    }
+    ledger_key_pending(&first, level.sku, level.warehouse, 0);
+    ledger_key_pending(&end, level.sku, level.warehouse, UINT64_MAX);
+    ledger_scan(ledger, LEDGER_KIND_PENDING, ledger_key_bytes(&first), ledger_key_bytes(&end),
+                note_number, &numbers);
+    for (struct reader in = reader_of(buffer_bytes(&numbers)); reader_left(&in) > 0;) {
+        const struct adjustment_record *record = &load(ledger, read_u64(&in), &slot)->record;
+        ledger_touch(ledger, 1);
+        if (!slot.found) {
+            ledger_inconsistent(ledger, "pending adjustment %" PRIu64 " is missing", slot.number);
+            break;
+        }
+        /* Of two with the same time, the one that was requested later wins. */
+        bool is_older = adjustment_time_ms(record) < time_ms ||
+                        (adjustment_time_ms(record) == time_ms &&
+                         (command->adjustment == 0 || slot.number < command->adjustment));
+        if (is_older &&
+            (!only_feed_rows || (record->given_ms != 0 && record->import_id.len != 0))) {
+            supersede(ledger, level, &slot, command->actor);
+        }
+    }
+    buffer_free(&slot.bytes);
+    buffer_free(&numbers);
 }
 
 void ledger_end_adjustment(struct ledger *ledger, int64_t when_ms, struct bytes id,
@@ -215,7 +353,7 @@ void ledger_end_adjustment(struct ledger *ledger, int64_t when_ms, struct bytes 
 {
     uint64_t number = 0;
     const struct adjustment_slot *slot =
-        ledger_key_read_adjustment(id, &number) ? load(ledger, number) : NULL;
+        ledger_key_read_adjustment(id, &number) ? load(ledger, number, &ledger->adjustment) : NULL;
     if (slot == NULL || !slot->found || slot->record.purge_ms != when_ms) {
         ledger_inconsistent(
             ledger, "a purge row does not match the purge time of adjustment %" PRIu64, number);
@@ -229,12 +367,16 @@ void ledger_end_adjustment(struct ledger *ledger, int64_t when_ms, struct bytes 
 
 /* ---- the commands ---- */
 
-static enum ledger_verdict check_exists(const struct adjustment_slot *slot,
-                                        struct ledger_result *result)
+static enum ledger_verdict check_is_pending(const struct adjustment_slot *slot,
+                                            struct ledger_result *result)
 {
     if (!slot->found) {
         result->words = "there is no pending adjustment with this number";
         return LEDGER_ADJUSTMENT_NOT_FOUND;
+    }
+    if (slot->record.is_superseded) {
+        result->words = SUPERSEDED;
+        return LEDGER_COUNT_STALE;
     }
     return LEDGER_OK;
 }
@@ -245,34 +387,55 @@ struct approval {
     struct ledger_result *result;
     const struct adjustment_slot *slot;
     struct ledger_command requested; /* the SetStock or AdjustStock to execute */
+    struct observation observation;  /* of a SetStock */
 };
 
-/* Works out the quantity that an approved SetStock sets. */
+static struct stock_slot show_stock(struct approval *approval)
+{
+    const struct adjustment_record *record = &approval->slot->record;
+    const struct ledger_command level = {.sku = record->sku, .warehouse = record->warehouse};
+    struct stock_slot stock;
+    ledger_load_stock(approval->ledger, record->sku, record->warehouse, &stock);
+    ledger_result_stock(approval->result, &level, &stock);
+    return stock;
+}
+
+/* Works out the difference that an approved SetStock makes by now. */
 static enum ledger_verdict check_set(struct approval *approval)
 {
     const struct adjustment_record *record = &approval->slot->record;
-    struct stock_slot stock;
-    ledger_load_stock(approval->ledger, record->sku, record->warehouse, &stock);
-    ledger_result_stock(approval->result, &approval->requested, &stock);
+    struct observation *observation = &approval->observation;
+    struct stock_slot stock = show_stock(approval);
+    observation->difference = record->change;
+    if (record->from.index != 0) {
+        const struct level level = {record->sku, record->warehouse, &stock};
+        const struct dated_range range = {
+            .from = record->from, .time_ms = adjustment_time_ms(record), .net_of = record->net_of};
+        struct dated_sums sums;
+        approval->result->words = ledger_sum_dated(approval->ledger, level, range, &sums);
+        observation->time_ms = range.time_ms;
+        observation->difference -= sums.net;
+        return approval->result->words == NULL ? LEDGER_OK : LEDGER_TIME_OUT_OF_RANGE;
+    }
     if (record->version == 0 ? stock.found : record->version < stock.record.counted_version) {
         approval->result->words =
             "the stock level was set or counted after this adjustment was requested; "
             "reject it, and request it again if it is still needed";
         return LEDGER_COUNT_STALE;
     }
-    int64_t on_hand = stock.record.on_hand + record->change;
-    approval->requested.quantity = on_hand > 0 ? on_hand : 0;
-    return on_hand > LIMIT_QUANTITY ? LEDGER_OVERFLOW : LEDGER_OK;
+    observation->time_ms = ledger_now_ms(approval->ledger);
+    observation->difference = observation_correction(observation, &stock.record);
+    return LEDGER_OK;
 }
 
 static enum ledger_verdict check_approval(struct approval *approval)
 {
     const struct adjustment_record *record = &approval->slot->record;
-    enum ledger_verdict verdict = check_exists(approval->slot, approval->result);
+    enum ledger_verdict verdict = check_is_pending(approval->slot, approval->result);
     if (verdict != LEDGER_OK) {
         return verdict;
     }
-    if (bytes_equal(approval->command->actor, record->actor)) {
+    if (ledger_is_same_person(approval->ledger, approval->command, record->actor)) {
         approval->result->words =
             "the requester cannot approve their own adjustment; another person must approve it";
         return LEDGER_NOT_APPROVED;
@@ -286,8 +449,17 @@ static enum ledger_verdict check_approval(struct approval *approval)
         .trace_id = record->trace_id,
         .sku = record->sku,
         .warehouse = record->warehouse,
-        .quantity = record->change,
+        .quantity = record->is_set ? record->quantity : record->change,
         .force = record->force,
+        .as_of_ms = record->is_set ? record->given_ms : 0,
+        .net_of_confirmed = (record->net_of & NET_OF_CONFIRMED) != 0,
+        .net_of_unsellable = (record->net_of & NET_OF_UNSELLABLE) != 0,
+        .import_id = record->import_id,
+        .occurred_at_ms =
+            !record->is_set && record->given_ms < record->asked_ms ? record->given_ms : 0,
+        .pending_since_ms =
+            !record->is_set && record->from.index != 0 ? adjustment_time_ms(record) : 0,
+        .adjustment = record->from.index != 0 ? approval->slot->number : 0,
         .approved_by = approval->command->actor,
     };
     return record->is_set ? check_set(approval) : LEDGER_OK;
@@ -299,14 +471,17 @@ void ledger_execute_approve_adjustment(struct ledger *ledger, const struct ledge
     struct approval approval = {.ledger = ledger,
                                 .command = command,
                                 .result = result,
-                                .slot = load(ledger, command->adjustment)};
+                                .slot = load(ledger, command->adjustment, &ledger->adjustment)};
     result->verdict = check_approval(&approval);
     if (!ledger_should_apply(ledger, result)) {
+        if (approval.slot->found && approval.slot->record.is_superseded) {
+            show_stock(&approval);
+        }
         return;
     }
     /* The requested command has a check of its own. */
     if (approval.requested.kind == LEDGER_SET_STOCK) {
-        ledger_execute_set_stock(ledger, &approval.requested, result);
+        ledger_set_stock(ledger, &approval.requested, &approval.observation, result);
     } else {
         ledger_execute_adjust_stock(ledger, &approval.requested, result);
     }
@@ -320,10 +495,12 @@ void ledger_execute_approve_adjustment(struct ledger *ledger, const struct ledge
 void ledger_execute_reject_adjustment(struct ledger *ledger, const struct ledger_command *command,
                                       struct ledger_result *result)
 {
-    const struct adjustment_slot *slot = load(ledger, command->adjustment);
-    result->verdict = check_exists(slot, result);
+    const struct adjustment_slot *slot = load(ledger, command->adjustment, &ledger->adjustment);
+    result->verdict = check_is_pending(slot, result);
     if (ledger_should_apply(ledger, result)) {
-        ledger_tell_rejected(ledger, &slot->record, command);
+        struct stock_slot stock;
+        ledger_load_stock(ledger, slot->record.sku, slot->record.warehouse, &stock);
+        ledger_tell_rejected(ledger, &stock, &slot->record, command);
         conclude(ledger, slot,
                  (struct outcome){.verdict = LEDGER_NOT_APPROVED, .rejection = command});
     }

@@ -8,6 +8,7 @@
 
 #include "commands/admin/settings.h"
 #include "commands/command.h"
+#include "commands/stock/observation.h"
 
 /* Sellable units are what is left of on_hand, so they have no counter. */
 static void add_units(struct stock_change *change, enum ledger_condition condition, int64_t units)
@@ -49,6 +50,10 @@ static enum ledger_verdict check(struct ledger *ledger, const struct ledger_comm
     }
     if (command->discard && largest != 0 && command->quantity > largest) {
         return ledger_exceeds_setting(ledger, result, LEDGER_SETTING_largest_adjustment);
+    }
+    if (command->discard && command->from_condition <= LEDGER_SELLABLE &&
+        ledger_departure_is_observed(ledger, command, slot, command->quantity)) {
+        return LEDGER_OK;
     }
     if (command->quantity > units_in(stock, command->from_condition)) {
         result->words = "the stock level has fewer units in the condition that they are taken from";

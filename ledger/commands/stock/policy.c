@@ -5,13 +5,15 @@
  * SetStock revives it; existing holds stay.
  */
 #include "commands/command.h"
-#include "commands/stock/stock.h"
+#include "commands/stock/imports.h"
 
 static void apply(struct ledger *ledger, const struct ledger_command *command,
                   struct stock_slot *slot)
 {
     struct stock_record *stock = &slot->record;
     const struct stock_record before = *stock;
+    uint32_t warehouse = ledger_warehouse(command->warehouse);
+    ledger_note_imported_policy(ledger, command, (struct level){command->sku, warehouse, slot});
     stock->retired = stock->retired || command->kind == LEDGER_RETIRE_SKU;
     if (command->has_low_stock_threshold) {
         stock->low_stock_threshold = command->low_stock_threshold;
@@ -22,11 +24,12 @@ static void apply(struct ledger *ledger, const struct ledger_command *command,
     if (command->has_backorder_limit) {
         stock->backorder_limit = command->backorder_limit;
     }
-    if (stock->retired != before.retired || stock->safety_stock != before.safety_stock ||
-        stock->low_stock_threshold != before.low_stock_threshold ||
-        stock->backorder_limit != before.backorder_limit) {
-        ledger_record_edit(ledger, command->sku, ledger_warehouse(command->warehouse), slot,
-                           &before, &(struct stock_change){.command = command});
+    if (stock->retired != before.retired || !stock_has_same_policies(stock, &before)) {
+        ledger_record_edit(ledger, command->sku, warehouse, slot, &before,
+                           &(struct stock_change){.command = command});
+    } else if (memcmp(stock->policy_import, before.policy_import, sizeof before.policy_import) !=
+               0) {
+        ledger_store_stock(ledger, command->sku, warehouse, slot);
     }
 }
 
@@ -35,7 +38,9 @@ void ledger_execute_set_policy(struct ledger *ledger, const struct ledger_comman
 {
     struct stock_slot stock;
     ledger_load_stock(ledger, command->sku, ledger_warehouse(command->warehouse), &stock);
-    result->verdict = stock.found ? LEDGER_OK : LEDGER_SKU_NOT_FOUND;
+    result->verdict = !stock.found                                  ? LEDGER_SKU_NOT_FOUND
+                      : ledger_import_of(ledger, command).is_undone ? LEDGER_IMPORT_UNDONE
+                                                                    : LEDGER_OK;
     if (ledger_should_apply(ledger, result)) {
         apply(ledger, command, &stock);
         ledger_result_stock(result, command, &stock);

@@ -15,6 +15,7 @@
 
 #include "commands/admin/warehouse.h"
 #include "commands/orders/cover.h"
+#include "commands/stock/observation.h"
 #include "queries/changes.h"
 #include "records/store_access.h"
 
@@ -99,11 +100,17 @@ void ledger_note_counted(const struct ledger *ledger, struct stock_slot *slot, b
 void ledger_save_stock(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
                        struct stock_slot *slot)
 {
+    slot->record.updated_ms = ledger_now_ms(ledger);
+    slot->record.last_index = ledger->index;
+    ledger_store_stock(ledger, sku, warehouse, slot);
+}
+
+void ledger_store_stock(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
+                        struct stock_slot *slot)
+{
     struct ledger_key key;
     ledger_key_stock(&key, sku, warehouse);
     struct buffer *value = ledger_value(ledger);
-    slot->record.updated_ms = ledger_now_ms(ledger);
-    slot->record.last_index = ledger->index;
     stock_record_encode(value, &slot->record);
     const struct hash128 *before = slot->found ? &slot->hash : NULL;
     ledger_put(ledger, &key, before, buffer_bytes(value), &slot->hash);
@@ -177,6 +184,7 @@ static inline void fill_row(struct history_record *row, const struct ledger *led
         row->remark = change->command->remark;
         row->trace_id = change->command->trace_id;
         row->approved_by = change->command->approved_by;
+        row->import_id = change->command->import_id;
     }
 }
 
@@ -207,11 +215,29 @@ static inline void finish_row(struct history_record *row, struct stock_slot *slo
     }
 }
 
+/* Whether the change is a movement that occurred before now, and has no date yet. */
+static inline bool is_late_movement(const struct ledger *ledger, const struct stock_change *change)
+{
+    const struct ledger_command *command = change->command;
+    if (command == NULL || (command->occurred_at_ms | command->pending_since_ms) == 0) {
+        return false;
+    }
+    /* Units that are discarded on arrival never stood on a shelf, so their time does not matter. */
+    bool passes_through = command->discard && command->kind != LEDGER_MARK_STOCK;
+    return change->occurred_ms == 0 && !passes_through &&
+           (change->on_hand | change->damaged | change->inspection) != 0 &&
+           (command->pending_since_ms != 0 || command->occurred_at_ms < ledger_now_ms(ledger));
+}
+
 void ledger_change_stock(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
                          struct stock_slot *slot, const struct stock_change *change)
 {
     struct stock_record *stock = &slot->record;
     struct history_record row;
+    if (is_late_movement(ledger, change)) {
+        ledger_book_late_movement(ledger, (struct level){sku, warehouse, slot}, change);
+        return;
+    }
     fill_row(&row, ledger, stock, change);
     if (change->op == HISTORY_SET || change->op == HISTORY_COUNT) {
         shrink_marks(&row);
@@ -231,8 +257,16 @@ void ledger_change_stock(struct ledger *ledger, struct bytes sku, uint32_t wareh
     if (!slot->found) {
         stock->version = 1;
         stock->created_ms = ledger_now_ms(ledger);
+        if (row.has_available && change->op != HISTORY_SET) {
+            stock->observed.time_ms = NEVER_OBSERVED_MS;
+        }
     } else if (change->on_hand != 0) {
         stock->version++;
+    }
+    if (change->occurred_ms != 0) {
+        row.occurred_ms = change->occurred_ms;
+        row.previous_dated = stock->last_dated;
+        stock->last_dated = ledger_next_row(ledger);
     }
     stock->on_hand = row.on_hand_after;
     stock->reserved = row.reserved_after;
@@ -327,18 +361,17 @@ void ledger_tell_lacking(struct ledger *ledger, struct stock_slot *slot,
     tell(ledger, line->sku, line->warehouse, slot, &row);
 }
 
-void ledger_tell_rejected(struct ledger *ledger, const struct adjustment_record *adjustment,
+void ledger_tell_rejected(struct ledger *ledger, struct stock_slot *slot,
+                          const struct adjustment_record *adjustment,
                           const struct ledger_command *command)
 {
     const struct stock_change change = {.op = HISTORY_REJECTED, .command = command};
-    struct stock_slot slot;
     struct history_record row;
-    ledger_load_stock(ledger, adjustment->sku, adjustment->warehouse, &slot);
-    fill_row(&row, ledger, &slot.record, &change);
+    fill_row(&row, ledger, &slot->record, &change);
     row.requested = adjustment->change;
     row.asked_by = adjustment->actor;
-    if (slot.found) {
-        tell(ledger, adjustment->sku, adjustment->warehouse, &slot, &row);
+    if (slot->found) {
+        tell(ledger, adjustment->sku, adjustment->warehouse, slot, &row);
     }
 }
 

@@ -36,6 +36,8 @@ struct stock_change {
     int64_t confirmed;                    /* by how much; these three from ledger version 4 on */
     int64_t damaged;
     int64_t inspection;
+    int64_t
+        occurred_ms; /* makes the row a dated one; only observation.c and undo_import.c set it */
     bool more_comes; /* the command changes this slot once more, and alarms wait for that */
 };
 /* Changes the stock (creating it if it was not found) and writes the history row. The slot follows.
@@ -49,6 +51,9 @@ void ledger_note_counted(const struct ledger *ledger, struct stock_slot *slot, b
  * Where less or more of it can be had now, ledger_tell_alarm comes next. */
 void ledger_save_stock(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
                        struct stock_slot *slot);
+/* The same for bookkeeping that is no change of the stock level: updated_ms and last_index stay. */
+void ledger_store_stock(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
+                        struct stock_slot *slot);
 /* A row that the stock is low now, or overcommitted, or is not any more, if that has changed; the
  * change says who did it. */
 void ledger_tell_alarm(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
@@ -70,7 +75,8 @@ void ledger_tell_lacking(struct ledger *ledger, struct stock_slot *slot,
                          const struct ledger_command *command,
                          const struct ledger_failed_line *line);
 /* A row that the command has turned this down. A stock that is not there has no history. */
-void ledger_tell_rejected(struct ledger *ledger, const struct adjustment_record *adjustment,
+void ledger_tell_rejected(struct ledger *ledger, struct stock_slot *slot,
+                          const struct adjustment_record *adjustment,
                           const struct ledger_command *command);
 void ledger_result_stock(struct ledger_result *result, const struct ledger_command *command,
                          const struct stock_slot *slot);

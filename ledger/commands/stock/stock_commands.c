@@ -1,15 +1,18 @@
 /*
- * stock_commands.c - SetStock and AdjustStock.
+ * stock_commands.c - SetStock, an observation, and AdjustStock, a movement (observation.h).
  *
  * A stock level that does not exist has version 0. A change above the setting largest_adjustment is
  * refused early, but becomes a pending adjustment (adjustments.c) only if nothing else refuses it.
  * The result shows the stock level after a refusal too, so that a client sees what it conflicted
  * with.
  */
+#include <inttypes.h>
+#include <stdio.h>
+
 #include "commands/admin/settings.h"
 #include "commands/command.h"
 #include "commands/stock/adjustments.h"
-#include "commands/stock/stock.h"
+#include "commands/stock/imports.h"
 
 struct stock_command {
     struct ledger *ledger;
@@ -17,7 +20,8 @@ struct stock_command {
     struct ledger_result *result;
     uint32_t warehouse;
     struct stock_slot stock;
-    int64_t change; /* of on_hand */
+    int64_t change;                 /* of on_hand */
+    struct observation observation; /* of a SetStock */
 };
 
 static void begin(struct stock_command *context, struct ledger *ledger,
@@ -28,6 +32,11 @@ static void begin(struct stock_command *context, struct ledger *ledger,
                                       .result = result,
                                       .warehouse = ledger_warehouse(command->warehouse)};
     ledger_load_stock(ledger, command->sku, context->warehouse, &context->stock);
+}
+
+static struct level level_of(struct stock_command *context)
+{
+    return (struct level){context->command->sku, context->warehouse, &context->stock};
 }
 
 static bool has_other_version(const struct stock_command *context)
@@ -61,58 +70,114 @@ static void finish(struct stock_command *context)
 {
     if (context->result->verdict == LEDGER_AWAITS_APPROVAL) {
         ledger_add_pending(context->ledger, context->command, &context->stock.record,
-                           context->change, context->result);
+                           context->command->kind == LEDGER_SET_STOCK
+                               ? context->observation.difference
+                               : context->change,
+                           context->result);
     }
     ledger_result_stock(context->result, context->command, &context->stock);
 }
 
 /* ---- SetStock ---- */
 
-static enum ledger_verdict check_set(struct stock_command *set)
+/* Whether the observation would leave fewer sellable units than orders hold. One that gives its
+ * time is recorded anyway, as a count is. */
+static bool is_below_reserved(const struct stock_command *set)
 {
+    const struct stock_record *stock = &set->stock.record;
+    int64_t sellable = stock_sellable(stock) + set->change;
+    return set->change != 0 && (sellable > 0 ? sellable : 0) < stock->reserved &&
+           !set->command->force && set->command->as_of_ms == 0;
+}
+
+/* `approved` is the observation of a pending adjustment, or NULL. */
+static enum ledger_verdict check_set(struct stock_command *set, const struct observation *approved)
+{
+    struct ledger *ledger = set->ledger;
     const struct ledger_command *command = set->command;
     const struct stock_record *stock = &set->stock.record;
+    struct observation *observation = &set->observation;
+    *observation =
+        approved != NULL
+            ? *approved
+            : (struct observation){.time_ms = ledger_time_or_now(ledger, command->as_of_ms)};
+    observation->net_of = command_net_of(command);
+    observation->is_feed = ledger_is_feed_row(command);
+    observation->import = import_tag(command->import_id);
+    if (ledger_import_of(ledger, command).is_undone) {
+        return LEDGER_IMPORT_UNDONE;
+    }
+    if (observation->is_feed && approved == NULL &&
+        ledger_feed_row_is_known(ledger, command, level_of(set))) {
+        set->result->replayed = true;
+        return LEDGER_OK;
+    }
     if (has_other_version(set)) {
         return command->expected_version == 0 ? LEDGER_ALREADY_EXISTS : LEDGER_VERSION_MISMATCH;
     }
-    set->change = command->quantity - stock->on_hand;
-    bool is_below = stock->reserved > 0 &&
-                    command->quantity - stock_unsellable(stock) < stock->reserved &&
-                    set->change != 0 && !command->force;
-    return check_size(set, is_below ? LEDGER_BELOW_RESERVED : LEDGER_OK);
+    if (observation_is_stale(observation, stock)) {
+        set->result->words = "the stock level has a newer observation, so this one changes nothing";
+        return LEDGER_COUNT_STALE;
+    }
+    if (approved == NULL) {
+        int64_t expected;
+        set->result->words = ledger_expected_at(ledger, level_of(set), observation->time_ms,
+                                                observation->net_of, &expected);
+        if (set->result->words != NULL) {
+            return LEDGER_TIME_OUT_OF_RANGE;
+        }
+        observation->difference = command->quantity - expected;
+    }
+    if (observation_overflows(observation, stock)) {
+        return LEDGER_OVERFLOW;
+    }
+    set->change = observation_correction(observation, stock);
+    return check_size(set, is_below_reserved(set) ? LEDGER_BELOW_RESERVED : LEDGER_OK);
 }
 
 static void apply_set(struct stock_command *set)
 {
+    struct ledger *ledger = set->ledger;
     struct stock_slot *stock = &set->stock;
-    struct bytes sku = set->command->sku;
-    const struct stock_change change = {
-        .op = HISTORY_SET, .on_hand = set->change, .command = set->command};
-    if (stock->record.retired) {
+    if (set->observation.import != 0) {
+        ledger_note_imported_stock(ledger, set->command, level_of(set), &set->observation);
+    }
+    if (stock->record.retired && !set->observation.is_feed) {
         const struct stock_record before = stock->record;
+        const struct stock_change revival = {.command = set->command,
+                                             .more_comes = set->change != 0};
         stock->record.retired = false;
-        ledger_record_edit(
-            set->ledger, sku, set->warehouse, stock, &before,
-            &(struct stock_change){.command = set->command, .more_comes = set->change != 0});
+        ledger_record_edit(ledger, set->command->sku, set->warehouse, stock, &before, &revival);
     }
-    if (stock->found && set->change != 0) {
-        ledger_note_counted(set->ledger, stock, true);
+    ledger_observe(ledger, level_of(set), &set->observation,
+                   (struct stock_change){.op = HISTORY_SET, .command = set->command});
+    set->result->correction = ledger_version(ledger) >= LEDGER_VERSION_SHELF ? set->change : 0;
+    if (set->change != set->observation.difference) {
+        snprintf(ledger->words, sizeof ledger->words,
+                 "more units have left since the observation than it found, so on_hand is 0 "
+                 "instead of %" PRId64,
+                 set->observation.difference - set->change);
+        set->result->words = ledger->words;
     }
-    if (!stock->found || set->change != 0) {
-        ledger_change_stock(set->ledger, sku, set->warehouse, stock, &change);
+}
+
+void ledger_set_stock(struct ledger *ledger, const struct ledger_command *command,
+                      const struct observation *approved, struct ledger_result *result)
+{
+    struct stock_command set;
+    begin(&set, ledger, command, result);
+    result->existed = command->import_id.len != 0 && set.stock.found;
+    result->verdict = check_set(&set, approved);
+    if (ledger_should_apply(ledger, result)) {
+        apply_set(&set);
     }
+    finish(&set);
 }
 
 void ledger_execute_set_stock(struct ledger *ledger, const struct ledger_command *command,
                               struct ledger_result *result)
 {
-    struct stock_command set;
-    begin(&set, ledger, command, result);
-    result->verdict = check_set(&set);
-    if (ledger_should_apply(ledger, result)) {
-        apply_set(&set);
-    }
-    finish(&set);
+    ledger_set_stock(ledger, command, NULL, result);
 }
 
 /* ---- AdjustStock ---- */
@@ -128,7 +193,8 @@ static enum ledger_verdict check_adjust(struct stock_command *adjust)
         return LEDGER_VERSION_MISMATCH;
     }
     adjust->change = change;
-    if (change < 0 && -change > stock_sellable(stock) - stock->reserved) {
+    if (change < 0 && -change > stock_sellable(stock) - stock->reserved &&
+        !ledger_departure_is_observed(adjust->ledger, adjust->command, &adjust->stock, -change)) {
         return check_size(adjust, LEDGER_INSUFFICIENT_STOCK);
     }
     return check_size(adjust,

@@ -9,7 +9,7 @@
 
 #include "commands/command.h"
 #include "commands/command_lines.h"
-#include "commands/stock/stock.h"
+#include "commands/stock/observation.h"
 
 enum ledger_verdict ledger_check_departure(struct ledger *ledger,
                                            const struct ledger_command *command,
@@ -28,6 +28,7 @@ enum ledger_verdict ledger_check_departure(struct ledger *ledger,
         if (!command->from_outside) {
             ledger_load_stock(ledger, line->sku, line->warehouse, &sources[i]);
             ledger_judge_free(line, &sources[i], (struct own_units){0});
+            ledger_excuse_observed(ledger, command, line, &sources[i]);
         }
         room = line_check_room(line, room);
     }

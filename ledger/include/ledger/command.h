@@ -156,6 +156,14 @@ struct ledger_command {
     uint64_t adjustment;
     /* SetStock, AdjustStock: who has approved it, once it has waited. Never in a log. */
     struct bytes approved_by;
+    int64_t pending_since_ms; /* an approved AdjustStock: when it occurred. Never in a log. */
+    /* SetStock; the id: SetPolicy and UndoImport, too */
+    int64_t as_of_ms; /* 0: now */
+    bool net_of_confirmed;
+    bool net_of_unsellable;
+    struct bytes import_id;
+    /* those that move units */
+    int64_t occurred_at_ms; /* 0: now */
     /* SetUser, RemoveUser, AddToken, RemoveToken */
     struct bytes user;
     struct ledger_grants grants;
@@ -176,6 +184,12 @@ struct ledger_command {
 #undef X
     struct ledger_settings settings;
 };
+
+/* A feed row is a SetStock of an import that says when it was observed. */
+static inline bool ledger_is_feed_row(const struct ledger_command *command)
+{
+    return command->as_of_ms != 0 && command->import_id.len != 0;
+}
 
 /* The rules of form: ids, texts, quantities, line counts, request ids where they are needed. True
  * if the ledger may judge the command; else why not, in words that name the field. Admission calls

@@ -101,6 +101,12 @@
     MAYBE(56, history_exported, SETTING, settings.history_exported)                                \
     MAYBE(57, reserve_failed_events, SETTING, settings.reserve_failed_events)                      \
     MAYBE(40, read_only, SETTING, settings.read_only)                                              \
+    /* of observations and movements */                                                            \
+    X(72, as_of, TIME, as_of_ms)                                                                   \
+    X(73, occurred_at, TIME, occurred_at_ms)                                                       \
+    X(74, net_of_confirmed, FLAG, net_of_confirmed)                                                \
+    X(75, net_of_unsellable, FLAG, net_of_unsellable)                                              \
+    X(76, import_id, ID, import_id)                                                                \
     /* of commands on users */                                                                     \
     X(58, user, ID, user)                                                                          \
     X(59, grants, GRANTS, grants)                                                                  \

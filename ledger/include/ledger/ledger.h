@@ -61,6 +61,9 @@ struct ledger_result {
     struct bytes stock_sku;
     uint32_t stock_warehouse;
     struct stock_record stock;
+    int64_t correction; /* SetStock from ledger version 4 on: by how much on_hand changed */
+    bool has_undo;      /* UndoImport: as it is now */
+    struct undo_totals undo;
 };
 
 /* Gets the result of each command, in order, and its place in the entry; a batch has a result for

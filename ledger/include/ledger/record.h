@@ -38,6 +38,9 @@ struct stock_observed {
     int64_t shortfall_ms;
 };
 
+/* The time_ms of a stock level that a movement created. */
+#define NEVER_OBSERVED_MS 1
+
 /* The position of a history row; index 0: none. */
 struct row_link {
     int64_t index;
@@ -77,6 +80,38 @@ struct stock_record {
     int64_t policy_import[STOCK_POLICIES]; /* the tag of the import that set each; 0: none */
     bool disabled; /* its warehouse is; not stored, but set whenever the ledger reads the record */
 };
+
+/* When the stock level was last observed, not counting feed rows that made no correction. */
+static inline int64_t stock_observed_ms(const struct stock_record *stock)
+{
+    return stock->observed.time_ms != 0 ? stock->observed.time_ms
+           : stock->counted_ms != 0     ? stock->counted_ms
+                                        : stock->created_ms;
+}
+
+static inline int64_t stock_newest_observed_ms(const struct stock_record *stock)
+{
+    return stock->observed.newest_ms != 0 ? stock->observed.newest_ms : stock_observed_ms(stock);
+}
+
+static inline int64_t stock_basis_ms(const struct stock_record *stock)
+{
+    return stock->observed.basis_ms != 0 ? stock->observed.basis_ms : stock_observed_ms(stock);
+}
+
+static inline int64_t *stock_policy(struct stock_record *stock, int policy)
+{
+    return policy == POLICY_LOW_STOCK      ? &stock->low_stock_threshold
+           : policy == POLICY_SAFETY_STOCK ? &stock->safety_stock
+                                           : &stock->backorder_limit;
+}
+
+static inline bool stock_has_same_policies(const struct stock_record *a,
+                                           const struct stock_record *b)
+{
+    return a->low_stock_threshold == b->low_stock_threshold && a->safety_stock == b->safety_stock &&
+           a->backorder_limit == b->backorder_limit;
+}
 
 static inline int64_t stock_unsellable(const struct stock_record *stock)
 {
@@ -224,7 +259,9 @@ enum history_op {
     HISTORY_BACKORDER = 11, /* units are promised that are not there yet */
     HISTORY_COVER = 12,     /* they are there, and reserved */
     HISTORY_CONFIRM = 15,   /* reserved units become confirmed */
-    HISTORY_MARK = 17,      /* units changed their condition */
+    HISTORY_CORRECTION =
+        13,            /* offsets a movement that an observation included, or undoes an import */
+    HISTORY_MARK = 17, /* units changed their condition */
     HISTORY_WRITE_OFF = 18,
     /* From here on no unit moves. Alarms: rows of their own after the change that made it so, or
      * the policy. */
@@ -264,6 +301,12 @@ static inline bool history_op_is_edit(enum history_op op)
 static inline bool history_op_moves_units(enum history_op op)
 {
     return op < HISTORY_LOW_STOCK;
+}
+
+/* A change of on_hand is either a correction or a movement. */
+static inline bool history_op_is_correction(enum history_op op)
+{
+    return op == HISTORY_SET || op == HISTORY_COUNT || op == HISTORY_CORRECTION;
 }
 
 static inline bool history_op_is_alarm(enum history_op op)
@@ -479,6 +522,55 @@ struct adjustment_record {
     struct bytes reason;
     struct bytes remark;
     struct bytes trace_id;
+    /* If it was requested at ledger version 4 or later: */
+    struct row_link from; /* the next history row at that moment; index 0: an earlier version */
+    int64_t given_ms;     /* the command's as_of or occurred_at */
+    int64_t quantity;     /* these three: of a SetStock */
+    int64_t net_of;
+    struct bytes import_id;
+    bool is_superseded; /* no longer pending; kept so that an approval can be told why */
+};
+
+/* When it was observed, or occurred. */
+static inline int64_t adjustment_time_ms(const struct adjustment_record *adjustment)
+{
+    return adjustment->given_ms != 0 && adjustment->given_ms < adjustment->asked_ms
+               ? adjustment->given_ms
+               : adjustment->asked_ms;
+}
+
+/* The progress of an undo, in stock levels. */
+struct undo_totals {
+    uint64_t restored;
+    uint64_t skipped;
+    bool done;
+};
+
+/* An import that can be undone (commands/stock/imports.h). */
+struct import_record {
+    bool is_undone; /* from the first UndoImport on */
+    bool is_purging;
+    int64_t purge_ms;
+    struct undo_totals undo;
+    struct bytes next; /* the key of the level record from which the undo or the purge goes on */
+};
+
+enum {
+    IMPORTED_STOCK = 1,  /* it observed the stock level, */
+    IMPORTED_CHANGE = 2, /* and that was more than a feed row without a correction */
+    IMPORTED_REVIVAL = 4,
+    IMPORTED_POLICY = 8, /* shifted left by enum stock_policy */
+};
+
+/* What an import did to one stock level. */
+struct imported_level {
+    int64_t flags;
+    int64_t as_of_ms; /* these two: of its last SetStock */
+    int64_t quantity;
+    struct row_link from; /* the next history row before its first one */
+    struct stock_observed before;
+    int64_t policies[STOCK_POLICIES]; /* before it changed them */
+    int64_t policy_import[STOCK_POLICIES];
 };
 
 /* Of all adjustments that have ever waited. */
@@ -500,8 +592,9 @@ struct count_totals {
 struct count_record {
     uint32_t warehouse;
     enum count_state state;
-    bool strict; /* what has changed since it was counted is not posted */
-    bool whole;  /* it was opened for the whole warehouse, and not for some SKUs */
+    bool strict;   /* what has changed since it was counted is not posted */
+    bool whole;    /* it was opened for the whole warehouse, and not for some SKUs */
+    bool observes; /* it was opened at ledger version 4 or later: its lines are observations */
     int64_t opened_ms;
     uint64_t opened_index;
     uint32_t opened_sub; /* among the counts that were opened at this index */
@@ -522,6 +615,10 @@ struct count_line {
     uint64_t version;   /* of the stock then; 0: what was counted can't be compared any more */
     int64_t counted_ms; /* when */
     struct bytes actor; /* who */
+    /* If the count observes. Dated rows from this position on are not yet in `expected`, which may
+     * be negative. */
+    struct row_link from;
+    int64_t until_ms; /* when the last of its shelves was counted */
 };
 
 /* Room for decoded arrays, reused from record to record. Zero-initialise; the _free calls leave
@@ -578,6 +675,10 @@ bool adjustment_record_decode(struct bytes value, struct adjustment_record *adju
 void adjustments_record_encode(struct buffer *out, const struct adjustments_record *all);
 bool adjustments_record_decode(struct bytes value, struct adjustments_record *all,
                                struct error *error);
+void import_record_encode(struct buffer *out, const struct import_record *import);
+bool import_record_decode(struct bytes value, struct import_record *import, struct error *error);
+void imported_level_encode(struct buffer *out, const struct imported_level *level);
+bool imported_level_decode(struct bytes value, struct imported_level *level, struct error *error);
 void count_record_encode(struct buffer *out, const struct count_record *count);
 bool count_record_decode(struct bytes value, struct count_record *count, struct error *error);
 void count_line_encode(struct buffer *out, const struct count_line *line);

@@ -35,9 +35,11 @@ enum ledger_kind {
     LEDGER_KIND_CHANGES = 'C',    /* index sub: whose the history rows up to this one are */
     LEDGER_KIND_COUNT = 'Q',      /* count id: a stocktaking; NUL index sub sku: a line */
     LEDGER_KIND_ADJUSTMENT = 'J', /* number: what waits for a second person */
-    LEDGER_KIND_BACKORDER = 'B',  /* sku NUL warehouse index sub: order lines that wait for units */
-    LEDGER_KIND_TO_COVER = 'b',   /* sku NUL warehouse: stocks that have units for those */
-    LEDGER_KIND_ITEM = 'G',       /* sku: its name and barcode */
+    LEDGER_KIND_PENDING = 'j',    /* sku NUL warehouse number: the pending adjustments of a stock */
+    LEDGER_KIND_IMPORT = 'F',    /* tag: an import; tag sku NUL warehouse: what it did to a stock */
+    LEDGER_KIND_BACKORDER = 'B', /* sku NUL warehouse index sub: order lines that wait for units */
+    LEDGER_KIND_TO_COVER = 'b',  /* sku NUL warehouse: stocks that have units for those */
+    LEDGER_KIND_ITEM = 'G',      /* sku: its name and barcode */
     LEDGER_KIND_ITEM_INDEX = 'g', /* term sku: for the search (item.h) */
     LEDGER_KIND_USER = 'U',       /* name */
     LEDGER_KIND_TOKEN = 'K',      /* a token's hash: whose it is */

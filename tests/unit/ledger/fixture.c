@@ -153,6 +153,8 @@ static void compare_result(void *context, uint32_t position, const struct ledger
     struct text text = {0};
     if (fixture->taken != NULL) {
         *fixture->taken = *result;
+        snprintf(fixture->message, sizeof fixture->message, "%s",
+                 result->words != NULL ? result->words : "");
         fixture->visited++;
         return;
     }

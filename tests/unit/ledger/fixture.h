@@ -10,13 +10,12 @@
  *   adjust SKU +N|-N             => the same
  *   approve NUMBER               => the same; the first ones say #NUMBER where they wait
  *   reject NUMBER                => VERDICT
- *   policy SKU                   => the same; options low=N safety=N backorders=N
- *   retire SKU                   => the same
- *   mark SKU N                   => the same; options from=CONDITION as=CONDITION discard force
- *   transfer WAREHOUSE SKU=N...  => VERDICT [| SKU asked>available WHY]...
- *   ship TRANSFER SKU=N...       => the same; options to=WAREHOUSE outside expected=DURATION
- *   receive TRANSFER [SKU=N...]  => the same
- *   recall TRANSFER              => the same: CancelTransfer; option lost
+ *   undo IMPORT                  => VERDICT [restored=N skipped=N [more]] [| SKU set>on_hand
+ * WHY]... policy SKU                   => the same; options low=N safety=N backorders=N retire SKU
+ * => the same mark SKU N                   => the same; options from=CONDITION as=CONDITION discard
+ * force transfer WAREHOUSE SKU=N...  => VERDICT [| SKU asked>available WHY]... ship TRANSFER
+ * SKU=N...       => the same; options to=WAREHOUSE outside expected=DURATION receive TRANSFER
+ * [SKU=N...]  => the same recall TRANSFER              => the same: CancelTransfer; option lost
  *   open COUNT [SKU...]          => VERDICT [LINES/COUNTED/POSTED] [| SKU asked>available WHY]...
  *                                   options in=WAREHOUSE strict
  *   submit COUNT SKU=N...        => the same; options add seen=DURATION (counted_at, from now)
@@ -64,7 +63,7 @@
  *   count KIND                   => how many records of that kind letter
  *
  * STOCK is on_hand/reserved vVERSION [low=N] [safety=N] [incoming=N] [backordered=N/LIMIT]
- * [confirmed=N] [damaged=N] [inspection=N] [retired].
+ * [confirmed=N] [damaged=N] [inspection=N] [shortfall=N] [retired].
  * After a line of an order, and after what the history tells of a stock, stands ~N if N units are
  * backordered, and after FAILED the order, with what it asked for and could have had.
  *
@@ -72,6 +71,7 @@
  * reason=T remark=T at=DURATION (requested_at, from now) version=N ttl=DURATION hold-again=ORDER
  * replaces=ORDER sources=W,W split add set final reacquire force resent
  * confirm split-lines backorder (Reserve may be promised what is not there)
+ * as-of=DURATION occurred=DURATION (from now) net-confirmed net-unsellable import=ID
  * into=WAREHOUSE as=CONDITION discard (receive and return)
  *
  * Commands that need a request id get a fresh one unless they say id= or no-id; adjust has the
@@ -103,6 +103,7 @@ struct fixture {
     uint32_t expected_count;
     uint32_t visited;
     struct ledger_result *taken; /* gets the next result, which is not compared then */
+    char message[640];           /* of the result that was taken last */
     struct trace_store *traces;  /* stands between ledger and store; NULL: nothing does */
 };
 

@@ -29,6 +29,7 @@ foreach path : [
     'commands/items',
     'commands/requests',
     'commands/stock/adjustments', 'commands/stock/alarms', 'commands/stock/availability', 'commands/stock/condition',
+    'commands/stock/observation', 'commands/stock/undo_import',
     'commands/stock/policy', 'commands/stock/stock_commands',
     'commands/transfers/shipment', 'commands/transfers/transfer',
     'foresight', 'machine',

@@ -21,6 +21,7 @@ static const char *const op_names[HISTORY_KINDS] = {
     [HISTORY_COUNT] = "COUNT",
     [HISTORY_BACKORDER] = "PROMISE",
     [HISTORY_COVER] = "COVER",
+    [HISTORY_CORRECTION] = "CORRECTION",
     [HISTORY_LOW_STOCK] = "LOW",
     [HISTORY_RECOVERED] = "RECOVERED",
     [HISTORY_OVERCOMMITTED] = "OVERCOMMITTED",
@@ -81,6 +82,9 @@ static void text_add_stock(struct text *text, const struct stock_record *stock)
     if (stock->inspection != 0) {
         text_add(text, " inspection=%" PRId64, stock->inspection);
     }
+    if (stock->observed.shortfall != 0) {
+        text_add(text, " shortfall=%" PRId64, stock->observed.shortfall);
+    }
     if (stock->retired) {
         text_add(text, " retired");
     }
@@ -104,6 +108,10 @@ void text_add_result(struct text *text, const struct ledger_result *result)
     if (result->has_stock) {
         text_add(text, " ");
         text_add_stock(text, &result->stock);
+    }
+    if (result->has_undo) {
+        text_add(text, " restored=%" PRIu64 " skipped=%" PRIu64 "%s", result->undo.restored,
+                 result->undo.skipped, result->undo.done ? "" : " more");
     }
     if (result->has_count) {
         text_add(text, " %" PRIu32 "/%" PRIu32 "/%" PRIu32, result->count.lines,

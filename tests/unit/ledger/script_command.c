@@ -73,6 +73,26 @@ static enum ledger_condition read_condition(const char *name)
     return (enum ledger_condition)condition;
 }
 
+static bool read_observation_option(const struct fixture *fixture, const struct words *words,
+                                    const char *word, struct ledger_command *command)
+{
+    const char *value;
+    if ((value = words_option(word, "as-of=")) != NULL) {
+        command->as_of_ms = fixture->time_ms + words_duration_ms(words, value);
+    } else if ((value = words_option(word, "occurred=")) != NULL) {
+        command->occurred_at_ms = fixture->time_ms + words_duration_ms(words, value);
+    } else if ((value = words_option(word, "import=")) != NULL) {
+        command->import_id = bytes_of_string(value);
+    } else if (strcmp(word, "net-confirmed") == 0) {
+        command->net_of_confirmed = true;
+    } else if (strcmp(word, "net-unsellable") == 0) {
+        command->net_of_unsellable = true;
+    } else {
+        return false;
+    }
+    return true;
+}
+
 static bool read_condition_option(const struct words *words, const char *word,
                                   struct ledger_command *command)
 {
@@ -209,7 +229,8 @@ bool script_read_option(struct fixture *fixture, const struct words *words, cons
     } else if (strcmp(word, "resent") == 0) {
         command->resent = true;
     } else {
-        return read_condition_option(words, word, command) || read_setting(words, word, command);
+        return read_observation_option(fixture, words, word, command) ||
+               read_condition_option(words, word, command) || read_setting(words, word, command);
     }
     return true;
 }
@@ -269,6 +290,7 @@ enum ledger_command_kind script_command_kind(const char *verb)
         {"policy", LEDGER_SET_POLICY},
         {"approve", LEDGER_APPROVE_ADJUSTMENT},
         {"reject", LEDGER_REJECT_ADJUSTMENT},
+        {"undo", LEDGER_UNDO_IMPORT},
         {"put", LEDGER_PUT_WAREHOUSE},
         {"item", LEDGER_PUT_ITEM},
         {"transfer", LEDGER_TRANSFER},
@@ -335,6 +357,9 @@ void script_read_command(struct fixture *fixture, struct words *words,
     } else if (kind == LEDGER_PUT_ITEM) {
         assert_int_equal(rest_count, 1);
         command->sku = bytes_of_string(rest[0]);
+    } else if (kind == LEDGER_UNDO_IMPORT) {
+        assert_int_equal(rest_count, 1);
+        command->import_id = bytes_of_string(rest[0]);
     } else if (kind == LEDGER_PUT_WAREHOUSE) {
         assert_int_equal(rest_count, 1);
         command->warehouse = (uint32_t)words_number(words, rest[0]);

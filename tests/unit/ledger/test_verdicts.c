@@ -11,7 +11,7 @@
 
 #include "random_commands.h"
 
-enum { CELLS = 5, ROWS = 256 };
+enum { CELLS = 5, ROWS = 512 };
 
 struct row {
     char *cells[CELLS]; /* case, verdict, changes, answer, example */

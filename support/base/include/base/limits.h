@@ -98,6 +98,17 @@
 #define COUNT_LINE_BYTES          400
 /* Adjustments that wait for a second person: so many that somebody can still look at each. */
 #define LIMIT_WAITING_ADJUSTMENTS 1000
+/* An as_of or occurred_at up to this far ahead of ledger time means now. */
+#define LIMIT_TIME_AHEAD_MS 10000
+/* Backdated movements and corrections of one stock level that an observation may look back over. */
+#define LIMIT_DATED_ROWS 10000
+/* Bounds the quantity expected at a past time, in both directions. */
+#define LIMIT_EXPECTED (INT64_C(1) << 60)
+/* Stock levels that one UndoImport handles, and that one entry purges of an import; what each
+ * counts as among the bytes that an entry trims. */
+#define LIMIT_UNDONE_LEVELS        1000
+#define LIMIT_PURGED_IMPORT_LEVELS 1000
+#define IMPORTED_LEVEL_BYTES       400
 /* Reads of a frozen view that a node runs at once, in the pool that also applies heavy entries and
  * writes snapshots. */
 #define LIMIT_VIEW_READS 2

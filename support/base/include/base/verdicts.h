@@ -34,6 +34,9 @@
     X(USER_NOT_FOUND, 25, 404, "no such user or token")                                            \
     X(AWAITS_APPROVAL, 26, 202, "the adjustment is pending approval by another person")            \
     X(NOT_APPROVED, 27, 409, "the adjustment was not approved and was not applied")                \
-    X(ADJUSTMENT_NOT_FOUND, 28, 404, "no such pending adjustment")
+    X(ADJUSTMENT_NOT_FOUND, 28, 404, "no such pending adjustment")                                 \
+    X(TIME_OUT_OF_RANGE, 29, 422, "the time is in the future, or too far back to evaluate")        \
+    X(IMPORT_UNDONE, 30, 409, "the import was undone")                                             \
+    X(IMPORT_NOT_FOUND, 31, 404, "no such import")
 
 #endif

@@ -213,6 +213,18 @@ static bool take_count_line(struct bytes value, struct error *error)
     return count_line_decode(value, &record, error);
 }
 
+static bool take_import(struct bytes value, struct error *error)
+{
+    struct import_record record;
+    return import_record_decode(value, &record, error);
+}
+
+static bool take_imported(struct bytes value, struct error *error)
+{
+    struct imported_level record;
+    return imported_level_decode(value, &record, error);
+}
+
 /* `newest`: the format that is known. */
 static void check_every_damage(struct buffer *value, uint8_t newest,
                                bool (*take)(struct bytes, struct error *))
@@ -287,7 +299,20 @@ static void damage_is_refused(void **state)
     history_record_encode(&value, &approved);
     check_every_damage(&value, 4, take_history);
     adjustment_record_encode(&value, &adjustment);
-    check_every_damage(&value, 1, take_adjustment);
+    check_every_damage(&value, 2, take_adjustment);
+    struct adjustment_record observing = adjustment;
+    observing.from = (struct row_link){7, 1};
+    observing.import_id = TEXT("feed");
+    adjustment_record_encode(&value, &observing);
+    check_every_damage(&value, 2, take_adjustment);
+    count_line_encode(&value,
+                      &(struct count_line){.is_counted = true, .expected = -3, .from = {7, 1}});
+    check_every_damage(&value, 2, take_count_line);
+    import_record_encode(&value, &(struct import_record){.is_undone = true, .next = TEXT("key")});
+    check_every_damage(&value, 1, take_import);
+    imported_level_encode(&value,
+                          &(struct imported_level){.flags = IMPORTED_STOCK, .from = {7, 1}});
+    check_every_damage(&value, 1, take_imported);
     adjustments_record_encode(&value, &(struct adjustments_record){3, 2});
     check_every_damage(&value, 1, take_adjustments);
     clock_record_encode(&value, &(struct clock_record){1, 3, 2, 4, {NULL, 0}});
@@ -754,7 +779,7 @@ static void counts_come_back(void **state)
     assert_false(take_count(buffer_bytes(&value), &error));
     buffer_clear(&value);
     count_line_encode(&value, &line);
-    check_every_damage(&value, 1, take_count_line);
+    check_every_damage(&value, 2, take_count_line);
     count_line_encode(&value, &line);
     assert_true(count_line_decode(buffer_bytes(&value), &line_back, &error));
     assert_true(line_back.is_counted && !line_back.is_posted);

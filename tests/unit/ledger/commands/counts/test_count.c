@@ -68,7 +68,8 @@ static const struct fixture_case cases[] = {
      "lines counted c => A=9>9 B=7>9 C=10>10\n"
      "submit c A=9 seen=-6m => COUNT_STALE 3/3/0\n"
      "submit c A=9 seen=61m => COUNT_STALE 3/3/0\n"
-     "submit c A=9 seen=59m => OK 3/3/0\n"
+     "submit c A=9 seen=11s => COUNT_STALE 3/3/0\n"
+     "submit c A=9 seen=10s => OK 3/3/0\n"
      "lines counted c => A=6>9 B=7>9 C=10>10\n"},
     {"a transfer during a count",
      "set A 10 => OK 10/0 v1\n"
@@ -93,8 +94,9 @@ static const struct fixture_case cases[] = {
      "submit c A=0 => OK 1/1/0\n"
      "sell o A=3 => OK DEDUCTED\n"
      "post c => OK 1/1/1\n"
-     "stock A => 0/0 v3\n"},
-    {"who has counted wrong counts again, and who finds more adds it",
+     "stock A => 0/0 v3 shortfall=3\n"},
+    {"before version 4: who has counted wrong counts again, and who finds more adds it",
+     "version 1\nraise 3 => OK\n"
      "set A 10 => OK 10/0 v1\n"
      "open c A => OK 1/0/0\n"
      "lines missing c => A\n"
@@ -111,6 +113,25 @@ static const struct fixture_case cases[] = {
      "post c => OK 1/1/1\n"
      "stock A => 10/0 v4\n"
      "submit c A=1 => COUNT_CLOSED 1/1/1\n"},
+    {"a shelf that is found after the line was posted is added", "set A 10 => OK 10/0 v1\n"
+                                                                 "open c A => OK 1/0/0\n"
+                                                                 "submit c A=7 => OK 1/1/0\n"
+                                                                 "wait 1m\n"
+                                                                 "post c A => OK 1/1/1\n"
+                                                                 "submit c A=2 add => OK 1/1/0\n"
+                                                                 "lines counted c => A=7>9\n"
+                                                                 "post c => OK 1/1/1\n"
+                                                                 "stock A => 9/0 v3\n"},
+    {"two counts of one stock do not correct it twice", "set A 10 => OK 10/0 v1\n"
+                                                        "open c => OK 0/0/0\n"
+                                                        "open d => OK 0/0/0\n"
+                                                        "submit c A=8 => OK 1/1/0\n"
+                                                        "submit d A=8 => OK 1/1/0\n"
+                                                        "wait 1m\n"
+                                                        "post c => OK 1/1/1\n"
+                                                        "lines counted d => A=8>8\n"
+                                                        "post d => OK 1/1/1\n"
+                                                        "stock A => 8/0 v2\n"},
     {"lines are posted one by one", "set A 10 => OK 10/0 v1\n"
                                     "set B 10 => OK 10/0 v1\n"
                                     "set C 10 => OK 10/0 v1\n"
@@ -140,7 +161,8 @@ static const struct fixture_case cases[] = {
                              "open d => OK 0/0/0\n"
                              "post d => OK 0/0/0\n"
                              "submit d A=9 => OK 1/1/0\n"},
-    {"two counts of one stock do not correct it twice",
+    {"before version 4: two counts of one stock do not correct it twice",
+     "version 1\nraise 3 => OK\n"
      "set A 10 => OK 10/0 v1\n"
      "set B 10 => OK 10/0 v1\n"
      "open c => OK 0/0/0\n"

@@ -66,15 +66,15 @@ static const struct fixture_case cases[] = {
     {"less than nothing there can't be",
      TWO_NEEDED "set A 10 actor=tom => AWAITS_APPROVAL #1 600/0 v1\n"
                 "sell o A=20 => OK DEDUCTED\n"
-                "approve 1 actor=mia => OK 0/0 v3\n"},
-    {"who has counted later knows better",
-     TWO_NEEDED "set A 100 actor=tom => AWAITS_APPROVAL #1 600/0 v1\n"
-                "set A 90 actor=ann => AWAITS_APPROVAL #2 600/0 v1\n"
-                "adjust A -50 actor=ann => AWAITS_APPROVAL #3 600/0 v1\n"
-                "approve 2 actor=mia => OK 90/0 v2\n"
-                "approve 1 actor=mia => COUNT_STALE 90/0 v2\n"
-                "approve 3 actor=mia => OK 40/0 v3\n"
-                "waiting => #1 set A 600-500 tom\n"},
+                "approve 1 actor=mia => OK 0/0 v3 shortfall=10\n"},
+    {"before version 4 a stale adjustment stays pending",
+     "version 1\nraise 3 => OK\n" TWO_NEEDED "set A 100 actor=tom => AWAITS_APPROVAL #1 600/0 v1\n"
+     "set A 90 actor=ann => AWAITS_APPROVAL #2 600/0 v1\n"
+     "adjust A -50 actor=ann => AWAITS_APPROVAL #3 600/0 v1\n"
+     "approve 2 actor=mia => OK 90/0 v2\n"
+     "approve 1 actor=mia => COUNT_STALE 90/0 v2\n"
+     "approve 3 actor=mia => OK 40/0 v3\n"
+     "waiting => #1 set A 600-500 tom\n"},
     {"and who has made the stock meanwhile",
      TWO_NEEDED "set B 100 actor=tom => AWAITS_APPROVAL #1\n"
                 "set B 5 => OK 5/0 v1\n"

@@ -1,0 +1,49 @@
+/*
+ * audit_imports.c - imports: each has its purge row, and each of its level records belongs to it
+ * and to a stock level that exists.
+ */
+#include <inttypes.h>
+
+#include "audit_run.h"
+
+static void check_level(struct audit_run *run, struct bytes key, struct bytes value)
+{
+    struct imported_level level;
+    struct ledger_key stock;
+    struct error why;
+    struct bytes sku;
+    uint32_t warehouse;
+    int64_t tag;
+    if (!ledger_key_read_imported(key, &tag, &sku, &warehouse)) {
+        audit_violation(run, "invalid import key (%zu bytes)", key.len);
+    } else if (!imported_level_decode(value, &level, &why)) {
+        audit_violation(run, "import %" PRIx64 ": %s", (uint64_t)tag, why.text);
+    } else if (tag != run->import_tag ||
+               audit_total(run, ledger_key_bytes(ledger_key_stock(&stock, sku, warehouse))) ==
+                   NULL) {
+        audit_violation(
+            run, "import %" PRIx64 " of %.*s@%" PRIu32 ": the import or the stock level is missing",
+            (uint64_t)tag, (int)sku.len, (const char *)sku.data, warehouse);
+    }
+}
+
+/* An import's own record comes before those of its levels. */
+bool audit_import(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
+{
+    struct import_record import;
+    struct ledger_key row;
+    struct error why;
+    int64_t tag;
+    if (!ledger_key_read_import(key, &tag)) {
+        check_level(run, key, value);
+        return true;
+    }
+    run->import_tag = tag;
+    if (!import_record_decode(value, &import, &why)) {
+        audit_violation(run, "import %" PRIx64 ": %s", (uint64_t)tag, why.text);
+        return true;
+    }
+    run->records_to_purge++;
+    ledger_key_purge(&row, import.purge_ms, LEDGER_KIND_IMPORT, key);
+    return audit_row(run, &row, "the purge row of", BYTES_LITERAL("an import"), error);
+}

@@ -1,0 +1,264 @@
+/*
+ * imports.c - see imports.h.
+ */
+#include "commands/stock/imports.h"
+
+#include <assert.h>
+
+#include "records/store_access.h"
+
+int64_t import_tag(struct bytes import_id)
+{
+    return import_id.len == 0 ? 0 : (int64_t)(hash128_of(import_id).low >> 1 | 1);
+}
+
+/* ---- records ---- */
+
+void import_set_next(struct import_slot *import, struct bytes key)
+{
+    import->record.next = ledger_key_bytes(ledger_key_of(&import->next, LEDGER_KIND_IMPORT, key));
+}
+
+void ledger_load_import(struct ledger *ledger, int64_t tag, struct import_slot *import)
+{
+    struct ledger_key key;
+    struct bytes value;
+    import->tag = tag;
+    import->record = (struct import_record){0};
+    import->found = ledger_get(ledger, ledger_key_import(&key, tag), &value) &&
+                    import_record_decode(value, &import->record, &ledger->error);
+    if (import->found) {
+        import->hash = ledger_record_hash(&key, value);
+        import_set_next(import, import->record.next);
+    }
+}
+
+void ledger_save_import(struct ledger *ledger, struct import_slot *import)
+{
+    struct ledger_key key;
+    struct buffer *value = ledger_value(ledger);
+    import_record_encode(value, &import->record);
+    ledger_put(ledger, ledger_key_import(&key, import->tag), import->found ? &import->hash : NULL,
+               buffer_bytes(value), &import->hash);
+    import->found = true;
+}
+
+struct imported_level_slot ledger_load_imported(struct ledger *ledger, int64_t tag,
+                                                struct level level)
+{
+    struct imported_level_slot slot = {0};
+    struct ledger_key key;
+    struct bytes value;
+    slot.found =
+        ledger_get(ledger, ledger_key_imported(&key, tag, level.sku, level.warehouse), &value) &&
+        imported_level_decode(value, &slot.record, &ledger->error);
+    if (slot.found) {
+        slot.hash = ledger_record_hash(&key, value);
+    }
+    return slot;
+}
+
+/* Also creates the import's own record. An import that is being purged records nothing more. */
+static void save_imported(struct ledger *ledger, int64_t tag, struct level level,
+                          const struct imported_level_slot *slot)
+{
+    struct import_slot import;
+    struct ledger_key key;
+    ledger_load_import(ledger, tag, &import);
+    if (import.record.is_purging) {
+        return;
+    }
+    if (!import.found) {
+        import.record.purge_ms = ledger_now_ms(ledger) + ledger->settings.order_retention;
+        ledger_save_import(ledger, &import);
+        ledger_schedule_purge(ledger, LEDGER_KIND_IMPORT,
+                              ledger_key_bytes(ledger_key_import(&key, tag)),
+                              import.record.purge_ms);
+    }
+    struct buffer *value = ledger_value(ledger);
+    imported_level_encode(value, &slot->record);
+    ledger_put(ledger, ledger_key_imported(&key, tag, level.sku, level.warehouse),
+               slot->found ? &slot->hash : NULL, buffer_bytes(value), NULL);
+}
+
+struct key_list {
+    struct buffer *keys;
+    uint32_t left;
+};
+
+static bool note_key(void *context, struct bytes key, struct bytes value)
+{
+    struct key_list *list = context;
+    (void)value;
+    write_bytes16(list->keys, key);
+    return --list->left > 0;
+}
+
+void ledger_list_imported(struct ledger *ledger, const struct import_slot *import, uint32_t count,
+                          struct buffer *keys)
+{
+    struct key_list list = {keys, count};
+    struct ledger_key first;
+    struct ledger_key end;
+    assert(count > 0);
+    ledger_key_imported_bound(&first, import->tag, false);
+    ledger_key_imported_bound(&end, import->tag, true);
+    ledger_scan(ledger, LEDGER_KIND_IMPORT,
+                import->record.next.len != 0 ? import->record.next : ledger_key_bytes(&first),
+                ledger_key_bytes(&end), note_key, &list);
+}
+
+/* ---- the commands of an import ---- */
+
+struct import_record ledger_import_of(struct ledger *ledger, const struct ledger_command *command)
+{
+    struct import_slot import;
+    if (command->import_id.len == 0) {
+        return (struct import_record){0};
+    }
+    ledger_load_import(ledger, import_tag(command->import_id), &import);
+    import.record.next = bytes_of(NULL, 0);
+    return import.record;
+}
+
+bool ledger_feed_row_is_known(struct ledger *ledger, const struct ledger_command *command,
+                              struct level level)
+{
+    struct imported_level_slot slot =
+        ledger_load_imported(ledger, import_tag(command->import_id), level);
+    return slot.record.as_of_ms == command->as_of_ms && slot.record.quantity == command->quantity;
+}
+
+/* A feed every few minutes would pile up records of rows that changed nothing. The next, newer
+ * observation by an import removes such a record. */
+static void forget_unchanged(struct ledger *ledger, struct level level,
+                             const struct observation *observation)
+{
+    const struct stock_record *stock = &level.slot->record;
+    int64_t tag = stock->observed.import;
+    if (tag == 0 || tag == observation->import || stock->observed.basis_ms == 0 ||
+        observation->time_ms <= stock_newest_observed_ms(stock)) {
+        return;
+    }
+    struct imported_level_slot slot = ledger_load_imported(ledger, tag, level);
+    struct ledger_key key;
+    if (slot.found && slot.record.flags == IMPORTED_STOCK) {
+        ledger_remove(ledger, ledger_key_imported(&key, tag, level.sku, level.warehouse),
+                      slot.hash);
+    }
+}
+
+void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_command *command,
+                                struct level level, const struct observation *observation)
+{
+    const struct stock_record *stock = &level.slot->record;
+    struct imported_level_slot slot = ledger_load_imported(ledger, observation->import, level);
+    struct imported_level *imported = &slot.record;
+    forget_unchanged(ledger, level, observation);
+    if ((imported->flags & IMPORTED_STOCK) == 0 || stock->observed.import != observation->import) {
+        imported->flags = (imported->flags & ~IMPORTED_REVIVAL) | IMPORTED_STOCK;
+        imported->from = ledger_next_row(ledger);
+        imported->before = stock->observed;
+        imported->before.time_ms = level.slot->found ? stock_observed_ms(stock) : NEVER_OBSERVED_MS;
+    }
+    if (!observation->is_feed || !level.slot->found ||
+        observation_correction(observation, stock) != 0) {
+        imported->flags |= IMPORTED_CHANGE;
+    }
+    if (stock->retired && !observation->is_feed) {
+        imported->flags |= IMPORTED_REVIVAL;
+    }
+    imported->as_of_ms = command->as_of_ms;
+    imported->quantity = command->quantity;
+    save_imported(ledger, observation->import, level, &slot);
+}
+
+void ledger_note_imported_policy(struct ledger *ledger, const struct ledger_command *command,
+                                 struct level level)
+{
+    const bool is_set[STOCK_POLICIES] = {command->has_low_stock_threshold,
+                                         command->has_safety_stock, command->has_backorder_limit};
+    const int64_t values[STOCK_POLICIES] = {command->low_stock_threshold, command->safety_stock,
+                                            command->backorder_limit};
+    struct stock_record *stock = &level.slot->record;
+    int64_t tag = import_tag(command->import_id);
+    struct imported_level_slot slot =
+        tag != 0 ? ledger_load_imported(ledger, tag, level) : (struct imported_level_slot){0};
+    bool changes = false;
+    for (int i = 0; i < STOCK_POLICIES; i++) {
+        int64_t *owner = &stock->policy_import[i];
+        if (!is_set[i] ||
+            (*owner == tag && (tag == 0 || (slot.record.flags & IMPORTED_POLICY << i) != 0))) {
+            continue;
+        }
+        if (tag == 0 || *stock_policy(stock, i) == values[i]) {
+            *owner = 0;
+            continue;
+        }
+        slot.record.flags |= IMPORTED_POLICY << i;
+        slot.record.policies[i] = *stock_policy(stock, i);
+        slot.record.policy_import[i] = *owner;
+        *owner = tag;
+        changes = true;
+    }
+    if (changes) {
+        save_imported(ledger, tag, level, &slot);
+    }
+}
+
+void import_update_replay(const struct import_record *import, const struct ledger_command *command,
+                          struct ledger_result *result)
+{
+    if (command->kind == LEDGER_UNDO_IMPORT) {
+        result->has_undo = result->verdict == LEDGER_OK;
+        result->undo = import->undo;
+    } else if (import->is_undone) {
+        result->verdict = LEDGER_IMPORT_UNDONE;
+        result->words = NULL;
+    }
+}
+
+/* ---- purging ---- */
+
+void ledger_purge_import(struct ledger *ledger, int64_t when_ms, struct bytes id,
+                         int64_t *bytes_left)
+{
+    struct import_slot import = {0};
+    struct ledger_key key;
+    struct buffer keys = {0};
+    struct bytes value;
+    int64_t tag;
+    if (ledger_key_read_import(id, &tag)) {
+        ledger_load_import(ledger, tag, &import);
+    }
+    if (!import.found || import.record.purge_ms != when_ms) {
+        ledger_inconsistent(ledger, "a purge row does not match the purge time of an import");
+        return;
+    }
+    *bytes_left -= (int64_t)LIMIT_PURGED_IMPORT_LEVELS * IMPORTED_LEVEL_BYTES;
+    if (*bytes_left < 0) {
+        return;
+    }
+    if (!import.record.is_purging) {
+        import.record.is_purging = true;
+        import.record.next = bytes_of(NULL, 0);
+    }
+    ledger_list_imported(ledger, &import, LIMIT_PURGED_IMPORT_LEVELS + 1, &keys);
+    struct reader in = reader_of(buffer_bytes(&keys));
+    for (uint32_t i = 0; i < LIMIT_PURGED_IMPORT_LEVELS && reader_left(&in) > 0; i++) {
+        ledger_touch(ledger, 1);
+        if (ledger_get(ledger, ledger_key_of(&key, LEDGER_KIND_IMPORT, read_bytes16(&in)),
+                       &value)) {
+            ledger_remove(ledger, &key, ledger_record_hash(&key, value));
+        }
+    }
+    if (reader_left(&in) > 0) {
+        import_set_next(&import, read_bytes16(&in));
+        ledger_save_import(ledger, &import);
+        *bytes_left = -1;
+    } else {
+        ledger_remove(ledger, ledger_key_import(&key, import.tag), import.hash);
+        ledger_remove_row(ledger, ledger_key_purge(&key, when_ms, LEDGER_KIND_IMPORT, id));
+    }
+    buffer_free(&keys);
+}

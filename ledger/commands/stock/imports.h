@@ -1,0 +1,58 @@
+/*
+ * imports.h - what an import changed, so that UndoImport (undo_import.c) can take it back.
+ *
+ * An import has one record, and one for each stock level that it touched, both under its tag. They
+ * are purged order_retention after its first command. A stock level carries the tag of the import
+ * that last observed it or set a policy, until something else does.
+ */
+#ifndef LEDGER_COMMANDS_STOCK_IMPORTS_H
+#define LEDGER_COMMANDS_STOCK_IMPORTS_H
+
+#include "commands/stock/observation.h"
+
+struct import_slot {
+    int64_t tag;
+    bool found;
+    struct hash128 hash; /* if found */
+    struct import_record record;
+    struct ledger_key next; /* record.next views it */
+};
+
+struct imported_level_slot {
+    bool found;
+    struct hash128 hash; /* if found */
+    struct imported_level record;
+};
+
+/* A positive hash of the id; 0 for the empty id. */
+int64_t import_tag(struct bytes import_id);
+
+void ledger_load_import(struct ledger *ledger, int64_t tag, struct import_slot *import);
+void ledger_save_import(struct ledger *ledger, struct import_slot *import);
+struct imported_level_slot ledger_load_imported(struct ledger *ledger, int64_t tag,
+                                                struct level level);
+/* Appends to `keys` those of the import's next level records, each with its length. */
+void ledger_list_imported(struct ledger *ledger, const struct import_slot *import, uint32_t count,
+                          struct buffer *keys);
+/* Makes the level record with this key the import's next one. */
+void import_set_next(struct import_slot *import, struct bytes key);
+
+/* The state of the command's import, without `next`; all 0 if there is none. */
+struct import_record ledger_import_of(struct ledger *ledger, const struct ledger_command *command);
+/* Whether this feed row has been applied before. */
+bool ledger_feed_row_is_known(struct ledger *ledger, const struct ledger_command *command,
+                              struct level level);
+/* Call these before the command changes the stock level. The second one also updates its tags. */
+void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_command *command,
+                                struct level level, const struct observation *observation);
+void ledger_note_imported_policy(struct ledger *ledger, const struct ledger_command *command,
+                                 struct level level);
+
+/* Updates a stored result for a retry of a command that has an import_id. */
+void import_update_replay(const struct import_record *import, const struct ledger_command *command,
+                          struct ledger_result *result);
+/* Purges a part of an import. *bytes_left falls; below 0 the rest is left for the next entry. */
+void ledger_purge_import(struct ledger *ledger, int64_t when_ms, struct bytes id,
+                         int64_t *bytes_left);
+
+#endif

@@ -1,0 +1,217 @@
+/*
+ * past.c - see past.h.
+ */
+#include "commands/stock/past.h"
+
+#include <stdlib.h>
+
+#include "queries/history.h"
+#include "records/store_access.h"
+
+static const char PURGED[] = "the movements since that time are unknown because their history has "
+                             "been purged; observe the stock level again";
+static const char TOO_OLD[] = "the movements since that time are unknown because they predate "
+                              "ledger version 4; observe the stock level again";
+static const char TOO_MANY[] = "too many backdated movements and corrections were booked since "
+                               "that time; observe the stock level again";
+
+/* Most observations are recent, so so many rows are tried from the end before a binary search. */
+enum { RECENT_ROWS = 16, SEARCH_LINES = 4 };
+
+static int64_t net_change(const struct history_record *row, int64_t net_of)
+{
+    return net_quantity(net_of, row->on_hand_after - row->on_hand_before,
+                        row->confirmed_after - row->confirmed_before,
+                        row->damaged_after - row->damaged_before + row->inspection_after -
+                            row->inspection_before);
+}
+
+static bool is_movement(const struct history_record *row)
+{
+    return !history_op_is_correction(row->op) && row->on_hand_after != row->on_hand_before;
+}
+
+/* ---- dated rows ---- */
+
+static void add_dated(struct dated_sums *sums, const struct dated_range *range,
+                      const struct history_record *row)
+{
+    bool is_approved = row->approved_by.len != 0 && range->approved_ms != 0;
+    int64_t net = net_change(row, range->net_of);
+    if (history_op_is_correction(row->op)) {
+        sums->net += net;
+        sums->on_hand += row->on_hand_after - row->on_hand_before;
+        sums->damaged += row->damaged_after - row->damaged_before;
+        sums->inspection += row->inspection_after - row->inspection_before;
+    } else if (row->occurred_ms <= (is_approved ? range->approved_ms : range->time_ms)) {
+        sums->net += net;
+        sums->movements += net;
+    } else if (row->occurred_ms <= range->until_ms && is_movement(row)) {
+        sums->has_between = true;
+    }
+}
+
+static bool is_within_bounds(const struct dated_sums *sums)
+{
+    return (llabs(sums->net) | llabs(sums->movements) | llabs(sums->on_hand) |
+            llabs(sums->damaged) | llabs(sums->inspection)) < LIMIT_EXPECTED / 2;
+}
+
+const char *ledger_sum_dated(struct ledger *ledger, struct level level, struct dated_range range,
+                             struct dated_sums *sums)
+{
+    struct row_link at = level.slot->record.last_dated;
+    *sums = (struct dated_sums){0};
+    for (uint32_t rows = 0; at.index != 0 && !row_is_before(at, range.from); rows++) {
+        struct history_record row;
+        struct ledger_key key;
+        struct bytes value;
+        if (rows == LIMIT_DATED_ROWS) {
+            return TOO_MANY;
+        }
+        ledger_touch(ledger, 1);
+        ledger_key_history(&key, level.sku, level.warehouse, (uint64_t)at.index, (uint32_t)at.sub);
+        if (!ledger_get(ledger, &key, &value) ||
+            !history_record_decode(value, &row, &ledger->error)) {
+            return PURGED;
+        }
+        add_dated(sums, &range, &row);
+        if (!is_within_bounds(sums)) {
+            return TOO_MANY;
+        }
+        at = row.previous_dated;
+    }
+    return NULL;
+}
+
+/* ---- the first row after a time ---- */
+
+struct row_search {
+    struct ledger *ledger;
+    int64_t time_ms;
+    uint32_t rows_left;
+    struct row_link at;        /* index 0: there is none */
+    struct history_record row; /* only its numbers outlive the scan */
+};
+
+static bool take_later_row(void *context, struct bytes key, struct bytes value)
+{
+    struct row_search *search = context;
+    struct history_record row;
+    struct bytes sku;
+    uint32_t warehouse;
+    if (!history_record_decode(value, &row, &search->ledger->error) ||
+        !ledger_key_read_history(key, &sku, &warehouse, &row.index, &row.sub)) {
+        ledger_inconsistent(search->ledger, "invalid history key");
+        return false;
+    }
+    if (row.time_ms <= search->time_ms) {
+        return false;
+    }
+    search->at = (struct row_link){(int64_t)row.index, row.sub};
+    search->row = row;
+    return --search->rows_left > 0;
+}
+
+static void scan_rows(struct ledger *ledger, struct level level, struct row_link from,
+                      bool backward, store_visit visit, void *context)
+{
+    const struct store_ops *ops = ledger->store.ops;
+    struct ledger_key first;
+    struct ledger_key end;
+    ledger_key_history(&first, level.sku, level.warehouse, (uint64_t)from.index,
+                       (uint32_t)from.sub);
+    ledger_key_history_end(&end, level.sku, level.warehouse);
+    if (!ledger_failed(ledger)) {
+        (backward ? ops->scan_back : ops->scan)(ledger->store.store, LEDGER_KIND_HISTORY,
+                                                ledger_key_bytes(&first), ledger_key_bytes(&end),
+                                                visit, context, &ledger->error);
+    }
+}
+
+static const char *find_first_after(struct ledger *ledger, struct level level, int64_t time_ms,
+                                    struct row_search *search)
+{
+    const struct stock_record *stock = &level.slot->record;
+    int64_t purged_ms = ledger->trimmed.last_ms;
+    *search = (struct row_search){.ledger = ledger, .time_ms = time_ms, .rows_left = RECENT_ROWS};
+    if (stock->updated_ms <= time_ms) {
+        return NULL;
+    }
+    if (time_ms < purged_ms && stock->created_ms <= purged_ms) {
+        return PURGED;
+    }
+    ledger_touch(ledger, SEARCH_LINES);
+    scan_rows(ledger, level, (struct row_link){0}, true, take_later_row, search);
+    if (search->rows_left == 0 && !ledger_failed(ledger)) {
+        struct time_place place = ledger_time_place(ledger, time_ms + 1);
+        ledger_place_in_stock(ledger, level.sku, level.warehouse, &place, &ledger->error);
+        search->rows_left = 1;
+        scan_rows(ledger, level, (struct row_link){(int64_t)place.before + 1, 0}, false,
+                  take_later_row, search);
+    }
+    return search->at.index != 0 && !search->row.has_available ? TOO_OLD : NULL;
+}
+
+const char *ledger_expected_at(struct ledger *ledger, struct level level, int64_t time_ms,
+                               int64_t net_of, int64_t *expected)
+{
+    const struct stock_record *stock = &level.slot->record;
+    struct row_search first;
+    struct dated_sums sums;
+    const char *unknown = find_first_after(ledger, level, time_ms, &first);
+    *expected = net_quantity(net_of, stock->on_hand, stock->confirmed, stock_unsellable(stock));
+    if (unknown != NULL || first.at.index == 0) {
+        return unknown;
+    }
+    const struct dated_range range = {.from = first.at, .time_ms = time_ms, .net_of = net_of};
+    unknown = ledger_sum_dated(ledger, level, range, &sums);
+    *expected =
+        sums.net + net_quantity(net_of, first.row.on_hand_before, first.row.confirmed_before,
+                                first.row.damaged_before + first.row.inspection_before);
+    return unknown;
+}
+
+/* ---- movements between two times ---- */
+
+struct movement_search {
+    struct ledger *ledger;
+    int64_t until_ms;
+    uint32_t rows;
+    bool found;
+};
+
+static bool find_ordinary(void *context, struct bytes key, struct bytes value)
+{
+    struct movement_search *search = context;
+    struct history_record row;
+    (void)key;
+    if (!history_record_decode(value, &row, &search->ledger->error) ||
+        row.time_ms > search->until_ms) {
+        return false;
+    }
+    search->rows++;
+    search->found = is_movement(&row) && row.occurred_ms == 0;
+    return !search->found && search->rows < LIMIT_DATED_ROWS;
+}
+
+const char *ledger_moved_between(struct ledger *ledger, struct level level, int64_t time_ms,
+                                 struct row_link from, int64_t until_ms, bool *moved)
+{
+    struct movement_search search = {.ledger = ledger, .until_ms = until_ms};
+    struct row_search first;
+    struct dated_sums sums;
+    const char *unknown = find_first_after(ledger, level, time_ms, &first);
+    if (unknown != NULL) {
+        return unknown;
+    }
+    if (first.at.index != 0 && row_is_before(first.at, from)) {
+        from = first.at;
+    }
+    scan_rows(ledger, level, from, false, find_ordinary, &search);
+    ledger_touch(ledger, search.rows);
+    const struct dated_range range = {.from = from, .time_ms = time_ms, .until_ms = until_ms};
+    unknown = ledger_sum_dated(ledger, level, range, &sums);
+    *moved = search.found || sums.has_between || search.rows == LIMIT_DATED_ROWS;
+    return unknown;
+}

@@ -1,0 +1,198 @@
+/*
+ * undo_import.c - UndoImport: withdraws an import's observations and policies.
+ *
+ * Each stock level becomes what it would be without them, with all movements since. One that was
+ * observed again is left alone and listed in the result. A command handles a bounded number of
+ * stock levels, and the import's record has the place to go on from.
+ */
+#include "commands/command.h"
+#include "commands/stock/imports.h"
+
+/* Imports that were undone while a later one covered them are withdrawn together with that one. */
+enum { MAX_COVERED_IMPORTS = 16 };
+
+struct undo {
+    struct ledger *ledger;
+    const struct ledger_command *command;
+    struct ledger_result *result;
+    struct import_slot import;
+};
+
+/* What an import recorded of the stock level, if it was undone and the record has this flag. */
+static bool load_undone(struct ledger *ledger, int64_t tag, struct level level, int64_t flag,
+                        struct imported_level *imported)
+{
+    struct import_slot import;
+    if (tag == 0) {
+        return false;
+    }
+    ledger_load_import(ledger, tag, &import);
+    *imported = ledger_load_imported(ledger, tag, level).record;
+    return import.record.is_undone && (imported->flags & flag) != 0;
+}
+
+static void restore_policies(struct undo *undo, struct level level,
+                             const struct imported_level *imported)
+{
+    struct stock_record *stock = &level.slot->record;
+    for (int i = 0; i < STOCK_POLICIES; i++) {
+        struct imported_level earlier = *imported;
+        bool restores = (imported->flags & IMPORTED_POLICY << i) != 0 &&
+                        stock->policy_import[i] == undo->import.tag;
+        for (int depth = 0; restores && depth <= MAX_COVERED_IMPORTS; depth++) {
+            *stock_policy(stock, i) = earlier.policies[i];
+            stock->policy_import[i] = earlier.policy_import[i];
+            restores = load_undone(undo->ledger, earlier.policy_import[i], level,
+                                   IMPORTED_POLICY << i, &earlier);
+        }
+    }
+}
+
+/* Works out the correction, and restores what the stock level remembers. Changes nothing unless it
+ * returns LEDGER_OK. */
+static enum ledger_verdict withdraw(struct undo *undo, struct level level,
+                                    struct imported_level imported, struct stock_change *correction)
+{
+    struct stock_record *stock = &level.slot->record;
+    struct imported_level earlier;
+    struct dated_sums sums;
+    if (stock->observed.import != undo->import.tag) {
+        return LEDGER_COUNT_STALE;
+    }
+    for (int depth = 0;
+         depth < MAX_COVERED_IMPORTS &&
+         load_undone(undo->ledger, imported.before.import, level, IMPORTED_STOCK, &earlier) &&
+         !row_is_before(imported.from, earlier.from);
+         depth++) {
+        earlier.flags |= imported.flags & IMPORTED_REVIVAL;
+        imported = earlier;
+    }
+    const struct stock_observed *before = &imported.before;
+    const struct dated_range range = {.from = imported.from,
+                                      .time_ms = before->basis_ms != 0 ? before->basis_ms
+                                                                       : before->time_ms,
+                                      .approved_ms = before->time_ms,
+                                      .net_of = before->net_of};
+    if (ledger_sum_dated(undo->ledger, level, range, &sums) != NULL) {
+        return LEDGER_TIME_OUT_OF_RANGE;
+    }
+    const struct observation restored = {.difference = -sums.on_hand - sums.movements};
+    if (observation_overflows(&restored, stock)) {
+        return LEDGER_OVERFLOW;
+    }
+    correction->on_hand = observation_correction(&restored, stock);
+    correction->damaged = sums.damaged < 0 ? -sums.damaged : 0;
+    correction->inspection = sums.inspection < 0 ? -sums.inspection : 0;
+    correction_fit_marks(correction, stock);
+    stock->observed = *before;
+    if (correction->on_hand != restored.difference) {
+        stock->observed.shortfall = correction->on_hand - restored.difference;
+        stock->observed.shortfall_ms = ledger_now_ms(undo->ledger);
+    }
+    stock->retired = stock->retired || (imported.flags & IMPORTED_REVIVAL) != 0;
+    return LEDGER_OK;
+}
+
+static void list_skipped(struct undo *undo, struct level level, int64_t imported,
+                         enum ledger_verdict reason)
+{
+    struct failed_lines *failed = &undo->ledger->failed;
+    uint32_t *count = &undo->result->failed_line_count;
+    failed->items = array_grow(failed->items, &failed->capacity, *count + 1, sizeof *failed->items);
+    failed->items[(*count)++] = (struct ledger_failed_line){level.sku, level.warehouse, imported,
+                                                            level.slot->record.on_hand, reason};
+    undo->result->failed_lines = failed->items;
+}
+
+/* Policies and retirement have a history row each. */
+static void save_edits(struct undo *undo, struct level level, const struct stock_record *before,
+                       bool more_comes)
+{
+    struct stock_record *stock = &level.slot->record;
+    bool retires = stock->retired != before->retired;
+    struct stock_change edit = {.command = undo->command, .more_comes = more_comes || retires};
+    stock->retired = before->retired;
+    if (!stock_has_same_policies(stock, before)) {
+        ledger_record_edit(undo->ledger, level.sku, level.warehouse, level.slot, before, &edit);
+    }
+    if (retires) {
+        const struct stock_record active = *stock;
+        stock->retired = true;
+        edit.more_comes = more_comes;
+        ledger_record_edit(undo->ledger, level.sku, level.warehouse, level.slot, &active, &edit);
+    }
+}
+
+static void undo_level(struct undo *undo, struct bytes key)
+{
+    struct ledger *ledger = undo->ledger;
+    struct stock_slot slot = {0};
+    struct level level = {.slot = &slot};
+    int64_t tag;
+    ledger_touch(ledger, 2);
+    if (ledger_key_read_imported(key, &tag, &level.sku, &level.warehouse)) {
+        ledger_load_stock(ledger, level.sku, level.warehouse, &slot);
+    }
+    if (!slot.found) {
+        ledger_inconsistent(ledger, "an import names a stock level that does not exist");
+        return;
+    }
+    const struct stock_record before = slot.record;
+    const struct imported_level imported = ledger_load_imported(ledger, tag, level).record;
+    struct stock_change correction = {
+        .op = HISTORY_CORRECTION, .command = undo->command, .occurred_ms = ledger_now_ms(ledger)};
+    enum ledger_verdict verdict = (imported.flags & IMPORTED_STOCK) != 0
+                                      ? withdraw(undo, level, imported, &correction)
+                                      : LEDGER_OK;
+    bool corrects = (correction.on_hand | correction.damaged | correction.inspection) != 0;
+    restore_policies(undo, level, &imported);
+    save_edits(undo, level, &before, corrects);
+    if (corrects) {
+        ledger_change_stock(ledger, level.sku, level.warehouse, &slot, &correction);
+    } else {
+        ledger_store_stock(ledger, level.sku, level.warehouse, &slot);
+    }
+    /* A feed row that changed nothing is not worth reporting. */
+    if (verdict != LEDGER_OK && (imported.flags & IMPORTED_CHANGE) != 0) {
+        list_skipped(undo, level, imported.quantity, verdict);
+        undo->import.record.undo.skipped++;
+    } else if (corrects || imported.flags != IMPORTED_STOCK) {
+        undo->import.record.undo.restored++;
+    }
+}
+
+static void apply(struct undo *undo)
+{
+    struct ledger *ledger = undo->ledger;
+    struct buffer *keys = &ledger->due; /* the result's lines view it */
+    uint32_t touched_before = ledger->touched;
+    buffer_clear(keys);
+    ledger_list_imported(ledger, &undo->import, LIMIT_UNDONE_LEVELS + 1, keys);
+    undo->import.record.is_undone = true;
+    struct reader in = reader_of(buffer_bytes(keys));
+    for (uint32_t i = 0; i < LIMIT_UNDONE_LEVELS && reader_left(&in) > 0 &&
+                         undo->result->failed_line_count < LIMIT_STORED_FAILED_LINES &&
+                         ledger->touched - touched_before < LIMIT_ENTRY_LINES;
+         i++) {
+        undo_level(undo, read_bytes16(&in));
+    }
+    undo->import.record.undo.done = reader_left(&in) == 0;
+    import_set_next(&undo->import,
+                    undo->import.record.undo.done ? bytes_of(NULL, 0) : read_bytes16(&in));
+    ledger_save_import(ledger, &undo->import);
+}
+
+void ledger_execute_undo_import(struct ledger *ledger, const struct ledger_command *command,
+                                struct ledger_result *result)
+{
+    struct undo undo = {.ledger = ledger, .command = command, .result = result};
+    ledger_load_import(ledger, import_tag(command->import_id), &undo.import);
+    const struct import_record *import = &undo.import.record;
+    result->verdict =
+        undo.import.found && !import->is_purging ? LEDGER_OK : LEDGER_IMPORT_NOT_FOUND;
+    if (ledger_should_apply(ledger, result) && !import->undo.done) {
+        apply(&undo);
+    }
+    result->has_undo = result->verdict == LEDGER_OK;
+    result->undo = import->undo;
+}

@@ -1,0 +1,100 @@
+#!/usr/bin/python3
+"""Late observations and movements from the command line: `stock set --as-of`, `--occurred-at`, counts and approvals."""
+
+import harness  # first: it finds grpcio and the stubs
+from command import REFUSED, USAGE, ClusterCase
+
+
+class Observations(ClusterCase):
+    def stock(self, sku: str) -> dict[str, object]:
+        return dict(self.json_line("stock", "get", sku)["stock"])
+
+    def require_approvals(self) -> None:
+        self.holdfast("settings", "largest_adjustment=100", "larger_adjustments_wait=yes")
+        self.addCleanup(self.holdfast, "settings", "largest_adjustment=0", "larger_adjustments_wait=no")
+
+    def pending(self, *command: str) -> str:
+        result = self.json_line(*command, "--actor", "tom", status=REFUSED)
+        self.assertEqual(result["verdict"], "AWAITS_APPROVAL")
+        return str(result["adjustment"])
+
+    def test_a_stock_level_that_is_set_again_ends_a_pending_set(self) -> None:
+        self.holdfast("stock", "set", "AGAIN", "600")
+        self.require_approvals()
+        number = self.pending("stock", "set", "AGAIN", "40")
+        self.assertEqual(
+            self.json_line("stock", "approve", number, "--actor", "Tom", status=REFUSED)["verdict"], "NOT_APPROVED"
+        )
+        self.holdfast("stock", "set", "AGAIN", "600", "--actor", "bob")
+        self.assertEqual(
+            self.json_line("stock", "approve", number, "--actor", "mia", status=REFUSED)["verdict"], "COUNT_STALE"
+        )
+        self.assertEqual(self.stock("AGAIN")["on_hand"], 600)
+
+    def test_damage_is_removed_once_in_either_order(self) -> None:
+        for sku in ("POSTED", "APPROVED"):
+            self.holdfast("stock", "set", sku, "600")
+        self.require_approvals()
+        numbers = {}
+        for sku in ("POSTED", "APPROVED"):
+            numbers[sku] = self.pending("stock", "adjust", sku, "-200", "--reason", "DAMAGE")
+            self.holdfast("count", "open", sku, sku)
+            self.holdfast("count", "submit", sku, f"{sku}=400", "--actor", "bob")
+        self.holdfast("stock", "approve", numbers["APPROVED"], "--actor", "mia")
+        for sku in ("POSTED", "APPROVED"):
+            self.holdfast("count", "post", sku, "--actor", "mia")
+        self.holdfast("stock", "approve", numbers["POSTED"], "--actor", "mia", status=REFUSED)
+        self.assertEqual([self.stock(sku)["on_hand"] for sku in ("POSTED", "APPROVED")], [400, 400])
+        self.holdfast("cluster", "verify")
+
+    def test_a_second_shelf_after_a_sale(self) -> None:
+        self.holdfast("stock", "set", "SHELVES", "10")
+        self.holdfast("count", "open", "shelves", "SHELVES")
+        self.holdfast("count", "submit", "shelves", "SHELVES=6")
+        self.holdfast("order", "sell", "between", "SHELVES=2")
+        refused = self.json_line("count", "submit", "shelves", "SHELVES=2", "--add", status=REFUSED)
+        self.assertEqual(refused["verdict"], "COUNT_STALE")
+        self.assertIn("either", refused["message"])
+        self.assertIn("replaced", self.holdfast("count", "submit", "shelves", "SHELVES=8").stdout)
+        self.holdfast("count", "post", "shelves")
+        self.assertEqual(self.stock("SHELVES")["on_hand"], 8)
+
+    def test_a_quantity_net_of_paid_orders(self) -> None:
+        self.holdfast("stock", "set", "NET", "10")
+        self.holdfast("order", "reserve", "paid", "NET=3")
+        self.holdfast("order", "confirm", "paid")
+        self.holdfast("stock", "set", "NET", "7", "--net-of", "confirmed,unsellable")
+        self.holdfast("order", "deduct", "paid")
+        self.assertEqual(self.stock("NET")["on_hand"], 7)
+        self.assertIn(
+            "--net-of must be", self.holdfast("stock", "set", "NET", "7", "--net-of", "reserved", status=USAGE).stderr
+        )
+
+    def test_an_older_feed_arrives_last(self) -> None:
+        self.holdfast("stock", "set", "OVERTAKEN", "3", "--as-of", "10m")
+        self.assertEqual(
+            self.json_line("stock", "set", "OVERTAKEN", "9", "--as-of", "20m", status=REFUSED)["verdict"], "COUNT_STALE"
+        )
+        self.assertEqual(self.stock("OVERTAKEN")["on_hand"], 3)
+        self.assertIn("observed_at", self.stock("OVERTAKEN"))
+
+    def test_a_feed_says_less_than_is_held(self) -> None:
+        self.holdfast("stock", "set", "SHORT", "10", "--as-of", "1h")
+        self.holdfast("order", "reserve", "held", "SHORT=3")
+        self.assertIn("correction: -8", self.holdfast("stock", "set", "SHORT", "2", "--as-of", "5m").stdout)
+        stock = self.stock("SHORT")
+        self.assertEqual((stock["on_hand"], stock["overcommitted"], stock["available"]), (2, 1, 0))
+
+    def test_a_late_sale_is_offset_in_the_history(self) -> None:
+        self.holdfast("stock", "set", "LATE", "0", "--as-of", "10m")
+        self.holdfast("order", "sell", "late", "LATE=2", "--occurred-at", "20m")
+        rows = self.json_lines("stock", "history", "LATE")
+        self.assertEqual(
+            sorted((row["op"], row["on_hand_change"]) for row in rows), [("CORRECTION", 2), ("DEDUCT", -2), ("SET", 0)]
+        )
+        self.assertTrue(all(row["occurred_at"] < row["time"] for row in rows))
+        self.holdfast("cluster", "verify")
+
+
+if __name__ == "__main__":
+    harness.main()

@@ -1,0 +1,349 @@
+/*
+ * imports.c - what imports have done, and undoing it. The model undoes a stock level by booking its
+ * movements again from where the import began, where the ledger subtracts corrections.
+ */
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "state.h"
+
+int64_t imports_tag(const struct ledger_command *command)
+{
+    return command->import_id.len != 0 ? (int64_t)(hash128_of(command->import_id).low / 2 | 1) : 0;
+}
+
+static struct import *find_import(const struct model *model, int64_t tag)
+{
+    for (uint32_t i = 0; i < model->imports.count; i++) {
+        if (model->imports.items[i].tag == tag) {
+            return &model->imports.items[i];
+        }
+    }
+    return NULL;
+}
+
+static bool is_undone(const struct model *model, int64_t tag)
+{
+    const struct import *import = find_import(model, tag);
+    return import != NULL && import->is_undone;
+}
+
+bool imports_is_undone(const struct model *model, const struct ledger_command *command)
+{
+    return is_undone(model, imports_tag(command));
+}
+
+static struct imported *find_level(const struct model *model, int64_t tag, struct bytes sku,
+                                   uint32_t warehouse)
+{
+    for (uint32_t i = 0; i < model->imported.count; i++) {
+        struct imported *level = &model->imported.items[i];
+        if (level->tag == tag && level->warehouse == warehouse && bytes_equal(level->sku, sku)) {
+            return level;
+        }
+    }
+    return NULL;
+}
+
+/* They are kept in the order of SKU and warehouse. */
+static struct imported_level *make_level(struct model *model, const struct ledger_command *command)
+{
+    const struct imported level = {.tag = imports_tag(command),
+                                   .sku = state_text(model, command->sku),
+                                   .warehouse = ledger_warehouse(command->warehouse)};
+    struct imported *at = find_level(model, level.tag, level.sku, level.warehouse);
+    if (find_import(model, level.tag) == NULL) {
+        int64_t purge_ms = model->time_ms + model->settings.order_retention;
+        *array_add(&model->imports) = (struct import){.tag = level.tag, .purge_ms = purge_ms};
+        model->no_trimming_before_ms =
+            purge_ms < model->no_trimming_before_ms ? purge_ms : model->no_trimming_before_ms;
+    }
+    if (at == NULL) {
+        for (at = array_add(&model->imported);
+             at != model->imported.items &&
+             state_compare_keys(at[-1].sku, at[-1].warehouse, level.sku, level.warehouse) > 0;
+             at--) {
+            *at = at[-1];
+        }
+        *at = level;
+    }
+    return &at->did;
+}
+
+static void remove_level(struct model *model, struct imported *level)
+{
+    model->imported.count--;
+    memmove(level, level + 1,
+            (size_t)(model->imported.items + model->imported.count - level) * sizeof *level);
+}
+
+void imports_purge(struct model *model, int64_t tag)
+{
+    struct import *import = find_import(model, tag);
+    *import = model->imports.items[--model->imports.count];
+    for (uint32_t i = model->imported.count; i > 0; i--) {
+        if (model->imported.items[i - 1].tag == tag) {
+            remove_level(model, &model->imported.items[i - 1]);
+        }
+    }
+}
+
+/* ---- an import's commands ---- */
+
+bool imports_has_row(const struct model *model, const struct ledger_command *command)
+{
+    const struct imported *level =
+        find_level(model, imports_tag(command), command->sku, ledger_warehouse(command->warehouse));
+    return level != NULL && level->did.as_of_ms == command->as_of_ms &&
+           level->did.quantity == command->quantity;
+}
+
+void imports_note_stock(struct model *model, const struct ledger_command *command,
+                        const struct sighting *sighting, int64_t change)
+{
+    const struct stock *stock =
+        state_stock(model, command->sku, ledger_warehouse(command->warehouse));
+    const struct stock_record now =
+        stock != NULL ? *state_stock_now(stock)
+                      : (struct stock_record){.observed.time_ms = NEVER_OBSERVED_MS};
+    struct imported *previous =
+        find_level(model, now.observed.import, command->sku, ledger_warehouse(command->warehouse));
+    if (previous != NULL && previous->tag != sighting->import &&
+        previous->did.flags == IMPORTED_STOCK && stock_basis_ms(&now) > stock_observed_ms(&now) &&
+        sighting->time_ms > stock_newest_observed_ms(&now)) {
+        remove_level(model, previous); /* an unchanged feed row is forgotten */
+    }
+    struct imported_level *did = make_level(model, command);
+    if ((did->flags & IMPORTED_STOCK) == 0 || now.observed.import != sighting->import) {
+        did->flags &= ~IMPORTED_REVIVAL;
+        did->from = observations_here(model);
+        did->before = now.observed;
+        did->before.time_ms = stock_observed_ms(&now);
+    }
+    did->flags |= IMPORTED_STOCK |
+                  (change != 0 || stock == NULL || !sighting->is_feed ? IMPORTED_CHANGE : 0) |
+                  (now.retired && !sighting->is_feed ? IMPORTED_REVIVAL : 0);
+    did->as_of_ms = command->as_of_ms;
+    did->quantity = command->quantity;
+}
+
+void imports_note_policies(struct model *model, const struct ledger_command *command,
+                           struct stock_record before, struct stock_record *wanted)
+{
+    const bool is_named[] = {command->has_low_stock_threshold, command->has_safety_stock,
+                             command->has_backorder_limit};
+    int64_t tag = imports_tag(command);
+    for (int i = 0; i < STOCK_POLICIES; i++) {
+        const struct imported *level =
+            find_level(model, tag, command->sku, ledger_warehouse(command->warehouse));
+        bool is_own = level != NULL && before.policy_import[i] == tag &&
+                      (level->did.flags & IMPORTED_POLICY << i) != 0;
+        if (!is_named[i] || is_own) {
+            continue;
+        }
+        wanted->policy_import[i] = *stock_policy(wanted, i) != *stock_policy(&before, i) ? tag : 0;
+        if (wanted->policy_import[i] != 0) {
+            struct imported_level *did = make_level(model, command);
+            did->flags |= IMPORTED_POLICY << i;
+            did->policies[i] = *stock_policy(&before, i);
+            did->policy_import[i] = before.policy_import[i];
+        }
+    }
+}
+
+/* ---- undo ---- */
+
+/* What the import with this tag did there, if it is undone too. */
+static const struct imported_level *
+undone_below(const struct model *model, const struct stock *stock, int64_t tag, int64_t flag)
+{
+    const struct imported *level = find_level(model, tag, stock->sku, stock->warehouse);
+    return level != NULL && is_undone(model, tag) && (level->did.flags & flag) != 0 ? &level->did
+                                                                                    : NULL;
+}
+
+/* The stock level as it would be with only the movements from there on. */
+static struct moved replay(const struct stock *stock, const struct imported_level *did)
+{
+    const struct stock_record *now = state_stock_now(stock);
+    struct moved level = {
+        .on_hand = now->on_hand, .damaged = now->damaged, .inspection = now->inspection};
+    bool has_begun = false;
+    for (uint32_t i = 0; i < stock->changes.count; i++) {
+        const struct history_record *row = &stock->changes.items[i].row;
+        if (row->op == 0 || !observations_is_from(row, did->from)) {
+            continue;
+        }
+        if (!has_begun) {
+            level = (struct moved){.on_hand = row->on_hand_before,
+                                   .damaged = row->damaged_before,
+                                   .inspection = row->inspection_before};
+            has_begun = true;
+        }
+        int64_t seen_ms = row->approved_by.len == 0 && did->before.basis_ms != 0
+                              ? did->before.basis_ms
+                              : did->before.time_ms;
+        if (!observations_corrects(row)) {
+            level.on_hand += row->on_hand_after - row->on_hand_before;
+            level.on_hand -= row->occurred_ms != 0 && row->occurred_ms <= seen_ms
+                                 ? observations_seen_change(row, did->before.net_of)
+                                 : 0;
+            level.damaged += row->damaged_after - row->damaged_before;
+            level.inspection += row->inspection_after - row->inspection_before;
+        }
+    }
+    return level;
+}
+
+static enum ledger_verdict withdraw(struct model *model, const struct stock *stock,
+                                    const struct imported *level, struct stock_record *wanted,
+                                    struct moved *by)
+{
+    const struct imported_level *did = &level->did;
+    bool had_revived = (did->flags & IMPORTED_REVIVAL) != 0;
+    if (wanted->observed.import != level->tag) {
+        return LEDGER_COUNT_STALE;
+    }
+    for (int depth = 0; depth < 16; depth++) {
+        const struct imported_level *below =
+            undone_below(model, stock, did->before.import, IMPORTED_STOCK);
+        if (below == NULL || below->from.index > did->from.index ||
+            (below->from.index == did->from.index && below->from.sub > did->from.sub)) {
+            break;
+        }
+        did = below;
+        had_revived = had_revived || (did->flags & IMPORTED_REVIVAL) != 0;
+    }
+    if (!observations_look_back(stock, did->from, &model->worked_lines)) {
+        return LEDGER_TIME_OUT_OF_RANGE;
+    }
+    struct moved would_be = replay(stock, did);
+    if (would_be.on_hand > LIMIT_QUANTITY || wanted->on_hand - would_be.on_hand > LIMIT_QUANTITY) {
+        return LEDGER_OVERFLOW;
+    }
+    wanted->observed = did->before;
+    if (would_be.on_hand < 0) {
+        wanted->observed.shortfall = -would_be.on_hand;
+        wanted->observed.shortfall_ms = model->time_ms;
+        would_be.on_hand = 0;
+    }
+    wanted->retired = wanted->retired || had_revived;
+    int64_t inspection =
+        would_be.inspection > wanted->inspection ? would_be.inspection : wanted->inspection;
+    int64_t damaged = would_be.damaged > wanted->damaged ? would_be.damaged : wanted->damaged;
+    inspection = inspection < would_be.on_hand ? inspection : would_be.on_hand;
+    damaged = damaged < would_be.on_hand - inspection ? damaged : would_be.on_hand - inspection;
+    by->on_hand = would_be.on_hand - wanted->on_hand;
+    by->damaged = damaged - wanted->damaged;
+    by->inspection = inspection - wanted->inspection;
+    return LEDGER_OK;
+}
+
+static void restore_policies(const struct model *model, const struct stock *stock,
+                             const struct imported *level, struct stock_record *wanted)
+{
+    for (int i = 0; i < STOCK_POLICIES; i++) {
+        const struct imported_level *did =
+            wanted->policy_import[i] == level->tag
+                ? undone_below(model, stock, level->tag, IMPORTED_POLICY << i)
+                : NULL;
+        for (int depth = 0; did != NULL && depth <= 16; depth++) {
+            *stock_policy(wanted, i) = did->policies[i];
+            wanted->policy_import[i] = did->policy_import[i];
+            did = undone_below(model, stock, did->policy_import[i], IMPORTED_POLICY << i);
+        }
+    }
+}
+
+static void undo_level(struct model *model, const struct ledger_command *command,
+                       struct import *import, const struct imported *level,
+                       struct ledger_result *result)
+{
+    struct stock *stock = state_stock(model, level->sku, level->warehouse);
+    const struct stock_record before = *state_stock_now(stock);
+    struct stock_record wanted = before;
+    struct moved by = {.occurred_ms = model->time_ms};
+    enum ledger_verdict verdict = (level->did.flags & IMPORTED_STOCK) != 0
+                                      ? withdraw(model, stock, level, &wanted, &by)
+                                      : LEDGER_OK;
+    bool corrects = by.on_hand != 0 || by.damaged != 0 || by.inspection != 0;
+    bool retires = wanted.retired != before.retired;
+    model->worked_lines += 2;
+    restore_policies(model, stock, level, &wanted);
+    wanted.retired = before.retired;
+    if (stock_has_same_policies(&wanted, &before)) {
+        state_note_quietly(model, stock, &wanted);
+    } else {
+        state_edit_stock(model, stock, &wanted, command, corrects || retires);
+    }
+    if (retires) {
+        wanted.retired = true;
+        state_edit_stock(model, stock, &wanted, command, corrects);
+    }
+    if (corrects) {
+        state_move(model, level->sku, level->warehouse, HISTORY_CORRECTION, by, (struct bytes){0},
+                   command);
+    } else {
+        state_tell_alarm(model, stock, (struct bytes){0}, command);
+    }
+    if (verdict != LEDGER_OK && (level->did.flags & IMPORTED_CHANGE) != 0) {
+        const struct want want = {level->sku, level->warehouse, level->did.quantity, 0};
+        rules_fail_line(model, result, &want, before.on_hand, verdict);
+        import->undo.skipped++;
+    } else {
+        import->undo.restored += corrects || level->did.flags != IMPORTED_STOCK;
+    }
+}
+
+void imports_show(const struct model *model, const struct ledger_command *command,
+                  struct ledger_result *result)
+{
+    const struct import *import = find_import(model, imports_tag(command));
+    if (command->kind == LEDGER_UNDO_IMPORT) {
+        result->has_undo = result->verdict == LEDGER_OK;
+        result->undo = import != NULL ? import->undo : (struct undo_totals){0};
+    } else if (import != NULL && import->is_undone) {
+        result->verdict = LEDGER_IMPORT_UNDONE;
+    }
+}
+
+/* The generator's imports are small enough for one command; the unit tests have larger ones. */
+void imports_undo(struct model *model, const struct ledger_command *command,
+                  struct ledger_result *result)
+{
+    struct import *import = find_import(model, imports_tag(command));
+    if (import != NULL && !import->is_undone) {
+        import->is_undone = true;
+        for (uint32_t i = 0; i < model->imported.count; i++) {
+            if (model->imported.items[i].tag == import->tag) {
+                undo_level(model, command, import, &model->imported.items[i], result);
+            }
+        }
+        import->undo.done = true;
+    }
+    result->verdict = import != NULL ? LEDGER_OK : LEDGER_IMPORT_NOT_FOUND;
+    imports_show(model, command, result);
+}
+
+/* ---- batches ---- */
+
+struct imports_copy imports_copy(const struct model *model)
+{
+    return (struct imports_copy){
+        memory_copy(model->imports.items, model->imports.count * sizeof *model->imports.items),
+        model->imports.count,
+        memory_copy(model->imported.items, model->imported.count * sizeof *model->imported.items),
+        model->imported.count};
+}
+
+void imports_settle(struct model *model, struct imports_copy *copy, bool put_back)
+{
+    free(put_back ? model->imports.items : copy->imports);
+    free(put_back ? model->imported.items : copy->levels);
+    if (put_back) {
+        model->imports.items = copy->imports;
+        model->imports.count = model->imports.capacity = copy->import_count;
+        model->imported.items = copy->levels;
+        model->imported.count = model->imported.capacity = copy->level_count;
+    }
+}

@@ -1,0 +1,297 @@
+/*
+ * observations.c - on_hand is the newest observation plus the movements that occurred after it. The
+ * model finds those movements by reading all of a stock's changes, where the ledger follows links.
+ */
+#include "base/limits.h"
+#include "state.h"
+
+static const struct stock_record nothing;
+
+static const struct stock_record *now_of(const struct stock *stock)
+{
+    return stock != NULL && stock->changes.count != 0 ? state_stock_now(stock) : &nothing;
+}
+
+static int64_t at_most(int64_t value, int64_t maximum)
+{
+    return value < maximum ? value : maximum;
+}
+
+bool observations_are_used(const struct ledger_command *command)
+{
+    return command->as_of_ms != 0 || command->occurred_at_ms != 0 || command->net_of_confirmed ||
+           command->net_of_unsellable || command->import_id.len != 0 ||
+           command->kind == LEDGER_UNDO_IMPORT;
+}
+
+bool observations_form_is_good(const struct ledger_command *command)
+{
+    return command->as_of_ms >= 0 && command->as_of_ms <= LIMIT_TIME_MS &&
+           command->occurred_at_ms >= 0 && command->occurred_at_ms <= LIMIT_TIME_MS &&
+           (command->occurred_at_ms == 0 || command->hold_again.len == 0);
+}
+
+bool observations_same(const struct ledger_command *a, const struct ledger_command *b)
+{
+    return a->as_of_ms == b->as_of_ms && a->occurred_at_ms == b->occurred_at_ms &&
+           a->net_of_confirmed == b->net_of_confirmed &&
+           a->net_of_unsellable == b->net_of_unsellable && bytes_equal(a->import_id, b->import_id);
+}
+
+/* ---- reading the past ---- */
+
+static int64_t seen(int64_t net_of, struct moved units)
+{
+    return units.on_hand - (net_of & 1) * units.confirmed -
+           (net_of >> 1) * (units.damaged + units.inspection);
+}
+
+int64_t observations_seen_change(const struct history_record *row, int64_t net_of)
+{
+    return seen(net_of,
+                (struct moved){.on_hand = row->on_hand_after - row->on_hand_before,
+                               .confirmed = row->confirmed_after - row->confirmed_before,
+                               .damaged = row->damaged_after - row->damaged_before,
+                               .inspection = row->inspection_after - row->inspection_before});
+}
+
+bool observations_corrects(const struct history_record *row)
+{
+    return row->op == HISTORY_SET || row->op == HISTORY_COUNT || row->op == HISTORY_CORRECTION;
+}
+
+bool observations_is_from(const struct history_record *row, struct row_link from)
+{
+    return (int64_t)row->index > from.index ||
+           ((int64_t)row->index == from.index && row->sub >= from.sub);
+}
+
+struct row_link observations_here(const struct model *model)
+{
+    return (struct row_link){(int64_t)model->last_index, model->sub};
+}
+
+bool observations_look_back(const struct stock *stock, struct row_link from, uint32_t *work)
+{
+    for (uint32_t i = stock != NULL ? stock->changes.count : 0; i > 0; i--) {
+        const struct change *change = &stock->changes.items[i - 1];
+        if (change->row.op == 0) {
+            continue;
+        }
+        if (!observations_is_from(&change->row, from) ||
+            (observations_corrects(&change->row) && change->row.occurred_ms == 0)) {
+            break;
+        }
+        *work += change->row.occurred_ms != 0;
+        if (change->row.occurred_ms != 0 && change->is_gone) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Sets *first to the first row after that time, if there is one. False: that part is not known. */
+static bool find_first(struct model *model, const struct stock *stock, int64_t time_ms,
+                       struct row_link *first)
+{
+    if (now_of(stock)->updated_ms <= time_ms) {
+        return true;
+    }
+    if (time_ms < model->gone_until_ms && now_of(stock)->created_ms <= model->gone_until_ms) {
+        return false;
+    }
+    model->worked_lines += 4;
+    for (uint32_t i = 0; i < stock->changes.count; i++) {
+        const struct history_record *row = &stock->changes.items[i].row;
+        if (row->op != 0 && row->time_ms > time_ms) {
+            if (!observations_is_from(row, *first)) {
+                *first = (struct row_link){(int64_t)row->index, row->sub};
+            }
+            return row->has_available;
+        }
+    }
+    return true;
+}
+
+bool observations_know_since(struct model *model, const struct stock *stock, int64_t time_ms)
+{
+    struct row_link first = observations_here(model);
+    return find_first(model, stock, time_ms, &first) &&
+           observations_look_back(stock, first, &model->worked_lines);
+}
+
+int64_t observations_expected(const struct stock *stock, int64_t time_ms, struct row_link from,
+                              int64_t net_of)
+{
+    const struct stock_record *now = now_of(stock);
+    int64_t expected = seen(net_of, (struct moved){.on_hand = now->on_hand,
+                                                   .confirmed = now->confirmed,
+                                                   .damaged = now->damaged,
+                                                   .inspection = now->inspection});
+    bool has_dates = true; /* none before a plain SetStock matter; only a stale count line asks */
+    for (uint32_t i = stock != NULL ? stock->changes.count : 0; i > 0; i--) {
+        const struct history_record *row = &stock->changes.items[i - 1].row;
+        has_dates = has_dates && !(observations_corrects(row) && row->occurred_ms == 0);
+        bool is_after = has_dates && row->occurred_ms != 0
+                            ? !observations_corrects(row) && row->occurred_ms > time_ms
+                            : row->time_ms > time_ms || observations_is_from(row, from);
+        expected -= row->op != 0 && is_after ? observations_seen_change(row, net_of) : 0;
+    }
+    return expected;
+}
+
+static bool moves(const struct history_record *row)
+{
+    return row->op != 0 && !observations_corrects(row) && row->on_hand_after != row->on_hand_before;
+}
+
+bool observations_late_between(const struct stock *stock, struct row_link from, int64_t time_ms,
+                               int64_t until_ms)
+{
+    for (uint32_t i = stock->changes.count; i > 0; i--) {
+        const struct history_record *row = &stock->changes.items[i - 1].row;
+        if (observations_corrects(row) && row->occurred_ms == 0) {
+            break;
+        }
+        if (moves(row) && observations_is_from(row, from) && row->occurred_ms > time_ms &&
+            row->occurred_ms <= until_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool observations_still_between(struct model *model, const struct stock *stock,
+                                struct row_link from, int64_t time_ms, int64_t until_ms)
+{
+    bool moved = false;
+    if (!find_first(model, stock, time_ms, &from)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < stock->changes.count && !moved; i++) {
+        const struct change *change = &stock->changes.items[i];
+        if (change->row.op != 0 && !change->is_gone && observations_is_from(&change->row, from) &&
+            change->row.time_ms <= until_ms) {
+            model->worked_lines++;
+            moved = moves(&change->row) && change->row.occurred_ms == 0;
+        }
+    }
+    return observations_look_back(stock, from, &model->worked_lines) && !moved &&
+           !observations_late_between(stock, from, time_ms, until_ms);
+}
+
+/* ---- an observation is booked ---- */
+
+static struct stock_observed after_sighting(const struct model *model,
+                                            const struct stock_record *now,
+                                            const struct sighting *sighting, int64_t change,
+                                            bool is_weak)
+{
+    struct stock_observed was = now->observed;
+    bool keeps_basis = change == 0 && sighting->time_ms < stock_basis_ms(now);
+    int64_t shortfall = change - sighting->difference;
+    return (struct stock_observed){
+        .time_ms = is_weak ? stock_observed_ms(now) : sighting->time_ms,
+        .newest_ms = sighting->time_ms > was.newest_ms ? sighting->time_ms : was.newest_ms,
+        .basis_ms = keeps_basis ? was.basis_ms : sighting->time_ms,
+        .net_of = keeps_basis ? was.net_of : sighting->net_of,
+        .shortfall = keeps_basis ? was.shortfall : shortfall,
+        .shortfall_ms = keeps_basis      ? was.shortfall_ms
+                        : shortfall != 0 ? model->time_ms
+                                         : 0,
+        .import = sighting->import,
+    };
+}
+
+void observations_book(struct model *model, struct bytes sku, uint32_t warehouse,
+                       const struct sighting *sighting, const struct ledger_command *command)
+{
+    struct stock *stock = state_stock(model, sku, warehouse);
+    struct stock_record now = *now_of(stock);
+    bool is_count = command->kind == LEDGER_POST_COUNT;
+    bool is_new = stock == NULL;
+    bool has_rule = model_version(model) >= 4;
+    int64_t change = -at_most(-sighting->difference, now.on_hand);
+    bool is_weak = sighting->is_feed && change == 0 && !is_new;
+    bool is_plain = sighting->time_ms == model->time_ms && sighting->import == 0 &&
+                    sighting->net_of == 0 && change == sighting->difference &&
+                    command->approved_by.len == 0;
+    if (has_rule) {
+        now.observed = after_sighting(model, &now, sighting, change, is_weak);
+    }
+    if (!is_new && (change != 0 || is_count) && model_version(model) >= 2) {
+        now.counted_ms = model->time_ms;
+        now.counted_version = now.version + (change != 0);
+        state_note_stock(model, stock, &now);
+    } else if (!is_new && has_rule) {
+        state_note_quietly(model, stock, &now);
+    }
+    if (change != 0 || is_new) {
+        const struct moved by = {.on_hand = change,
+                                 .occurred_ms = has_rule && !is_plain ? sighting->time_ms : 0,
+                                 .observed = &now.observed};
+        state_move(model, sku, warehouse, is_count ? HISTORY_COUNT : HISTORY_SET, by,
+                   command->count_id, command);
+    }
+    if (has_rule) {
+        adjustments_supersede(model, sku, warehouse, sighting->time_ms, is_weak, command);
+    }
+}
+
+/* ---- a movement is booked late ---- */
+
+static bool was_seen(const struct model *model, const struct stock_record *now,
+                     const struct ledger_command *command)
+{
+    return command->occurred_at_ms != 0 && command->occurred_at_ms < model->time_ms &&
+           command->occurred_at_ms <=
+               (command->approved_by.len != 0 ? stock_observed_ms(now) : stock_basis_ms(now));
+}
+
+bool observations_saw_leave(const struct model *model, const struct ledger_command *command,
+                            struct bytes sku, uint32_t warehouse, int64_t units)
+{
+    const struct stock_record *now = now_of(state_stock(model, sku, warehouse));
+    return was_seen(model, now, command) && now->on_hand + units <= LIMIT_QUANTITY;
+}
+
+bool observations_move_late(struct model *model, struct bytes sku, uint32_t warehouse,
+                            enum history_op op, struct moved by, struct bytes id,
+                            const struct ledger_command *command)
+{
+    if (command == NULL || by.occurred_ms != 0 ||
+        (by.on_hand == 0 && by.damaged == 0 && by.inspection == 0) ||
+        (command->discard && command->kind != LEDGER_MARK_STOCK)) {
+        return false;
+    }
+    by.occurred_ms = command->pending_since_ms != 0             ? command->pending_since_ms
+                     : command->occurred_at_ms < model->time_ms ? command->occurred_at_ms
+                                                                : 0;
+    if (by.occurred_ms == 0) {
+        return false;
+    }
+    const struct stock_record now = *now_of(state_stock(model, sku, warehouse));
+    struct stock_observed observed = now.observed;
+    int64_t visible = seen(observed.net_of, by);
+    struct moved offset = {.occurred_ms = by.occurred_ms, .more_comes = true};
+    if (was_seen(model, &now, command)) {
+        offset.on_hand = -visible;
+    } else if (visible > 0 && by.occurred_ms <= observed.shortfall_ms) {
+        offset.on_hand = -at_most(visible, observed.shortfall);
+        observed.shortfall += offset.on_hand;
+        observed.shortfall_ms *= observed.shortfall != 0;
+        by.observed = &observed;
+    }
+    if (offset.on_hand > 0 && now.on_hand + offset.on_hand <= LIMIT_QUANTITY) {
+        state_move(model, sku, warehouse, HISTORY_CORRECTION, offset, id, command);
+        offset.on_hand = 0;
+    }
+    offset.on_hand = at_most(offset.on_hand, LIMIT_QUANTITY - now.on_hand - by.on_hand);
+    offset.more_comes = false;
+    by.more_comes = offset.on_hand != 0;
+    state_move(model, sku, warehouse, op, by, id, command);
+    if (offset.on_hand != 0) {
+        state_move(model, sku, warehouse, HISTORY_CORRECTION, offset, id, command);
+    }
+    return true;
+}
