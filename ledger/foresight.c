@@ -48,3 +48,59 @@ void ledger_foresee(struct ledger *ledger, struct ledger_entry_reader *ahead, ui
         }
     }
 }
+
+/* ---- a whole entry at once ---- */
+
+struct stock_visitor {
+    void (*visit)(void *context, struct bytes key);
+    void *context;
+    uint32_t left; /* bounds the work, for lines multiply with sources */
+};
+
+static void visit_stock(struct stock_visitor *visitor, struct bytes sku, uint32_t warehouse)
+{
+    if (sku.len > 0 && sku.len <= LIMIT_ID_BYTES && visitor->left > 0) {
+        struct ledger_key key;
+        ledger_key_stock(&key, sku, ledger_warehouse(warehouse));
+        visitor->visit(visitor->context, ledger_key_bytes(&key));
+        visitor->left--;
+    }
+}
+
+static void visit_command(struct stock_visitor *visitor, const struct ledger_command *command)
+{
+    visit_stock(visitor, command->sku, command->warehouse);
+    for (uint32_t i = 0; i < command->line_count; i++) {
+        const struct ledger_line *line = &command->lines[i];
+        if (line->warehouse != 0 || command->sources.count == 0) {
+            visit_stock(visitor, line->sku, line->warehouse);
+        }
+        for (uint32_t k = 0; line->warehouse == 0 && k < command->sources.count; k++) {
+            visit_stock(visitor, line->sku, command->sources.warehouses[k]);
+        }
+    }
+}
+
+void ledger_visit_named_stock(struct ledger *ledger, struct bytes entry,
+                              void (*visit)(void *context, struct bytes key), void *context)
+{
+    struct stock_visitor visitor = {visit, context, LIMIT_PREFETCH_KEYS};
+    struct ledger_entry_reader reader;
+    struct ledger_command command;
+    struct error damage;
+    if (!ledger_entry_open(&reader, entry, &damage)) {
+        return;
+    }
+    while (visitor.left > 0 &&
+           ledger_entry_next(&reader, &command, &ledger->foreseen_lines, &damage)) {
+        if (command.kind != LEDGER_BATCH) {
+            visit_command(&visitor, &command);
+            continue;
+        }
+        struct ledger_entry_reader batch = ledger_batch_open(&command.commands);
+        while (visitor.left > 0 &&
+               ledger_entry_next(&batch, &command, &ledger->foreseen_lines, &damage)) {
+            visit_command(&visitor, &command);
+        }
+    }
+}

@@ -9,6 +9,7 @@ node_sources = files(
   'node.c',
   'peers.c',
   'refusals.c',
+  'stock_prefetch.c',
   'stopping.c',
   'token_bucket.c',
   'access/access.c',

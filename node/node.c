@@ -35,8 +35,9 @@
 /* Threads of the pool: one for each work that may be there at once, for an entry must not wait
  * behind an audit. The core has an entry, an audit, a snapshot, a backup, a fetch, a look at the
  * disk, LIMIT_CHECKPOINT_READERS and LIMIT_VIEW_READS; rpc has LIMIT_POOL_WORKS; the scrubber and
- * Verify have a disk scan each. Names are looked up by those that are free. */
-#define POOL_THREADS "16"
+ * Verify have a disk scan each; an entry has LIMIT_PREFETCH_PARTS. Names are looked up by those
+ * that are free. */
+#define POOL_THREADS "20"
 
 static uint64_t monotonic_ms(void)
 {
@@ -97,6 +98,12 @@ static bool env_applies_later(void *context, uint64_t index)
 {
     const struct node *node = context;
     return answer_first_holds(&node->answer_first, index, uv_now(node->loop));
+}
+
+static bool env_prefetches(void *context, const struct entry *entry)
+{
+    struct node *node = context;
+    return stock_prefetch_delays(&node->prefetch, &node->core, entry);
 }
 
 static bool env_open_state(void *context, const char *path, struct state_store *state,
@@ -221,7 +228,12 @@ static void on_replica_timer(uv_timer_t *timer)
 static void arm_replica_timer(struct node *node)
 {
     uint64_t now = monotonic_ms();
-    uint64_t next = watch_service_has_work(&node->watches) ? now : core_next_ms(&node->core);
+    uint64_t next = core_next_ms(&node->core);
+    if (watch_service_has_work(&node->watches)) {
+        next = now;
+    } else if (node->prefetch.running > 0 && next <= now) {
+        next = now + 1; /* an entry is due, but waits for the pool, which wakes the loop */
+    }
     uv_update_time(node->loop);
     uv_timer_start(&node->replica_timer, on_replica_timer, next > now ? next - now : 0, 0);
 }
@@ -550,6 +562,7 @@ static bool open_core(struct node *node, struct error *error)
         .send_bulk = env_send_bulk,
         .write_log = env_write_log,
         .applies_later = env_applies_later,
+        .prefetches = env_prefetches,
         .open_state = env_open_state,
         .check_state = env_check_state,
         .run_in_pool = env_run_in_pool,

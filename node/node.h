@@ -22,6 +22,7 @@
 #include "services/pages.h"
 #include "services/service.h"
 #include "services/snapshot_service.h"
+#include "stock_prefetch.h"
 #include "stopping.h"
 #include "telemetry/call_trace.h"
 #include "telemetry/metrics.h"
@@ -35,6 +36,7 @@ struct node {
     struct core core;
     struct log_writer *log_writer;
     struct answer_first answer_first;
+    struct stock_prefetch prefetch;
     struct scrubber scrubber;
     struct certificates certificates;
     struct peers peers;

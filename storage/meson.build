@@ -30,7 +30,7 @@ storage_sources = [storage_log_sources, files(
   'state/merging.c',
   'state/overlay.c',
   'state/overlay_order.c',
-  'state/pace.c',
+  'state/pace.c', 'state/prefetch.c',
   'state/recent.c',
   'state/state_db.c',
   'state/state_db_interface.c',

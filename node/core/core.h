@@ -70,6 +70,10 @@ struct core_env {
      * in the next turn. It is not asked while reads wait. NULL: it never has. */
     bool (*applies_later)(void *context, uint64_t index);
 
+    /* True: the owner is reading records that this committed entry needs, and is asked again in the
+     * next turn. NULL: it never does. */
+    bool (*prefetches)(void *context, const struct entry *entry);
+
     /* Opens the state's database at this path, which data_directory named: in core_open, and in the
      * pool. False with the reason; of a state that was fetched, whether the disk is not to blame:
      * it was read, and is nothing that this release can open. `is_foreign` NULL: it is our own,

@@ -86,6 +86,12 @@ static bool applies_later(const struct core *core, const struct entry *entry)
            core->env.applies_later(core->env.context, entry->index);
 }
 
+static bool prefetches(const struct core *core, const struct entry *entry)
+{
+    return core->env.prefetches != NULL && core_is_working(core) && !core_is_halted(core) &&
+           core->env.prefetches(core->env.context, entry);
+}
+
 static enum replica_apply replica_apply(void *context, struct entry *entry, struct error *error)
 {
     struct core *core = context;
@@ -93,7 +99,7 @@ static enum replica_apply replica_apply(void *context, struct entry *entry, stru
         *error = core->failure;
         return REPLICA_APPLY_FAILED;
     }
-    if (applies_later(core, entry)) {
+    if (applies_later(core, entry) || prefetches(core, entry)) {
         return REPLICA_APPLY_LATER;
     }
     if (PLANTED(LOCAL_CLOCK_EXPIRY) && entry->type == ENTRY_COMMAND) {

@@ -203,6 +203,14 @@ static void tell_state(const struct metrics *metrics, struct metrics_text *text)
     metric_begin(text, METRIC_COUNTER, "holdfast_state_slowed_seconds_total",
                  "Time for which writes were throttled so that compaction can keep up.");
     metric_ms(text, db != NULL ? (int64_t)(state_db_slowed_us(db) / 1000) : 0);
+    metric_counter(
+        text, "holdfast_stock_cache_misses_total",
+        "Stock levels that were not in memory and were read from the state's files one by one.",
+        db != NULL ? state_db_stock_misses(db) : 0);
+    metric_counter(
+        text, "holdfast_stock_prefetched_total",
+        "Stock levels that were not in memory and were read in batches, ahead of their commands.",
+        db != NULL ? state_db_stock_prefetched(db) : 0);
     metric_gauge_ms(text, "holdfast_ledger_time_seconds", "Ledger time, as Unix time.",
                     facts->time_ms);
     metric_gauge(text, "holdfast_ledger_version", "Current ledger version.", facts->version);

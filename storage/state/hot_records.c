@@ -100,6 +100,13 @@ void hot_records_note(struct hot_records *hot, const struct overlay_key *key, st
     }
 }
 
+void hot_records_note_absent(struct hot_records *hot, const struct overlay_key *key)
+{
+    if (key->kind == hot->kind) {
+        overlay_remove(overlay_with_room(hot, key->hash), key);
+    }
+}
+
 void hot_records_commit(struct hot_records *hot, const struct overlay *changes)
 {
     overlay_distribute(changes, hot->kind, overlay_with_room, hot);

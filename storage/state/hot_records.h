@@ -28,6 +28,7 @@ bool hot_records_expect(struct hot_records *hot, const struct overlay_key *key);
 /* A record that was found elsewhere: neither key nor value may be a view of what find has shown.
  * Other kinds are ignored. */
 void hot_records_note(struct hot_records *hot, const struct overlay_key *key, struct bytes value);
+void hot_records_note_absent(struct hot_records *hot, const struct overlay_key *key);
 void hot_records_commit(struct hot_records *hot, const struct overlay *changes);
 /* The memory that the records take. */
 size_t hot_records_bytes(const struct hot_records *hot);

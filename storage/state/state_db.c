@@ -30,12 +30,17 @@
 #include "flusher.h"
 #include "merging.h"
 #include "pace.h"
+#include "prefetch.h"
 #include "state_options.h"
 #include "state_read.h"
 
 /* In RocksDB's words where the disk is to blame (its Status::IOError): at the beginning, or after
  * "Corruption: " where a table can't be opened. */
 #define IO_ERROR "IO error: "
+
+/* Prefetching is on while more stock levels than this came from the files in about as many commits.
+ */
+#define MISS_WINDOW 256
 
 struct state_db {
     char *path;
@@ -47,6 +52,11 @@ struct state_db {
     struct id_filter *ids;   /* NULL: there is none */
     struct flusher *flusher;
     struct merging *merging;
+    struct prefetch *prefetch;
+    uint64_t prefetch_index;       /* the applied index at which it began */
+    uint64_t recent_misses;        /* decays with each commit */
+    _Atomic uint64_t stock_misses; /* totals, for any thread */
+    _Atomic uint64_t stock_prefetched;
     struct pace pace;
     struct state_reader reader;
     uint64_t applied_index;
@@ -137,6 +147,7 @@ static void free_db(struct state_db *db)
         id_filter_stop(db->ids);
     }
     if (db->recent != NULL) {
+        prefetch_free(db->prefetch);
         recent_free(db->recent);
         hot_records_free(db->hot);
     }
@@ -229,6 +240,7 @@ static bool begin_recent(struct state_db *db, size_t write_buffer_bytes,
     db->pace.free_bytes = STATE_WRITE_BUFFERS * write_buffer_bytes;
     db->hot = hot_records_new(LEDGER_KIND_STOCK,
                               size_or(options->stock_cache_bytes, STATE_STOCK_CACHE_BYTES) / 2);
+    db->prefetch = prefetch_new(db->db);
     db->reader.front.hot = db->hot;
     db->reader.front.recent = db->recent;
     db->reader.front.view = recent_newest(db->recent);
@@ -414,6 +426,16 @@ struct ledger_store state_db_store(struct state_db *db)
     return (struct ledger_store){&ops, db};
 }
 
+static void count_misses(struct state_db *db)
+{
+    db->recent_misses -= (db->recent_misses + MISS_WINDOW - 1) / MISS_WINDOW;
+    if (db->reader.stock_misses > 0) {
+        db->recent_misses += db->reader.stock_misses;
+        db->stock_misses += db->reader.stock_misses;
+        db->reader.stock_misses = 0;
+    }
+}
+
 bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *error)
 {
     assert(applied_index > db->applied_index); /* an entry is applied once */
@@ -427,6 +449,7 @@ bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *
         id_filter_turn(db->ids);
     }
     overlay_reset(db->pending);
+    count_misses(db);
     if (!db->failed) {
         db->applied_index = applied_index;
         pace_commit(&db->pace, db->db, recent_added_bytes(db->recent));
@@ -485,6 +508,50 @@ void state_db_rollback(struct state_db *db)
 uint64_t state_db_applied_index(const struct state_db *db)
 {
     return db->applied_index;
+}
+
+/* ---- prefetching ---- */
+
+bool state_db_misses_stock(const struct state_db *db)
+{
+    return db->recent_misses > MISS_WINDOW;
+}
+
+void state_db_prefetch_add(struct state_db *db, struct bytes key)
+{
+    if (!state_reader_has_in_memory(&db->reader, LEDGER_KIND_STOCK, key)) {
+        prefetch_add(db->prefetch, LEDGER_KIND_STOCK, key);
+    }
+}
+
+size_t state_db_prefetch_begin(struct state_db *db)
+{
+    db->prefetch_index = db->applied_index;
+    return prefetch_begin(db->prefetch);
+}
+
+void state_db_prefetch_run(struct state_db *db, size_t part)
+{
+    prefetch_run(db->prefetch, part);
+}
+
+/* A record that was not in memory is in the files as last committed, until the next commit. */
+void state_db_prefetch_end(struct state_db *db)
+{
+    size_t found =
+        prefetch_take(db->prefetch, db->prefetch_index == db->applied_index ? db->hot : NULL);
+    db->recent_misses += found;
+    db->stock_prefetched += found;
+}
+
+uint64_t state_db_stock_misses(const struct state_db *db)
+{
+    return db->stock_misses;
+}
+
+uint64_t state_db_stock_prefetched(const struct state_db *db)
+{
+    return db->stock_prefetched;
 }
 
 /* ---- views ---- */

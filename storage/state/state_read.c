@@ -93,6 +93,13 @@ static enum overlay_found find_change(const struct state_front *front,
     return found;
 }
 
+bool state_reader_has_in_memory(const struct state_reader *reader, uint8_t kind, struct bytes key)
+{
+    struct bytes value;
+    const struct overlay_key hashed = overlay_key_of(kind, key);
+    return find_change(&reader->front, &hashed, &value) != OVERLAY_UNCHANGED;
+}
+
 enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, struct bytes key,
                                    struct bytes *value, struct error *error)
 {
@@ -123,6 +130,7 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
         const struct overlay_key own = {hashed.hash,
                                         bytes_of(reader->key.data + 1, reader->key.len - 1), kind};
         hot_records_note(reader->front.hot, &own, *value);
+        reader->stock_misses += kind == LEDGER_KIND_STOCK;
     }
     return STORE_FOUND;
 }

@@ -34,6 +34,7 @@ struct state_reader {
     rocksdb_pinnableslice_t *pinned;
     struct buffer key;
     struct buffer bound;
+    uint64_t stock_misses; /* stock levels that were found only in the files; its owner resets it */
 };
 
 /* `path`, and what stands in front, must outlive the reader. */
@@ -43,6 +44,8 @@ void state_reader_open(struct state_reader *reader, rocksdb_t *db, const char *p
 void state_reader_release(struct state_reader *reader);
 void state_reader_close(struct state_reader *reader);
 
+/* True if a get of this key would not ask RocksDB. */
+bool state_reader_has_in_memory(const struct state_reader *reader, uint8_t kind, struct bytes key);
 enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, struct bytes key,
                                    struct bytes *value, struct error *error);
 /* As a scan of ledger/store.h takes them. */

@@ -116,6 +116,7 @@ foreach each : [
     ['discovery', 60, 1],
     ['texts', 60, 1],
     ['memory', 240, 1],
+    ['prefetch', 120, 1],
     ['failover', 180, 0],
     ['rolling_restart', 180, 0],
     ['overload', 90, 0],

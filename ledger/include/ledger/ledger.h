@@ -71,6 +71,11 @@ struct ledger_result {
 typedef void (*ledger_result_visit)(void *context, uint32_t position,
                                     const struct ledger_result *result);
 
+/* Visits the key of each stock level that the entry's commands name, for a store that reads ahead.
+ * It guesses, and stops silently where the entry is damaged. */
+void ledger_visit_named_stock(struct ledger *ledger, struct bytes entry,
+                              void (*visit)(void *context, struct bytes key), void *context);
+
 /* Applies the entry at `index`: first what is due (expiry, trimming), then the commands, as many as
  * its budget allows: from version 2 on none begins once those before it have touched
  * LIMIT_ENTRY_LINES lines. What is left is not executed and not visited; it leaves no trace, and

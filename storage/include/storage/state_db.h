@@ -72,6 +72,22 @@ void state_db_list_tables(const struct state_db *db, state_db_table_visit visit,
 /* For how long commits were slowed down since it was opened, so that merging keeps up. */
 uint64_t state_db_slowed_us(const struct state_db *db);
 
+/* Reading stock levels ahead of their use, on other threads: add each key, begin, run each part,
+ * end. The store may be used meanwhile; after a commit the results are dropped. Closing the
+ * database waits for the parts. */
+/* True if recent commits have needed enough stock levels from the files to make that worthwhile. */
+bool state_db_misses_stock(const struct state_db *db);
+/* Skips a stock level that is in memory. */
+void state_db_prefetch_add(struct state_db *db, struct bytes key);
+/* Returns the number of parts, up to LIMIT_PREFETCH_PARTS; 0: there is nothing to run or to end. */
+size_t state_db_prefetch_begin(struct state_db *db);
+void state_db_prefetch_run(struct state_db *db, size_t part); /* from any thread */
+/* Moves the results, if there are any, into the cache. */
+void state_db_prefetch_end(struct state_db *db);
+/* Stock levels that were read from the files since it was opened: by single gets, and ahead. */
+uint64_t state_db_stock_misses(const struct state_db *db);
+uint64_t state_db_stock_prefetched(const struct state_db *db);
+
 /* A frozen, read-only view of the last committed state, for a thread of the pool. Close it before
  * the database. */
 struct state_db_view;

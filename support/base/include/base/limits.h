@@ -429,6 +429,9 @@
 #define STATE_WRITE_BUFFERS      3
 #define STATE_STOCK_CACHE_BYTES  (24u << 20)
 #define STATE_BLOCK_CACHE_BYTES  (32u << 20)
+/* Stock levels that are read from the files ahead of one entry, and the threads that share them. */
+#define LIMIT_PREFETCH_KEYS  10000
+#define LIMIT_PREFETCH_PARTS 4
 /* A filter of ids, ten bits for each: of 25 million. Its first part, for so many, is made at once.
  */
 #define LIMIT_ID_FILTER_BYTES (32u << 20)

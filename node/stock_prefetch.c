@@ -1,0 +1,54 @@
+/* stock_prefetch.c - see stock_prefetch.h. */
+#include "stock_prefetch.h"
+
+#include "storage/state_db.h"
+
+static void run_part(struct pool_work *work)
+{
+    const struct prefetch_part *part = (struct prefetch_part *)work;
+    state_db_prefetch_run(part->owner->db, (size_t)(part - part->owner->parts));
+}
+
+/* The end of this iteration of the loop offers the entry again. The state may have been replaced
+ * and closed by now, so it is not touched here. */
+static void part_done(struct pool_work *work)
+{
+    struct stock_prefetch *prefetch = ((struct prefetch_part *)work)->owner;
+    prefetch->running--;
+    core_work_ended(prefetch->core);
+}
+
+static void add_key(void *db, struct bytes key)
+{
+    state_db_prefetch_add(db, key);
+}
+
+bool stock_prefetch_delays(struct stock_prefetch *prefetch, struct core *core,
+                           const struct entry *entry)
+{
+    struct state_db *db = core->applier.state.state; /* node.c has opened it as one */
+    struct error error;
+    if (prefetch->running > 0) {
+        return true;
+    }
+    if (prefetch->db != NULL) {
+        prefetch->db = NULL;
+        state_db_prefetch_end(db);
+    }
+    if (entry->index == prefetch->index || entry->type != ENTRY_COMMAND ||
+        !state_db_misses_stock(db)) {
+        return false;
+    }
+    *prefetch = (struct stock_prefetch){.core = core, .db = db, .index = entry->index};
+    ledger_visit_named_stock(core->applier.ledger, entry->data, add_key, db);
+    size_t parts = state_db_prefetch_begin(db);
+    for (size_t i = 0; i < parts; i++) {
+        prefetch->parts[i] = (struct prefetch_part){{run_part, part_done}, prefetch};
+        if (core_work_start(core, &prefetch->parts[i].work, &error)) {
+            prefetch->running++;
+        } else {
+            state_db_prefetch_run(db, i);
+        }
+    }
+    return parts > 0;
+}
