@@ -117,6 +117,7 @@ const char *event_history_op_name(hf_history_op op)
         [HF_OP_MADE_GOOD] = "made-good",
         [HF_OP_RESERVE_FAILED] = "reserve-failed",
         [HF_OP_REJECTED] = "rejected",
+        [HF_OP_CONFIRM] = "confirm",
         [HF_OP_MARK] = "mark",
         [HF_OP_CORRECTION] = "correction",
         [HF_OP_WRITE_OFF] = "write-off",

@@ -56,10 +56,14 @@ static enum event_function function_of(hf_command_kind kind)
         return FUNCTION_CANCEL_COUNT;
     case HF_CHANGE_SETTINGS:
         return FUNCTION_CHANGE_SETTINGS;
+    case HF_CONFIRM:
+        return FUNCTION_CONFIRM;
+    case HF_MARK_STOCK:
+        return FUNCTION_MARK_STOCK;
     case HF_APPROVE_ADJUSTMENT: /* no workload sends them */
     case HF_REJECT_ADJUSTMENT:
     case HF_UNDO_IMPORT:
-    case HF_MARK_STOCK:
+    case HF_PUT_ITEM:
     case HF_SET_USER:
     case HF_REMOVE_USER:
     case HF_ADD_TOKEN:
@@ -100,8 +104,19 @@ static uint32_t target_of(const hf_request *request)
     if (request->command.kind == HF_PUT_WAREHOUSE) {
         return request->command.warehouse != 0 ? request->command.warehouse : 1;
     }
+    if (request->has_destination) {
+        return request->destination;
+    }
     bool goes = request->command.kind == HF_TRANSFER || request->command.kind == HF_SHIP_TRANSFER;
     return goes && request->to_warehouse == 0 ? 1 : request->to_warehouse;
+}
+
+static enum event_condition condition_of(hf_v1_condition condition)
+{
+    return condition == HF_V1_CONDITION_SELLABLE     ? CONDITION_SELLABLE
+           : condition == HF_V1_CONDITION_DAMAGED    ? CONDITION_DAMAGED
+           : condition == HF_V1_CONDITION_INSPECTION ? CONDITION_INSPECTION
+                                                     : CONDITION_NONE;
 }
 
 struct event recording_asked(struct client *client, const hf_request *request)
@@ -130,8 +145,13 @@ struct event recording_asked(struct client *client, const hf_request *request)
         .reacquire = command->reacquire,
         .has_expected_version = command->has_expected_version,
         .expected_version = command->expected_version,
+        .at_ms = command->kind == HF_SET_STOCK ? request->as_of_ms : request->occurred_at_ms,
+        .confirm = request->confirm,
+        .from_condition = condition_of(request->from_condition),
+        .condition = request->discard || request->lost ? CONDITION_DISCARDED
+                                                       : condition_of(request->condition),
     };
-    if (!function_is_stock_command(asked.function)) {
+    if (!function_is_stock_command(asked.function) && asked.function != FUNCTION_MARK_STOCK) {
         asked.lines = recording_lines(client, command->lines, command->line_count);
     } else {
         bool policy = command->kind == HF_SET_POLICY;
@@ -187,7 +207,7 @@ struct event recording_answer(struct client *client, const struct event *asked,
     if (placed_count > 0) {
         answer.placed_count = find_placed(asked, placed, placed_count, room->placed);
     }
-    if (result->stock != NULL) {
+    if (result->stock != NULL && function_is_stock_command(asked->function)) {
         room->stock = recording_stock(result->stock, hf_result_details(result));
         answer.stocks = &room->stock;
         answer.stock_count = 1;

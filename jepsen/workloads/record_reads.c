@@ -6,6 +6,8 @@
  */
 #include <assert.h>
 
+#include <holdfast/messages.h>
+
 #include "recording.h"
 
 static struct event asked_with(enum event_function function, const hf_call_options *options)
@@ -33,6 +35,12 @@ static const struct event_stock *shown_stocks(struct client *client, const hf_st
     for (size_t i = 0; i < list->count; i++) {
         shown[i] = recording_stock(&list->items[i].stock, hf_stock_list_details(list, i));
         shown[i].found = list->items[i].verdict == HF_OK;
+        const hf_v1_stock *message = hf_stock_message_at(list, i);
+        if (message != NULL) {
+            shown[i].confirmed = message->confirmed;
+            shown[i].damaged = message->damaged;
+            shown[i].inspection = message->inspection;
+        }
     }
     return shown;
 }

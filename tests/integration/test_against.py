@@ -15,7 +15,7 @@ AGAINST = harness.BUILD / "jepsen" / "against"
 RECHECK = harness.BUILD / "jepsen" / "recheck"
 TOGETHER = (
     ("orders", "torn", "idempotency", "events"), ("holds", "queries", "single", "membership"), ("expiry", "checkout", "transfers", "batches"),
-    ("undone", "fulfilment", "backorders", "counts"), ("settings",), ("policies",),
+    ("undone", "fulfilment", "backorders", "counts"), ("shelf",), ("settings",), ("policies",),
 )  # fmt: skip
 SECONDS = 3
 

@@ -1,0 +1,271 @@
+/*
+ * shelf.c - a shop with an ERP: stock levels and movements are reported late and out of order,
+ * orders are confirmed long before they ship, returns and receipts come back damaged, and goods are
+ * lost in transit. All clients share a few stock levels. check_shelf.c says what it relies on.
+ *
+ * Each client takes one order or transfer at a time through its steps, and repeats each request
+ * until it has an answer.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "shop.h"
+
+enum {
+    UNITS = 1000000,
+    /* Reports are this late at least, so that none is ahead of a slow ledger clock. */
+    LAG_MS = 10000,
+    CART_TTL_MS = 1000,
+    END_ATTEMPTS = 20,
+};
+
+enum stage { IDLE, IN_CART, PAID, SHIPPED, IN_TRANSIT, PARTLY_RECEIVED, MARKED };
+
+/* What a client is working on. */
+struct task {
+    enum stage stage;
+    uint32_t number;
+    char name[SHOP_NAME];
+    hf_line line;
+    hf_v1_condition condition;
+    bool is_unanswered; /* `request` is to be sent again */
+    enum stage next;    /* if it is granted */
+    hf_request request;
+    char request_id[SHOP_NAME];
+};
+
+struct shelf {
+    struct shop *shop;
+    struct task *tasks;
+    uint64_t seed;
+    int64_t start_ms;
+    atomic_int_fast64_t next_ms; /* after start_ms */
+};
+
+static int64_t lagging_ms(void)
+{
+    return (int64_t)time(NULL) * 1000 - LAG_MS;
+}
+
+static void *shelf_open(const struct workload_options *options)
+{
+    static const struct shop_shape shape = {
+        .stock_count = 4, .even = true, .lines_most = 1, .warehouses = 2, .open_most = 1};
+    struct shelf *shelf = memory_zalloc(sizeof *shelf);
+    shelf->shop = shop_open(&shape, options);
+    shelf->tasks = memory_zalloc(options->client_count * sizeof *shelf->tasks);
+    shelf->seed = options->seed;
+    shelf->start_ms = lagging_ms();
+    return shelf;
+}
+
+static void shelf_close(void *shared)
+{
+    struct shelf *shelf = shared;
+    shop_close(shelf->shop);
+    free(shelf->tasks);
+    free(shelf);
+}
+
+/* A different time for each report, shuffled within blocks of 256. It catches up with the clock
+ * every second, and the workload's rate keeps it from running ahead. */
+static int64_t next_time(struct shelf *shelf)
+{
+    int_fast64_t next_ms = atomic_load(&shelf->next_ms);
+    int64_t elapsed_ms = lagging_ms() - shelf->start_ms;
+    if (next_ms < elapsed_ms) {
+        atomic_compare_exchange_strong(&shelf->next_ms, &next_ms, elapsed_ms);
+    }
+    next_ms = atomic_fetch_add(&shelf->next_ms, 1);
+    return shelf->start_ms + 1 + next_ms / 256 * 256 + next_ms * 167 % 256;
+}
+
+static bool shelf_begin(void *shared, struct client *client, struct error *error)
+{
+    struct shelf *shelf = shared;
+    for (uint32_t i = 0; i < 2 * shop_stock_count(shelf->shop); i++) {
+        const hf_result *result = NULL;
+        hf_request set = HF_REQUEST(HF_SET_STOCK);
+        set.command.sku = shop_sku(shelf->shop, i / 2);
+        set.command.warehouse = 1 + i % 2;
+        set.command.quantity = UNITS;
+        set.as_of_ms = shelf->start_ms;
+        if (client_request(client, &set, &result) != CLIENT_OK || result->replayed) {
+            return error_set(error, "cannot create the stock level of %s: %s", set.command.sku,
+                             result != NULL ? result->message : "no answer");
+        }
+    }
+    return true;
+}
+
+/* ---- requests ---- */
+
+/* Starts the task's next request; if it is granted, the task is at that stage. */
+static hf_request *prepare(struct task *task, hf_command_kind kind, enum stage next)
+{
+    task->request = (hf_request)HF_REQUEST(kind);
+    task->next = next;
+    if (kind == HF_SHIP_TRANSFER || kind == HF_RECEIVE_TRANSFER || kind == HF_CANCEL_TRANSFER) {
+        task->request.transfer_id = task->name;
+    } else if (kind == HF_SET_STOCK || kind == HF_ADJUST_STOCK || kind == HF_MARK_STOCK) {
+        task->request.command.sku = task->line.sku;
+        task->request.command.warehouse = task->line.warehouse;
+        task->request.command.quantity = task->line.quantity;
+    } else {
+        task->request.command.order_id = task->name;
+    }
+    return &task->request;
+}
+
+static hf_request *prepare_with_line(struct task *task, hf_command_kind kind, enum stage next)
+{
+    hf_request *request = prepare(task, kind, next);
+    request->command.lines = &task->line;
+    request->command.line_count = 1;
+    return request;
+}
+
+static void draw_condition(struct random *random, hf_request *request)
+{
+    uint32_t draw = draw_below(random, 4);
+    request->discard = draw == 0;
+    if (draw >= 2) {
+        request->condition = draw == 2 ? HF_V1_CONDITION_DAMAGED : HF_V1_CONDITION_INSPECTION;
+    }
+}
+
+static void start_task(struct shelf *shelf, struct task *task, struct random *random)
+{
+    uint32_t draw = draw_below(random, 100);
+    hf_request *request;
+    task->line = (hf_line){shop_sku(shelf->shop, shop_draw_sku(shelf->shop, random)),
+                           1 + draw_below(random, 2), 2 + draw_below(random, 8)};
+    snprintf(task->name, sizeof task->name, "%s", task->request_id);
+    if (draw < 25) {
+        request = prepare(task, HF_SET_STOCK, IDLE);
+        request->command.quantity = UNITS + draw_below(random, 1000);
+        request->as_of_ms = next_time(shelf);
+    } else if (draw < 40) {
+        request = prepare(task, HF_ADJUST_STOCK, IDLE);
+        request->command.quantity *= draw % 2 == 0 ? 1 : -1;
+        request->command.reason = "ADJUSTMENT";
+        request->occurred_at_ms = next_time(shelf);
+    } else if (draw < 55) {
+        prepare_with_line(task, HF_RESERVE, IN_CART)->command.ttl_ms = CART_TTL_MS;
+    } else if (draw < 70) {
+        prepare_with_line(task, HF_RESERVE, PAID)->confirm = true;
+    } else if (draw < 90) {
+        request = prepare_with_line(task, HF_SHIP_TRANSFER, IN_TRANSIT);
+        request->to_warehouse = 3 - task->line.warehouse;
+        request->occurred_at_ms = next_time(shelf);
+    } else {
+        task->condition = draw % 2 == 0 ? HF_V1_CONDITION_DAMAGED : HF_V1_CONDITION_INSPECTION;
+        prepare(task, HF_MARK_STOCK, MARKED)->condition = task->condition;
+    }
+}
+
+static void continue_task(struct shelf *shelf, struct task *task, struct random *random)
+{
+    hf_request *request;
+    switch (task->stage) {
+    case IDLE:
+        start_task(shelf, task, random);
+        return;
+    case IN_CART:
+        prepare(task, HF_CONFIRM, PAID);
+        return;
+    case MARKED:
+        request = prepare(task, HF_MARK_STOCK, IDLE);
+        request->from_condition = task->condition;
+        request->condition = HF_V1_CONDITION_SELLABLE;
+        return;
+    case PAID:
+        if (draw_permille(random, 200)) {
+            prepare(task, HF_RELEASE, IDLE);
+            return;
+        }
+        request = prepare(task, HF_DEDUCT, draw_permille(random, 500) ? SHIPPED : IDLE);
+        break;
+    case SHIPPED:
+        request = prepare_with_line(task, HF_RETURN_ORDER, IDLE);
+        draw_condition(random, request);
+        request->destination = request->discard ? 0 : draw_below(random, 3);
+        request->has_destination = request->destination != 0;
+        break;
+    case IN_TRANSIT:
+        task->line.quantity /= 2;
+        request = prepare_with_line(task, HF_RECEIVE_TRANSFER, PARTLY_RECEIVED);
+        draw_condition(random, request);
+        break;
+    default:
+        request = prepare(task, HF_CANCEL_TRANSFER, IDLE);
+        request->lost = draw_permille(random, 500);
+        break;
+    }
+    request->occurred_at_ms = next_time(shelf);
+}
+
+static void send_request(struct task *task, struct client *client)
+{
+    enum client_outcome outcome = client_request(client, &task->request, NULL);
+    task->is_unanswered = outcome != CLIENT_OK && outcome != CLIENT_REFUSED;
+    if (!task->is_unanswered) {
+        task->stage = outcome == CLIENT_OK ? task->next : IDLE;
+    }
+}
+
+static void shelf_turn(void *shared, struct client *client, uint32_t client_number)
+{
+    struct shelf *shelf = shared;
+    struct task *task = &shelf->tasks[client_number];
+    struct random *random = client_random(client);
+    if (draw_permille(random, 200)) {
+        shop_look_everywhere(shelf->shop, client, shop_draw_sku(shelf->shop, random));
+        return;
+    }
+    if (!task->is_unanswered) {
+        snprintf(task->request_id, sizeof task->request_id, "e%" PRIx64 "-%" PRIu32 "-%" PRIu32,
+                 shelf->seed, client_number, ++task->number);
+        continue_task(shelf, task, random);
+        task->request.command.request_id = task->request_id;
+    }
+    send_request(task, client);
+}
+
+static bool shelf_end(void *shared, struct client *client, uint32_t client_number,
+                      struct error *error)
+{
+    struct shelf *shelf = shared;
+    struct task *task = &shelf->tasks[client_number];
+    for (int i = 0; i < END_ATTEMPTS && task->is_unanswered; i++) {
+        send_request(task, client);
+    }
+    return shop_end_stocks(shelf->shop, client, client_number, error);
+}
+
+/* The other checkers of commands know neither times nor conditions. */
+static void shelf_judge(struct check_options *options)
+{
+    for (uint32_t i = 0; i < checker_count; i++) {
+        checker_run run = checkers[i].run;
+        if (run == check_witness || run == check_linearizable || run == check_acknowledged ||
+            run == check_oversell || run == check_conservation || run == check_transfers ||
+            run == check_rows) {
+            options->skip |= UINT64_C(1) << i;
+        }
+    }
+}
+
+const struct workload workload_shelf = {
+    .name = "shelf",
+    .help = "late stock reports, confirmed orders, damaged returns and goods lost in transit",
+    .rate = 800,
+    .open = shelf_open,
+    .close = shelf_close,
+    .begin = shelf_begin,
+    .turn = shelf_turn,
+    .end = shelf_end,
+    .judge = shelf_judge,
+};
