@@ -282,6 +282,16 @@ bool observations_move_late(struct model *model, struct bytes sku, uint32_t ware
         observed.shortfall_ms *= observed.shortfall != 0;
         by.observed = &observed;
     }
+    /* An unchanged feed row is contradicted: it corrects after all, unless an approval overrules
+     * it. */
+    bool is_contradicted = visible != 0 && by.occurred_ms > stock_observed_ms(&now) &&
+                           by.occurred_ms <= stock_basis_ms(&now);
+    bool now_corrects = is_contradicted && command->approved_by.len == 0;
+    if (is_contradicted) {
+        observed.time_ms = now_corrects ? stock_basis_ms(&now) : stock_observed_ms(&now);
+        observed.basis_ms = observed.time_ms;
+        by.observed = &observed;
+    }
     if (offset.on_hand > 0 && now.on_hand + offset.on_hand <= LIMIT_QUANTITY) {
         state_move(model, sku, warehouse, HISTORY_CORRECTION, offset, id, command);
         offset.on_hand = 0;
@@ -292,6 +302,9 @@ bool observations_move_late(struct model *model, struct bytes sku, uint32_t ware
     state_move(model, sku, warehouse, op, by, id, command);
     if (offset.on_hand != 0) {
         state_move(model, sku, warehouse, HISTORY_CORRECTION, offset, id, command);
+    }
+    if (now_corrects) {
+        adjustments_supersede(model, sku, warehouse, observed.time_ms, false, command);
     }
     return true;
 }

@@ -186,6 +186,16 @@ void ledger_book_late_movement(struct ledger *ledger, struct level level,
         observed->shortfall += offset;
         observed->shortfall_ms = observed->shortfall != 0 ? observed->shortfall_ms : 0;
     }
+    /* The movement shows that an unchanged feed row did differ from the ledger. Either the row
+     * offsets it, and has made a correction after all, or an approval overrules the row. */
+    bool contradicts_feed = net != 0 && dated.occurred_ms > observed->time_ms &&
+                            dated.occurred_ms <= observed->basis_ms;
+    bool promotes_feed = contradicts_feed && command->approved_by.len == 0;
+    if (contradicts_feed) {
+        observed->time_ms = promotes_feed ? observed->basis_ms : observed->time_ms;
+        observed->newest_ms = observed->newest_ms > observed->time_ms ? observed->newest_ms : 0;
+        observed->basis_ms = 0;
+    }
     /* The row that adds units comes first, so that on_hand is never negative in between. */
     bool offset_first = offset > 0 && offset <= LIMIT_QUANTITY - stock->on_hand;
     bool offset_last = offset != 0 && !offset_first &&
@@ -197,5 +207,8 @@ void ledger_book_late_movement(struct ledger *ledger, struct level level,
     ledger_change_stock(ledger, level.sku, level.warehouse, level.slot, &dated);
     if (offset_last) {
         book_offset(ledger, level, &dated, offset, movement->more_comes);
+    }
+    if (promotes_feed) {
+        ledger_supersede_pending(ledger, level, observed->time_ms, false, command);
     }
 }

@@ -191,6 +191,20 @@ static const struct fixture_case cases[] = {
     {"an unchanged feed row includes earlier movements",
      TEN "set A 10 as-of=-1m import=f => OK existed 10/0 v1\n"
          "adjust A -2 occurred=-5m => OK 10/0 v3\n"},
+    {"an unchanged feed row that offsets a movement has made a correction",
+     APPROVALS "adjust A +200 actor=tom => AWAITS_APPROVAL #1 600/0 v1\n"
+               "wait 10m\n"
+               "set A 600 as-of=-1m import=f => OK existed 600/0 v1\n"
+               "sell o A=200 occurred=-5m => OK DEDUCTED\n"
+               "approve 1 actor=mia => COUNT_STALE 600/0 v3\n"},
+    {"an approval overrules an unchanged feed row",
+     APPROVALS "wait 1m\n"
+               "adjust A +200 actor=tom => AWAITS_APPROVAL #1 600/0 v1\n"
+               "wait 10m\n"
+               "set A 600 as-of=-1m import=f => OK existed 600/0 v1\n"
+               "approve 1 actor=mia => OK 800/0 v2\n"
+               "sell o A=200 occurred=-5m => OK DEDUCTED\n"
+               "stock A => 600/0 v3\n"},
     {"a feed may repeat a number, revives nothing, and applies once",
      "wait 1h\n"
      "set E 5 as-of=-3m import=a => OK 5/0 v1\n"
