@@ -45,7 +45,9 @@ class Conditions(ClusterCase):
         self.run_line("order reserve jug-1 jug=4")
         self.assertIn("use --force", self.run_line("stock mark jug 2 --as damaged", REFUSED))
         self.run_line("stock mark jug 2 --as damaged --force")
-        self.assertEqual((self.history("jug")[-1]["op"], self.history("jug")[-1]["overcommitted"]), ("OVERCOMMITTED", 1))
+        self.assertEqual(
+            (self.history("jug")[-1]["op"], self.history("jug")[-1]["overcommitted"]), ("OVERCOMMITTED", 1)
+        )
         self.run_line("order deduct jug-1", REFUSED)
 
     def test_ambiguous_options_are_refused(self) -> None:
