@@ -116,6 +116,7 @@ void write_seeds(void)
          "{\"transferId\":\"s\"," LINE(
              "B", "9") ",\"fromOutside\":true,"
                        "\"expectedAt\":\"2026-01-01T00:00:00Z\",\"requestId\":\"21\"}"},
+        {"confirm", "{\"orderId\":\"o1\",\"reacquire\":true,\"requestId\":\"c\"}"},
         {"extend", "{\"orderId\":\"o1\",\"ttl\":\"7200s\",\"requestId\":\"6\"}"},
         {"deduct", "{\"orderId\":\"o1\"," LINE("A", "1") ",\"requestId\":\"7\"}"},
         {"release", "{\"orderId\":\"o1\"}"},
