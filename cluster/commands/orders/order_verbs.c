@@ -127,7 +127,7 @@ const struct subcommand order_extend_subcommand = {
 
 const struct subcommand order_confirm_subcommand = {
     .name = "order confirm",
-    .title = "Mark an order as paid, so that its hold no longer expires",
+    .title = "Mark an order as paid, so that it does not expire",
     .operands = "ORDER",
     .summary = "Mark an order as paid. Its units stay reserved until order deduct records the "
                "shipment, or the order is released or cancelled.",

@@ -91,8 +91,7 @@ enum ledger_verdict ledger_check_confirmable(struct order_context *context)
         ledger_lines_verdict(context->ledger, context->lines, context->result);
     if (verdict != LEDGER_OK) {
         context->result->words =
-            "the stock is overcommitted: units that the order holds are missing, "
-            "or confirmed orders need them; reduce the order or add stock";
+            "the stock is overcommitted: held units are missing, or confirmed orders need them";
     }
     return verdict;
 }
