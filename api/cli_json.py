@@ -33,6 +33,8 @@ OMITTED_UNLESS = {
     "HistoryRow.available_if_enabled": "value->has_available_after",
     "HistoryRow.backorder_limit": POLICY,
     **{f"HistoryRow.{name}_before": POLICY for name in ("low_stock_threshold", "safety_stock", "backorder_limit")},
+    "OrderLine.backorder_index": "false",
+    "OrderLine.backorder_sub": "value->backordered > 0",
     "StatusResponse.predecessor_cluster_id": "false",
     "TransferOnItsWay.lines": "false",
     "TransferOnItsWay.progress": "false",

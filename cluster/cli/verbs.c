@@ -60,6 +60,8 @@
     X(NULL, export_orders) \
     X(NULL, export_history) \
     X(NULL, export_warehouses) \
+    X(NULL, export_transfers) \
+    X(NULL, export_items) \
     X("Settings and users", settings) \
     X(NULL, user_set) \
     X(NULL, user_remove) \

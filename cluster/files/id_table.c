@@ -55,6 +55,13 @@ uint32_t id_table_add(struct id_table *table, struct bytes id)
     return *slot - 1;
 }
 
+bool id_table_find(const struct id_table *table, struct bytes id, uint32_t *number)
+{
+    uint32_t slot = table->count > 0 ? *slot_of(table, id) : 0;
+    *number = slot != 0 ? slot - 1 : 0;
+    return slot != 0;
+}
+
 void id_table_free(struct id_table *table)
 {
     buffer_free(&table->text);

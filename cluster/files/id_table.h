@@ -19,6 +19,7 @@ struct id_table {
 };
 
 uint32_t id_table_add(struct id_table *table, struct bytes id);
+bool id_table_find(const struct id_table *table, struct bytes id, uint32_t *number);
 /* NUL-terminated; valid until the next id_table_add. */
 const char *id_table_text(const struct id_table *table, uint32_t number);
 void id_table_free(struct id_table *table);

@@ -16,6 +16,16 @@ uint32_t stock_keys_add(struct id_table *keys, struct bytes sku, uint32_t wareho
     return number;
 }
 
+bool stock_keys_find(const struct id_table *keys, const char *sku, uint32_t warehouse,
+                     uint32_t *number)
+{
+    struct buffer key = {0};
+    buffer_printf(&key, "%" PRIu32 "/%s", warehouse == 0 ? 1 : warehouse, sku);
+    bool found = id_table_find(keys, buffer_bytes(&key), number);
+    buffer_free(&key);
+    return found;
+}
+
 hf_stock_key stock_keys_at(const struct id_table *keys, uint32_t number)
 {
     char *slash;

@@ -304,6 +304,10 @@ Holdfast__V1__Order *reply_order(struct arena *arena, struct bytes order_id,
         line->returned = from->returned;
         line->open = order_line_open(from);
         line->backordered = from->backordered;
+        if (from->backordered > 0) {
+            line->backorder_index = from->waits_index;
+            line->backorder_sub = from->waits_sub;
+        }
         message->lines[i] = line;
     }
     return message;

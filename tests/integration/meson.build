@@ -95,6 +95,7 @@ foreach each : [
     ['cli_cluster', 90, 1],
     ['playground', 60, 1],
     ['cli_tables', 60, 1],
+    ['export_round_trip', 120, 1],
     ['startup', 90, 1],
     ['reload', 90, 1],
     ['traces', 90, 1],

@@ -184,6 +184,10 @@ typedef struct hf_v1_order_line {
     int64_t returned; /* included in `deducted` */
     int64_t open; /* still held: reserved - deducted - released - expired */
     int64_t backordered; /* included in `open` */
+    /* If `backordered` is not 0: the line's place in its stock level's queue. Lower (index, sub)
+     * pairs are covered first. */
+    uint64_t backorder_index;
+    uint32_t backorder_sub;
 } hf_v1_order_line;
 
 typedef struct hf_v1_order {

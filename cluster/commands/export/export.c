@@ -77,7 +77,8 @@ void export_read_stocks(struct export *export,
 static const char *const stock_columns[] = {
     "sku",       "warehouse",           "on_hand",         "reserved",    "available",
     "version",   "low_stock_threshold", "created_at",      "updated_at",  "last_index",
-    "log_index", "safety_stock",        "backorder_limit", "backordered", NULL};
+    "log_index", "safety_stock",        "backorder_limit", "backordered", "confirmed",
+    "damaged",   "inspection",          "retired",         NULL};
 
 static bool write_stocks(struct export *export, const hf_stock_list *page)
 {
@@ -99,6 +100,11 @@ static bool write_stocks(struct export *export, const hf_stock_list *page)
         sheet_int(sheet, details->safety_stock);
         sheet_int(sheet, details->backorder_limit);
         sheet_int(sheet, details->backordered);
+        const hf_v1_stock *whole = hf_stock_message_at(page, i);
+        sheet_int(sheet, whole->confirmed);
+        sheet_int(sheet, whole->damaged);
+        sheet_int(sheet, whole->inspection);
+        sheet_uint(sheet, whole->retired);
     }
     export->rows += (int64_t)page->count;
     return export_can_write(export);
@@ -163,6 +169,7 @@ void export_run(struct verb *verb, void *user, const char *const *columns,
 
 static void write_all(struct export *export)
 {
+    export->with_retired = true;
     export_read_stocks(export, write_stocks);
 }
 
@@ -175,7 +182,8 @@ const struct subcommand export_stock_subcommand = {
     .name = "export stock",
     .title = "Export stock levels",
     .operands = "[FILE]",
-    .summary = "Export all stock levels, sorted by SKU and warehouse, to FILE or standard output.",
+    .summary = "Export all stock levels, including retired ones, sorted by SKU and warehouse, to "
+               "FILE or standard output.",
     .details =
         "The CSV can be opened in a spreadsheet and read by import (see Files in holdfast(1)). "
         "The log_index column is the index at which a row was read; it is the same within each "

@@ -5,6 +5,8 @@
 #ifndef CLUSTER_EXPORT_H
 #define CLUSTER_EXPORT_H
 
+#include <holdfast/messages.h>
+
 #include "cli/verb.h"
 #include "files/output_file.h"
 #include "files/sheet.h"

@@ -9,12 +9,48 @@
 #include "base/limits.h"
 #include "cli/subcommand.h"
 #include "export.h"
+#include "files/stock_keys.h"
 
 /* `quantity`, `created_at` and `expires_at` are what an import of open holds looks for. */
 static const char *const columns[] = {
-    "order_id", "sku",       "warehouse",   "quantity",     "state",      "reserved",  "deducted",
-    "released", "expired",   "returned",    "created_at",   "expires_at", "closed_at", "actor",
-    "reason",   "log_index", "backordered", "confirmed_at", NULL};
+    "order_id",        "sku",           "warehouse",     "quantity",  "state",       "reserved",
+    "deducted",        "released",      "expired",       "returned",  "created_at",  "expires_at",
+    "closed_at",       "actor",         "reason",        "log_index", "backordered", "confirmed_at",
+    "backorder_index", "backorder_sub", "overcommitted", NULL};
+
+/* The overcommitted stock levels. An import may hold that many units more than a level has. */
+static struct id_table short_levels;
+static struct buffer short_units; /* an int64_t for each */
+
+static int64_t overcommitted(const hf_v1_order_line *line)
+{
+    uint32_t number;
+    return stock_keys_find(&short_levels, line->sku, line->warehouse, &number)
+               ? ((const int64_t *)(const void *)short_units.data)[number]
+               : 0;
+}
+
+static void read_overcommitted(struct verb *verb)
+{
+    struct pages pages = pages_of(verb, NULL);
+    while (pages_next(&pages)) {
+        hf_stock_list *page;
+        hf_verdict verdict =
+            VERB_CALL(verb, hf_list_overcommitted(verb->client, LIMIT_PAGE_ROWS, pages.token,
+                                                  &verb->reading.options, &page));
+        if (verdict == HF_INVALID_ARGUMENT) { /* a node of the first release, which has none */
+            hf_free(page);
+            pages.more = false;
+            continue;
+        }
+        bool is_read = pages_take(&pages, verdict, page);
+        for (size_t i = 0; is_read && i < page->count; i++) {
+            const hf_v1_stock *stock = hf_stock_message_at(page, i);
+            stock_keys_add(&short_levels, bytes_of_string(stock->sku), stock->warehouse);
+            buffer_append(&short_units, &stock->overcommitted, sizeof stock->overcommitted);
+        }
+    }
+}
 
 static void write_line(struct export *export, const hf_v1_order *order, size_t at,
                        uint64_t log_index)
@@ -39,6 +75,9 @@ static void write_line(struct export *export, const hf_v1_order *order, size_t a
     sheet_uint(sheet, log_index);
     sheet_int(sheet, line->backordered);
     sheet_time(sheet, order->confirmed_at_ms);
+    sheet_uint(sheet, line->backorder_index);
+    sheet_uint(sheet, line->backorder_sub);
+    sheet_int(sheet, overcommitted(line));
     export->rows++;
 }
 
@@ -60,6 +99,8 @@ static void write_all(struct export *export)
     struct verb *verb = export->verb;
     struct pages pages = pages_of(verb, export->sheet.out);
     hf_order_list *page;
+    read_overcommitted(verb);
+    pages.more = verb->exit_code == EXIT_CODE_DONE;
     while (pages_next(&pages)) {
         export_show_progress(export);
         hf_verdict verdict =

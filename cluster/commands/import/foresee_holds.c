@@ -2,6 +2,7 @@
  * foresee_holds.c - what an import of holds would do: for which orders the stocks suffice, one
  * after the other. What can fail: no answer.
  */
+#include <holdfast/messages.h>
 #include <stdlib.h>
 
 #include "base/limits.h"
@@ -14,6 +15,7 @@ struct stocks {
     struct id_table keys;
     int64_t *available;
     int64_t *promises; /* so many more units, to orders that may wait for them */
+    int64_t *unheld;   /* for an export: sellable minus reserved units, which may be negative */
 };
 
 static bool look_for_stocks(struct holds_import *run, struct stocks *stocks)
@@ -24,6 +26,7 @@ static bool look_for_stocks(struct holds_import *run, struct stocks *stocks)
     hf_verdict verdict = HF_OK;
     stocks->available = memory_zalloc((total + 1) * sizeof *stocks->available);
     stocks->promises = memory_zalloc((total + 1) * sizeof *stocks->promises);
+    stocks->unheld = memory_zalloc((total + 1) * sizeof *stocks->unheld);
     for (uint32_t first = 0; verdict == HF_OK && first < total; first += LIMIT_QUERY_ITEMS) {
         uint32_t count = total - first < LIMIT_QUERY_ITEMS ? total - first : LIMIT_QUERY_ITEMS;
         hf_stock_list *list;
@@ -39,6 +42,12 @@ static bool look_for_stocks(struct holds_import *run, struct stocks *stocks)
             int64_t promises = details->backorder_limit - details->backordered;
             stocks->available[first + i] = is_sold ? item->stock.available : -1;
             stocks->promises[first + i] = is_sold && promises > 0 ? promises : 0;
+            if (item->verdict == HF_OK && run->list.exported != NULL) {
+                const hf_v1_stock *stock = hf_stock_message_at(list, i);
+                stocks->unheld[first + i] =
+                    stock->on_hand - stock->damaged - stock->inspection - stock->reserved;
+                stocks->available[first + i] = 0;
+            }
         }
         if (verdict != HF_OK) {
             verb_fail_unanswered(verb, verdict, list->message, NULL);
@@ -77,6 +86,29 @@ static void foresee(struct holds_import *run, size_t item, struct stocks *stocks
     run->held++;
 }
 
+/* Only a missing stock level, or missing units that the export does not explain, stop it. */
+static void foresee_exported(struct holds_import *run, size_t item, struct stocks *stocks)
+{
+    const struct held_order *order = live_order(run, item);
+    for (int takes = 0; takes <= 1; takes++) {
+        for (size_t at = order->first_line; at < order->first_line + order->line_count; at++) {
+            const struct exported_line *exported = &run->list.exported[at];
+            const hf_line *line = &run->list.lines[at];
+            uint32_t stock = stock_of(stocks, line);
+            int64_t held = line->quantity - exported->backordered - exported->restored;
+            int64_t room = stocks->unheld[stock] + exported->overcommitted;
+            if (takes) {
+                stocks->unheld[stock] -= held > 0 ? held : 0;
+            } else if (stocks->available[stock] < 0 || (held > 0 && held > room)) {
+                refuse_hold_line(run, item, line, stocks->available[stock] >= 0,
+                                 room > 0 ? room : 0);
+                return;
+            }
+        }
+    }
+    run->held++;
+}
+
 static void note_stocks(const struct holds_import *run, size_t item, struct stocks *stocks)
 {
     const struct held_order *order = live_order(run, item);
@@ -93,10 +125,11 @@ bool foresee_holds(struct holds_import *run)
     }
     bool answered = look_for_stocks(run, &stocks);
     for (size_t i = 0; answered && i < run->live_count; i++) {
-        foresee(run, i, &stocks);
+        (run->list.exported != NULL ? foresee_exported : foresee)(run, i, &stocks);
     }
     free(stocks.available);
     free(stocks.promises);
+    free(stocks.unheld);
     id_table_free(&stocks.keys);
     return answered;
 }

@@ -27,6 +27,7 @@ struct row {
     uint32_t sku;
     uint32_t warehouse;
     int64_t quantity;
+    size_t exported; /* its position in reader.exported */
 };
 
 /* While rows are read. */
@@ -36,6 +37,7 @@ struct reader {
     struct row *rows;
     size_t row_capacity;
     size_t order_capacity;
+    struct buffer exported; /* a struct exported_line for each row of an export */
 };
 
 /* ---- times ---- */
@@ -78,6 +80,11 @@ static bool check_span(const struct reader *reader, const struct table_file *fil
                LIMIT_TTL_DAYS);
 }
 
+static bool is_confirmed(const struct table_file *file)
+{
+    return hold_table_is_export(file) && table_file_text(file, EXPORT_CONFIRMED).len > 0;
+}
+
 static bool take_span(const struct reader *reader, const struct table_file *file, struct span *span,
                       struct error *error)
 {
@@ -86,6 +93,10 @@ static bool take_span(const struct reader *reader, const struct table_file *file
     int64_t until_ms = 0;
     int64_t ttl_ms = reader->import->ttl_ms;
     struct bytes ttl = table_file_text(file, HOLD_TTL);
+    if (is_confirmed(file)) {
+        *span = (struct span){.ttl_ms = 1}; /* it never ends; this only keeps it open */
+        return true;
+    }
     if (!take_time(file, HOLD_SINCE, &since_ms, error) ||
         !take_time(file, HOLD_UNTIL, &until_ms, error)) {
         return false;
@@ -144,6 +155,32 @@ struct head {
     struct span span;
 };
 
+static bool take_optional(const struct table_file *file, size_t column, int64_t max,
+                          int64_t *number, struct error *error)
+{
+    return table_file_text(file, column).len == 0 ||
+           table_file_number(file, column, 0, max, number, error);
+}
+
+/* An export of an earlier release has no places in the queue: then the older order comes first. */
+static bool take_exported(struct reader *reader, const struct table_file *file, int64_t backordered,
+                          struct error *error)
+{
+    struct exported_line line = {.backordered = backordered};
+    int64_t index = 0;
+    int64_t sub = 0;
+    if (!take_time(file, HOLD_SINCE, &index, error) ||
+        !take_optional(file, EXPORT_QUEUE_INDEX, INT64_MAX, &index, error) ||
+        !take_optional(file, EXPORT_QUEUE_SUB, UINT32_MAX, &sub, error) ||
+        !take_optional(file, EXPORT_OVERCOMMITTED, LIMIT_QUANTITY, &line.overcommitted, error)) {
+        return false;
+    }
+    line.queue_index = (uint64_t)index;
+    line.queue_sub = (uint64_t)sub;
+    buffer_append(&reader->exported, &line, sizeof line);
+    return true;
+}
+
 /* One line of an order; its columns begin at `first`. */
 static bool take_line(struct reader *reader, const struct head *head, const struct table_file *file,
                       size_t first, struct error *error)
@@ -160,10 +197,15 @@ static bool take_line(struct reader *reader, const struct head *head, const stru
                             error))) {
         return false;
     }
+    row.exported = reader->exported.len / sizeof(struct exported_line);
+    if (hold_table_is_export(file) && !take_exported(reader, file, backordered, error)) {
+        return false;
+    }
     row.warehouse = row.warehouse == 0 ? 1 : row.warehouse;
     row.sku = id_table_add(&reader->list->skus, sku);
     struct held_order *of = add_row(reader, head->order, head->line, head->span, row);
     of->may_wait |= backordered > 0;
+    of->is_confirmed |= is_confirmed(file);
     of->may_be_old |= table_file_text(file, first + LINE_BACKORDERED).len > 0;
     if (++of->row_count > ORDER_ROWS_MAX) {
         error_refuse(error, ERROR_BROKEN, "order %.*s exceeds the limit of %d rows; split it",
@@ -257,6 +299,14 @@ static void join_row(struct hold_list *list, const struct row *row, const struct
                                                 .quantity = row->quantity};
 }
 
+/* An edited export may have several rows for one line. */
+static void join_exported(struct exported_line *line, const struct exported_line *row)
+{
+    int64_t earlier = line->backordered;
+    *line = row->backordered > 0 || earlier == 0 ? *row : *line;
+    line->backordered = earlier <= LIMIT_QUANTITY ? earlier + row->backordered : earlier;
+}
+
 static void check_orders(const struct hold_list *list, const struct import *import,
                          struct complaints *complaints)
 {
@@ -298,12 +348,21 @@ bool hold_list_read(struct hold_list *list, const struct import *import, struct 
     if (import_read_rows(import, file, take_row, &reader, complaints) && list->row_count > 0) {
         qsort_r(reader.rows, list->row_count, sizeof *reader.rows, compare_rows, list);
         list->lines = memory_alloc(list->row_count * sizeof *list->lines);
+        list->exported = hold_table_is_export(file)
+                             ? memory_zalloc(list->row_count * sizeof *list->exported)
+                             : NULL;
         for (size_t i = 0; i < list->row_count; i++) {
             join_row(list, &reader.rows[i], i > 0 ? &reader.rows[i - 1] : NULL);
+            if (list->exported != NULL) {
+                join_exported(&list->exported[list->line_count - 1],
+                              (const struct exported_line *)(const void *)reader.exported.data +
+                                  reader.rows[i].exported);
+            }
         }
         check_orders(list, import, complaints);
     }
     free(reader.rows);
+    buffer_free(&reader.exported);
     if (complaints->count > 0) {
         hold_list_free(list);
     }
@@ -316,5 +375,6 @@ void hold_list_free(struct hold_list *list)
     id_table_free(&list->skus);
     free(list->orders);
     free(list->lines);
+    free(list->exported);
     *list = (struct hold_list){.row_count = 0};
 }

@@ -30,6 +30,30 @@ static const struct table_column our_columns[] = {
     {.name = NULL},
 };
 
+static const struct table_column export_columns[] = {
+    [HOLD_ORDER] = {.name = "order", .also = COLUMN_NAMES("order_id")},
+    ORDER_DETAILS,
+    [HOLD_LINE + LINE_SKU] = OUR_SKU,
+    [HOLD_LINE + LINE_QUANTITY] = {.name = "quantity"},
+    [HOLD_LINE + LINE_WAREHOUSE] = SHOP_WAREHOUSE,
+    [HOLD_LINE + LINE_BACKORDERED] = {.name = "backordered"},
+    [EXPORT_CONFIRMED] = {.name = "confirmed_at", .optional = true},
+    [EXPORT_QUEUE_INDEX] = {.name = "backorder_index", .optional = true},
+    [EXPORT_QUEUE_SUB] = {.name = "backorder_sub", .optional = true},
+    [EXPORT_OVERCOMMITTED] = {.name = "overcommitted", .optional = true},
+    {.name = NULL},
+};
+static const struct table_layout export_layout = {
+    .name = "open holds",
+    .columns = export_columns,
+    .kind = FILE_HOLDS,
+    .marks = COLUMN_NAMES("order_id", "deducted", "log_index")};
+
+bool hold_table_is_export(const struct table_file *file)
+{
+    return table_file_layout(file) == &export_layout;
+}
+
 /* The same as shops' databases call it: */
 #define SHOP_ROW                                                                                   \
     [HOLD_ORDER] = {.name = "order",                                                               \
@@ -68,7 +92,7 @@ const struct table_column hold_line_columns[] = {
         .name = "open holds", .columns = (its_columns), .kind = FILE_HOLDS                         \
     }
 const struct table_layout *const hold_layouts[] = {HOLDS(our_columns), HOLDS(reservation_columns),
-                                                   HOLDS(order_columns), NULL};
+                                                   HOLDS(order_columns), &export_layout, NULL};
 
 bool hold_table_has_lists(const struct table_file *file)
 {

@@ -20,6 +20,16 @@ enum hold_column {
     HOLD_LIST = HOLD_LINE
 };
 enum line_column { LINE_SKU, LINE_QUANTITY, LINE_WAREHOUSE, LINE_BACKORDERED };
+/* Only in our own exports. */
+enum export_column {
+    EXPORT_CONFIRMED = HOLD_LINE + LINE_BACKORDERED + 1,
+    EXPORT_QUEUE_INDEX,
+    EXPORT_QUEUE_SUB,
+    EXPORT_OVERCOMMITTED
+};
+
+/* Was the file written by `holdfast export orders`? */
+bool hold_table_is_export(const struct table_file *file);
 
 /* Of the objects in such a list, from 0 on. */
 extern const struct table_column hold_line_columns[];

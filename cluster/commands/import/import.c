@@ -24,6 +24,8 @@ static const struct import_kind {
     [FILE_STOCK] = {stock_layouts, import_stocks},
     [FILE_HOLDS] = {hold_layouts, import_holds},
     [FILE_WAREHOUSES] = {warehouse_layouts, import_warehouses},
+    [FILE_TRANSFERS] = {transfer_layouts, import_transfers},
+    [FILE_ITEMS] = {item_layouts, import_items},
 };
 
 #define LAYOUTS_MAX 32
@@ -110,7 +112,7 @@ const struct subcommand import_subcommand = {
     .name = "import",
     .title = "Import stock levels, holds or warehouses",
     .operands = "FILE",
-    .summary = "Import stock levels, open holds or warehouses from a file.",
+    .summary = "Import stock levels, open holds or warehouses from a file, or load an export.",
     .details =
         "The file is CSV, JSON lines or .xlsx (see Files in holdfast(1)). Its columns determine "
         "what "

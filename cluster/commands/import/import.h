@@ -51,10 +51,14 @@ void import_tell_columns(const struct import *import, const struct table_file *f
 extern const struct table_layout *const stock_layouts[];
 extern const struct table_layout *const hold_layouts[];
 extern const struct table_layout *const warehouse_layouts[];
+extern const struct table_layout *const transfer_layouts[];
+extern const struct table_layout *const item_layouts[];
 
 /* From the rows on; they say all that there is to say, and set the verb's exit code. */
 void import_stocks(const struct import *import, struct table_file *file);
 void import_warehouses(const struct import *import, struct table_file *file);
+void import_transfers(const struct import *import, struct table_file *file);
+void import_items(const struct import *import, struct table_file *file);
 void import_holds(const struct import *import, struct table_file *file);
 
 #endif

@@ -67,7 +67,9 @@ static struct hash128 meaning_of(const struct hold_list *list, const struct held
 {
     struct buffer text = {0};
     buffer_printf(&text, "%" PRId64 " %" PRId64 "%s", order->end_ms, order->ttl_ms,
-                  order->may_wait ? " waits" : "");
+                  order->is_confirmed ? " confirmed"
+                  : order->may_wait   ? " waits"
+                                      : "");
     for (size_t i = 0; i < order->line_count; i++) {
         const hf_line *line = &list->lines[order->first_line + i];
         buffer_printf(&text, "\n%" PRId64 " %" PRIu32 " %s", line->quantity, line->warehouse,
@@ -78,26 +80,32 @@ static struct hash128 meaning_of(const struct hold_list *list, const struct held
     return meaning;
 }
 
+hf_request hold_request(const struct holds_import *run, size_t item, bool may_wait)
+{
+    const struct held_order *order = live_order(run, item);
+    hf_request request = HF_REQUEST(HF_RESERVE);
+    int64_t now_ms = clock_wall_ms();
+    int64_t left_ms = held_order_end_ms(order, now_ms) - now_ms;
+    if (!may_wait && left_ms > run->longest_ttl_ms) {
+        left_ms = run->longest_ttl_ms; /* the most without a promise */
+    }
+    left_ms = left_ms > 0 ? left_ms : 1; /* it ended on the way */
+    request.allow_backorder = may_wait;
+    request.confirm = order->is_confirmed;
+    request.command.order_id = live_order_id(run, item);
+    request.command.lines = run->list.lines + order->first_line;
+    request.command.line_count = order->line_count;
+    request.command.ttl_ms = order->is_confirmed ? 0 : left_ms;
+    request.command.reason = IMPORT_REASON;
+    return request;
+}
+
 static struct hash128 make(void *user, struct turn turn, hf_request *request)
 {
     struct holds_import *run = user;
     const struct held_order *order = live_order(run, turn.item);
-    const char *id = live_order_id(run, turn.item);
-    int64_t now_ms = clock_wall_ms();
-    int64_t left_ms = held_order_end_ms(order, now_ms) - now_ms;
-    if (!order->may_wait && left_ms > run->longest_ttl_ms) {
-        left_ms = run->longest_ttl_ms; /* the most without a promise */
-    }
-    request->allow_backorder = order->may_wait;
-    request->command = (hf_command){
-        .kind = HF_RESERVE,
-        .order_id = id,
-        .lines = run->list.lines + order->first_line,
-        .line_count = order->line_count,
-        .ttl_ms = left_ms > 0 ? left_ms : 1, /* it ended on the way */
-        .reason = IMPORT_REASON,
-    };
-    return meaning_of(&run->list, order, id);
+    *request = hold_request(run, turn.item, order->may_wait);
+    return meaning_of(&run->list, order, request->command.order_id);
 }
 
 static void refuse(struct holds_import *run, size_t item, const hf_result *result)
@@ -135,7 +143,12 @@ static bool settle(void *user, struct turn turn, const hf_result *result)
     if (is_old_refusal(turn, result)) {
         return false;
     }
-    if (result->verdict != HF_OK) {
+    bool is_obstructed = result->verdict == HF_INSUFFICIENT_STOCK ||
+                         result->verdict == HF_SKU_NOT_FOUND ||
+                         result->verdict == HF_WAREHOUSE_DISABLED;
+    if (is_obstructed && run->list.exported != NULL) {
+        run->list.orders[run->live[turn.item]].needs_restoring = true;
+    } else if (result->verdict != HF_OK) {
         refuse(run, turn.item, result);
     } else if (result->replayed && result->attempts == 1) {
         run->unchanged++;
@@ -199,17 +212,31 @@ static bool check_ends(struct holds_import *run, uint64_t *log_index)
     return good;
 }
 
+/* Moves the orders that restore_holds.c sends to the end. Returns the number of the others. */
+static size_t set_aside(struct holds_import *run)
+{
+    size_t plain = 0;
+    for (size_t i = 0; i < run->live_count; i++) {
+        uint32_t order = run->live[i];
+        if (!run->list.orders[order].needs_restoring) {
+            run->live[i] = run->live[plain];
+            run->live[plain++] = order;
+        }
+    }
+    return plain;
+}
+
 static bool send(struct holds_import *run)
 {
     const struct sending sending = {
         .verb = run->import->verb,
-        .count = run->live_count,
+        .count = set_aside(run),
         .what = readable_words(run->live_count, "order", "orders"),
         .user = run,
         .make = make,
         .settle = settle,
     };
-    return run->live_count == 0 || sending_run(&sending);
+    return (sending.count == 0 || sending_run(&sending)) && restore_holds(run);
 }
 
 /* ---- the import ---- */

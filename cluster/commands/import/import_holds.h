@@ -37,6 +37,12 @@ void refuse_hold(struct holds_import *run, size_t item, const char *format, ...)
 void refuse_hold_line(struct holds_import *run, size_t item, const hf_line *line, bool has_stock,
                       int64_t available);
 
+/* The Reserve of all of an order's lines, without a request id. */
+hf_request hold_request(const struct holds_import *run, size_t item, bool may_wait);
+
+/* Holds the orders with `needs_restoring`. False: an error was reported. */
+bool restore_holds(struct holds_import *run);
+
 /* Asks for every order, as of this log index or later, and changes nothing. False: no answer, which
  * has been said. */
 bool settle_known_holds(struct holds_import *run, uint64_t log_index);

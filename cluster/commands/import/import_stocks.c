@@ -110,21 +110,30 @@ static void note_policy(struct stocks_import *run, struct complaints *notes, siz
 
 static void refuse_retired(struct stocks_import *run, size_t row)
 {
-    note(run, &run->refused, row, "is retired; to reactivate it, use --overwrite");
+    note(run, &run->refused, row, "%s",
+         run->list.rows[row].retired
+             ? "is retired in the file, but not in the ledger; use holdfast stock retire"
+             : "is retired; to reactivate it, use --overwrite");
 }
 
 /* ---- sending ---- */
+
+/* A retired row only creates a stock level: setting an existing one would put it back on sale. */
+static bool overwrites(const struct stocks_import *run, size_t item)
+{
+    return run->import->overwrite && !run->list.rows[item].retired;
+}
 
 /* An overwriting row with a version refers to an existing stock level, unless the export is loaded
  * into an empty ledger. */
 static bool must_exist(const struct stocks_import *run, size_t item)
 {
-    return run->import->overwrite && run->list.rows[item].version > 0 && !run->was_empty;
+    return overwrites(run, item) && run->list.rows[item].version > 0 && !run->was_empty;
 }
 
 static bool is_as_new(const struct stocks_import *run, struct turn turn)
 {
-    return !run->import->overwrite || (turn.try == 1 && !must_exist(run, turn.item));
+    return !overwrites(run, turn.item) || (turn.try == 1 && !must_exist(run, turn.item));
 }
 
 static struct hash128 make_policy(const struct stocks_import *run, struct turn turn,
@@ -229,7 +238,7 @@ static void settle_existing(struct stocks_import *run, size_t item, const hf_sto
                             const hf_stock_details *details)
 {
     struct import_policy present = import_policy_of(stock, details);
-    if (details->retired) {
+    if (details->retired != run->list.rows[item].retired) {
         refuse_retired(run, item);
     } else if (import_policy_is_met(run->list.rows[item].policy, present)) {
         run->unchanged++;
@@ -247,13 +256,14 @@ static bool settle(void *user, struct turn turn, const hf_result *result)
         return settle_policy(run, turn, result);
     }
     if (result->verdict == HF_OK) {
+        run->list.rows[turn.item].is_created = is_as_new(run, turn);
         return settle_stock(run, turn, outcome_of(result));
     }
     if (result->verdict == HF_AWAITS_APPROVAL) { /* the same import again would not ask once more */
         note(run, &run->refused, turn.item, "is pending approval: %s", result->message);
         return true;
     }
-    if (result->verdict == HF_ALREADY_EXISTS && run->import->overwrite && turn.try == 1) {
+    if (result->verdict == HF_ALREADY_EXISTS && overwrites(run, turn.item) && turn.try == 1) {
         return false; /* also if it has this number: then the ledger knows that it was set */
     }
     if (equal && result->verdict == HF_VERSION_MISMATCH && !hf_result_details(result)->retired) {
@@ -263,7 +273,8 @@ static bool settle(void *user, struct turn turn, const hf_result *result)
         settle_existing(run, turn.item, stock, hf_result_details(result));
     } else if (is_old_refusal(turn, result)) {
         return false;
-    } else if (result->verdict == HF_ALREADY_EXISTS && !run->import->overwrite && stock != NULL) {
+    } else if (result->verdict == HF_ALREADY_EXISTS && !overwrites(run, turn.item) &&
+               stock != NULL) {
         refuse_existing(run, turn.item, stock);
     } else if (result->verdict == HF_BELOW_RESERVED && stock != NULL) {
         refuse_held(run, turn.item, stock);
@@ -301,7 +312,7 @@ static void foresee(struct stocks_import *run, size_t item, const hf_stock_item 
 {
     const struct stock_row *row = &run->list.rows[item];
     const hf_stock *stock = &found->stock;
-    bool names_version = run->import->overwrite && row->version >= 0;
+    bool names_version = overwrites(run, item) && row->version >= 0;
     if (found->verdict != HF_OK && must_exist(run, item)) {
         refuse_newer(run, item, NULL);
         return;
@@ -312,11 +323,11 @@ static void foresee(struct stocks_import *run, size_t item, const hf_stock_item 
     }
     bool equal = stock->on_hand == row->on_hand;
     bool is_met = import_policy_is_met(row->policy, import_policy_of(stock, details));
-    if (equal && !run->import->overwrite) {
+    if (equal && !overwrites(run, item)) {
         settle_existing(run, item, stock, details);
     } else if (equal && is_met && !details->retired) {
         run->unchanged++;
-    } else if (!run->import->overwrite) {
+    } else if (!overwrites(run, item)) {
         refuse_existing(run, item, stock);
     } else if ((!equal || details->retired) && names_version &&
                stock->version != (uint64_t)row->version) {
@@ -417,7 +428,8 @@ static bool send(struct stocks_import *run)
         .make = make,
         .settle = settle,
     };
-    return sending.count == 0 || sending_run(&sending);
+    return sending.count == 0 ||
+           (sending_run(&sending) && restore_conditions(run->import, &run->list, &run->refused));
 }
 
 /* ---- the import ---- */

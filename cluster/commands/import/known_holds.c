@@ -5,6 +5,7 @@
  * Such an order stays as it is, whatever has become of it since an import made it. It is held for
  * longer if the file tells a later end. What can fail: no answer.
  */
+#include <holdfast/messages.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,7 +16,7 @@
 #define SAME_END_MS INT64_C(60000)
 
 struct known {
-    enum { KNOWN_NOT, KNOWN_SAME, KNOWN_LONGER, KNOWN_OTHER, KNOWN_CLOSED } what;
+    enum { KNOWN_NOT, KNOWN_SAME, KNOWN_LONGER, KNOWN_BEGUN, KNOWN_OTHER, KNOWN_CLOSED } what;
     hf_order_state state;
 };
 
@@ -43,8 +44,36 @@ static bool ends_later(const struct holds_import *run, const struct held_order *
                        const hf_order *order)
 {
     int64_t now_ms = run->import->now_ms;
+    if (held->is_confirmed) {
+        return hf_order_message(order)->confirmed_at_ms == 0;
+    }
     bool can_be_had = held->may_wait || held->end_ms - now_ms <= run->longest_ttl_ms;
     return can_be_had && held->end_ms > order->expires_at_ms + SAME_END_MS;
+}
+
+/* Did an interrupted import leave it without some of its backordered units? Notes what it has. */
+static bool is_begun(const struct holds_import *run, size_t item, const hf_order *order)
+{
+    const struct held_order *held = live_order(run, item);
+    size_t found = 0;
+    if (run->list.exported == NULL || !held->may_wait) {
+        return false;
+    }
+    for (size_t at = held->first_line; at < held->first_line + held->line_count; at++) {
+        const hf_line *wanted = &run->list.lines[at];
+        const hf_order_line *line = found < order->line_count ? &order->lines[found] : NULL;
+        struct exported_line *exported = &run->list.exported[at];
+        bool is_there = line != NULL && line->warehouse == wanted->warehouse &&
+                        strcmp(line->sku, wanted->sku) == 0;
+        found += is_there;
+        exported->restored = exported->planned = is_there ? line->open : 0;
+        if ((is_there && line->open != line->reserved) ||
+            (exported->restored != wanted->quantity &&
+             exported->restored != wanted->quantity - exported->backordered)) {
+            return false;
+        }
+    }
+    return found == order->line_count;
 }
 
 static void note_order(void *user, size_t item, const hf_order *order)
@@ -59,6 +88,9 @@ static void note_order(void *user, size_t item, const hf_order *order)
                   : !has_same_lines(run, item, order)                           ? KNOWN_OTHER
                   : is_later                                                    ? KNOWN_LONGER
                                                                                 : KNOWN_SAME;
+    if (known->what == KNOWN_OTHER && is_imported && is_begun(run, item, order)) {
+        known->what = KNOWN_BEGUN;
+    }
 }
 
 static const char *id_of(const void *user, size_t item)
@@ -72,6 +104,9 @@ static bool settle(struct holds_import *run, size_t item, const struct known *kn
 {
     switch (known->what) {
     case KNOWN_NOT:
+    case KNOWN_BEGUN:
+        run->list.orders[run->live[item]].needs_restoring =
+            run->list.exported != NULL && live_order(run, item)->may_wait;
         return true;
     case KNOWN_SAME:
         run->unchanged++;

@@ -24,6 +24,9 @@
         [STOCK_LOW_STOCK_THRESHOLD] = OPTIONAL("low_stock_threshold", "alert_threshold"),          \
         [STOCK_SAFETY_STOCK] = PLAIN("safety_stock"),                                              \
         [STOCK_BACKORDER_LIMIT] = PLAIN("backorder_limit"),                                        \
+        [STOCK_DAMAGED] = PLAIN("damaged"),                                                        \
+        [STOCK_INSPECTION] = PLAIN("inspection"),                                                  \
+        [STOCK_RETIRED] = PLAIN("retired"),                                                        \
         [STOCK_DELETED] = SHOP_DELETED,                                                            \
         {.name = NULL}}
 #define THREE_COLUMNS(...) COLUMNS(__VA_ARGS__, NONE, NONE, NONE, NONE, NONE)

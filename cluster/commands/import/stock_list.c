@@ -138,6 +138,15 @@ static bool take_on_hand(struct reader *reader, struct bytes sku, uint32_t wareh
                              held, *on_hand);
 }
 
+static bool take_conditions(const struct table_file *file, struct stock_row *row,
+                            struct error *error)
+{
+    row->retired = cell_is_set(table_file_text(file, STOCK_RETIRED));
+    return take_optional(file, STOCK_DAMAGED, row->on_hand, &row->damaged, error) &&
+           take_optional(file, STOCK_INSPECTION, row->on_hand - row->damaged, &row->inspection,
+                         error);
+}
+
 static bool add_level(struct reader *reader, struct bytes sku, uint32_t warehouse,
                       const struct stock_row *row, struct error *error)
 {
@@ -176,6 +185,7 @@ static bool take_level(struct reader *reader, const struct location_column *loca
         !(location != NULL ? locations_find(locations, file, location->name, &warehouse, error)
                            : locations_read(locations, file, STOCK_WAREHOUSE, &warehouse, error)) ||
         !take_on_hand(reader, sku, warehouse, &row.on_hand, error) ||
+        !take_conditions(file, &row, error) ||
         !take_optional(file, STOCK_VERSION, INT64_MAX, &row.version, error) ||
         !take_optional(file, STOCK_LOW_STOCK_THRESHOLD, LIMIT_QUANTITY,
                        &row.policy.low_stock_threshold, error) ||

@@ -16,6 +16,11 @@ struct stock_row {
     int64_t on_hand;
     int64_t version; /* -1: none is named */
     struct import_policy policy;
+    /* These three apply only if the import creates the stock level. */
+    int64_t damaged;
+    int64_t inspection;
+    bool retired;
+    bool is_created; /* by this import, or by an earlier run of it */
 };
 
 struct stock_list {
@@ -38,5 +43,9 @@ static inline hf_stock_key stock_list_key(const struct stock_list *list, size_t 
 bool stock_list_read(struct stock_list *list, const struct import *import, struct table_file *file,
                      struct complaints *complaints);
 void stock_list_free(struct stock_list *list);
+
+/* Marks and retires the levels that the import has created. False: an error was reported. */
+bool restore_conditions(const struct import *import, const struct stock_list *list,
+                        struct complaints *refused);
 
 #endif

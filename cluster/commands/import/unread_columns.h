@@ -12,7 +12,7 @@
 #include "files/table_file.h"
 
 /* The `kind` of a layout. */
-enum file_kind { FILE_STOCK, FILE_HOLDS, FILE_WAREHOUSES, FILE_COUNT };
+enum file_kind { FILE_STOCK, FILE_HOLDS, FILE_WAREHOUSES, FILE_TRANSFERS, FILE_ITEMS, FILE_COUNT };
 
 /* Starts zeroed. All members are private. */
 struct unread_columns {

@@ -1,0 +1,189 @@
+/*
+ * import_items.c - the import of items. An item that exists with another name or barcode is
+ * reported, and changed only with --overwrite.
+ */
+#include <holdfast/messages.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "cli/pages.h"
+#include "import.h"
+#include "import_send.h"
+#include "output/summary.h"
+
+enum column { COLUMN_SKU, COLUMN_NAME, COLUMN_BARCODE };
+
+static const struct table_column columns[] = {{.name = "sku"},
+                                              {.name = "item_name"},
+                                              {.name = "barcode"},
+                                              {.name = "log_index"},
+                                              {.name = NULL}};
+static const struct table_layout layout = {.name = "a list of items",
+                                           .columns = columns,
+                                           .kind = FILE_ITEMS,
+                                           .marks = COLUMN_NAMES("item_name", "log_index")};
+const struct table_layout *const item_layouts[] = {&layout, NULL};
+
+struct item_row {
+    uint64_t line;
+    char *name;
+    char *barcode;
+    enum { ITEM_NEW, ITEM_SAME, ITEM_OTHER } found;
+};
+
+struct items_import {
+    const struct import *import;
+    struct id_table skus;  /* in the order of the rows */
+    struct buffer rows;    /* struct item_row */
+    struct buffer to_send; /* uint32_t: rows */
+    uint64_t counts[3];    /* of the rows that were not refused, by `found` */
+    struct complaints refused;
+};
+
+static struct item_row *row_at(const struct items_import *run, uint32_t number)
+{
+    return (struct item_row *)(void *)run->rows.data + number;
+}
+
+static bool take_text(const struct table_file *file, size_t column, char **text,
+                      struct error *error)
+{
+    struct bytes words = table_file_words(file, column);
+    *text = memory_zalloc(words.len + 1);
+    if (words.len > 0) {
+        memcpy(*text, words.data, words.len);
+    }
+    return words.len <= LIMIT_TEXT_BYTES ||
+           table_file_refuse(file, column, error, "is longer than %d bytes", LIMIT_TEXT_BYTES);
+}
+
+static bool take_row(void *user, const struct table_file *file, struct error *error)
+{
+    struct items_import *run = user;
+    struct bytes sku;
+    uint32_t known = run->skus.count;
+    if (!table_file_id(file, COLUMN_SKU, &sku, error)) {
+        return false;
+    }
+    uint32_t number = id_table_add(&run->skus, sku);
+    if (number < known) {
+        return table_file_refuse(file, COLUMN_SKU, error, "is a duplicate of line %" PRIu64,
+                                 row_at(run, number)->line);
+    }
+    buffer_append(&run->rows, &(struct item_row){.line = table_file_line(file)},
+                  sizeof(struct item_row));
+    return take_text(file, COLUMN_NAME, &row_at(run, number)->name, error) &&
+           take_text(file, COLUMN_BARCODE, &row_at(run, number)->barcode, error);
+}
+
+static bool find_existing(struct items_import *run)
+{
+    struct verb *verb = run->import->verb;
+    struct pages pages = pages_of(verb, NULL);
+    bool is_read = true;
+    while (pages_next(&pages)) {
+        const hf_v1_search_items_request all = {
+            .size = sizeof all, .page_size = LIMIT_PAGE_ROWS, .page_token = pages.token};
+        hf_v1_search_items_response *page;
+        hf_verdict verdict = VERB_CALL(verb, hf_v1_search_items(verb->client, &all, NULL, &page));
+        is_read = pages_take(&pages, verdict, page);
+        for (size_t i = 0; is_read && i < page->count; i++) {
+            const hf_v1_item *item = page->items[i];
+            uint32_t number;
+            if (id_table_find(&run->skus, bytes_of_string(item->sku), &number)) {
+                struct item_row *row = row_at(run, number);
+                row->found =
+                    strcmp(row->name, item->name) == 0 && strcmp(row->barcode, item->barcode) == 0
+                        ? ITEM_SAME
+                        : ITEM_OTHER;
+            }
+        }
+    }
+    return is_read;
+}
+
+static uint32_t number_of(const struct items_import *run, struct turn turn)
+{
+    return ((const uint32_t *)(const void *)run->to_send.data)[turn.item];
+}
+
+/* Only items that differ are sent, so each run has request ids of its own. */
+static struct hash128 make(void *user, struct turn turn, hf_request *request)
+{
+    const struct items_import *run = user;
+    uint32_t number = number_of(run, turn);
+    request->command = (hf_command){
+        .kind = HF_PUT_ITEM, .sku = id_table_text(&run->skus, number), .reason = IMPORT_REASON};
+    request->name = row_at(run, number)->name;
+    request->barcode = row_at(run, number)->barcode;
+    return hash128_of_pair(bytes_of(&run->import->now_ms, sizeof run->import->now_ms),
+                           bytes_of_string(request->command.sku));
+}
+
+static bool settle(void *user, struct turn turn, const hf_result *result)
+{
+    struct items_import *run = user;
+    const struct item_row *row = row_at(run, number_of(run, turn));
+    if (result->verdict == HF_OK) {
+        run->counts[row->found]++;
+    } else {
+        import_complain(run->import, &run->refused, row->line, "was refused: %s: %s",
+                        hf_verdict_name(result->verdict), result->message);
+    }
+    return true;
+}
+
+static void run_import(struct items_import *run)
+{
+    const struct import *import = run->import;
+    for (uint32_t i = 0; i < run->skus.count; i++) {
+        const struct item_row *row = row_at(run, i);
+        if (row->found == ITEM_OTHER && !import->overwrite) {
+            import_complain(import, &run->refused, row->line,
+                            "the item already exists with another name or barcode; to change it, "
+                            "use --overwrite");
+        } else if (row->found == ITEM_SAME || import->dry_run) {
+            run->counts[row->found]++;
+        } else {
+            buffer_append(&run->to_send, &i, sizeof i);
+        }
+    }
+    const struct sending sending = {.verb = import->verb,
+                                    .count = run->to_send.len / sizeof(uint32_t),
+                                    .what = "items",
+                                    .user = run,
+                                    .make = make,
+                                    .settle = settle};
+    if (sending.count == 0 || sending_run(&sending)) {
+        const struct figure figures[] = {
+            {"lines", (double)run->skus.count, 0},
+            {"created", (double)run->counts[ITEM_NEW], 0},
+            {"changed", (double)run->counts[ITEM_OTHER], 0},
+            {"unchanged", (double)run->counts[ITEM_SAME], 0},
+            {"refused", (double)run->refused.count, 0},
+        };
+        summary_print(import->verb, figures, sizeof figures / sizeof *figures);
+    }
+    import_tell_refused(import, &run->refused);
+}
+
+void import_items(const struct import *import, struct table_file *file)
+{
+    struct items_import run = {.import = import};
+    struct complaints bad = {0};
+    import_tell_columns(import, file, NULL);
+    if (!import_read_rows(import, file, take_row, &run, &bad)) {
+        import_refuse_file(import, &bad);
+    } else if (verb_connect(import->verb) && (run.skus.count == 0 || find_existing(&run))) {
+        run_import(&run);
+    }
+    for (uint32_t i = 0; i < run.skus.count; i++) {
+        free(row_at(&run, i)->name);
+        free(row_at(&run, i)->barcode);
+    }
+    id_table_free(&run.skus);
+    buffer_free(&run.rows);
+    buffer_free(&run.to_send);
+    complaints_free(&bad);
+    complaints_free(&run.refused);
+}

@@ -1,0 +1,228 @@
+/*
+ * import_transfers.c - the import of goods in transit.
+ *
+ * Each transfer is shipped with its original time as occurred_at. The stock list was imported after
+ * that time and already lacks these units, so the ledger does not take them from the source again.
+ * A transfer that is open here, or that an import once created, is left alone.
+ */
+#include <holdfast/messages.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "files/cell_time.h"
+#include "import.h"
+#include "output/summary.h"
+#include "restore.h"
+
+enum column {
+    COLUMN_ID,
+    COLUMN_SKU,
+    COLUMN_FROM,
+    COLUMN_TO,
+    COLUMN_UNITS,
+    COLUMN_SHIPPED,
+    COLUMN_EXPECTED
+};
+
+static const struct table_column columns[] = {
+    [COLUMN_ID] = {.name = "transfer_id"},
+    [COLUMN_SKU] = {.name = "sku"},
+    [COLUMN_FROM] = {.name = "from_warehouse"},
+    [COLUMN_TO] = {.name = "to_warehouse"},
+    [COLUMN_UNITS] = {.name = "in_transit"},
+    [COLUMN_SHIPPED] = {.name = "created_at"},
+    [COLUMN_EXPECTED] = {.name = "expected_at", .optional = true},
+    {.name = NULL},
+};
+static const struct table_layout layout = {.name = "goods in transit",
+                                           .columns = columns,
+                                           .kind = FILE_TRANSFERS,
+                                           .marks = COLUMN_NAMES("transfer_id", "in_transit")};
+const struct table_layout *const transfer_layouts[] = {&layout, NULL};
+
+struct transfer {
+    uint64_t line; /* of the file: its first */
+    uint32_t to_warehouse;
+    bool from_outside;
+    int64_t shipped_ms;
+    int64_t expected_ms;
+    struct buffer lines; /* hf_line, which own their SKUs */
+};
+
+struct transfers_import {
+    const struct import *import;
+    struct id_table ids;
+    struct buffer transfers; /* a struct transfer for each id */
+    uint64_t rows;
+    uint64_t created;
+    uint64_t unchanged;
+    struct complaints refused;
+};
+
+static struct transfer *transfer_at(const struct transfers_import *run, uint32_t number)
+{
+    return (struct transfer *)(void *)run->transfers.data + number;
+}
+
+static hf_line *lines_of(const struct transfer *transfer, size_t *count)
+{
+    *count = transfer->lines.len / sizeof(hf_line);
+    return (hf_line *)(void *)transfer->lines.data;
+}
+
+/* ---- the file ---- */
+
+static bool take_time(const struct table_file *file, enum column column, int64_t *time_ms,
+                      struct error *error)
+{
+    struct error why;
+    struct bytes cell = table_file_text(file, column);
+    return (cell.len == 0 && columns[column].optional) || cell_time(cell, time_ms, &why) ||
+           table_file_refuse(file, column, error, "%s", why.text);
+}
+
+static bool take_row(void *user, const struct table_file *file, struct error *error)
+{
+    struct transfers_import *run = user;
+    struct transfer row = {.line = table_file_line(file)};
+    struct bytes id;
+    struct bytes sku;
+    int64_t from;
+    int64_t to;
+    int64_t units;
+    if (!table_file_id(file, COLUMN_ID, &id, error) ||
+        !table_file_id(file, COLUMN_SKU, &sku, error) ||
+        !table_file_number(file, COLUMN_FROM, 0, UINT32_MAX, &from, error) ||
+        !table_file_number(file, COLUMN_TO, 1, UINT32_MAX, &to, error) ||
+        !table_file_number(file, COLUMN_UNITS, 1, LIMIT_QUANTITY, &units, error) ||
+        !take_time(file, COLUMN_SHIPPED, &row.shipped_ms, error) ||
+        !take_time(file, COLUMN_EXPECTED, &row.expected_ms, error)) {
+        return false;
+    }
+    row.to_warehouse = (uint32_t)to;
+    row.from_outside = from == 0;
+    uint32_t known = run->ids.count;
+    uint32_t number = id_table_add(&run->ids, id);
+    if (number == known) {
+        buffer_append(&run->transfers, &row, sizeof row);
+    }
+    struct transfer *transfer = transfer_at(run, number);
+    if (row.to_warehouse != transfer->to_warehouse || row.from_outside != transfer->from_outside ||
+        row.shipped_ms != transfer->shipped_ms || row.expected_ms != transfer->expected_ms) {
+        return table_file_refuse(file, COLUMN_ID, error,
+                                 "has another destination, origin or time than on line %" PRIu64,
+                                 transfer->line);
+    }
+    if (transfer->lines.len == LIMIT_LINES * sizeof(hf_line)) {
+        return table_file_refuse(file, COLUMN_ID, error, "has more than %d lines", LIMIT_LINES);
+    }
+    char *own_sku = memory_zalloc(sku.len + 1);
+    memcpy(own_sku, sku.data, sku.len);
+    buffer_append(&transfer->lines, &(hf_line){own_sku, (uint32_t)from, units}, sizeof(hf_line));
+    run->rows++;
+    return true;
+}
+
+/* ---- the ledger ---- */
+
+/* HF_OK: an import created the transfer. HF_ALREADY_EXISTS: another one is open under its id. */
+static hf_verdict look_up(struct verb *verb, const char *id, bool closed)
+{
+    const hf_v1_get_transfer_request get = {
+        .size = sizeof get, .transfer_id = id, .closed = closed};
+    hf_v1_get_transfer_response *reply;
+    hf_verdict verdict = VERB_CALL(verb, hf_v1_get_transfer(verb->client, &get, NULL, &reply));
+    if (verdict < 0) {
+        verb_fail_unanswered(verb, verdict, reply->message, NULL);
+    } else if (verdict == HF_OK && strcmp(reply->transfer->reason, IMPORT_REASON) != 0) {
+        verdict = closed ? HF_TRANSFER_STATE : HF_ALREADY_EXISTS;
+    }
+    hf_free(reply);
+    return verdict;
+}
+
+static hf_verdict ship(struct verb *verb, const char *id, const struct transfer *transfer,
+                       struct error *why)
+{
+    struct restoration restoration = {0};
+    hf_request request = HF_REQUEST(HF_SHIP_TRANSFER);
+    request.command.lines = lines_of(transfer, &request.command.line_count);
+    request.command.reason = IMPORT_REASON;
+    request.transfer_id = id;
+    request.to_warehouse = transfer->to_warehouse;
+    request.from_outside = transfer->from_outside;
+    request.expected_at_ms = transfer->expected_ms;
+    request.occurred_at_ms = transfer->from_outside ? 0 : transfer->shipped_ms;
+    for (size_t i = 0; !transfer->from_outside && i < request.command.line_count; i++) {
+        const hf_line *line = &request.command.lines[i];
+        restoration_need(&restoration, line->sku, line->warehouse, (struct restore_need){0});
+    }
+    restoration_add(&restoration, &request);
+    return restoration_send(&restoration, verb, why);
+}
+
+/* Returns false after an error. */
+static bool import_one(struct transfers_import *run, uint32_t number)
+{
+    struct verb *verb = run->import->verb;
+    const char *id = id_table_text(&run->ids, number);
+    struct error why;
+    error_set(&why, "another transfer with this id is in transit");
+    hf_verdict verdict = look_up(verb, id, false);
+    verdict = verdict == HF_TRANSFER_STATE ? look_up(verb, id, true) : verdict;
+    run->unchanged += verdict == HF_OK;
+    if (verdict == HF_TRANSFER_STATE) {
+        verdict = run->import->dry_run ? HF_OK : ship(verb, id, transfer_at(run, number), &why);
+        run->created += verdict == HF_OK;
+    }
+    if (verdict > HF_OK) {
+        import_complain(run->import, &run->refused, transfer_at(run, number)->line,
+                        "transfer %.100s: %s", id, why.text);
+    }
+    return verdict > 0;
+}
+
+static void run_import(struct transfers_import *run)
+{
+    bool good = verb_connect(run->import->verb);
+    for (uint32_t i = 0; good && i < run->ids.count; i++) {
+        progress_show(i, run->ids.count, "transfers");
+        good = import_one(run, i);
+    }
+    progress_clear();
+    const struct figure figures[] = {
+        {"lines", (double)run->rows, 0},
+        {"transfers", (double)run->ids.count, 0},
+        {"created", (double)run->created, 0},
+        {"unchanged", (double)run->unchanged, 0},
+        {"refused", (double)run->refused.count, 0},
+    };
+    if (good) {
+        summary_print(run->import->verb, figures, sizeof figures / sizeof *figures);
+    }
+    import_tell_refused(run->import, &run->refused);
+}
+
+void import_transfers(const struct import *import, struct table_file *file)
+{
+    struct transfers_import run = {.import = import};
+    struct complaints bad = {0};
+    import_tell_columns(import, file, NULL);
+    if (import_read_rows(import, file, take_row, &run, &bad)) {
+        run_import(&run);
+    } else {
+        import_refuse_file(import, &bad);
+    }
+    for (uint32_t i = 0; i < run.ids.count; i++) {
+        size_t count;
+        hf_line *lines = lines_of(transfer_at(&run, i), &count);
+        while (count > 0) {
+            free((void *)lines[--count].sku);
+        }
+        buffer_free(&transfer_at(&run, i)->lines);
+    }
+    id_table_free(&run.ids);
+    buffer_free(&run.transfers);
+    complaints_free(&bad);
+    complaints_free(&run.refused);
+}

@@ -1,0 +1,216 @@
+/*
+ * restore.c - see restore.h.
+ */
+#include "restore.h"
+
+#include <holdfast/messages.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "cli/pages.h"
+#include "files/stock_keys.h"
+#include "import.h"
+
+/* The commands before and after the caller's. */
+struct wrapping {
+    struct buffer lift;
+    struct buffer put_back;
+};
+
+static struct restore_need *needs_of(const struct restoration *restoration)
+{
+    return (struct restore_need *)(void *)restoration->needs.data;
+}
+
+void restoration_need(struct restoration *restoration, const char *sku, uint32_t warehouse,
+                      struct restore_need need)
+{
+    uint32_t known = restoration->keys.count;
+    uint32_t number = stock_keys_add(&restoration->keys, bytes_of_string(sku), warehouse);
+    if (number == known) {
+        buffer_append(&restoration->needs, &need, sizeof need);
+        return;
+    }
+    struct restore_need *sum = &needs_of(restoration)[number];
+    /* A sum beyond the largest quantity stays there, and the ledger refuses it. */
+    sum->held += sum->held <= LIMIT_QUANTITY ? need.held : 0;
+    sum->backordered += sum->backordered <= LIMIT_QUANTITY ? need.backordered : 0;
+}
+
+void restoration_add(struct restoration *restoration, const hf_request *command)
+{
+    buffer_append(&restoration->requests, command, sizeof *command);
+}
+
+/* The result is valid until the next command is added. */
+static hf_request *add(struct buffer *commands, hf_command_kind kind, const char *sku,
+                       uint32_t warehouse)
+{
+    const hf_request command = {
+        .size = sizeof command,
+        .command = {.kind = kind, .sku = sku, .warehouse = warehouse, .reason = IMPORT_REASON}};
+    buffer_append(commands, &command, sizeof command);
+    return (hf_request *)(void *)(commands->data + commands->len) - 1;
+}
+
+/* How many more units the level must have on hand for a moment. 0 if the holds would overcommit it
+ * more than the export allows: then the ledger refuses them. */
+static int64_t units_to_lend(const hf_v1_stock *stock, struct restore_need need)
+{
+    int64_t missing =
+        stock->reserved + need.held - (stock->on_hand - stock->damaged - stock->inspection);
+    int64_t lent = missing + stock->safety_stock + stock->backordered;
+    return need.held > 0 && missing <= need.overcommitted && lent > 0 &&
+                   lent <= LIMIT_QUANTITY - stock->on_hand
+               ? lent
+               : 0;
+}
+
+static void wrap_level(struct wrapping *wrapping, const hf_v1_stock *stock,
+                       struct restore_need need)
+{
+    int64_t lent = units_to_lend(stock, need);
+    int64_t limit = stock->backordered + need.backordered;
+    if (lent > 0 || stock->retired) {
+        hf_request *set = add(&wrapping->lift, HF_SET_STOCK, stock->sku, stock->warehouse);
+        set->command.quantity = stock->on_hand + lent;
+        set->command.has_expected_version = true;
+        set->command.expected_version = stock->version;
+        set->force = true;
+    }
+    if (lent > 0) {
+        hf_request *set = add(&wrapping->put_back, HF_SET_STOCK, stock->sku, stock->warehouse);
+        set->command.quantity = stock->on_hand;
+        set->force = true;
+    }
+    if (need.backordered > 0 && limit > stock->backorder_limit && limit <= LIMIT_QUANTITY) {
+        hf_request *policy = add(&wrapping->lift, HF_SET_POLICY, stock->sku, stock->warehouse);
+        policy->has_backorder_limit = true;
+        policy->backorder_limit = limit;
+        policy = add(&wrapping->put_back, HF_SET_POLICY, stock->sku, stock->warehouse);
+        policy->has_backorder_limit = true;
+        policy->backorder_limit = stock->backorder_limit;
+    }
+    if (stock->retired) {
+        add(&wrapping->put_back, HF_RETIRE_SKU, stock->sku, stock->warehouse);
+    }
+}
+
+static bool takes_units_in(const struct restoration *restoration, uint32_t warehouse)
+{
+    for (uint32_t i = 0; i < restoration->keys.count; i++) {
+        struct restore_need need = needs_of(restoration)[i];
+        if (need.held + need.backordered > 0 &&
+            stock_keys_at(&restoration->keys, i).warehouse == warehouse) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static hf_verdict wrap_warehouses(struct wrapping *wrapping, const struct restoration *restoration,
+                                  struct verb *verb)
+{
+    struct pages pages = pages_of(verb, NULL);
+    hf_verdict verdict = HF_OK;
+    while (pages_next(&pages)) {
+        hf_warehouse_list *page;
+        verdict = VERB_CALL(
+            verb, hf_list_warehouses(verb->client, LIMIT_PAGE_ROWS, pages.token, NULL, &page));
+        bool is_read = pages_take(&pages, verdict, page);
+        for (size_t i = 0; is_read && i < page->count; i++) {
+            uint32_t warehouse = page->items[i].warehouse;
+            if (!page->items[i].enabled && takes_units_in(restoration, warehouse)) {
+                hf_request *enable = add(&wrapping->lift, HF_PUT_WAREHOUSE, NULL, warehouse);
+                enable->has_enabled = enable->enabled = true;
+                add(&wrapping->put_back, HF_PUT_WAREHOUSE, NULL, warehouse)->has_enabled = true;
+            }
+        }
+    }
+    return verdict;
+}
+
+static void explain(const hf_results *results, struct error *why)
+{
+    const hf_result *result = results->items;
+    while (result->verdict != results->verdict) {
+        result++;
+    }
+    error_set(why, "%s: %s", hf_verdict_name(result->verdict), result->message);
+    if (result->failed_line_count == 0) {
+        return;
+    }
+    const hf_failed_line *line = &result->failed_lines[0];
+    if (line->reason == HF_SKU_NOT_FOUND) {
+        error_set(why,
+                  "%.255s has no stock level in warehouse %" PRIu32 "; import the stock list first",
+                  line->sku, line->warehouse);
+    } else if (line->reason == HF_INSUFFICIENT_STOCK) {
+        error_set(why,
+                  "%" PRId64 " of %.255s in warehouse %" PRIu32 " requested, but %" PRId64
+                  " available; add stock or release other orders",
+                  line->requested, line->sku, line->warehouse, line->available);
+    }
+}
+
+static hf_verdict execute(struct verb *verb, const struct buffer *commands, struct error *why)
+{
+    hf_results *results;
+    hf_verdict verdict = VERB_CALL(
+        verb, hf_execute_atomic(verb->client, (const hf_request *)(const void *)commands->data,
+                                commands->len / sizeof(hf_request), NULL, 0, NULL, &results));
+    if (verdict == HF_INVALID_ARGUMENT) { /* it exceeds the limits of a batch */
+        error_set(why, "%s", results->items[0].message);
+        verdict = HF_LIMIT_EXCEEDED;
+    } else if (verdict < 0) {
+        verb_fail(verb, exit_code_of(verdict), "%s; run the same command again to resume",
+                  results->items[0].message);
+    } else if (verdict != HF_OK) {
+        explain(results, why);
+    }
+    hf_free(results);
+    return verdict;
+}
+
+static hf_verdict wrap_and_execute(const struct restoration *restoration, struct verb *verb,
+                                   const hf_stock_list *levels, struct error *why)
+{
+    struct wrapping wrapping = {0};
+    hf_verdict verdict = wrap_warehouses(&wrapping, restoration, verb);
+    for (size_t i = 0; levels != NULL && i < levels->count; i++) {
+        if (levels->items[i].verdict == HF_OK) {
+            wrap_level(&wrapping, hf_stock_message_at(levels, i), needs_of(restoration)[i]);
+        }
+    }
+    buffer_append_bytes(&wrapping.lift, buffer_bytes(&restoration->requests));
+    buffer_append_bytes(&wrapping.lift, buffer_bytes(&wrapping.put_back));
+    verdict = verdict == HF_OK ? execute(verb, &wrapping.lift, why) : verdict;
+    buffer_free(&wrapping.lift);
+    buffer_free(&wrapping.put_back);
+    return verdict;
+}
+
+hf_verdict restoration_send(struct restoration *restoration, struct verb *verb, struct error *why)
+{
+    uint32_t count = restoration->keys.count;
+    hf_stock_key *keys = memory_alloc((count + 1) * sizeof *keys);
+    hf_stock_list *levels = NULL;
+    for (uint32_t i = 0; i < count; i++) {
+        keys[i] = stock_keys_at(&restoration->keys, i);
+    }
+    hf_verdict verdict =
+        count == 0 ? HF_OK
+                   : VERB_CALL(verb, hf_get_stocks(verb->client, keys, count, NULL, &levels));
+    if (verdict == HF_OK) {
+        verdict = wrap_and_execute(restoration, verb, levels, why);
+    } else {
+        verb_fail_unanswered(verb, verdict, levels->message, NULL);
+    }
+    hf_free(levels);
+    free(keys);
+    id_table_free(&restoration->keys);
+    buffer_free(&restoration->needs);
+    buffer_free(&restoration->requests);
+    *restoration = (struct restoration){0};
+    return verdict;
+}

@@ -1,0 +1,100 @@
+/*
+ * restore_conditions.c - the columns damaged, inspection and retired of a stock list. Marking units
+ * is a relative change, so they apply only to stock levels that the import has created.
+ */
+#include <holdfast/messages.h>
+
+#include "import_send.h"
+#include "stock_list.h"
+
+enum step { STEP_DAMAGED, STEP_INSPECTION, STEP_RETIRE };
+
+struct pass {
+    const struct import *import;
+    const struct stock_list *list;
+    struct complaints *refused;
+    enum step step;
+    struct buffer rows; /* a size_t for each row that takes this step */
+};
+
+static size_t row_of(const struct pass *pass, struct turn turn)
+{
+    return ((const size_t *)(const void *)pass->rows.data)[turn.item];
+}
+
+static int64_t amount_of(const struct stock_row *row, enum step step)
+{
+    return step == STEP_DAMAGED      ? row->damaged
+           : step == STEP_INSPECTION ? row->inspection
+                                     : row->retired;
+}
+
+static struct hash128 make(void *user, struct turn turn, hf_request *request)
+{
+    const struct pass *pass = user;
+    size_t row = row_of(pass, turn);
+    hf_stock_key key = stock_list_key(pass->list, row);
+    int64_t amount = amount_of(&pass->list->rows[row], pass->step);
+    request->command = (hf_command){
+        .kind = HF_RETIRE_SKU, .sku = key.sku, .warehouse = key.warehouse, .reason = IMPORT_REASON};
+    if (pass->step != STEP_RETIRE) {
+        request->command.kind = HF_MARK_STOCK;
+        request->command.quantity = amount;
+        request->condition =
+            pass->step == STEP_DAMAGED ? HF_V1_CONDITION_DAMAGED : HF_V1_CONDITION_INSPECTION;
+    }
+
+    const uint64_t meaning[] = {pass->list->content.low, pass->list->content.high,
+                                request->command.kind, pass->step};
+    return hash128_of_pair(bytes_of(meaning, sizeof meaning),
+                           bytes_of_string(id_table_text(&pass->list->keys, (uint32_t)row)));
+}
+
+static bool settle(void *user, struct turn turn, const hf_result *result)
+{
+    struct pass *pass = user;
+    if (is_old_refusal(turn, result)) {
+        return false;
+    }
+    if (result->verdict != HF_OK) {
+        import_complain(pass->import, pass->refused, pass->list->rows[row_of(pass, turn)].line,
+                        "the stock level was created, but not %s: %s: %s",
+                        pass->step == STEP_RETIRE ? "retired" : "marked",
+                        hf_verdict_name(result->verdict), result->message);
+    }
+    return true;
+}
+
+bool restore_conditions(const struct import *import, const struct stock_list *list,
+                        struct complaints *refused)
+{
+    struct pass pass = {.import = import, .list = list, .refused = refused};
+    bool good = true;
+    bool has_unused = false;
+    for (pass.step = STEP_DAMAGED; good && pass.step <= STEP_RETIRE; pass.step++) {
+        buffer_clear(&pass.rows);
+        for (size_t row = 0; row < stock_list_count(list); row++) {
+            bool has_amount = amount_of(&list->rows[row], pass.step) > 0;
+            if (has_amount && list->rows[row].is_created) {
+                buffer_append(&pass.rows, &row, sizeof row);
+            } else if (has_amount && pass.step != STEP_RETIRE) {
+                has_unused = true;
+            }
+        }
+        const struct sending sending = {.verb = import->verb,
+                                        .count = pass.rows.len / sizeof(size_t),
+                                        .what = "stock levels to mark or retire",
+                                        .user = &pass,
+                                        .make = make,
+                                        .settle = settle};
+        good = sending.count == 0 || sending_run(&sending);
+    }
+    if (has_unused) {
+        verb_note(import->verb,
+                  "%s: damaged and inspection were not applied to stock levels that already "
+                  "existed; to change them, use holdfast stock mark",
+                  import->name);
+    }
+    buffer_free(&pass.rows);
+    return good;
+}

@@ -1,0 +1,168 @@
+/*
+ * restore_holds.c - the orders of an export that a plain Reserve cannot recreate (restore.h).
+ *
+ * All held units come first, so that no backorder takes them. Then the backordered units are added
+ * line by line, in the order in which they wait. The lines of one order may have different places
+ * in their queues. Each step names all lines that the order has by then, and so can be repeated.
+ */
+#include <stdlib.h>
+
+#include "import_holds.h"
+#include "restore.h"
+
+/* A batch has at most this many steps, and this many lines unless it is one step. */
+#define BATCH_STEPS 100
+#define BATCH_LINES 1000
+
+#define HELD_UNITS SIZE_MAX
+
+struct step {
+    size_t item;
+    size_t line; /* of the list, whose backordered units are added; or HELD_UNITS */
+};
+
+static int compare_numbers(uint64_t a, uint64_t b)
+{
+    return (a > b) - (a < b);
+}
+
+static int compare_steps(const void *a, const void *b, void *user)
+{
+    const struct holds_import *run = user;
+    const struct step *left = a;
+    const struct step *right = b;
+    if (left->line == HELD_UNITS || right->line == HELD_UNITS) {
+        return left->line != right->line ? (left->line == HELD_UNITS ? -1 : 1)
+                                         : compare_numbers(left->item, right->item);
+    }
+    const struct exported_line *one = &run->list.exported[left->line];
+    const struct exported_line *other = &run->list.exported[right->line];
+    int order = compare_numbers(one->queue_index, other->queue_index);
+    order = order != 0 ? order : compare_numbers(one->queue_sub, other->queue_sub);
+    return order != 0 ? order : compare_numbers(left->line, right->line);
+}
+
+/* The steps that are still to do, in their order. */
+static struct step *list_steps(struct holds_import *run, size_t *count)
+{
+    struct buffer steps = {0};
+    for (size_t item = 0; item < run->live_count; item++) {
+        const struct held_order *order = live_order(run, item);
+        bool holds = false;
+        for (size_t at = order->first_line;
+             order->needs_restoring && at < order->first_line + order->line_count; at++) {
+            const struct exported_line *line = &run->list.exported[at];
+            int64_t quantity = run->list.lines[at].quantity;
+            holds = holds || line->restored < quantity - line->backordered;
+            if (line->backordered > 0 && line->restored < quantity) {
+                buffer_append(&steps, &(struct step){item, at}, sizeof(struct step));
+            }
+        }
+        if (holds) {
+            buffer_append(&steps, &(struct step){item, HELD_UNITS}, sizeof(struct step));
+        }
+    }
+    *count = steps.len / sizeof(struct step);
+    if (*count > 0) {
+        qsort_r(steps.data, *count, sizeof(struct step), compare_steps, run);
+    }
+    return (struct step *)(void *)steps.data;
+}
+
+/* Adds the step's Reserve. Returns its lines, to be freed after it was sent. */
+static hf_line *add_step(struct holds_import *run, struct restoration *restoration,
+                         struct step step)
+{
+    const struct held_order *order = live_order(run, step.item);
+    hf_line *lines = memory_alloc(order->line_count * sizeof *lines);
+    hf_request reserve = hold_request(run, step.item, step.line != HELD_UNITS);
+    reserve.set_lines = true;
+    reserve.command.lines = lines;
+    reserve.command.line_count = 0;
+    for (size_t at = order->first_line; at < order->first_line + order->line_count; at++) {
+        struct exported_line *line = &run->list.exported[at];
+        hf_line wanted = run->list.lines[at];
+        int64_t held = wanted.quantity - line->backordered;
+        struct restore_need need = {.overcommitted = line->overcommitted};
+        need.held = step.line == HELD_UNITS && line->planned < held ? held - line->planned : 0;
+        need.backordered = at == step.line ? line->backordered : 0;
+        if (need.held + need.backordered > 0) {
+            restoration_need(restoration, wanted.sku, wanted.warehouse, need);
+        }
+        line->planned += need.held + need.backordered;
+        wanted.quantity = line->planned;
+        if (wanted.quantity > 0) {
+            lines[reserve.command.line_count++] = wanted;
+        }
+    }
+    restoration_add(restoration, &reserve);
+    return lines;
+}
+
+/* After a batch, what was planned has been restored, or is to be planned again. */
+static void settle_plan(struct holds_import *run, const struct step *steps, size_t count,
+                        bool is_applied)
+{
+    for (size_t i = 0; i < count; i++) {
+        const struct held_order *order = live_order(run, steps[i].item);
+        for (size_t at = order->first_line; at < order->first_line + order->line_count; at++) {
+            struct exported_line *line = &run->list.exported[at];
+            line->restored = line->planned = is_applied ? line->planned : line->restored;
+        }
+    }
+}
+
+/* Sends the steps together. If that is refused, sends its halves, until the refused order is found.
+ * Returns false after an error. */
+static bool send_steps(struct holds_import *run, const struct step *steps, size_t count)
+{
+    struct restoration restoration = {0};
+    struct error why;
+    hf_line *lines[BATCH_STEPS];
+    size_t added = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (live_order(run, steps[i].item)->needs_restoring) {
+            lines[added++] = add_step(run, &restoration, steps[i]);
+        }
+    }
+    hf_verdict verdict =
+        added > 0 ? restoration_send(&restoration, run->import->verb, &why) : HF_OK;
+    while (added > 0) {
+        free(lines[--added]);
+    }
+    settle_plan(run, steps, count, verdict == HF_OK);
+    if (verdict <= HF_OK) {
+        return verdict == HF_OK;
+    }
+    if (count > 1) {
+        return send_steps(run, steps, count / 2) &&
+               send_steps(run, steps + count / 2, count - count / 2);
+    }
+    refuse_hold(run, steps[0].item, "%s", why.text);
+    run->list.orders[run->live[steps[0].item]].needs_restoring = false;
+    return true;
+}
+
+bool restore_holds(struct holds_import *run)
+{
+    size_t count;
+    struct step *steps = list_steps(run, &count);
+    bool good = true;
+    for (size_t first = 0, end = 0; good && first < count; first = end) {
+        size_t lines = live_order(run, steps[end++].item)->line_count;
+        for (; end < count && end - first < BATCH_STEPS; end++) {
+            lines += live_order(run, steps[end].item)->line_count;
+            if (lines > BATCH_LINES) {
+                break;
+            }
+        }
+        progress_show(first, count, "holds and backorders");
+        good = send_steps(run, steps + first, end - first);
+    }
+    progress_clear();
+    for (size_t item = 0; item < run->live_count; item++) {
+        run->held += live_order(run, item)->needs_restoring;
+    }
+    free(steps);
+    return good;
+}

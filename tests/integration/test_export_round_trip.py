@@ -1,0 +1,236 @@
+#!/usr/bin/python3
+"""The exports of a ledger, imported into an empty cluster, give the same ledger."""
+
+import collections
+import csv
+import json
+import os
+import pathlib
+import random
+import shlex
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+import harness  # first: it finds grpcio and the stubs
+from command import DONE, REFUSED, CommandCase
+from harness import WORK
+
+EXPORTS = ("warehouses", "stock", "items", "transfers", "orders")
+# What says when or by whom something was written, or counts the writes.
+INCIDENTAL = {
+    "created_at", "updated_at", "counted_at", "observed_at", "last_index", "log_index", "version", "actor", "reason"
+}  # fmt: skip
+SEEDS = int(os.environ.get("HOLDFAST_ROUND_TRIPS", "2"))
+
+
+def essence(record: dict[str, Any]) -> dict[str, Any]:
+    return {key: value for key, value in record.items() if key not in INCIDENTAL}
+
+
+class Ledger:
+    def __init__(self, case: CommandCase) -> None:
+        self.case = case
+        self.endpoints = case.open_cluster(1, election_timeout_ms=100).endpoints
+
+    def run(self, *words: object, status: int = DONE) -> Any:
+        return self.case.run_holdfast(*words, status=status, endpoints=self.endpoints)
+
+    def do(self, *commands: str) -> None:
+        for command in commands:
+            self.run(*shlex.split(command))
+
+    def read(self, *words: object) -> list[Any]:
+        return [json.loads(line) for line in self.run(*words, "-o", "json").stdout.splitlines()]
+
+    def export(self, *options: str) -> dict[str, pathlib.Path]:
+        directory = WORK.new("export")
+        for name in EXPORTS:
+            self.run("export", name, directory / name, *options)
+        return {name: directory / name for name in EXPORTS}
+
+    def load(self, files: dict[str, pathlib.Path], names: Sequence[str] = EXPORTS) -> None:
+        for name in names:
+            self.run("import", files[name])
+
+    def state(self) -> dict[str, Any]:
+        holds = {}
+        queues = collections.defaultdict(list)
+        for order in self.read("order", "list"):
+            for line in (line for line in order["lines"] if line["open"] > 0):
+                level = (line["sku"], line["warehouse"])
+                holds[order["order_id"], *level] = (line["open"], line["backordered"], "confirmed_at" in order)
+                if line["backordered"] > 0:
+                    queues[level].append((line["backorder_index"], line["backorder_sub"], order["order_id"]))
+        transfers = [self.read("transfer", "list", each["transfer_id"])[0] for each in self.read("transfer", "list")]
+        return {
+            "warehouses": [essence(each) for each in self.read("warehouse", "list")],
+            "stock": [essence(each) for each in self.read("export", "stock")],
+            "items": [essence(each) for each in self.read("item", "search")],
+            "holds": holds,
+            "queues": {level: [order for *_, order in sorted(queue)] for level, queue in queues.items()},
+            "transfers": [
+                [each.get(key) for key in ("transfer_id", "to_warehouse", "from_outside", "expected_at", "lines")]
+                for each in transfers
+            ],
+            "incoming": [(each["sku"], each["incoming"]) for each in self.read("stock", "list")],
+        }
+
+
+def random_commands(seed: int, count: int) -> Iterator[str]:
+    """Few stock levels and small numbers, so that the rules meet. Many of the commands are refused."""
+    draw = random.Random(seed)  # noqa: S311
+
+    def level() -> str:
+        return f"{draw.choice('ABCD')} --warehouse {draw.randint(1, 2)}"
+
+    def lines() -> str:
+        return " ".join(
+            f"{sku}={draw.randint(1, 5)}@{draw.randint(1, 2)}" for sku in draw.sample("ABCD", draw.randint(1, 2))
+        )
+
+    for sku in "ABCD":
+        for warehouse in (1, 2):
+            yield f"stock set {sku} 12 --warehouse {warehouse}"
+            yield f"stock policy {sku} --warehouse {warehouse} --backorder-limit 30"
+    for step in range(count):
+        order = f"o{draw.randint(1, 30)}"
+        transfer = f"t{draw.randint(1, 4)}"
+        usual = [
+            f"order reserve {order} {lines()} --allow-backorder --ttl 1d",
+            f"order reserve {order} {lines()} --allow-backorder --set-lines",
+            f"order reserve {order} {lines()} --allow-backorder --add-lines",
+            f"order confirm {order}",
+            f"order deduct {order} {lines()}",
+            f"stock mark {level()} 1 --as {draw.choice(['damaged', 'inspection'])} --force",
+            f"transfer ship {transfer} {draw.choice('ABCD')}=2@1 --to {draw.randint(2, 3)}",
+            f"transfer ship {transfer} {draw.choice('ABCD')}=3 --to 1 --from-outside --expected 2040-01-01",
+            f"transfer receive {transfer} {draw.choice('ABCD')}=1@1",
+            f"item put {draw.choice('ABCD')} --name '=item, \"{step}\"' --barcode 00{step}",
+        ]
+        obstacles = [
+            f"stock set {level()} {draw.randint(0, 12)} --force",
+            f"stock policy {level()} --safety-stock {draw.randint(0, 6)} --low-stock {draw.randint(0, 3)}",
+            f"stock policy {level()} --backorder-limit {draw.randint(0, 3)}",
+            f"stock retire {level()}",
+            f"warehouse put {draw.randint(1, 2)} --name W{step} {draw.choice(['--disable', '--enable'])}",
+        ]
+        yield draw.choice(obstacles if step > count * 0.8 or draw.random() < 0.05 else usual + usual[:1] * 4)
+
+
+class RoundTrip(CommandCase):
+    def copy(self, source: Ledger, *options: str, names: Sequence[str] = EXPORTS) -> Ledger:
+        """Also checks that the dry run agrees, and that a second import changes nothing."""
+        files = source.export(*options)
+        target = Ledger(self)
+        for name in names:
+            (foreseen,) = target.read("import", files[name], "--dry-run")
+            (done,) = target.read("import", files[name])
+            self.assertEqual({key: done[key] for key in foreseen}, foreseen, name)
+        state = source.state()
+        self.assertEqual(target.state(), state)
+        changes = len(target.read("stock", "history"))
+        target.load(files)
+        self.assertEqual((target.state(), len(target.read("stock", "history"))), (state, changes))
+        target.run("cluster", "verify")
+        return target
+
+    def waiting_orders(self) -> Ledger:
+        source = Ledger(self)
+        source.do("stock set Q 1", "stock policy Q --backorder-limit 5")
+        source.do("order reserve 999 Q=2 --allow-backorder", "order reserve 1000 Q=1 --allow-backorder")
+        return source
+
+    def assert_999_is_served_first(self, target: Ledger) -> None:
+        target.do("stock adjust Q +1 --reason RECEIVE")
+        waits = [target.read("order", "get", order)[0]["order"]["lines"][0]["backordered"] for order in (999, 1000)]
+        self.assertEqual(waits, [0, 1])
+
+    def test_backorders_keep_their_order(self) -> None:
+        self.assert_999_is_served_first(self.copy(self.waiting_orders()))
+
+    def test_an_export_of_an_earlier_release_is_ordered_by_age(self) -> None:
+        files = self.waiting_orders().export()
+        rows = list(csv.reader(files["orders"].read_text(encoding="utf-8-sig").splitlines()))
+        released = rows[0].index("backordered") + 1
+        files["orders"].write_text("".join(",".join(row[:released]) + "\n" for row in rows))
+        target = Ledger(self)
+        target.load(files)
+        self.assert_999_is_served_first(target)
+
+    def test_an_interrupted_import_is_completed(self) -> None:
+        source = self.waiting_orders()
+        files = source.export()
+        target = Ledger(self)
+        target.load(files, ["stock"])
+        target.do("order reserve 999 Q=1 --reason IMPORT")  # its held units, without the backordered ones
+        target.load(files, ["orders"])
+        self.assertEqual(target.state(), source.state())
+
+    def test_holds_that_would_be_refused_today(self) -> None:
+        source = Ledger(self)
+        source.do(
+            "stock set SAFE 5", "order reserve a SAFE=2", "order reserve b SAFE=2", "stock policy SAFE --safety-stock 3"
+        )
+        source.do("stock set OLD 5", "order reserve c OLD=2", "transfer ship t OLD=1 --to 3", "stock retire OLD")
+        source.do(
+            "stock set SHORT 5",
+            "order reserve d SHORT=3 --confirm",
+            "order reserve e SHORT=2",
+            "stock set SHORT 1 --force",
+        )
+        source.do("stock set FAR 5 --warehouse 2", "order reserve f FAR=2@2", "warehouse put 2 --disable")
+        source.do("stock set BROKEN 5", "stock mark BROKEN 2 --as damaged", "stock mark BROKEN 1 --as inspection")
+        target = self.copy(source)
+        self.assertEqual(len(target.read("order", "list")), 6)
+
+    def test_holds_never_overcommit_more_than_the_export_says(self) -> None:
+        source = Ledger(self)
+        source.do("stock set A 5", "order reserve a A=3", "order reserve b A=2", "stock set A 4 --force")
+        files = source.export()
+        target = Ledger(self)
+        target.do("stock set A 3")
+        for options in (["--dry-run"], []):
+            refused = target.run("import", files["orders"], *options, status=REFUSED)
+            self.assertRegex(refused.stderr, r"order b: 2 of A .*requested, but \d available")
+        (level,) = target.read("stock", "list")
+        self.assertEqual((level["on_hand"], level["reserved"]), (3, 3))
+
+    def test_an_edited_export_leaves_retired_levels_retired(self) -> None:
+        ledger = Ledger(self)
+        ledger.do("stock set OLD 5", "stock retire OLD")
+        changes = ledger.read("stock", "history")
+        (done,) = ledger.read("import", ledger.export()["stock"], "--overwrite")
+        self.assertEqual((done["unchanged"], ledger.read("stock", "history")), (1, changes))
+
+    def test_a_transfer_that_was_received_is_not_shipped_again(self) -> None:
+        source = Ledger(self)
+        source.do("stock set A 5", "transfer ship t A=2 --to 2")
+        target = self.copy(source)
+        target.do("transfer receive t")
+        (again,) = target.read("import", source.export()["transfers"])
+        self.assertEqual((again["unchanged"], target.read("transfer", "list")), (1, []))
+
+    def test_a_transfer_that_left_long_ago_is_not_deducted_again(self) -> None:
+        source = Ledger(self)
+        source.do("stock set A 5", "transfer ship t A=4 --to 2")
+        files = source.export("--json")
+        row = json.loads(files["transfers"].read_text()) | {"created_at": "2020-11-20T07:35:00Z"}
+        files["transfers"].write_text(json.dumps(row) + "\n")
+        target = Ledger(self)
+        target.load(files, ["stock", "transfers"])
+        self.assertEqual(target.state(), source.state())
+
+    def test_random_ledgers(self) -> None:
+        for seed in range(SEEDS):
+            with self.subTest(seed=seed):
+                source = Ledger(self)
+                for command in random_commands(seed, 120):
+                    run = harness.holdfast(*shlex.split(command), endpoints=source.endpoints)
+                    self.assertIn(run.returncode, (DONE, REFUSED), (command, run.stderr))
+                self.assertTrue(source.state()["queues"], "no order waits")
+                names = EXPORTS if seed % 2 == 0 else ("stock", "orders", "transfers", "items", "warehouses")
+                self.copy(source, *(["--json"] if seed % 2 else []), names=names)
+
+
+if __name__ == "__main__":
+    harness.main()
