@@ -25,9 +25,15 @@ async function stockNow({ sku, warehouse }) {
   return response.stock;
 }
 
-/** @param {Stock} stock @param {number} onHand */
-function availableWith(stock, onHand) {
-  return Math.max(0, onHand - stock.reserved - stock.safetyStock - stock.backordered);
+/** @param {Stock | undefined} stock @param {number} onHand */
+const sellableWith = (stock, onHand) => Math.max(0, onHand - (stock?.damaged ?? 0) - (stock?.inspection ?? 0));
+
+/** The ledger's `available` for another quantity on hand. @param {Key} key @param {Stock | undefined} stock @param {number} onHand */
+async function availableWith({ warehouse }, stock, onHand) {
+  /** @type {import('./messages.d.ts').GetWarehouseResponse} */
+  const response = await readNow('GetWarehouse', { warehouse });
+  const taken = stock ? stock.reserved + stock.safetyStock + stock.backordered : 0;
+  return response.warehouse?.enabled === false ? 0 : Math.max(0, sellableWith(stock, onHand) - taken);
 }
 
 /** @param {Key} key @param {string} verb */
@@ -55,14 +61,14 @@ async function planSet(key, data) {
   if (stock?.onHand === onHand && !stock.retired) {
     throw new Slip(`The quantity on hand is already ${number(onHand)}.`);
   }
-  const missing = Math.max(0, (stock?.reserved ?? 0) - onHand);
+  const missing = Math.max(0, (stock?.reserved ?? 0) - sellableWith(stock, onHand));
   return {
     method: 'SetStock',
     request: { ...key, onHand, expectedVersion: stock?.version ?? 0, force: missing > 0 },
     words: missing > 0 ? `Set to ${number(onHand)} anyway` : `Set to ${number(onHand)}`,
     changes: [
       ['On hand', stock ? number(stock.onHand) : 'not stocked', number(onHand)],
-      ['Available', stock ? number(stock.available) : '', number(stock ? availableWith(stock, onHand) : onHand)],
+      ['Available', stock ? number(stock.available) : '', number(await availableWith(key, stock, onHand))],
     ],
     caution: missing > 0 ? `Orders have reserved ${number(stock?.reserved ?? 0)}. Stock would be overcommitted by ${counted(missing, 'unit')}.` : '',
   };
@@ -111,7 +117,7 @@ async function planAdjust(key, data) {
     words: by > 0 ? `Add ${number(units)}` : `Remove ${number(units)}`,
     changes: [
       ['On hand', number(stock.onHand), `${number(stock.onHand + by)} (${change(by)})`],
-      ['Available', number(stock.available), number(availableWith(stock, stock.onHand + by))],
+      ['Available', number(stock.available), number(stock.retired ? 0 : await availableWith(key, stock, stock.onHand + by))],
     ],
   };
 }
@@ -154,7 +160,7 @@ async function planApproval({ adjustment, sku, warehouse, change: by }) {
     words: `Approve ${change(by)}`,
     changes: [
       ['On hand', stock ? number(now) : 'not stocked', number(then)],
-      ['Available', stock ? number(stock.available) : '', number(stock ? availableWith(stock, then) : then)],
+      ['Available', stock ? number(stock.available) : '', number(await availableWith({ sku, warehouse }, stock, then))],
     ],
   };
 }

@@ -32,6 +32,9 @@ import { failureOf, status as askStatus } from './calls.js';
 /** On which the shared worker tells its news. */
 export const CHANNEL = 'holdfast';
 
+/** These events repeat the row that caused them, and are not in the history. */
+const REPEATING_OPS = new Set(['SOLD_OUT', 'BACK_IN_STOCK']);
+
 const STATUS_EVERY_MS = 2000;
 /** A quiet stream says something every 2 s. */
 const SILENCE_MS = 7000;
@@ -100,7 +103,10 @@ export function startFeed(tell, isWanted) {
       if (event.code) {
         throw new Error(event.message || event.code);
       }
-      if (event.change) {
+      if (event.warehouseChange) {
+        left++; // it changes what is available in every row of that warehouse
+        timer ||= setTimeout(tellNow, TELL_EVERY_MS);
+      } else if (event.change && !REPEATING_OPS.has(event.change.op)) {
         take({ ...event.change, sku: event.sku, warehouse: event.warehouse });
       }
     }

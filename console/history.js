@@ -7,6 +7,23 @@ import { change, name, number, word } from './words.js';
 /** @typedef {import('./messages.d.ts').HistoryRow} HistoryRow */
 /** @template Row @typedef {import('./table.js').Column<Row>} Column */
 
+/** The values that a POLICY row changes. @param {HistoryRow} row */
+function policyText(row) {
+  /** @type {[string, number, number][]} */
+  const values = [
+    ['safety stock', row.safetyStockBefore, row.safetyStock],
+    ['low-stock threshold', row.lowStockThresholdBefore, row.lowStockThreshold],
+    ['backorder limit', row.backorderLimitBefore, row.backorderLimit],
+  ];
+  const changed = values.filter(([, before, after]) => before !== after);
+  return changed.map(([what, before, after]) => `${what} ${number(before)} to ${number(after)}`).join(', ');
+}
+
+/** @param {HistoryRow} row */
+function conditionText({ damagedChange, inspectionChange }) {
+  return [damagedChange !== 0 && `damaged ${change(damagedChange)}`, inspectionChange !== 0 && `inspection ${change(inspectionChange)}`].filter(Boolean).join(', ');
+}
+
 /** What has no units to show says something in words. @param {HistoryRow} row */
 function told(row) {
   switch (row.op) {
@@ -19,6 +36,14 @@ function told(row) {
       return `${number(row.requested)} requested, ${number(row.available)} available`;
     case 'REJECTED':
       return `${change(row.requested)}, requested by ${row.askedBy}`;
+    case 'POLICY':
+      return policyText(row);
+    case 'CONFIRM':
+      return `confirmed ${change(row.confirmedAfter - row.confirmedBefore)}`;
+    case 'LOST':
+      return `${number(row.requested)} lost in transit`;
+    case 'CORRECTION':
+      return row.importId ? `undo of import ${row.importId}` : 'already included in a later observation';
     default: {
       // What has come, and is reserved now, is seen there.
       const waits = row.backorderedChange;
@@ -29,7 +54,7 @@ function told(row) {
 
 /** The id may be an order's, a transfer's or a count's. @param {HistoryRow} row */
 function pageOf(row) {
-  return row.op.startsWith('TRANSFER') ? 'transfer' : row.op === 'COUNT' ? 'count' : 'order';
+  return row.op.startsWith('TRANSFER') || row.op === 'LOST' || row.op === 'CREATE' ? 'transfer' : row.op === 'COUNT' ? 'count' : 'order';
 }
 
 const alarms = new Set(['LOW_STOCK', 'OVERCOMMITTED', 'RESERVE_FAILED']);
@@ -55,13 +80,16 @@ const columns = [
   { head: 'After', csv: 'On hand after', kind: 'number', joined: true, value: (row) => row.onHandAfter, still: (row) => row.onHandChange === 0 },
   { head: 'Reserved', kind: 'number', quiet: true, value: (row) => row.reservedChange, show: (row) => change(row.reservedChange) },
   { head: 'After', csv: 'Reserved after', kind: 'number', joined: true, value: (row) => row.reservedAfter, still: (row) => row.reservedChange === 0 },
+  { head: 'Available', csvLast: true, kind: 'number', value: (row) => row.availableAfter, still: (row) => row.availableAfter === row.availableBefore },
+  { head: 'Occurred', csvLast: true, kind: 'time', quiet: true, value: (row) => row.occurredAt },
   {
     head: 'Order',
     quiet: true,
     value: (row) => row.orderId,
-    show: (row) => el('a', { href: href([pageOf(row), row.orderId]) }, name(row.orderId)),
+    // These rows follow an order or a transfer, and do not say which.
+    show: (row) => (row.op === 'WRITE_OFF' || row.op === 'CORRECTION' ? name(row.orderId) : el('a', { href: href([pageOf(row), row.orderId]) }, name(row.orderId))),
   },
-  { head: 'Reason', csv: 'Why', quiet: true, value: (row) => [told(row), row.reason, row.remark].filter(Boolean).join(', ') },
+  { head: 'Reason', csv: 'Why', quiet: true, value: (row) => [told(row), conditionText(row), row.reason, row.remark].filter(Boolean).join(', ') },
   { head: 'Actor', csv: 'Who', quiet: true, value: (row) => row.actor, show: (row) => name(row.actor) },
   { head: 'Approved by', quiet: true, value: (row) => row.approvedBy, show: (row) => name(row.approvedBy) },
 ];

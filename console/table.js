@@ -15,6 +15,7 @@ import { number, time } from './words.js';
  * @property {(row: Row) => Value} value what the CSV has, and by which a change is seen
  * @property {(row: Row) => Child} [show] else the value
  * @property {string} [csv] its CSV header, if not derived from head. CSV headers must not change.
+ * @property {boolean} [csvLast] in the CSV it follows the columns that were there before it
  * @property {'number' | 'time'} [kind]
  * @property {boolean | 'long'} [main] on a narrow screen it stays in the first line of a row, where a long one has what the others leave; the
  *   rest follows below, with its heads
@@ -86,8 +87,9 @@ export class Table {
   async #save(title) {
     this.saver.disabled = true;
     try {
-      const rows = (await this.everything()).map((row) => this.columns.map((column) => column.value(row)));
-      const heads = this.columns.map((column) => (column.csv ?? column.head).toLowerCase().replaceAll(' ', '_'));
+      const columns = [...this.columns.filter((column) => !column.csvLast), ...this.columns.filter((column) => column.csvLast)];
+      const rows = (await this.everything()).map((row) => columns.map((column) => column.value(row)));
+      const heads = columns.map((column) => (column.csv ?? column.head).toLowerCase().replaceAll(' ', '_'));
       save(`${title.toLowerCase().replace(/[^\p{L}\p{N}]+/gu, '-')}.csv`, sheet(heads, rows));
     } catch (error) {
       warn(`Export failed: ${/** @type {Error} */ (error).message}.`);

@@ -14,8 +14,12 @@ import { left, name, nameText, number, word } from '../words.js';
 const LINES_SHOWN = 3;
 
 /** @param {Order} order */
-export function stateMark({ state }) {
-  return el('span', { class: `mark ${state === 'ACTIVE' ? 'good' : ''}` }, word(state));
+const stateText = ({ state, confirmedAt }) => (state === 'ACTIVE' && confirmedAt ? 'confirmed' : word(state));
+
+/** @param {Order} order */
+export function stateMark(order) {
+  const { state } = order;
+  return el('span', { class: `mark ${state === 'ACTIVE' ? 'good' : ''}` }, stateText(order));
 }
 
 /** Lines that are about one stock; warehouse 0 is any. @param {Order} order @param {{sku: string, warehouse: number}} key */
@@ -66,7 +70,7 @@ export function ordersPage(address, again) {
   const [id, ...others] = orderColumns(sku ? { sku, warehouse } : undefined);
   const table = new Table(
     'Orders',
-    [id, { head: 'Status', csv: 'State', usual: 'active', value: (order) => word(order.state), show: stateMark }, { head: 'Items', csv: 'What', value: linesText }, ...others],
+    [id, { head: 'Status', csv: 'State', usual: 'active', value: stateText, show: stateMark }, { head: 'Items', csv: 'What', value: linesText }, ...others],
     (order) => order.orderId,
     'No orders found.',
   );
@@ -74,6 +78,7 @@ export function ordersPage(address, again) {
   const filter = new Filter(address, again, [
     choice(address, 'state', 'Filter orders', [
       ['', 'Open'],
+      ['confirmed', 'Confirmed'],
       ['DEDUCTED', 'Sold'],
       ['RELEASED', 'Released'],
       ['EXPIRED', 'Expired'],
@@ -98,7 +103,8 @@ export function ordersPage(address, again) {
     node: el('div', {}, heading(sku ? ['Orders with ', name(sku)] : 'Orders', filter.node, finder, table.saver), list.node),
     refresh(signal) {
       const state = address.query.get('state') ?? 'ACTIVE';
-      return list.show('ListOrders', 'orders', { state: state === 'any' ? 'STATE_UNSPECIFIED' : state, sku, warehouse }, signal);
+      const which = state === 'confirmed' ? { confirmedOnly: true } : { state: state === 'any' ? 'STATE_UNSPECIFIED' : state };
+      return list.show('ListOrders', 'orders', { ...which, sku, warehouse }, signal);
     },
     heeds: ({ rows, left: others }) => others > 0 || rows.some((row) => row.orderId !== ''),
   };

@@ -23,15 +23,19 @@ const ROWS = 20;
 
 /** Why so many are available. @param {Stock} stock */
 function sum(stock) {
+  const offSale = stock.sellable - stock.reserved - stock.safetyStock - stock.backordered - stock.available;
   /** @param {string} sign @param {number} value @param {string} what */
   const part = (sign, value, what) => el('div', {}, el('dt', {}, what), el('dd', {}, sign && el('span', { class: 'sign' }, sign), number(value)));
   return el(
     'dl',
     { class: 'sum' },
     part('', stock.onHand, 'On hand'),
+    stock.damaged > 0 && part('−', stock.damaged, 'Damaged'),
+    stock.inspection > 0 && part('−', stock.inspection, 'In inspection'),
     part('−', stock.reserved, 'Reserved'),
     stock.safetyStock > 0 && part('−', stock.safetyStock, 'Safety stock'),
     stock.backordered > 0 && part('−', stock.backordered, 'Backordered'),
+    offSale > 0 && part('−', offSale, stock.retired ? 'Retired' : 'Warehouse disabled'),
     part('=', stock.available, 'Available'),
   );
 }
@@ -39,6 +43,7 @@ function sum(stock) {
 /** @param {Stock} stock */
 function factsOf(stock) {
   return facts([
+    ['Confirmed (part of reserved)', stock.confirmed > 0 && number(stock.confirmed)],
     ['Incoming', stock.incoming > 0 && el('a', { href: href(['transfers']) }, number(stock.incoming))],
     ['Low-stock threshold', stock.lowStockThreshold > 0 && number(stock.lowStockThreshold)],
     ['Backorder limit', stock.backorderLimit > 0 && number(stock.backorderLimit)],
@@ -52,7 +57,10 @@ function factsOf(stock) {
 /** @param {import('../messages.d.ts').StockSum} sum @returns {Stock[]} each warehouse, and all together where there are several */
 function placesOf({ places, onHand, reserved, available, incoming }) {
   const stocks = places.flatMap(({ stock }) => stock ?? []);
-  const all = { onHand, reserved, available, incoming, warehouse: 0, lowStockThreshold: 0, safetyStock: 0, backordered: 0, overcommitted: 0, retired: false };
+  /** @param {'confirmed' | 'damaged' | 'inspection'} part */
+  const total = (part) => stocks.reduce((units, stock) => units + stock[part], 0);
+  const parts = { confirmed: total('confirmed'), damaged: total('damaged'), inspection: total('inspection') };
+  const all = { onHand, reserved, available, incoming, ...parts, warehouse: 0, lowStockThreshold: 0, safetyStock: 0, backordered: 0, overcommitted: 0, retired: false };
   return stocks.length > 1 ? [...stocks, /** @type {Stock} */ (/** @type {unknown} */ (all))] : stocks;
 }
 

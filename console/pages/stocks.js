@@ -21,6 +21,9 @@ function marksOf(stock) {
   if (stock.retired) {
     marks.push(['retired', '']);
   }
+  if (stock.available < stock.availableIfEnabled) {
+    marks.push(['warehouse disabled', 'warn']);
+  }
   if (marks.length === 0 && stock.available <= stock.lowStockThreshold) {
     marks.push(stock.available === 0 ? ['sold out', 'bad'] : ['low', 'warn']);
   }
@@ -37,6 +40,9 @@ export const stockNumbers = [
   { head: 'Available', kind: 'number', main: true, value: (stock) => stock.available, show: (stock) => el('strong', {}, number(stock.available)) },
   { head: 'On hand', kind: 'number', main: true, value: (stock) => stock.onHand },
   { head: 'Reserved', kind: 'number', main: true, value: (stock) => stock.reserved, still: (stock) => stock.reserved === 0 },
+  { head: 'Confirmed', csvLast: true, kind: 'number', quiet: true, value: (stock) => stock.confirmed },
+  { head: 'Damaged', csvLast: true, kind: 'number', quiet: true, value: (stock) => stock.damaged },
+  { head: 'Inspection', csvLast: true, kind: 'number', quiet: true, value: (stock) => stock.inspection },
   { head: 'Safety stock', csv: 'Kept back', kind: 'number', quiet: true, value: (stock) => stock.safetyStock },
   { head: 'Incoming', csv: 'Coming', kind: 'number', quiet: true, value: (stock) => stock.incoming },
   { head: 'Backordered', kind: 'number', quiet: true, value: (stock) => stock.backordered },

@@ -1,11 +1,12 @@
 // What is on its way: between warehouses, and from outside.
 import { href, stockHref } from '../address.js';
-import { read } from '../calls.js';
+import { CallError, read } from '../calls.js';
 import { el, fill } from '../dom.js';
 import { List } from '../list.js';
+import { health } from '../live.js';
 import { facts, heading, section } from '../page.js';
 import { Table } from '../table.js';
-import { name, nameText, time } from '../words.js';
+import { name, nameText, number, time } from '../words.js';
 
 /** @typedef {import('../messages.d.ts').Line} Line */
 /** @typedef {import('../messages.d.ts').TransferOnItsWay} Transfer */
@@ -38,8 +39,27 @@ export function transfersPage(address) {
     title: 'Transfers',
     node: el('div', {}, heading('Transfers', table.saver), list.node),
     refresh: (signal) => list.show('ListTransfers', 'transfers', {}, signal),
-    heeds: ({ rows, left }) => left > 0 || rows.some((row) => row.op.startsWith('TRANSFER')),
+    heeds: ({ rows, left }) => left > 0 || rows.some((row) => row.op.startsWith('TRANSFER') || row.op === 'LOST' || row.op === 'CREATE'),
   };
+}
+
+/** Below ledger version 4 none are kept, and the request is refused. @param {string} transferId @param {AbortSignal} signal */
+async function closedTransfer(transferId, signal) {
+  try {
+    /** @type {import('../messages.d.ts').GetTransferResponse} */
+    const { transfer } = await read('GetTransfer', { transferId, closed: true }, signal);
+    return transfer;
+  } catch (error) {
+    if (error instanceof CallError && (health.status?.ledgerVersion ?? 0) < 4) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+/** @param {Transfer} transfer */
+function outcomeOf({ total }) {
+  return total ? `: ${number(total.shipped)} shipped, ${number(total.received)} received, ${number(total.lost)} lost, ${number(total.cancelled)} cancelled.` : '.';
 }
 
 /** @param {import('../address.js').Address} address @returns {import('../page.js').Page} */
@@ -67,8 +87,10 @@ export function transferPage(address) {
     async refresh(signal) {
       /** @type {import('../messages.d.ts').GetTransferResponse} */
       const { transfer } = await read('GetTransfer', { transferId }, signal);
+      const closed = await closedTransfer(transferId, signal);
       fill(
         head,
+        closed && el('p', { class: transfer && 'caution' }, transfer ? 'This id was also used by an earlier transfer, closed ' : 'Closed ', time(closed.closedAt), outcomeOf(closed)),
         transfer &&
           facts([
             ['From', from(transfer)],

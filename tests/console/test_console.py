@@ -139,7 +139,7 @@ class Pages(Console):
         page.click("button", "CSV")
         lines = page.wait("window.saved").removeprefix("\ufeff").splitlines()
         self.assertEqual([line.split(",")[0] for line in lines], ["sku", *skus])
-        self.assertEqual(lines[0], "sku,warehouse,available,on_hand,reserved,kept_back,coming,backordered,low_from,state")
+        self.assertEqual(lines[0], "sku,warehouse,available,on_hand,reserved,kept_back,coming,backordered,low_from,state,confirmed,damaged,inspection")
         page.click(".pager a", "Next page")
         page.wait("document.querySelector('main tbody').textContent.includes('long-0100')")
         page.wait_text("CSV", "header.page")
@@ -297,6 +297,38 @@ class Changes(Console):
         self.assertEqual(self.on_hand("kept"), 15)
         self.assertGreater(len(requests), 2)
         page.complaints.clear()
+
+    def test_conditions_and_confirmed_orders_are_shown(self):
+        def do(command):
+            run = harness.holdfast(*command.split(), endpoints=self.cluster.endpoints)
+            self.assertEqual(run.returncode, 0, (command, run.stdout, run.stderr))
+
+        for command in ("stock set SHELF 20", "stock mark SHELF 2 --as damaged", "stock mark SHELF 1 --as inspection", "order reserve paid SHELF=4",
+                        "order confirm paid", "stock policy SHELF --safety-stock 3"):
+            do(f"{command} --warehouse 31" if "confirm" not in command else command)
+        page = self.open(stock_address("SHELF") + "?warehouse=31")
+        parts = "[...document.querySelectorAll('.sum div')].map((part) => part.textContent).join(' ')"
+        page.wait(f"{parts} === 'On hand20 Damaged−2 In inspection−1 Reserved−4 Safety stock−3 Available=10'")
+        for text in ("Confirmed (part of reserved)", "never (confirmed)", "damaged +2", "confirmed +4", "safety stock 0 to 3"):
+            page.wait_text(text, "main")
+        do("warehouse put 31 --disable")
+        page.wait(f"{parts}.endsWith('Warehouse disabled−10 Available=0')")
+        page = self.open("#/orders?state=confirmed")
+        page.wait_text("paid", "main tbody")
+        page.wait_text("confirmed", "main tbody")
+
+    def test_a_closed_transfer_is_shown_and_its_reused_id_is_pointed_out(self):
+        def do(*words):
+            self.assertEqual(harness.holdfast("transfer", *words, endpoints=self.cluster.endpoints).returncode, 0)
+
+        self.set("TRUCKED", 20)
+        do("ship", "truck", "TRUCKED=10", "--to", "32")
+        do("receive", "truck", "TRUCKED=8")
+        do("cancel", "truck", "--lost")
+        page = self.open("#/transfer/truck")
+        page.wait_text("10 shipped, 8 received, 2 lost", "main")
+        do("ship", "truck", "TRUCKED=1", "--to", "32")
+        page.wait_text("also used by an earlier transfer", "main")
 
     def test_an_order_is_released(self):
         self.set("held", 10)
