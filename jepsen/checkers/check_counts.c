@@ -1,7 +1,8 @@
 /*
  * check_counts.c - stocktaking while goods are sold: a stock is corrected by what was counted less
- * what it had when it was counted, so that sales in between are kept; and what has changed since in
- * another way, or in a strict count at all, is not posted.
+ * what it had when it was counted, so that sales in between are kept. What another count has
+ * corrected since is not corrected again. A stock that was set since, or in a strict count has
+ * changed at all, is not posted.
  *
  * What a stock had at any time is told by its history, which check_record.c holds against all that
  * was read. A submission of unknown outcome may have any place after what was complete when it was
@@ -161,21 +162,34 @@ static bool has_changed(const struct counts *counts, uint32_t first, uint32_t en
 
 /* ---- postings ---- */
 
-/* Does the difference come from this shelf? `before` and `after`: the stock at the posting, which
- * is in this entry. */
+/* By how much counts have corrected it in rows first .. end - 1. */
+static int64_t counted_in(const struct counts *counts, uint32_t first, uint32_t end)
+{
+    int64_t units = 0;
+    for (uint32_t i = first; i < end; i++) {
+        units += counts->rows[i].op == HF_OP_COUNT ? counts->rows[i].on_hand_change : 0;
+    }
+    return units;
+}
+
+/* Does the difference come from this shelf? The posting is in this entry, before row `at`, and
+ * leaves `after`. */
 static bool comes_from(const struct counts *counts, const struct shelf *shelf, uint64_t log_index,
-                       int64_t before, int64_t after)
+                       uint32_t at, int64_t after)
 {
     uint64_t first;
     uint64_t last;
     window_of(shelf->said, log_index, &first, &last);
-    if (has_changed(counts, row_at(counts, last + 1), row_at(counts, log_index),
-                    counts->strict[shelf->count])) {
-        return false;
+    uint32_t since = row_at(counts, last + 1);
+    for (uint32_t i = since; i < row_at(counts, log_index); i++) {
+        if (counts->rows[i].on_hand_change != 0 &&
+            (counts->strict[shelf->count] || counts->rows[i].op == HF_OP_SET)) {
+            return false;
+        }
     }
-    for (uint32_t i = row_at(counts, first); i <= row_at(counts, last + 1); i++) {
-        int64_t right = before + shelf->quantity - counts->on_hand[i];
-        if (after == (right > 0 ? right : 0)) {
+    for (uint32_t i = row_at(counts, first); i <= since; i++) {
+        int64_t moved = counts->on_hand[at] - counts->on_hand[i] - counted_in(counts, i, at);
+        if (after == (shelf->quantity + moved > 0 ? shelf->quantity + moved : 0)) {
             return true;
         }
     }
@@ -184,7 +198,7 @@ static bool comes_from(const struct counts *counts, const struct shelf *shelf, u
 
 /* The shelves first .. end - 1 are of one stock and count, which was posted in this entry. */
 static bool is_explained(const struct counts *counts, uint32_t first, uint32_t end,
-                         uint64_t log_index, int64_t before, int64_t after)
+                         uint64_t log_index, uint32_t at, int64_t after)
 {
     uint64_t since = 0;
     for (uint32_t i = first; i < end; i++) {
@@ -192,7 +206,7 @@ static bool is_explained(const struct counts *counts, uint32_t first, uint32_t e
     }
     for (uint32_t i = first; i < end; i++) {
         if (said_may_count(counts->shelves[i].said, since, key_of_index(log_index)) &&
-            comes_from(counts, &counts->shelves[i], log_index, before, after)) {
+            comes_from(counts, &counts->shelves[i], log_index, at, after)) {
             return true;
         }
     }
@@ -220,8 +234,7 @@ static bool judge_rows(struct counts *counts, uint32_t first, uint32_t end)
         }
         shown = true;
         counts->posted++;
-        if (!is_explained(counts, first, end, row->log_index, counts->on_hand[i],
-                          counts->on_hand[i + 1])) {
+        if (!is_explained(counts, first, end, row->log_index, i, counts->on_hand[i + 1])) {
             complain(counts, first, NAME_NONE,
                      counts->strict[row->order]
                          ? "not corrected by what was counted less what it had then, or it has "
@@ -252,12 +265,30 @@ static void judge_silence(struct counts *counts, uint32_t first, uint32_t end, u
     }
     counts->posted++;
     for (uint32_t i = row_at(counts, post->log_index); i <= to; i++) {
-        if (is_explained(counts, first, end, post->log_index, counts->on_hand[i],
-                         counts->on_hand[i])) {
+        if (is_explained(counts, first, end, post->log_index, i, counts->on_hand[i])) {
             return;
         }
     }
     complain(counts, first, at, "posted, and the difference is not in its history");
+}
+
+/* May another count have found it later, and have been posted? That leaves no row if it agreed. */
+static bool may_be_overtaken(const struct counts *counts, uint32_t own,
+                             const struct operation *post)
+{
+    const struct shelf *shelf = &counts->shelves[own];
+    uint32_t i = own;
+    while (i > 0 && counts->shelves[i - 1].stock == shelf->stock) {
+        i--;
+    }
+    for (; i < counts->shelf_count && counts->shelves[i].stock == shelf->stock; i++) {
+        const struct shelf *other = &counts->shelves[i];
+        if (other->count != shelf->count && counts->requests[other->count] > 0 &&
+            other->said->until > shelf->said->from && other->said->from < key_of(post)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Another count may have corrected it by nothing, which no row tells. */
@@ -269,7 +300,8 @@ static bool has_reason(const struct counts *counts, uint32_t first, uint32_t end
         uint64_t from;
         uint64_t last;
         window_of(counts->shelves[i].said, post->log_index, &from, &last);
-        if (has_changed(counts, row_at(counts, from), row_at(counts, post->log_index + 1), any)) {
+        if (has_changed(counts, row_at(counts, from), row_at(counts, post->log_index + 1), any) ||
+            may_be_overtaken(counts, i, post)) {
             return true;
         }
     }

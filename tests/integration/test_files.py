@@ -162,7 +162,7 @@ class Stocks(FilesCase):
             self.holdfast("stock", "set", sku, "10")
         changed = json.loads(self.holdfast("stock", "get", "minute-a", "-o", "json").stdout)["stock"]["updated_at"][:16]
         self.holdfast("count", "open", "minute", "minute-a", "minute-b")
-        path = self.write("minute.csv", f"sku,counted,counted_at\nminute-a,9,{changed}Z\nminute-b,9,{self.time_ahead(60)}\n")
+        path = self.write("minute.csv", f"sku,counted,counted_at\nminute-a,9,{changed}Z\nminute-b,9,{self.time_ahead(5)}\n")
         run = self.holdfast("count", "submit", "minute", "--file", path, "-o", "json", status=REFUSED)
         self.assertEqual(json.loads(run.stdout), {"skus": 2, "submitted": 1, "refused": 1})
         self.assertIn("line 2: minute-a was sold or moved in the same minute as its counted_at", run.stderr)

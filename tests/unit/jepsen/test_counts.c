@@ -63,6 +63,8 @@ static void test_too_old(void **state)
     expect(check_counts, CHECK_INVALID, "somebody else has corrected it since",
            POSTED("") READ_ROWS(6, CORRECTED(5, 1, "d") CORRECTED(6, -1, "c")));
     expect(check_counts, CHECK_VALID, NULL, REFUSED_POST("") READ_ROWS(6, CORRECTED(5, 1, "d")));
+    expect(check_counts, CHECK_VALID, NULL,
+           POSTED("") READ_ROWS(6, CORRECTED(5, 1, "d") CORRECTED(6, -2, "c")));
 }
 
 /* Nobody knows when it was submitted, if not before the answer to the repetition. */
