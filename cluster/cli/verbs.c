@@ -56,6 +56,7 @@
     X("Bulk data and change feed", batch) \
     X(NULL, watch) \
     X(NULL, import) \
+    X(NULL, undo) \
     X(NULL, export_stock) \
     X(NULL, export_orders) \
     X(NULL, export_history) \

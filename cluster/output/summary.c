@@ -8,14 +8,27 @@
 
 #include "json.h"
 #include "readable.h"
+#include "table.h"
 
 void summary_print(const struct verb *verb, const struct figure *figures, size_t count)
+{
+    summary_print_with(verb, figures, count, NULL, NULL);
+}
+
+void summary_print_with(const struct verb *verb, const struct figure *figures, size_t count,
+                        const char *key, const char *text)
 {
     if (verb->output == OUTPUT_TABLE) {
         for (size_t i = 0; i < count; i++) {
             char value[READABLE_BYTES];
             printf("%-16s %16s\n", figures[i].key,
                    readable_decimal(figures[i].value, figures[i].digits, value));
+        }
+        if (text != NULL) {
+            struct buffer shown = {0};
+            append_printable(&shown, bytes_of_string(text));
+            printf("%-16s %16.*s\n", key, (int)shown.len, (const char *)shown.data);
+            buffer_free(&shown);
         }
         return;
     }
@@ -24,6 +37,10 @@ void summary_print(const struct verb *verb, const struct figure *figures, size_t
     json_object_begin(&json);
     for (size_t i = 0; i < count; i++) {
         json_field_decimal(&json, figures[i].key, figures[i].value, figures[i].digits);
+    }
+    if (text != NULL) {
+        json_key(&json, key);
+        json_put_text(&json, bytes_of_string(text));
     }
     json_object_end(&json);
     verb_print_line(&line);

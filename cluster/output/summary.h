@@ -16,5 +16,8 @@ struct figure {
 };
 
 void summary_print(const struct verb *verb, const struct figure *figures, size_t count);
+/* The same, followed by a text under this key, unless the text is NULL. */
+void summary_print_with(const struct verb *verb, const struct figure *figures, size_t count,
+                        const char *key, const char *text);
 
 #endif

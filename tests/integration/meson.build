@@ -65,6 +65,8 @@ foreach each : [
     ['replay', 120, 2],
     ['files', 120, 2],
     ['import', 120, 2],
+    ['feeds', 120, 1],
+    ['feed_scale', 120, 1],
     ['against', 180, 1],
     ['membership_verbs', 120, 1],
     ['expiry', 60, 1],

@@ -40,6 +40,7 @@ class FilesCase(harness.TestCase):
         run = self.holdfast("import", path, "-o", "json", *arguments, status=status, endpoints=endpoints)
         told = json.loads(run.stdout)
         told.pop("seconds", None)
+        told.pop("import_id", None)
         return told, run.stderr
 
     def stocks(self, prefix, endpoints=None):

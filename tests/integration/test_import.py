@@ -235,6 +235,7 @@ class Platforms(ImportCase):
         self.assert_stops(older, 'a second location, "South"')
         self.name_warehouses("north", "South")
         self.assertIn("Unavailable units", self.assert_imports(older, {"MUG@2": 12, "POT@3": 7}))
+        self.assertEqual((self.levels("inspection")["MUG@2"], self.levels("available")["MUG@2"]), (4, 8))
         rows = "a,A,,,'0041,,,North,,0,0,0,5,5,8\nb,B,,,,,,North,,0,0,0,5,5,\nc,C,,,CUP,,,South,,0,0,0,-2,-2,\n"
         messages = self.assert_imports(self.SHOPIFY + self.STATES + rows, {"0041@2": 8, "CUP@3": 0})
         self.assertIn("line 3: skipped, because the row has no SKU", messages)

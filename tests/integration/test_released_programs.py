@@ -113,6 +113,17 @@ class ReleasedPrograms(harness.TestCase):
 class ReleasedProgramsOfSecond(ReleasedPrograms):
     commit = released.SECOND
 
+    def test_its_import_is_not_applied_again(self):
+        """Today's import sends the same request ids, but adds an import id to the commands."""
+        endpoints = self.open_cluster(1).endpoints
+        path = WORK.new("import") / "stock.csv"
+        path.write_text("sku,on_hand,safety_stock\nMUG,10,1\n")
+        subprocess.run([self.release.holdfast, "import", path, "--endpoints", endpoints], capture_output=True, timeout=seconds(30), check=True)
+        harness.holdfast("order", "sell", "o", "MUG=3", endpoints=endpoints).check_returncode()
+        run = harness.holdfast("import", path, "--overwrite", endpoints=endpoints)
+        self.assertEqual(run.returncode, 0, run.stderr)
+        self.assertIn("MUG was applied earlier from the same file, and now has 7 on hand", run.stderr)
+
 
 if __name__ == "__main__":
     if harness.SANITIZED:

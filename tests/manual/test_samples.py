@@ -18,9 +18,7 @@ ISOLATED = ["unshare", "--net", "--pid", "--fork", "--kill-child", "--mount-proc
 if os.geteuid() != 0:
     ISOLATED.append("--map-root-user")
 # The only programs on the samples' PATH, so that an unmarked `apt` or `systemctl` fails instead of changing the machine.
-PROGRAMS = (
-    "as bash cat cc chown curl date grep grpc_python_plugin install jq ld mkdir openssl protoc sed sh which".split()
-)
+PROGRAMS = "as bash cat cc chown curl date grep grpc_python_plugin install jq ld mkdir openssl protoc sed sh sleep which".split()
 
 
 def prepare(directory):

@@ -13,6 +13,7 @@
 #include <limits.h>
 
 #include "base/limits.h"
+#include "cli/moment.h"
 #include "cli/subcommand.h"
 #include "files/cell_time.h"
 
@@ -52,6 +53,8 @@ static const char *stock_option(const struct import *import)
         {import->held != NULL, "--held"},
         {import->skip_empty, "--skip-empty"},
         {import->negative_as_zero, "--negative-as-zero"},
+        {import->as_of_ms != 0, "--as-of"},
+        {import->net_of_confirmed || import->net_of_unsellable, "--net-of"},
     };
     for (size_t i = 0; i < sizeof options / sizeof *options; i++) {
         if (options[i].is_given) {
@@ -91,6 +94,37 @@ static struct import import = {.ttl_ms = DEFAULT_TTL_MINUTES * INT64_C(60000),
 static struct table_form form = {.guarded_ids = true};
 static const char *zone;
 static int date_order;
+static const char *as_of;
+static const char *net_of;
+
+static bool take_net_of(struct verb *verb)
+{
+    for (const char *at = net_of; at != NULL; at = strchr(at, ',')) {
+        at += *at == ',';
+        struct bytes word = bytes_of(at, strcspn(at, ","));
+        if (bytes_equal(word, BYTES_LITERAL("confirmed"))) {
+            import.net_of_confirmed = true;
+        } else if (bytes_equal(word, BYTES_LITERAL("unsellable"))) {
+            import.net_of_unsellable = true;
+        } else {
+            return verb_misused(verb,
+                                "--net-of must be confirmed, unsellable, or both with a comma");
+        }
+    }
+    return true;
+}
+
+/* --zone and --dates apply to it, so it is parsed after them. */
+static bool take_as_of(struct verb *verb)
+{
+    struct error error;
+    int64_t now_ms = clock_wall_ms();
+    bool good =
+        as_of == NULL || (moment_parse(as_of, MOMENT_PAST, now_ms, &import.as_of_ms, &error) &&
+                          (import.as_of_ms <= now_ms + IMPORT_AHEAD_MS ||
+                           error_set(&error, "is in the future; check the time zone (--zone)")));
+    return good || verb_fail(verb, EXIT_CODE_USAGE, "--as-of \"%s\" %s", as_of, error.text);
+}
 
 static void run_import(struct verb *verb)
 {
@@ -102,7 +136,7 @@ static void run_import(struct verb *verb)
         verb_fail(verb, EXIT_CODE_USAGE, "--zone: %s", error.text);
     } else if (!locations_check_given(locations.given, &error)) {
         verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);
-    } else {
+    } else if (take_as_of(verb) && take_net_of(verb)) {
         run(&import, verb->arguments.operands[0], &form);
     }
     locations_free(&locations);
@@ -124,6 +158,10 @@ const struct subcommand import_subcommand = {
         "Each row creates a stock level. An existing stock level is reported if it differs, "
         "and is changed only with --overwrite. If the file has a version column, as exports "
         "do, --overwrite skips stock levels that have changed since, so no sales are lost.\n\n"
+        "With --as-of or an as_of column, the file is a feed from another system. Each stock level "
+        "becomes the file's quantity plus the movements since that time, and --overwrite is not "
+        "needed. Rows are skipped if the level has a newer observation. An import of stock levels "
+        "ends with its id, which holdfast undo takes.\n\n"
         "A file of open holds needs the columns order, sku and quantity. Optional columns are "
         "warehouse, since (the start time), and either until (the expiry time) or ttl (the "
         "duration). The rows of an order need not be adjacent. If their expiry times differ, "
@@ -145,12 +183,24 @@ const struct subcommand import_subcommand = {
         "same file again.",
     .examples = "holdfast import stock.csv --dry-run\n"
                 "holdfast import products.xlsx --map sku=Reference,on_hand=Qty\n"
+                "holdfast import erp.csv --as-of \"2026-11-20 11:00\" --zero-missing\n"
                 "holdfast import holds.csv --ttl 30m\n",
     .options = OPTIONS(
         FLAG_OPTION("dry-run", &import.dry_run,
                     "Show what would be done without changing anything"),
         FLAG_OPTION("overwrite", &import.overwrite,
                     "Overwrite existing stock levels or warehouses"),
+        TEXT_OPTION("as-of", &as_of, "TIME", 64,
+                    "Apply a stock list as a feed that was observed at this time"),
+        TEXT_OPTION("net-of", &net_of, "UNITS", 64,
+                    "Units that a feed's quantities leave out: confirmed, unsellable, or both with "
+                    "a comma"),
+        FLAG_OPTION("zero-missing", &import.zero_missing,
+                    "Set SKUs that are not in the feed to 0, in the feed's warehouses",
+                    .requires = "as-of"),
+        FLAG_OPTION("force", &import.force,
+                    "Allow --zero-missing to empty a large share of the stock",
+                    .requires = "zero-missing"),
         DURATION_OPTION("ttl", &import.ttl_ms, 1, LIMIT_TTL_DAYS *INT64_C(86400000),
                         "Duration of holds that have no expiry in the file"),
         TEXT_OPTION(

@@ -14,6 +14,9 @@
 /* Of all that an import does. */
 #define IMPORT_REASON "IMPORT"
 
+/* How far a time may be ahead of this machine's clock. The ledger applies its own limit too. */
+#define IMPORT_AHEAD_MS 300000
+
 struct import {
     struct verb *verb;
     const char *name; /* of the file, for people */
@@ -21,6 +24,11 @@ struct import {
     bool dry_run;
     bool skip_empty;       /* rows without a quantity */
     bool negative_as_zero; /* a negative quantity */
+    int64_t as_of_ms;      /* of a feed's rows that have no time of their own; 0: none */
+    bool net_of_confirmed; /* a feed's quantities leave these units out */
+    bool net_of_unsellable;
+    bool zero_missing;
+    bool force;
     const struct table_form *form;
     struct locations *locations;
     const char *held; /* a file with what orders hold, which the stock list lacks; NULL: none */
@@ -34,7 +42,7 @@ struct import {
 typedef bool (*row_taker)(void *user, const struct table_file *file, struct error *error);
 bool import_read_rows(const struct import *import, struct table_file *file, row_taker take,
                       void *user, struct complaints *complaints);
-/* "FILE: line 5: " and the rest. */
+/* "FILE: line 5: " and the rest; for line 0, "FILE: ". */
 void import_complain(const struct import *import, struct complaints *complaints, uint64_t line,
                      const char *format, ...) __attribute__((format(printf, 4, 5)));
 /* Says what is wrong with the file, and that nothing was changed. */

@@ -66,7 +66,7 @@ void import_policy_fill(struct import_policy policy, hf_request *request)
     request->backorder_limit = request->has_backorder_limit ? policy.backorder_limit : 0;
 }
 
-unsigned import_ledger_version(struct verb *verb)
+unsigned import_ledger_version(struct verb *verb, unsigned enough)
 {
     struct endpoints endpoints;
     unsigned version = 0;
@@ -74,7 +74,7 @@ unsigned import_ledger_version(struct verb *verb)
     if (!verb_split_endpoints(verb, &endpoints)) {
         return 0;
     }
-    for (size_t i = 0; i < endpoints.count; i++) {
+    for (size_t i = 0; i < endpoints.count && version < enough; i++) {
         hf_status *status;
         if (hf_get_status(verb->client, endpoints.each[i], &options, &status) == HF_OK &&
             status->ledger_version > version) {

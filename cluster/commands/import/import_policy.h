@@ -35,9 +35,9 @@ void import_policy_append(struct buffer *out, struct import_policy wanted,
 /* Of a SetPolicy, all but the stock. */
 void import_policy_fill(struct import_policy policy, hf_request *request);
 
-/* The ledger's version, by the newest that an endpoint tells: one that is late may not know it yet.
- * 0: none answered. The command for policies came with version 2. */
+/* The highest ledger version that an endpoint reports, because one that lags may not know it yet.
+ * No more are asked once it is `enough`. 0: none answered. Policies came with version 2. */
 #define IMPORT_POLICY_VERSION 2
-unsigned import_ledger_version(struct verb *verb);
+unsigned import_ledger_version(struct verb *verb, unsigned enough);
 
 #endif

@@ -24,6 +24,8 @@
 #define PROGRESS_MS 200
 
 #define ID_BYTES 64
+/* Older than any request_retention. */
+#define PROBE_TIME_MS 1000
 
 /* Under completion.lock once calls are under way. */
 struct run {
@@ -33,6 +35,7 @@ struct run {
     struct buffer back; /* struct turn: what is to be sent once more, or did not fit */
     size_t settled;
     bool failed;
+    hf_verdict failure_verdict;
     enum exit_code failure_code;
     struct error failure;
 };
@@ -90,6 +93,13 @@ static bool fill(struct slot *slot)
         hf_request *request = &slot->requests[slot->count];
         *request = (hf_request)HF_REQUEST(HF_SET_STOCK);
         struct hash128 meaning = sending->make(sending->user, turn, request);
+        hf_command_kind kind = request->command.kind;
+        if ((kind == HF_SET_STOCK || kind == HF_SET_POLICY) && !turn.lacks_import_id) {
+            request->import_id = sending->import_id;
+        }
+        if (sending->is_probe) {
+            request->command.requested_at_ms = PROBE_TIME_MS;
+        }
         if (!call_room_take(&room, &request->command, CALL_COMMANDS)) {
             give_back(slot->run, turn);
             break;
@@ -107,6 +117,7 @@ static void keep_failure(struct run *run, hf_verdict verdict, const char *text)
 {
     if (!run->failed) { /* the first one tells what happened, the others are its echo */
         run->failed = true;
+        run->failure_verdict = verdict;
         run->failure_code = exit_code_of(verdict);
         error_set(&run->failure, "%s", text);
     }
@@ -140,12 +151,17 @@ static void advance(struct slot *slot)
 static void take_answer(struct run *run, struct turn turn, const hf_result *result)
 {
     const struct sending *sending = run->sending;
-    if (result->verdict < 0) {
+    if (result->verdict < 0 || result->verdict == HF_IMPORT_UNDONE) {
         keep_failure(run, result->verdict, result->message);
+    } else if (result->verdict == HF_IDEMPOTENCY_MISMATCH && sending->import_id != NULL &&
+               !turn.lacks_import_id) {
+        /* It was first sent by an earlier release, or at an earlier ledger version. */
+        turn.lacks_import_id = true;
+        give_back(run, turn);
     } else if (sending->settle(sending->user, turn, result)) {
         run->settled++;
     } else {
-        give_back(run, (struct turn){turn.item, turn.try + 1});
+        give_back(run, (struct turn){.item = turn.item, .try = turn.try + 1});
     }
 }
 
@@ -156,6 +172,8 @@ static void on_answer(void *user, hf_results *results)
     struct run *run = slot->run;
     pthread_mutex_lock(&run->completion.lock);
     for (size_t i = 0; i < results->count; i++) {
+        slot->turns[i].reply =
+            run->sending->needs_replies ? hf_result_message_at(results, i) : NULL;
         take_answer(run, slot->turns[i], &results->items[i]);
     }
     pthread_mutex_unlock(&run->completion.lock);
@@ -189,10 +207,21 @@ bool sending_run(const struct sending *sending)
     completion_destroy(&run.completion);
     buffer_free(&run.back);
     free(slots);
+    if (!run.failed || (sending->is_probe && run.failure_verdict == HF_DENIED)) {
+        return true;
+    }
+    if (run.failure_verdict == HF_IMPORT_UNDONE) {
+        return verb_fail(sending->verb, EXIT_CODE_REFUSED,
+                         "IMPORT_UNDONE: this is import %s, which was undone; correct the file, or "
+                         "give it a new --request-id to apply it anyway",
+                         sending->import_id);
+    }
     char settled[READABLE_BYTES];
     char count[READABLE_BYTES];
-    return !run.failed ||
-           verb_fail(sending->verb, run.failure_code,
+    if (sending->import_id != NULL && !sending->is_probe) {
+        verb_note(sending->verb, "the import id is %s", sending->import_id);
+    }
+    return verb_fail(sending->verb, run.failure_code,
                      "stopped after %s of %s %s: %s; run the same command again to resume",
                      readable_number((int64_t)run.settled, settled),
                      readable_number((int64_t)sending->count, count), sending->what,

@@ -17,14 +17,21 @@
 struct turn {
     size_t item;
     uint32_t try;
+    bool lacks_import_id;              /* private */
+    const hf_v1_command_result *reply; /* for `settle`, with needs_replies */
 };
 /* More refusals of one command than a day will have kept. */
 #define SENDING_TRIES_MOST 100
 
 struct sending {
     struct verb *verb;
-    size_t count;     /* items, each of one command or some, one after the other */
-    const char *what; /* so many "stocks" */
+    size_t count;          /* items, each of one command or some, one after the other */
+    const char *what;      /* so many "stocks" */
+    const char *import_id; /* for its SetStock and SetPolicy commands; NULL: none */
+    bool needs_replies;
+    /* Only asks what became of each command earlier: it is dated too far back to be executed, so
+     * its result is a replay, or else HF_REQUEST_EXPIRED. Nothing is asked without permission. */
+    bool is_probe;
     void *user;
     /* The item's command, all but its request id, and what it stands for. Its strings and lines
      * must last until the end. */

@@ -9,15 +9,12 @@
  * knows no policies (exit status 1); no answer (3, 4).
  */
 #include <inttypes.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "import_id.h"
 #include "import_send.h"
 #include "output/readable.h"
-#include "output/summary.h"
-#include "output/table.h"
 #include "stock_list.h"
 
 /* What has become of a row's stock. */
@@ -27,50 +24,33 @@ struct stocks_import {
     const struct import *import;
     struct stock_list list;
     enum outcome *outcomes; /* by row; one that is not open waits for its policy */
-    bool knows_policies;    /* the ledger does */
-    bool was_empty;         /* the ledger had no stock levels */
+    bool *was_applied;      /* by row: by an earlier run of this import */
+    char id_text[IMPORT_ID_BYTES];
+    const char *id;      /* NULL: the ledger version has none */
+    bool knows_policies; /* the ledger does */
+    bool was_empty;      /* the ledger had no stock levels */
     uint64_t created;
     uint64_t changed;
     uint64_t unchanged;
     struct complaints refused;
-    struct complaints changes; /* with --dry-run: what would be changed */
+    struct complaints changes; /* what would be changed, or has changed since an earlier run */
 };
 
 /* ---- words ---- */
 
-static void note(struct stocks_import *run, struct complaints *notes, size_t row,
-                 const char *format, ...) __attribute__((format(printf, 4, 5)));
-
-/* "FILE: line 5: apple in warehouse 2 " and the rest. */
-static void note(struct stocks_import *run, struct complaints *notes, size_t row,
-                 const char *format, ...)
-{
-    hf_stock_key key = stock_list_key(&run->list, row);
-    struct buffer name = {0};
-    struct error rest;
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(rest.text, sizeof rest.text, format, arguments);
-    va_end(arguments);
-    append_name(&name, bytes_of_string(key.sku));
-    if (key.warehouse != 1) {
-        buffer_printf(&name, " in warehouse %" PRIu32, key.warehouse);
-    }
-    import_complain(run->import, notes, run->list.rows[row].line, "%.*s %s", (int)name.len,
-                    (const char *)name.data, rest.text);
-    buffer_free(&name);
-}
+#define NOTE(run, notes, row, ...)                                                                 \
+    stock_list_complain(&(run)->list, (run)->import, (notes), (row), __VA_ARGS__)
 
 static void refuse_existing(struct stocks_import *run, size_t row, const hf_stock *stock)
 {
-    note(run, &run->refused, row,
+    NOTE(run, &run->refused, row,
          "already has %" PRId64 " on hand; to set it to %" PRId64 ", use --overwrite",
          stock->on_hand, run->list.rows[row].on_hand);
 }
 
 static void refuse_held(struct stocks_import *run, size_t row, const hf_stock *stock)
 {
-    note(run, &run->refused, row,
+    NOTE(run, &run->refused, row,
          "has %" PRId64 " %s reserved, more than %" PRId64
          "; release or deduct orders, or use a higher quantity",
          stock->reserved, readable_words((uint64_t)stock->reserved, "unit", "units"),
@@ -80,11 +60,11 @@ static void refuse_held(struct stocks_import *run, size_t row, const hf_stock *s
 static void refuse_newer(struct stocks_import *run, size_t row, const hf_stock *stock)
 {
     if (stock == NULL) {
-        note(run, &run->refused, row,
+        NOTE(run, &run->refused, row,
              "has a version, but no such stock level exists; check that a spreadsheet has not "
              "changed the SKU. To create it, leave its version empty or use --ignore version");
     } else {
-        note(run, &run->refused, row,
+        NOTE(run, &run->refused, row,
              "has changed since the export and now has %" PRId64 " on hand; to set it to %" PRId64
              ", leave its version empty",
              stock->on_hand, run->list.rows[row].on_hand);
@@ -100,7 +80,7 @@ static void note_policy(struct stocks_import *run, struct complaints *notes, siz
     struct buffer to_be = {0};
     import_policy_append(&is, wanted, present);
     import_policy_append(&to_be, wanted, wanted);
-    note(run, notes, row,
+    NOTE(run, notes, row,
          refuses ? "already has %.*s; to set %.*s, use --overwrite"
                  : "has %.*s, and would have %.*s",
          (int)is.len, (const char *)is.data, (int)to_be.len, (const char *)to_be.data);
@@ -110,7 +90,7 @@ static void note_policy(struct stocks_import *run, struct complaints *notes, siz
 
 static void refuse_retired(struct stocks_import *run, size_t row)
 {
-    note(run, &run->refused, row, "%s",
+    NOTE(run, &run->refused, row, "%s",
          run->list.rows[row].retired
              ? "is retired in the file, but not in the ledger; use holdfast stock retire"
              : "is retired; to reactivate it, use --overwrite");
@@ -198,7 +178,7 @@ static void count(struct stocks_import *run, enum outcome outcome)
 
 static void refuse_for(struct stocks_import *run, size_t item, const hf_result *result)
 {
-    note(run, &run->refused, item, "was refused: %s: %s", hf_verdict_name(result->verdict),
+    NOTE(run, &run->refused, item, "was refused: %s: %s", hf_verdict_name(result->verdict),
          result->message);
 }
 
@@ -257,10 +237,11 @@ static bool settle(void *user, struct turn turn, const hf_result *result)
     }
     if (result->verdict == HF_OK) {
         run->list.rows[turn.item].is_created = is_as_new(run, turn);
+        run->was_applied[turn.item] = result->replayed && result->attempts == 1;
         return settle_stock(run, turn, outcome_of(result));
     }
     if (result->verdict == HF_AWAITS_APPROVAL) { /* the same import again would not ask once more */
-        note(run, &run->refused, turn.item, "is pending approval: %s", result->message);
+        NOTE(run, &run->refused, turn.item, "is pending approval: %s", result->message);
         return true;
     }
     if (result->verdict == HF_ALREADY_EXISTS && overwrites(run, turn.item) && turn.try == 1) {
@@ -296,10 +277,10 @@ static void foresee_change(struct stocks_import *run, size_t item, const hf_stoc
     struct import_policy present = import_policy_of(stock, details);
     run->changed++;
     if (details->retired) {
-        note(run, &run->changes, item, "is retired, and would be reactivated");
+        NOTE(run, &run->changes, item, "is retired, and would be reactivated");
     }
     if (stock->on_hand != row->on_hand) {
-        note(run, &run->changes, item, "has %" PRId64 " on hand, and would be set to %" PRId64,
+        NOTE(run, &run->changes, item, "has %" PRId64 " on hand, and would be set to %" PRId64,
              stock->on_hand, row->on_hand);
     }
     if (!import_policy_is_met(row->policy, present)) {
@@ -339,52 +320,99 @@ static void foresee(struct stocks_import *run, size_t item, const hf_stock_item 
     }
 }
 
-/* Reads the stock levels of so many rows, and has `foresee` look at each. */
-static bool look_at(struct stocks_import *run, size_t first, size_t count)
+static void note_applied(struct stocks_import *run, size_t item, const hf_stock *stock)
 {
-    struct verb *verb = run->import->verb;
-    hf_stock_key *keys = memory_alloc(count * sizeof *keys);
-    for (size_t i = 0; i < count; i++) {
-        keys[i] = stock_list_key(&run->list, first + i);
+    if (stock->on_hand != run->list.rows[item].on_hand) {
+        NOTE(run, &run->changes, item,
+             "was applied earlier from the same file, and now has %" PRId64
+             " on hand; to set it to %" PRId64
+             " again, use --as-of, or --overwrite with a new --request-id",
+             stock->on_hand, run->list.rows[item].on_hand);
     }
-    hf_stock_list *list;
-    verb_wait(verb);
-    hf_verdict verdict = verb_waited(verb, hf_get_stocks(verb->client, keys, count, NULL, &list));
-    if (verdict != HF_OK) {
-        verb_fail_unanswered(verb, verdict, list->message, NULL);
-    }
-    for (size_t i = 0; verdict == HF_OK && i < count; i++) {
-        foresee(run, first + i, &list->items[i], hf_stock_list_details(list, i));
-    }
-    hf_free(list);
-    free(keys);
-    return verdict == HF_OK;
 }
 
-static bool look(struct stocks_import *run)
+static bool note_all_applied(void *user, size_t first, const hf_stock_list *levels)
 {
-    size_t count = stock_list_count(&run->list);
-    for (size_t first = 0; first < count; first += LIMIT_QUERY_ITEMS) {
-        size_t left = count - first;
-        if (!look_at(run, first, left < LIMIT_QUERY_ITEMS ? left : LIMIT_QUERY_ITEMS)) {
-            return false;
+    struct stocks_import *run = user;
+    for (size_t i = 0; i < levels->count; i++) {
+        if (run->was_applied[first + i] && levels->items[i].verdict == HF_OK) {
+            note_applied(run, first + i, &levels->items[i].stock);
         }
     }
     return true;
 }
 
-/* Where the list names policies: does the ledger know any? One that does not has none to clear,
- * either. False: it can't do what a row says. */
-static bool check_policies(struct stocks_import *run)
+/* A dry run asks whether the rows that differ from the ledger were applied earlier. */
+struct probe {
+    struct stocks_import *run;
+    size_t *rows;
+};
+
+static struct hash128 make_probe(void *user, struct turn turn, hf_request *request)
+{
+    const struct probe *probe = user;
+    turn.item = probe->rows[turn.item];
+    return make(probe->run, turn, request);
+}
+
+static bool settle_probe(void *user, struct turn turn, const hf_result *result)
+{
+    const struct probe *probe = user;
+    probe->run->was_applied[probe->rows[turn.item]] = result->verdict == HF_OK && result->replayed;
+    return result->verdict == HF_AWAITS_APPROVAL || !is_old_refusal(turn, result);
+}
+
+static bool probe_differences(struct stocks_import *run, size_t first, const hf_stock_list *levels)
+{
+    struct probe probe = {run, memory_alloc(levels->count * sizeof *probe.rows)};
+    struct sending sending = {.verb = run->import->verb,
+                              .what = "differences",
+                              .import_id = run->id,
+                              .is_probe = true,
+                              .user = &probe,
+                              .make = make_probe,
+                              .settle = settle_probe};
+    for (size_t i = 0; i < levels->count; i++) {
+        const struct stock_row *row = &run->list.rows[first + i];
+        const hf_stock *stock = &levels->items[i].stock;
+        const hf_stock_details *details = hf_stock_list_details(levels, i);
+        if (levels->items[i].verdict == HF_OK &&
+            (stock->on_hand != row->on_hand || details->retired ||
+             !import_policy_is_met(row->policy, import_policy_of(stock, details)))) {
+            probe.rows[sending.count++] = first + i;
+        }
+    }
+    bool good = sending.count == 0 || sending_run(&sending);
+    free(probe.rows);
+    return good;
+}
+
+static bool foresee_all(void *user, size_t first, const hf_stock_list *levels)
+{
+    struct stocks_import *run = user;
+    if (!probe_differences(run, first, levels)) {
+        return false;
+    }
+    for (size_t i = 0; i < levels->count; i++) {
+        if (run->was_applied[first + i]) {
+            run->unchanged++;
+        } else {
+            foresee(run, first + i, &levels->items[i], hf_stock_list_details(levels, i));
+        }
+    }
+    return note_all_applied(run, first, levels);
+}
+
+/* A ledger without policies has none to clear either. False: it cannot do what a row says. */
+static bool check_version(struct stocks_import *run)
 {
     const struct stock_row *first_set = NULL;
-    bool are_named = false;
     for (size_t i = 0; i < stock_list_count(&run->list) && first_set == NULL; i++) {
-        const struct stock_row *row = &run->list.rows[i];
-        are_named = are_named || import_policy_is_named(row->policy);
-        first_set = import_policy_is_set(row->policy) ? row : NULL;
+        first_set = import_policy_is_set(run->list.rows[i].policy) ? &run->list.rows[i] : NULL;
     }
-    unsigned version = are_named ? import_ledger_version(run->import->verb) : 0;
+    unsigned version = import_ledger_version(run->import->verb, IMPORT_ID_VERSION);
+    import_id_make(run->import, run->list.content, run->id_text);
+    run->id = version == 0 || version >= IMPORT_ID_VERSION ? run->id_text : NULL;
     run->knows_policies = version == 0 || version >= IMPORT_POLICY_VERSION;
     return run->knows_policies || first_set == NULL ||
            verb_fail(run->import->verb, EXIT_CODE_REFUSED,
@@ -414,7 +442,7 @@ static bool check_empty(struct stocks_import *run)
 
 static bool begin(struct stocks_import *run)
 {
-    return stock_list_count(&run->list) == 0 || (check_empty(run) && check_policies(run));
+    return stock_list_count(&run->list) == 0 || (check_empty(run) && check_version(run));
 }
 
 static bool send(struct stocks_import *run)
@@ -424,12 +452,14 @@ static bool send(struct stocks_import *run)
         .verb = run->import->verb,
         .count = count,
         .what = readable_words(count, "stock level", "stock levels"),
+        .import_id = run->id,
         .user = run,
         .make = make,
         .settle = settle,
     };
-    return sending.count == 0 ||
-           (sending_run(&sending) && restore_conditions(run->import, &run->list, &run->refused));
+    return count == 0 ||
+           (sending_run(&sending) && restore_conditions(run->import, &run->list, &run->refused) &&
+            stock_list_look_up(&run->list, sending.verb, run->was_applied, note_all_applied, run));
 }
 
 /* ---- the import ---- */
@@ -445,8 +475,7 @@ static void tell(const struct stocks_import *run, double seconds)
         {"left_out", (double)run->list.left_out, 0},
         {"seconds", seconds, 3},
     };
-    size_t count = sizeof figures / sizeof *figures;
-    summary_print(run->import->verb, figures, run->import->dry_run ? count - 1 : count);
+    import_print_summary(run->import, figures, sizeof figures / sizeof *figures, run->id);
 }
 
 void import_stocks(const struct import *import, struct table_file *file)
@@ -458,9 +487,17 @@ void import_stocks(const struct import *import, struct table_file *file)
         complaints_free(&bad);
         return;
     }
+    if (run.list.is_feed) {
+        import_feed(import, &run.list);
+        stock_list_free(&run.list);
+        return;
+    }
+    run.was_applied = memory_zalloc((stock_list_count(&run.list) + 1) * sizeof *run.was_applied);
     uint64_t start_ns = clock_now_ns();
     run.outcomes = memory_zalloc((stock_list_count(&run.list) + 1) * sizeof *run.outcomes);
-    if (verb_connect(import->verb) && begin(&run) && (import->dry_run ? look(&run) : send(&run))) {
+    if (verb_connect(import->verb) && begin(&run) &&
+        (import->dry_run ? stock_list_look_up(&run.list, import->verb, NULL, foresee_all, &run)
+                         : send(&run))) {
         tell(&run, (double)(clock_now_ns() - start_ns) / 1e9);
     }
     complaints_print(import->verb, &run.changes);
@@ -468,5 +505,6 @@ void import_stocks(const struct import *import, struct table_file *file)
     complaints_free(&run.changes);
     complaints_free(&run.refused);
     free(run.outcomes);
+    free(run.was_applied);
     stock_list_free(&run.list);
 }

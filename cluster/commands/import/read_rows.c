@@ -168,7 +168,10 @@ void import_complain(const struct import *import, struct complaints *complaints,
     va_start(arguments, format);
     vsnprintf(text.text, sizeof text.text, format, arguments);
     va_end(arguments);
-    error_wrap(&text, "%s: line %" PRIu64, import->name, line);
+    if (line > 0) {
+        error_wrap(&text, "line %" PRIu64, line);
+    }
+    error_wrap(&text, "%s", import->name);
     complaints_add(complaints, line, text.text);
 }
 

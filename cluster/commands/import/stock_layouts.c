@@ -28,6 +28,7 @@
         [STOCK_INSPECTION] = PLAIN("inspection"),                                                  \
         [STOCK_RETIRED] = PLAIN("retired"),                                                        \
         [STOCK_DELETED] = SHOP_DELETED,                                                            \
+        [STOCK_AS_OF] = PLAIN("as_of"),                                                            \
         {.name = NULL}}
 #define THREE_COLUMNS(...) COLUMNS(__VA_ARGS__, NONE, NONE, NONE, NONE, NONE)
 /* clang-format on */
@@ -104,11 +105,12 @@ static bool has_unavailable(const struct table_file *file)
                                      OPTIONAL("new_quantity", "on hand (new)"),                    \
                                      OPTIONAL("committed", "committed (not editable)"),            \
                                      OPTIONAL("unavailable", "unavailable (not editable)"))},      \
-        .warnings = {                                                                              \
+        .has_unavailable = true, .warnings = {                                                     \
             {has_committed, "on_hand includes Committed units, which are for sale until you "      \
                             "import the open orders"},                                             \
-            {has_unavailable, "on_hand includes Unavailable units, which are for sale until you "  \
-                              "set them aside with holdfast stock mark"},                          \
+            {has_unavailable,                                                                      \
+             "Unavailable units are marked for inspection only in new stock levels, and not by "   \
+             "a feed; otherwise use holdfast stock mark"},                                         \
         }                                                                                          \
     }
 static const struct stock_layout shopify_states = SHOPIFY_STATES("on hand (current)");

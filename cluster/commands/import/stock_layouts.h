@@ -24,6 +24,7 @@ enum stock_column {
     STOCK_INSPECTION,
     STOCK_RETIRED,
     STOCK_DELETED,
+    STOCK_AS_OF,
 };
 
 /* A column that has the quantities of one location. */
@@ -37,11 +38,12 @@ struct location_column {
 struct stock_layout {
     struct table_layout table; /* one with marks is a platform's export */
     const char *refusal;       /* why such a file is not a stock list; NULL: it is one */
+    bool has_unavailable;      /* STOCK_OTHER_EXTRA has units to be marked for inspection */
     /* Is the row one without a stock level of its own, such as a parent product? */
     bool (*is_untracked)(const struct table_file *file);
     /* For a layout with a column per location. The caller has set column->position. */
     bool (*is_location)(struct column_names names, struct location_column *column);
-    /* Units that the platform would not sell, but the ledger will. */
+    /* Units that the platform would not sell, but the ledger may. */
     struct stock_warning {
         bool (*applies)(const struct table_file *file);
         const char *text;

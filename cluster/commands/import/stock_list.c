@@ -13,6 +13,7 @@
 
 #include "base/limits.h"
 #include "files/cell.h"
+#include "files/cell_time.h"
 #include "held_units.h"
 #include "output/readable.h"
 #include "stock_layouts.h"
@@ -33,7 +34,6 @@ struct noted_rows {
 /* While rows are read. */
 struct reader {
     struct stock_list *list;
-    size_t capacity;
     const struct import *import;
     struct table_file *file;
     const struct stock_layout *layout;
@@ -95,7 +95,12 @@ static struct hash128 hash_of_row(const struct stock_row *row, struct bytes key)
     const int64_t numbers[] = {row->on_hand, row->version, row->policy.low_stock_threshold,
                                row->policy.safety_stock, row->policy.backorder_limit};
     size_t count = import_policy_is_set(row->policy) ? 5 : 2;
-    return hash128_of_pair(key, bytes_of(numbers, count * sizeof *numbers));
+    struct hash128 hash = hash128_of_pair(key, bytes_of(numbers, count * sizeof *numbers));
+    /* A feed that clears a policy is not the one that leaves it alone. */
+    const uint64_t dated[] = {hash.low, hash.high, (uint64_t)row->as_of_ms};
+    return row->as_of_ms == 0
+               ? hash
+               : hash128_of_pair(bytes_of(dated, sizeof dated), bytes_of(numbers, sizeof numbers));
 }
 
 static bool is_blank(struct bytes quantity)
@@ -138,13 +143,56 @@ static bool take_on_hand(struct reader *reader, struct bytes sku, uint32_t wareh
                              held, *on_hand);
 }
 
-static bool take_conditions(const struct table_file *file, struct stock_row *row,
-                            struct error *error)
+static bool take_conditions(const struct reader *reader, struct stock_row *row, struct error *error)
 {
+    const struct table_file *file = reader->file;
+    if (reader->layout->has_unavailable) {
+        bool good = take_optional(file, STOCK_OTHER_EXTRA, LIMIT_QUANTITY, &row->inspection, error);
+        row->inspection = row->inspection < row->on_hand ? row->inspection : row->on_hand;
+        return good;
+    }
     row->retired = cell_is_set(table_file_text(file, STOCK_RETIRED));
     return take_optional(file, STOCK_DAMAGED, row->on_hand, &row->damaged, error) &&
            take_optional(file, STOCK_INSPECTION, row->on_hand - row->damaged, &row->inspection,
                          error);
+}
+
+static bool take_as_of(const struct reader *reader, int64_t *as_of_ms, struct error *error)
+{
+    const struct table_file *file = reader->file;
+    struct bytes cell = table_file_text(file, STOCK_AS_OF);
+    struct error why;
+    *as_of_ms = reader->import->as_of_ms;
+    if (cell.len == 0) {
+        return *as_of_ms != 0 || !reader->list->is_feed ||
+               table_file_refuse(file, STOCK_SKU, error,
+                                 "has no as_of; fill it in, or use --as-of");
+    }
+    if (!reader->list->is_feed) {
+        return table_file_refuse(file, STOCK_AS_OF, error,
+                                 "makes this a feed, but the first object has none; use --as-of");
+    }
+    if (!cell_time(cell, as_of_ms, &why)) {
+        return table_file_refuse(file, STOCK_AS_OF, error, "%s", why.text);
+    }
+    return (*as_of_ms > 0 && *as_of_ms <= reader->import->now_ms + IMPORT_AHEAD_MS) ||
+           table_file_refuse(file, STOCK_AS_OF, error,
+                             "is in the future or before 1970; check the time zone (--zone)");
+}
+
+static void append_row(struct stock_list *list, uint32_t number, const struct stock_row *row)
+{
+    if (number == list->capacity) {
+        list->capacity = list->capacity == 0 ? 4096 : list->capacity * 2;
+        list->rows = memory_realloc(list->rows, list->capacity * sizeof *list->rows);
+    }
+    list->rows[number] = *row;
+}
+
+void stock_list_add(struct stock_list *list, struct bytes sku, uint32_t warehouse,
+                    const struct stock_row *row)
+{
+    append_row(list, stock_keys_add(&list->keys, sku, warehouse), row);
 }
 
 static bool add_level(struct reader *reader, struct bytes sku, uint32_t warehouse,
@@ -161,11 +209,7 @@ static bool add_level(struct reader *reader, struct bytes sku, uint32_t warehous
             "use --map warehouse=COLUMN; if for different shelves, add them up",
             list->rows[number].line);
     }
-    if (number == reader->capacity) {
-        reader->capacity = reader->capacity == 0 ? 4096 : reader->capacity * 2;
-        list->rows = memory_realloc(list->rows, reader->capacity * sizeof *list->rows);
-    }
-    list->rows[number] = *row;
+    append_row(list, number, row);
     list->content = hash128_add(
         list->content, hash_of_row(row, bytes_of_string(id_table_text(&list->keys, number))));
     return true;
@@ -185,7 +229,7 @@ static bool take_level(struct reader *reader, const struct location_column *loca
         !(location != NULL ? locations_find(locations, file, location->name, &warehouse, error)
                            : locations_read(locations, file, STOCK_WAREHOUSE, &warehouse, error)) ||
         !take_on_hand(reader, sku, warehouse, &row.on_hand, error) ||
-        !take_conditions(file, &row, error) ||
+        !take_conditions(reader, &row, error) || !take_as_of(reader, &row.as_of_ms, error) ||
         !take_optional(file, STOCK_VERSION, INT64_MAX, &row.version, error) ||
         !take_optional(file, STOCK_LOW_STOCK_THRESHOLD, LIMIT_QUANTITY,
                        &row.policy.low_stock_threshold, error) ||
@@ -250,10 +294,28 @@ static bool take_locations(struct reader *reader, struct error *error)
     return true;
 }
 
+/* For --zero-missing. A row without a SKU and a quantity is no stock level. */
+static void remember_sku(struct reader *reader)
+{
+    const struct table_file *file = reader->file;
+    struct stock_list *list = reader->list;
+    struct error ignored;
+    struct bytes sku;
+    if (table_file_id(file, STOCK_SKU, &sku, &ignored)) {
+        id_table_add(&list->skus, sku);
+    } else if (list->unidentified_line == 0 &&
+               (table_file_text(file, STOCK_SKU).len > 0 || has_any_quantity(reader))) {
+        list->unidentified_line = table_file_line(file);
+    }
+}
+
 static bool take_row(void *user, const struct table_file *file, struct error *error)
 {
     struct reader *reader = user;
     bool has_sku = table_file_text(file, STOCK_SKU).len > 0;
+    if (reader->import->zero_missing) {
+        remember_sku(reader);
+    }
     if (cell_is_set(table_file_text(file, STOCK_DELETED))) {
         return skip_row(reader, &reader->deleted);
     }
@@ -325,7 +387,14 @@ static void choose_columns(struct reader *reader)
 {
     struct bytes heading;
     const struct column_choices *choices = &reader->import->form->choices;
-    if (has_foreign_version(reader)) {
+    reader->list->is_feed =
+        reader->import->as_of_ms != 0 || table_file_column_name(reader->file, STOCK_AS_OF) != NULL;
+    if (reader->list->is_feed) { /* it observes on_hand only */
+        table_file_move(reader->file, STOCK_DAMAGED, TABLE_NO_CELL);
+        table_file_move(reader->file, STOCK_INSPECTION, TABLE_NO_CELL);
+        table_file_move(reader->file, STOCK_RETIRED, TABLE_NO_CELL);
+    }
+    if (reader->list->is_feed || has_foreign_version(reader)) {
         table_file_move(reader->file, STOCK_VERSION, TABLE_NO_CELL);
     }
     if (column_is_mapped(choices, "on_hand", &heading) &&
@@ -360,11 +429,21 @@ static void tell(const struct reader *reader)
     } else if (reader->adds_held) {
         buffer_printf(&text, "on_hand is %s plus %s", name,
                       table_file_column_name(reader->file, STOCK_HELD));
-    } else if (!is_whole(name) && &reader->layout->table != stock_layouts[0]) {
+    } else if (!is_whole(name) && !reader->list->is_feed &&
+               &reader->layout->table != stock_layouts[0]) {
         buffer_printf(&text,
                       "on_hand is %s; if that excludes reserved units, pass the file of open holds "
                       "with --held",
                       name);
+    }
+    if (reader->list->is_feed) {
+        char time[READABLE_BYTES];
+        bool has_column = table_file_column_name(reader->file, STOCK_AS_OF) != NULL;
+        readable_time(has_column ? reader->import->now_ms : reader->import->as_of_ms, time);
+        buffer_printf(&text,
+                      has_column ? "%sit is a feed, and times without a zone are read as %s"
+                                 : "%sit is a feed as of %s",
+                      text.len > 0 ? "; " : "", has_column ? strrchr(time, ' ') + 1 : time);
     }
     buffer_append(&text, "", 1);
     import_tell_columns(reader->import, reader->file, text.len > 1 ? (char *)text.data : NULL);
@@ -382,6 +461,12 @@ static bool check_header(const struct reader *reader, struct complaints *complai
         import_complain(import, complaints, line,
                         "this looks like %s, but it has no quantities; use --map on_hand=COLUMN",
                         reader->layout->table.name);
+    } else if ((import->net_of_confirmed || import->net_of_unsellable) && !reader->list->is_feed) {
+        import_complain(import, complaints, 0, "--net-of needs --as-of or an as_of column");
+    } else if (import->net_of_confirmed && (reader->adds_held || import->held != NULL)) {
+        import_complain(import, complaints, 0,
+                        "--net-of confirmed would add held units twice; omit it, or %s",
+                        reader->adds_held ? "--ignore the column of held units" : "--held");
     } else if (import->held != NULL && (reader->adds_held || is_whole(quantity_name(reader)))) {
         import_complain(
             import, complaints, line, "%s already accounts for reserved units; omit --held",
@@ -441,6 +526,7 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
 void stock_list_free(struct stock_list *list)
 {
     id_table_free(&list->keys);
+    id_table_free(&list->skus);
     free(list->rows);
     *list = (struct stock_list){.rows = NULL};
 }

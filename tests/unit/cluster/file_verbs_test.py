@@ -293,6 +293,12 @@ class Import(unittest.TestCase):
         result, state = self.run_import("sku,on_hand,safety_stock\na,1,0\n", "--overwrite", **old)
         self.assertEqual((result.returncode, state), (0, "a 1 0\n"), result.stderr)
 
+    def test_a_ledger_without_feeds(self):
+        result, state = self.run_import("sku,on_hand\na,1\n", "--as-of", "5m", STAND_IN_VERSION="1")
+        self.assertEqual((result.returncode, result.stdout), (1, b""), result.stderr)
+        self.assertNotIn("a 1 0", state)
+        self.assertIn(b"a feed requires ledger version 4, but the cluster is at version 1", result.stderr)
+
     def test_every_row_is_sent_once(self):
         """Calls that are answered in any order, and more rows than go into one."""
         rows = {f"s{number}": number % 97 for number in range(12_345)}
@@ -351,7 +357,7 @@ class ShopTables(unittest.TestCase):
         pathlib.Path(self.path("table")).write_text(text, encoding="utf-8", newline="")
         result = holdfast("import", self.path("table"), "-o", "json", "--zone", "UTC", *args, STAND_IN_STATE=self.path("state"), **env)
         self.assertEqual(result.returncode, status, result.stderr)
-        told = {name: value for line in lines_of(result) for name, value in line.items() if value and name != "seconds"}
+        told = {name: value for line in lines_of(result) for name, value in line.items() if value and name not in ("seconds", "import_id")}
         state = pathlib.Path(self.path("state"))
         stocks = {line.split()[0]: (int(line.split()[1]), int(line.split()[2])) for line in state.read_text("utf-8").splitlines()} if state.exists() else {}
         return told, stocks, result.stderr.decode()

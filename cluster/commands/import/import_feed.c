@@ -1,0 +1,274 @@
+/*
+ * import_feed.c - applies a stock list whose rows say when they were observed.
+ *
+ * Each row is a SetStock with as_of and the import's id, and the ledger adds the movements since.
+ * Unchanged rows are sent too, because they supersede older feeds. A row's policy follows if it
+ * differs from the stock level's.
+ *
+ * What can fail: a ledger before version 4, the guards of --zero-missing, rows that the ledger
+ * refuses (exit status 1); no answer (3, 4). A row that is older than the newest observation is not
+ * a failure: feeds may arrive out of order.
+ */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "import_id.h"
+#include "import_send.h"
+#include "output/readable.h"
+#include "stock_list.h"
+
+enum outcome {
+    OUTCOME_OPEN,
+    OUTCOME_CREATED,
+    OUTCOME_CHANGED,
+    OUTCOME_ZEROED,
+    OUTCOME_UNCHANGED,
+    OUTCOME_STALE,
+    OUTCOME_UNDETERMINED, /* in a dry run */
+    OUTCOME_REFUSED,
+    OUTCOMES
+};
+
+struct feed {
+    const struct import *import;
+    struct stock_list *list;
+    char id[IMPORT_ID_BYTES];
+    uint8_t *outcomes; /* enum outcome, by row; the policy is next once it is not open */
+    struct complaints refused;
+    struct complaints notes;
+};
+
+#define NOTE(feed, complaints, row, ...)                                                           \
+    stock_list_complain((feed)->list, (feed)->import, &(feed)->complaints, (row), __VA_ARGS__)
+
+static enum outcome change_of(const struct stock_row *row)
+{
+    return row->line == 0 ? OUTCOME_ZEROED : OUTCOME_CHANGED;
+}
+
+static void note_stale(struct feed *feed, size_t item)
+{
+    feed->outcomes[item] = OUTCOME_STALE;
+    NOTE(feed, notes, item, "is skipped: COUNT_STALE: it has a newer observation");
+}
+
+/* ---- sending ---- */
+
+static struct hash128 make(void *user, struct turn turn, hf_request *request)
+{
+    const struct feed *feed = user;
+    const struct stock_row *row = &feed->list->rows[turn.item];
+    hf_stock_key key = stock_list_key(feed->list, turn.item);
+    bool is_policy = feed->outcomes[turn.item] != OUTCOME_OPEN;
+    request->command = (hf_command){.kind = is_policy ? HF_SET_POLICY : HF_SET_STOCK,
+                                    .sku = key.sku,
+                                    .warehouse = key.warehouse,
+                                    .reason = IMPORT_REASON};
+    if (is_policy) {
+        import_policy_fill(row->policy, request);
+    } else {
+        request->command.quantity = row->on_hand;
+        request->as_of_ms = row->as_of_ms;
+        request->net_of_confirmed = feed->import->net_of_confirmed;
+        request->net_of_unsellable = feed->import->net_of_unsellable;
+    }
+    const uint64_t parts[] = {hash128_of(bytes_of_string(feed->id)).low, is_policy, key.warehouse,
+                              (uint64_t)row->as_of_ms};
+    return hash128_of_pair(bytes_of(parts, sizeof parts), bytes_of_string(key.sku));
+}
+
+/* A replay has no correction, so a row whose first reply was lost counts as unchanged. */
+static enum outcome outcome_of(const struct stock_row *row, const hf_result *result,
+                               const hf_v1_command_result *reply)
+{
+    if (result->replayed && result->attempts == 1) {
+        return OUTCOME_UNCHANGED;
+    }
+    if (!result->existed) {
+        return OUTCOME_CREATED;
+    }
+    return reply->correction != 0 ? change_of(row) : OUTCOME_UNCHANGED;
+}
+
+/* False: the policy is still to be set. */
+static bool settle_level(struct feed *feed, struct turn turn, const hf_result *result)
+{
+    const struct stock_row *row = &feed->list->rows[turn.item];
+    const hf_v1_stock *stock = turn.reply->stock;
+    enum outcome outcome = outcome_of(row, result, turn.reply);
+    feed->outcomes[turn.item] = outcome;
+    if (stock == NULL) {
+        return !import_policy_is_named(row->policy);
+    }
+    if (!result->replayed && stock->shortfall > 0) {
+        NOTE(feed, notes, turn.item, "is set to 0: %s", result->message);
+    } else if (outcome != OUTCOME_UNCHANGED && stock->overcommitted > 0) {
+        NOTE(feed, notes, turn.item, "has %" PRId64 " on hand, and is overcommitted by %" PRId64,
+             stock->on_hand, stock->overcommitted);
+    } else if (outcome != OUTCOME_UNCHANGED && stock->retired) {
+        NOTE(feed, notes, turn.item, "has %" PRId64 " on hand, and stays retired", stock->on_hand);
+    }
+    return stock->retired ||
+           import_policy_is_met(row->policy,
+                                import_policy_of(result->stock, hf_result_details(result)));
+}
+
+static bool settle(void *user, struct turn turn, const hf_result *result)
+{
+    struct feed *feed = user;
+    uint8_t *outcome = &feed->outcomes[turn.item];
+    if (result->verdict == HF_OK && *outcome == OUTCOME_OPEN) {
+        return settle_level(feed, turn, result);
+    }
+    if (result->verdict == HF_OK) {
+        *outcome = *outcome == OUTCOME_UNCHANGED && !result->replayed ? OUTCOME_CHANGED : *outcome;
+    } else if (result->verdict == HF_AWAITS_APPROVAL) { /* another try would request it again */
+        *outcome = OUTCOME_REFUSED;
+        NOTE(feed, refused, turn.item, "is pending approval: %s", result->message);
+    } else if (is_old_refusal(turn, result)) {
+        return false;
+    } else if (result->verdict == HF_COUNT_STALE) {
+        note_stale(feed, turn.item);
+    } else {
+        *outcome = OUTCOME_REFUSED;
+        NOTE(feed, refused, turn.item, "was refused: %s: %s", hf_verdict_name(result->verdict),
+             result->message);
+    }
+    return true;
+}
+
+static bool send_rows(struct feed *feed)
+{
+    size_t count = stock_list_count(feed->list);
+    const struct sending sending = {
+        .verb = feed->import->verb,
+        .count = count,
+        .what = readable_words(count, "stock level", "stock levels"),
+        .import_id = feed->id,
+        .needs_replies = true,
+        .user = feed,
+        .make = make,
+        .settle = settle,
+    };
+    return count == 0 || sending_run(&sending);
+}
+
+/* ---- a dry run ---- */
+
+/* The result is known only for a level that has not changed since the row's time. */
+static void foresee_level(struct feed *feed, size_t item, const hf_v1_stock *stock)
+{
+    const struct import *import = feed->import;
+    const struct stock_row *row = &feed->list->rows[item];
+    const struct import_policy policy = {stock->low_stock_threshold, stock->safety_stock,
+                                         stock->backorder_limit};
+    int64_t on_hand = row->on_hand + (import->net_of_confirmed ? stock->confirmed : 0) +
+                      (import->net_of_unsellable ? stock->damaged + stock->inspection : 0);
+    feed->outcomes[item] = OUTCOME_UNCHANGED;
+    if (stock->observed_at_ms > row->as_of_ms) {
+        note_stale(feed, item);
+    } else if (stock->updated_at_ms > row->as_of_ms) {
+        feed->outcomes[item] = OUTCOME_UNDETERMINED;
+        NOTE(feed, notes, item,
+             "has %" PRId64 " on hand, and would be set to %" PRId64 " plus the movements since",
+             stock->on_hand, on_hand);
+    } else if (stock->on_hand != on_hand) {
+        feed->outcomes[item] = change_of(row);
+        NOTE(feed, notes, item, "has %" PRId64 " on hand, and would be set to %" PRId64,
+             stock->on_hand, on_hand);
+    } else if (!stock->retired && !import_policy_is_met(row->policy, policy)) {
+        feed->outcomes[item] = OUTCOME_CHANGED;
+        NOTE(feed, notes, item, "would get another policy");
+    }
+}
+
+static bool foresee(void *user, size_t first, const hf_stock_list *levels)
+{
+    struct feed *feed = user;
+    for (size_t i = 0; i < levels->count; i++) {
+        if (levels->items[i].verdict == HF_OK) {
+            foresee_level(feed, first + i, hf_stock_message_at(levels, i));
+        } else {
+            feed->outcomes[first + i] = OUTCOME_CREATED;
+        }
+    }
+    return true;
+}
+
+/* ---- the feed ---- */
+
+static bool check_version(const struct import *import)
+{
+    struct verb *verb = import->verb;
+    hf_settings *settings;
+    hf_verdict verdict = VERB_CALL(verb, hf_get_settings(verb->client, NULL, &settings));
+    bool is_answered = verdict >= 0 || verdict == HF_UNSUPPORTED || verdict == HF_DENIED;
+    if (!is_answered) {
+        verb_fail_unanswered(verb, verdict, settings->message, NULL);
+    }
+    hf_free(settings);
+    unsigned version = is_answered ? import_ledger_version(verb, IMPORT_ID_VERSION) : 0;
+    return is_answered &&
+           (version == 0 || version >= IMPORT_ID_VERSION ||
+            verb_fail(verb, EXIT_CODE_REFUSED,
+                      "a feed requires ledger version %d, but the cluster is at version %u; run "
+                      "holdfast cluster upgrade; nothing was changed",
+                      IMPORT_ID_VERSION, version));
+}
+
+static void tell(const struct feed *feed, size_t lines, double seconds)
+{
+    uint64_t counts[OUTCOMES] = {0};
+    for (size_t i = 0; i < stock_list_count(feed->list); i++) {
+        counts[feed->outcomes[i]]++;
+    }
+    struct figure figures[] = {
+        {"lines", (double)lines, 0},
+        {"created", (double)counts[OUTCOME_CREATED], 0},
+        {"changed", (double)counts[OUTCOME_CHANGED], 0},
+        {"unchanged", (double)counts[OUTCOME_UNCHANGED], 0},
+        {"zeroed", (double)counts[OUTCOME_ZEROED], 0},
+        {"stale", (double)counts[OUTCOME_STALE], 0},
+        {"refused", (double)counts[OUTCOME_REFUSED], 0},
+        {"left_out", (double)feed->list->left_out, 0},
+        {"undetermined", (double)counts[OUTCOME_UNDETERMINED], 0},
+        {"seconds", seconds, 3},
+    };
+    size_t count = sizeof figures / sizeof *figures;
+    if (!feed->import->dry_run) {
+        figures[count - 2] = figures[count - 1];
+        count--;
+    }
+    import_print_summary(feed->import, figures, count, feed->id);
+}
+
+void import_feed(const struct import *import, struct stock_list *list)
+{
+    struct feed feed = {.import = import, .list = list};
+    struct verb *verb = import->verb;
+    uint64_t start_ns = clock_now_ns();
+    size_t lines = stock_list_count(list);
+    bool zeroes = import->zero_missing && list->unidentified_line == 0;
+    import_id_make(import, list->content, feed.id);
+    if (!verb_connect(verb) || !check_version(import) ||
+        (zeroes && !missing_levels_add(import, list))) {
+        return;
+    }
+    feed.outcomes = memory_zalloc(stock_list_count(list) + 1);
+    bool is_done =
+        import->dry_run ? stock_list_look_up(list, verb, NULL, foresee, &feed) : send_rows(&feed);
+    complaints_print(verb, &feed.notes);
+    if (is_done) {
+        tell(&feed, lines, (double)(clock_now_ns() - start_ns) / 1e9);
+    }
+    import_tell_refused(import, &feed.refused);
+    if (is_done && import->zero_missing && !zeroes) {
+        verb_fail(verb, EXIT_CODE_REFUSED,
+                  "--zero-missing was not applied, because line %" PRIu64
+                  " has no readable SKU; correct or remove that row",
+                  list->unidentified_line);
+    }
+    complaints_free(&feed.notes);
+    complaints_free(&feed.refused);
+    free(feed.outcomes);
+}

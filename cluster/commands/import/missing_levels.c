@@ -1,0 +1,105 @@
+/*
+ * missing_levels.c - --zero-missing: finds the stock levels that a full feed leaves out.
+ *
+ * A missing level that is already 0 gets a row too, so that an older feed cannot raise it later. It
+ * does not count towards the share that needs --force.
+ */
+#include <inttypes.h>
+
+#include "cli/pages.h"
+#include "output/readable.h"
+#include "stock_list.h"
+
+/* A truncated export looks like a feed that leaves out a large share of the stock. */
+#define LARGE_PERCENT 20
+#define FEW_LEVELS    10 /* so many may be missing if they are at most half */
+
+struct search {
+    const struct import *import;
+    struct stock_list *list;
+    struct id_table warehouses; /* those in the feed, as keys with an empty SKU */
+    uint64_t stocked;           /* levels with units in those warehouses */
+    uint64_t missing;           /* of those */
+    uint64_t kept;              /* of those: without a row, but their SKU is in the file */
+    struct error first_kept;
+};
+
+static bool has_units(const struct import *import, const hf_v1_stock *stock)
+{
+    return stock->on_hand >
+           (import->net_of_confirmed ? stock->confirmed : 0) +
+               (import->net_of_unsellable ? stock->damaged + stock->inspection : 0);
+}
+
+static void visit(struct search *search, const hf_v1_stock *stock)
+{
+    struct stock_list *list = search->list;
+    struct bytes sku = bytes_of_string(stock->sku);
+    uint32_t found;
+    if (!stock_keys_find(&search->warehouses, "", stock->warehouse, &found)) {
+        return;
+    }
+    bool is_stocked = has_units(search->import, stock);
+    search->stocked += is_stocked;
+    if (!id_table_find(&list->skus, sku, &found)) {
+        const struct stock_row row = {
+            .version = -1, .policy = IMPORT_POLICY_NONE, .as_of_ms = search->import->as_of_ms};
+        stock_list_add(list, sku, stock->warehouse, &row);
+        search->missing += is_stocked;
+    } else if (is_stocked && !stock_keys_find(&list->keys, stock->sku, stock->warehouse, &found) &&
+               search->kept++ == 0) {
+        error_set(&search->first_kept, "%s in warehouse %" PRIu32, stock->sku, stock->warehouse);
+    }
+}
+
+static bool visit_all(struct search *search)
+{
+    struct verb *verb = search->import->verb;
+    struct pages pages = pages_of(verb, NULL);
+    bool is_complete = false;
+    while (pages_next(&pages)) {
+        hf_stock_list *page;
+        hf_verdict verdict =
+            VERB_CALL(verb, hf_list_stock(verb->client, LIMIT_PAGE_ROWS, pages.token, NULL, &page));
+        is_complete = pages_take(&pages, verdict, page);
+        for (size_t i = 0; is_complete && i < page->count; i++) {
+            visit(search, hf_stock_message_at(page, i));
+        }
+    }
+    return is_complete;
+}
+
+static bool check_share(const struct search *search)
+{
+    char missing[READABLE_BYTES];
+    char stocked[READABLE_BYTES];
+    bool is_large =
+        search->missing * 2 > search->stocked ||
+        (search->missing > FEW_LEVELS && search->missing * 100 > search->stocked * LARGE_PERCENT);
+    return !is_large || search->import->force ||
+           verb_fail(search->import->verb, EXIT_CODE_REFUSED,
+                     "--zero-missing would empty %s of the %s stock levels that have units; check "
+                     "that the file is complete, then add --force; nothing was changed",
+                     readable_number((int64_t)search->missing, missing),
+                     readable_number((int64_t)search->stocked, stocked));
+}
+
+bool missing_levels_add(const struct import *import, struct stock_list *list)
+{
+    struct search search = {.import = import, .list = list};
+    char kept[READABLE_BYTES];
+    for (size_t row = 0; row < stock_list_count(list); row++) {
+        stock_keys_add(&search.warehouses, BYTES_LITERAL(""), stock_list_key(list, row).warehouse);
+    }
+    bool good = visit_all(&search) && check_share(&search);
+    if (good && search.kept > 0) {
+        verb_note(import->verb,
+                  "--zero-missing keeps %s %s, such as %s: the SKU is in the file, but has no "
+                  "quantity for that warehouse",
+                  readable_number((int64_t)search.kept, kept),
+                  readable_words(search.kept, "stock level", "stock levels"),
+                  search.first_kept.text);
+    }
+    id_table_free(&search.warehouses);
+    return good;
+}
