@@ -54,9 +54,11 @@ const (
 	Ledger_AdjustStock_FullMethodName            = "/holdfast.v1.Ledger/AdjustStock"
 	Ledger_ApproveAdjustment_FullMethodName      = "/holdfast.v1.Ledger/ApproveAdjustment"
 	Ledger_RejectAdjustment_FullMethodName       = "/holdfast.v1.Ledger/RejectAdjustment"
+	Ledger_UndoImport_FullMethodName             = "/holdfast.v1.Ledger/UndoImport"
 	Ledger_SetPolicy_FullMethodName              = "/holdfast.v1.Ledger/SetPolicy"
 	Ledger_RetireSku_FullMethodName              = "/holdfast.v1.Ledger/RetireSku"
 	Ledger_PutItem_FullMethodName                = "/holdfast.v1.Ledger/PutItem"
+	Ledger_MarkStock_FullMethodName              = "/holdfast.v1.Ledger/MarkStock"
 	Ledger_PutWarehouse_FullMethodName           = "/holdfast.v1.Ledger/PutWarehouse"
 	Ledger_Transfer_FullMethodName               = "/holdfast.v1.Ledger/Transfer"
 	Ledger_ShipTransfer_FullMethodName           = "/holdfast.v1.Ledger/ShipTransfer"
@@ -72,6 +74,7 @@ const (
 	Ledger_AddToken_FullMethodName               = "/holdfast.v1.Ledger/AddToken"
 	Ledger_RemoveToken_FullMethodName            = "/holdfast.v1.Ledger/RemoveToken"
 	Ledger_Reserve_FullMethodName                = "/holdfast.v1.Ledger/Reserve"
+	Ledger_Confirm_FullMethodName                = "/holdfast.v1.Ledger/Confirm"
 	Ledger_Deduct_FullMethodName                 = "/holdfast.v1.Ledger/Deduct"
 	Ledger_Release_FullMethodName                = "/holdfast.v1.Ledger/Release"
 	Ledger_DeductNow_FullMethodName              = "/holdfast.v1.Ledger/DeductNow"
@@ -118,6 +121,9 @@ type LedgerClient interface {
 	ApproveAdjustment(ctx context.Context, in *ApproveAdjustmentRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Rejects a pending adjustment. Requires request_id, actor and ledger version 3.
 	RejectAdjustment(ctx context.Context, in *RejectAdjustmentRequest, opts ...grpc.CallOption) (*CommandResult, error)
+	// Withdraws an import's observations and policies, for up to 1,000 stock levels. Repeat it with new request ids until
+	// undo.done is set. Requires request_id and ledger version 4.
+	UndoImport(ctx context.Context, in *UndoImportRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Sets the safety stock, low-stock threshold or backorder limit. Requires request_id and ledger version 2.
 	SetPolicy(ctx context.Context, in *SetPolicyRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Retires a SKU in a warehouse. It is not sold or listed until SetStock restores it. Requires request_id and ledger
@@ -125,6 +131,8 @@ type LedgerClient interface {
 	RetireSku(ctx context.Context, in *RetireSkuRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Sets the name or barcode of a SKU. Requires request_id and ledger version 4.
 	PutItem(ctx context.Context, in *PutItemRequest, opts ...grpc.CallOption) (*CommandResult, error)
+	// Marks units as damaged, in inspection or sellable, or writes them off. Requires request_id and ledger version 4.
+	MarkStock(ctx context.Context, in *MarkStockRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Creates, updates, enables or disables a warehouse. Requires request_id and ledger version 2.
 	PutWarehouse(ctx context.Context, in *PutWarehouseRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Moves units between warehouses atomically. Requires request_id and ledger version 2.
@@ -157,6 +165,9 @@ type LedgerClient interface {
 	// Places a hold on all lines of an order, or none. Idempotent by order id. A retry returns OK even if the order has
 	// since closed, so check order_state.
 	Reserve(ctx context.Context, in *ReserveRequest, opts ...grpc.CallOption) (*CommandResult, error)
+	// Marks an order as paid: its hold no longer expires, and Deduct records the shipment. Refused if units that it holds
+	// are missing. Idempotent by order id. Requires ledger version 4.
+	Confirm(ctx context.Context, in *ConfirmRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Turns a hold into a sale. Idempotent by order id without lines; with lines, requires request_id.
 	Deduct(ctx context.Context, in *DeductRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Releases a hold. Idempotent by order id without lines; with lines, requires request_id.
@@ -192,9 +203,9 @@ type LedgerClient interface {
 	GetWarehouse(ctx context.Context, in *GetWarehouseRequest, opts ...grpc.CallOption) (*GetWarehouseResponse, error)
 	// Lists the warehouses created with PutWarehouse.
 	ListWarehouses(ctx context.Context, in *ListWarehousesRequest, opts ...grpc.CallOption) (*ListWarehousesResponse, error)
-	// Returns the part of a transfer that is in transit.
+	// Returns a transfer that is in transit or, on request, closed.
 	GetTransfer(ctx context.Context, in *GetTransferRequest, opts ...grpc.CallOption) (*GetTransferResponse, error)
-	// Lists transfers in transit by id, without their lines.
+	// Lists transfers in transit, or closed ones, by id and without their lines.
 	ListTransfers(ctx context.Context, in *ListTransfersRequest, opts ...grpc.CallOption) (*ListTransfersResponse, error)
 	// Returns a count and its progress.
 	GetCount(ctx context.Context, in *GetCountRequest, opts ...grpc.CallOption) (*GetCountResponse, error)
@@ -271,6 +282,16 @@ func (c *ledgerClient) RejectAdjustment(ctx context.Context, in *RejectAdjustmen
 	return out, nil
 }
 
+func (c *ledgerClient) UndoImport(ctx context.Context, in *UndoImportRequest, opts ...grpc.CallOption) (*CommandResult, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CommandResult)
+	err := c.cc.Invoke(ctx, Ledger_UndoImport_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *ledgerClient) SetPolicy(ctx context.Context, in *SetPolicyRequest, opts ...grpc.CallOption) (*CommandResult, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(CommandResult)
@@ -295,6 +316,16 @@ func (c *ledgerClient) PutItem(ctx context.Context, in *PutItemRequest, opts ...
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(CommandResult)
 	err := c.cc.Invoke(ctx, Ledger_PutItem_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *ledgerClient) MarkStock(ctx context.Context, in *MarkStockRequest, opts ...grpc.CallOption) (*CommandResult, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CommandResult)
+	err := c.cc.Invoke(ctx, Ledger_MarkStock_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -445,6 +476,16 @@ func (c *ledgerClient) Reserve(ctx context.Context, in *ReserveRequest, opts ...
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(CommandResult)
 	err := c.cc.Invoke(ctx, Ledger_Reserve_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *ledgerClient) Confirm(ctx context.Context, in *ConfirmRequest, opts ...grpc.CallOption) (*CommandResult, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CommandResult)
+	err := c.cc.Invoke(ctx, Ledger_Confirm_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -783,6 +824,9 @@ type LedgerServer interface {
 	ApproveAdjustment(context.Context, *ApproveAdjustmentRequest) (*CommandResult, error)
 	// Rejects a pending adjustment. Requires request_id, actor and ledger version 3.
 	RejectAdjustment(context.Context, *RejectAdjustmentRequest) (*CommandResult, error)
+	// Withdraws an import's observations and policies, for up to 1,000 stock levels. Repeat it with new request ids until
+	// undo.done is set. Requires request_id and ledger version 4.
+	UndoImport(context.Context, *UndoImportRequest) (*CommandResult, error)
 	// Sets the safety stock, low-stock threshold or backorder limit. Requires request_id and ledger version 2.
 	SetPolicy(context.Context, *SetPolicyRequest) (*CommandResult, error)
 	// Retires a SKU in a warehouse. It is not sold or listed until SetStock restores it. Requires request_id and ledger
@@ -790,6 +834,8 @@ type LedgerServer interface {
 	RetireSku(context.Context, *RetireSkuRequest) (*CommandResult, error)
 	// Sets the name or barcode of a SKU. Requires request_id and ledger version 4.
 	PutItem(context.Context, *PutItemRequest) (*CommandResult, error)
+	// Marks units as damaged, in inspection or sellable, or writes them off. Requires request_id and ledger version 4.
+	MarkStock(context.Context, *MarkStockRequest) (*CommandResult, error)
 	// Creates, updates, enables or disables a warehouse. Requires request_id and ledger version 2.
 	PutWarehouse(context.Context, *PutWarehouseRequest) (*CommandResult, error)
 	// Moves units between warehouses atomically. Requires request_id and ledger version 2.
@@ -822,6 +868,9 @@ type LedgerServer interface {
 	// Places a hold on all lines of an order, or none. Idempotent by order id. A retry returns OK even if the order has
 	// since closed, so check order_state.
 	Reserve(context.Context, *ReserveRequest) (*CommandResult, error)
+	// Marks an order as paid: its hold no longer expires, and Deduct records the shipment. Refused if units that it holds
+	// are missing. Idempotent by order id. Requires ledger version 4.
+	Confirm(context.Context, *ConfirmRequest) (*CommandResult, error)
 	// Turns a hold into a sale. Idempotent by order id without lines; with lines, requires request_id.
 	Deduct(context.Context, *DeductRequest) (*CommandResult, error)
 	// Releases a hold. Idempotent by order id without lines; with lines, requires request_id.
@@ -857,9 +906,9 @@ type LedgerServer interface {
 	GetWarehouse(context.Context, *GetWarehouseRequest) (*GetWarehouseResponse, error)
 	// Lists the warehouses created with PutWarehouse.
 	ListWarehouses(context.Context, *ListWarehousesRequest) (*ListWarehousesResponse, error)
-	// Returns the part of a transfer that is in transit.
+	// Returns a transfer that is in transit or, on request, closed.
 	GetTransfer(context.Context, *GetTransferRequest) (*GetTransferResponse, error)
-	// Lists transfers in transit by id, without their lines.
+	// Lists transfers in transit, or closed ones, by id and without their lines.
 	ListTransfers(context.Context, *ListTransfersRequest) (*ListTransfersResponse, error)
 	// Returns a count and its progress.
 	GetCount(context.Context, *GetCountRequest) (*GetCountResponse, error)
@@ -908,6 +957,9 @@ func (UnimplementedLedgerServer) ApproveAdjustment(context.Context, *ApproveAdju
 func (UnimplementedLedgerServer) RejectAdjustment(context.Context, *RejectAdjustmentRequest) (*CommandResult, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method RejectAdjustment not implemented")
 }
+func (UnimplementedLedgerServer) UndoImport(context.Context, *UndoImportRequest) (*CommandResult, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method UndoImport not implemented")
+}
 func (UnimplementedLedgerServer) SetPolicy(context.Context, *SetPolicyRequest) (*CommandResult, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method SetPolicy not implemented")
 }
@@ -916,6 +968,9 @@ func (UnimplementedLedgerServer) RetireSku(context.Context, *RetireSkuRequest) (
 }
 func (UnimplementedLedgerServer) PutItem(context.Context, *PutItemRequest) (*CommandResult, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method PutItem not implemented")
+}
+func (UnimplementedLedgerServer) MarkStock(context.Context, *MarkStockRequest) (*CommandResult, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method MarkStock not implemented")
 }
 func (UnimplementedLedgerServer) PutWarehouse(context.Context, *PutWarehouseRequest) (*CommandResult, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method PutWarehouse not implemented")
@@ -961,6 +1016,9 @@ func (UnimplementedLedgerServer) RemoveToken(context.Context, *RemoveTokenReques
 }
 func (UnimplementedLedgerServer) Reserve(context.Context, *ReserveRequest) (*CommandResult, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method Reserve not implemented")
+}
+func (UnimplementedLedgerServer) Confirm(context.Context, *ConfirmRequest) (*CommandResult, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method Confirm not implemented")
 }
 func (UnimplementedLedgerServer) Deduct(context.Context, *DeductRequest) (*CommandResult, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method Deduct not implemented")
@@ -1148,6 +1206,24 @@ func _Ledger_RejectAdjustment_Handler(srv interface{}, ctx context.Context, dec 
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Ledger_UndoImport_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(UndoImportRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).UndoImport(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_UndoImport_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).UndoImport(ctx, req.(*UndoImportRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Ledger_SetPolicy_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(SetPolicyRequest)
 	if err := dec(in); err != nil {
@@ -1198,6 +1274,24 @@ func _Ledger_PutItem_Handler(srv interface{}, ctx context.Context, dec func(inte
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(LedgerServer).PutItem(ctx, req.(*PutItemRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Ledger_MarkStock_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(MarkStockRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).MarkStock(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_MarkStock_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).MarkStock(ctx, req.(*MarkStockRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -1468,6 +1562,24 @@ func _Ledger_Reserve_Handler(srv interface{}, ctx context.Context, dec func(inte
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(LedgerServer).Reserve(ctx, req.(*ReserveRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Ledger_Confirm_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ConfirmRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).Confirm(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_Confirm_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).Confirm(ctx, req.(*ConfirmRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -2047,6 +2159,10 @@ var Ledger_ServiceDesc = grpc.ServiceDesc{
 			Handler:    _Ledger_RejectAdjustment_Handler,
 		},
 		{
+			MethodName: "UndoImport",
+			Handler:    _Ledger_UndoImport_Handler,
+		},
+		{
 			MethodName: "SetPolicy",
 			Handler:    _Ledger_SetPolicy_Handler,
 		},
@@ -2057,6 +2173,10 @@ var Ledger_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "PutItem",
 			Handler:    _Ledger_PutItem_Handler,
+		},
+		{
+			MethodName: "MarkStock",
+			Handler:    _Ledger_MarkStock_Handler,
 		},
 		{
 			MethodName: "PutWarehouse",
@@ -2117,6 +2237,10 @@ var Ledger_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Reserve",
 			Handler:    _Ledger_Reserve_Handler,
+		},
+		{
+			MethodName: "Confirm",
+			Handler:    _Ledger_Confirm_Handler,
 		},
 		{
 			MethodName: "Deduct",
