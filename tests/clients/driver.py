@@ -10,7 +10,7 @@ serves many cases in turn, each with a client that it opens and closes. The end 
     {"id": 3, "cancel": 2}
         -> {"id": 3, "outcome": "ok"}, and call 2 ends as "cancelled"
     {"id": 4, "watch": {"position": "..."}, "events": 3, "timeoutMs": 20000}
-        -> {"id": 4, "outcome": "answer", "events": [...]}, once so many events with a `change` have come; those without one do not count
+        -> {"id": 4, "outcome": "answer", "events": [...]}, once so many events with a `change` or `warehouseChange` have come; others do not count
     {"id": 5, "close": true}
         -> {"id": 5, "outcome": "ok"}, once all calls under way have ended as "closed"
 

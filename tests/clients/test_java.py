@@ -14,6 +14,7 @@ import unittest
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
 import harness  # first: it finds grpcio and the stubs  # noqa: E402
 import programs  # noqa: E402
+import shelf_cases  # noqa: E402
 import skips  # noqa: E402
 from harness import SOURCES, WORK  # noqa: E402
 
@@ -64,6 +65,111 @@ class Package(harness.TestCase):
 
     def test_cases(self):
         programs.hold_to_cases(self, *self.driver())
+
+    def test_shelf(self):
+        shelf_cases.run(self, *self.driver())
+
+    def test_leader_is_killed(self):
+        programs.survive_the_leader(self, *self.driver())
+
+    def test_stays_in_its_cluster(self):
+        programs.stay_in_the_cluster(self, *self.driver())
+
+
+class Program(harness.TestCase):
+    """What a user does: programs outside the checkout, with the installed package."""
+
+    @classmethod
+    def setUpClass(cls):
+        example = PACKAGE / "examples" / "orders"
+        cls.project = WORK.new("programs") / "orders"
+        shutil.copytree(example, cls.project, ignore=shutil.ignore_patterns("target"))
+        build(cls.project, "compile")
+        cls.java = [*JAVA, "-cp", f"{cls.project}/target/classes:{(cls.project / 'target' / 'classpath').read_text()}"]
+
+    def test_readme_fragments_compile(self):
+        retry, watch, secured = programs.fragments(PACKAGE / "README.md")
+        source = self.project / "Fragments.java"
+        source.write_text(f"""import holdfast.client.*; import holdfast.v1.*; import java.nio.file.Path;
+            public class Fragments {{
+                void process(HistoryRow change, String position) {{}}
+                void retry(HoldfastClient ledger, ReserveRequest request, CommandResult result) {{ {retry} }}
+                void watch(HoldfastClient ledger, String position) {{ {watch} }}
+                void secured() {{ {secured} }}
+                public static void main(String[] arguments) {{}}
+            }}""")
+        done = subprocess.run([*self.java, source], capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_first_order(self):
+        """The README's first program, as it stands there but for the addresses."""
+        (code,) = re.findall(r"^```java\n(import .*?)^```", (PACKAGE / "README.md").read_text(), re.DOTALL | re.MULTILINE)
+        code = programs.first_order(self, code)
+        source = self.project / "First.java"
+        source.write_text(code)
+        done = subprocess.run([*self.java, source], capture_output=True, text=True, check=False)
+        self.assertEqual((done.stdout, done.returncode), ("OK done\n", 0), done.stderr)
+
+    def test_order_service(self):
+        programs.sell_orders(self, *self.java, "Orders")
+
+
+if __name__ == "__main__":
+    harness.main()
+import shelf_cases  # noqa: E402
+import skips  # noqa: E402
+from harness import SOURCES, WORK  # noqa: E402
+
+sys.path.insert(0, str(SOURCES / "tests" / "interop"))
+import tools  # noqa: E402
+
+PACKAGE = SOURCES / "client" / "java"
+CLASSPATH = ("dependency:build-classpath", "-Dmdep.outputFile=target/classpath")
+# For programs that run for some seconds: half of the processor time.
+JAVA = ("java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+
+package = None  # a copy of the sources, in which it was built
+
+
+def build(project, goal):
+    command = ["mvn", "--batch-mode", "--file", project, f"-Dmaven.repo.local={tools.MAVEN_REPOSITORY}"]
+    command += [f"-DargLine={' '.join(JAVA[1:])}", goal, *CLASSPATH]
+    built = subprocess.run(command, env={**os.environ, "MAVEN_OPTS": " ".join(JAVA[1:])}, capture_output=True, text=True, check=False)
+    assert built.returncode == 0, built.stdout + built.stderr
+
+
+def setUpModule():
+    """Builds and tests the package, and installs it in the tests' Maven repository. No other run may replace it there until this one ends."""
+    global package
+    tools.require("mvn", "javac")
+    lock = contextlib.ExitStack()
+    lock.enter_context(tools.locked(tools.MAVEN_REPOSITORY))
+    unittest.addModuleCleanup(lock.close)
+    root = WORK.new("sources")
+    package = root / "client" / "java"
+    shutil.copytree(PACKAGE, package, ignore=shutil.ignore_patterns("target"))
+    shutil.copytree(SOURCES / "proto", root / "proto")
+    build(package, "install")
+    skips.relay_junit(package / "target" / "surefire-reports")
+
+
+class Package(harness.TestCase):
+    def test_version(self):
+        """It is the project's, wherever it stands."""
+        (version,) = re.findall(r"^  version: '(.*)'", (SOURCES / "meson.build").read_text(), re.MULTILINE)
+        for file in ("pom.xml", "README.md", "examples/orders/pom.xml"):
+            found = re.findall(r"<artifactId>holdfast-client</artifactId>\s*<version>(.*)</version>", (PACKAGE / file).read_text())
+            self.assertEqual(found, [version], file)
+
+    def driver(self):
+        classpath = f"{package}/target/test-classes:{package}/target/classes:{(package / 'target' / 'classpath').read_text()}"
+        return [*JAVA, "-cp", classpath, "holdfast.cases.Driver"]
+
+    def test_cases(self):
+        programs.hold_to_cases(self, *self.driver())
+
+    def test_shelf(self):
+        shelf_cases.run(self, *self.driver())
 
     def test_leader_is_killed(self):
         programs.survive_the_leader(self, *self.driver())

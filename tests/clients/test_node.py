@@ -12,6 +12,7 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
 import harness  # first: it finds grpcio and the stubs  # noqa: E402
 import programs  # noqa: E402
+import shelf_cases  # noqa: E402
 import skips  # noqa: E402
 from harness import SOURCES, WORK, seconds  # noqa: E402
 
@@ -82,6 +83,115 @@ class Driver(harness.TestCase):
 
     def test_cases(self):
         programs.hold_to_cases(self, *self.driver)
+
+    def test_shelf(self):
+        shelf_cases.run(self, *self.driver)
+
+    def test_leader_is_killed(self):
+        programs.survive_the_leader(self, *self.driver)
+
+    def test_stays_in_its_cluster(self):
+        programs.stay_in_the_cluster(self, *self.driver)
+
+
+class Program(harness.TestCase):
+    def test_first_order(self):
+        """The README's first program, as it stands there but for the addresses; in TypeScript, too, with the README's fragments."""
+        (code,) = re.findall(r"^```js\n(import \{ Client.*?)^```", (PACKAGE / "README.md").read_text(), re.DOTALL | re.MULTILINE)
+        code = programs.first_order(self, code)
+        directory = program("first")
+        (directory / "order.mjs").write_text(code)
+        self.assertEqual(run("node", "order.mjs", directory=directory, timeout=seconds(60)), "OK done\n")
+        (directory / "order.mts").write_text(code)
+        retry, watch, secured = programs.fragments(PACKAGE / "README.md")
+        (directory / "fragments.mts").write_text(f"""import {{ Client }} from "@holdfast/client";
+            declare const request: ReserveRequest, position: string, handle: (change: object, position: string) => Promise<void>;
+            let result;\n{secured}{retry}{watch}""")
+        tools_of = checkout / "node_modules"
+        options = ("--strict", "--noEmit", "--skipLibCheck", "--module", "node16", "--target", "es2022", "--lib", "es2022")
+        options += ("--types", "node", "--typeRoots", tools_of / "@types")
+        run(tools_of / ".bin" / "tsc", *options, "order.mts", "fragments.mts", directory=directory)
+
+    def test_order_service(self):
+        programs.sell_orders(self, "node", program("shop", PACKAGE / "examples" / "orders.mjs") / "orders.mjs")
+
+
+if __name__ == "__main__":
+    harness.main()
+import shelf_cases  # noqa: E402
+import skips  # noqa: E402
+from harness import SOURCES, WORK, seconds  # noqa: E402
+
+sys.path.insert(0, str(SOURCES / "tests" / "interop"))
+import tools  # noqa: E402
+
+PACKAGE = SOURCES / "client" / "node"
+MADE = ("node_modules", "dist", "generated", "*.tgz")
+
+checkout = None  # a copy of the sources, in which the package is built
+outside = None  # where a user has installed it
+
+
+def run(*command, directory, **options):
+    done = subprocess.run(command, cwd=directory, capture_output=True, text=True, check=False, **options)
+    assert done.returncode == 0, f"{' '.join(map(str, command))}: {done.stdout}{done.stderr}"
+    return done.stdout
+
+
+def setUpModule():
+    """Builds the package, and installs it as a user does: from its tarball, for programs outside the checkout."""
+    global checkout, outside
+    tools.require("protoc")
+    modules = tools.npm_packages(PACKAGE)
+    root = WORK.new("sources")
+    checkout = root / "client" / "node"
+    shutil.copytree(PACKAGE, checkout, ignore=shutil.ignore_patterns(*MADE))
+    shutil.copytree(SOURCES / "proto", root / "proto")
+    (checkout / "node_modules").symlink_to(modules)
+    tarball = checkout / run("npm", "pack", "--silent", directory=checkout).split()[-1]
+    outside = WORK.new("programs")
+    (outside / "package.json").write_text(json.dumps({"private": True}))
+    # What it stands on is there already, as in a program that uses gRPC: so nobody asks the registry.
+    for path, locked in json.loads((PACKAGE / "package-lock.json").read_text())["packages"].items():
+        if path and not locked.get("dev"):
+            shutil.copytree(checkout / path, outside / path, dirs_exist_ok=True)
+    run("npm", "install", "--offline", "--ignore-scripts", "--no-audit", "--no-fund", "--no-update-notifier", tarball, directory=outside)
+
+
+def program(name, *files):
+    """The directory of a program that uses the package."""
+    directory = outside / name
+    directory.mkdir()
+    for file in files:
+        shutil.copy(file, directory)
+    return directory
+
+
+class Package(harness.TestCase):
+    def test_its_own_tests(self):
+        output = run("npm", "test", "--", "--test-reporter=tap", directory=checkout, timeout=seconds(120))
+        self.assertRegex(output, r"(?m)^# pass [1-9]")
+        skips.relay_tap(output)
+
+    def test_style(self):
+        run("npm", "run", "lint", directory=checkout)
+
+    def test_version(self):
+        """It is the project's."""
+        (version,) = re.findall(r"^  version: '(.*)'", (SOURCES / "meson.build").read_text(), re.MULTILINE)
+        self.assertEqual(json.loads((PACKAGE / "package.json").read_text())["version"], version)
+
+
+class Driver(harness.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.driver = ["node", program("driver", pathlib.Path(__file__).with_name("drivers") / "node.mjs") / "node.mjs"]
+
+    def test_cases(self):
+        programs.hold_to_cases(self, *self.driver)
+
+    def test_shelf(self):
+        shelf_cases.run(self, *self.driver)
 
     def test_leader_is_killed(self):
         programs.survive_the_leader(self, *self.driver)

@@ -13,6 +13,7 @@ CASES = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(CASES.parent / "integration"))
 import harness  # noqa: E402 - first: it finds grpcio and the stubs
 import programs  # noqa: E402
+import shelf_cases  # noqa: E402
 import skips  # noqa: E402
 from certificates import Certificates  # noqa: E402
 from harness import SOURCES, WORK, seconds  # noqa: E402
@@ -68,6 +69,119 @@ class PythonPackage(harness.TestCase):
         run(self.python, PACKAGE / "tests" / "test_client.py", "Watching", env={**self.environment, "WITH_OPENTELEMETRY": "1"})
         for style in ([], ["--asyncio"]):
             programs.hold_to_cases(self, "--only", "Watching", *self.with_package, DRIVER, "--opentelemetry", *style)
+
+    def test_shelf(self):
+        shelf_cases.run(self, *self.with_package, DRIVER)
+
+    def test_leader_is_killed(self):
+        programs.survive_the_leader(self, *self.with_package, DRIVER)
+
+    def test_stays_in_its_cluster(self):
+        programs.stay_in_the_cluster(self, *self.with_package, DRIVER)
+
+    def test_types_and_style(self):
+        """What is right passes mypy --strict, and what is wrong does not; the package's own code is checked, too."""
+        place = pathlib.Path(self.environment["PYTHONPATH"])
+        wrong = place / "wrong.py"
+        wrong.write_text("import holdfast\nholdfast.Client().reserve(order='order')\nholdfast.Client().set_stock(sku=1, on_hand=1)\n")
+        # mypy says nothing about an installed package unless it is named.
+        mypy = [self.python, "-m", "mypy", "--config-file", PACKAGE / "pyproject.toml", "--cache-dir", os.devnull]
+        told = run(*mypy, place / "holdfast", self.example, wrong, status=1, cwd=place)
+        self.assertEqual(re.findall(r"^(\S+): error", told, re.MULTILINE), ["wrong.py:2", "wrong.py:3"], told)
+        run(self.python, "-m", "ruff", "check", "--no-cache", PACKAGE)
+        run(self.python, "-m", "ruff", "format", "--no-cache", "--check", PACKAGE)
+
+    def test_from_git(self):
+        """By the address of a repository, as the README has it; and with the project's version."""
+        repository = WORK.new("repository")
+        shutil.copytree(PACKAGE, repository / "client" / "python", symlinks=True, ignore=MADE)
+        shutil.copytree(SOURCES / "proto", repository / "proto")
+        programs.commit_all(repository)
+        environment = self.install(f"git+file://{repository}#subdirectory=client/python")
+        version = run(self.python, "-c", "import holdfast, importlib.metadata as m; print(m.version('holdfast'))", env=environment).strip()
+        self.assertEqual(version, re.search(r"version: '([^']+)'", (SOURCES / "meson.build").read_text())[1])
+
+    def test_tls(self):
+        """A node that asks for TLS and for a certificate gets both."""
+        certificates = Certificates()
+        cluster = self.new_cluster(1)
+        cluster.nodes[0].environment = certificates.node("require")
+        cluster.nodes[0].credentials = certificates.credentials
+        cluster.start()
+        program = "import holdfast, sys; print(holdfast.Client(sys.argv[1], timeout=20, tls=holdfast.Tls(*sys.argv[2:])).set_stock(sku='A', on_hand=1).message)"
+        files = [certificates.path(name) for name in ("ca.crt", "orders.crt", "orders.key")]
+        self.assertIn("done", run(self.python, "-c", program, cluster.endpoints, *files, env=self.environment))
+
+    def test_order_service(self):
+        programs.sell_orders(self, *self.with_package, self.example)
+
+    def test_first_order(self):
+        """The README's first program, as it stands there but for the addresses."""
+        (code,) = re.findall(r"^```python\n(import holdfast\n.*?)^```", (PACKAGE / "README.md").read_text(), re.DOTALL | re.MULTILINE)
+        self.assertRegex(run(*self.with_package, "-c", programs.first_order(self, code)), "^held until 20")
+
+
+if __name__ == "__main__":
+    harness.main()
+import shelf_cases  # noqa: E402
+import skips  # noqa: E402
+from certificates import Certificates  # noqa: E402
+from harness import SOURCES, WORK, seconds  # noqa: E402
+
+sys.path.insert(0, str(SOURCES / "tests" / "interop"))
+import tools  # noqa: E402
+
+PACKAGE = SOURCES / "client" / "python"
+DRIVER = CASES / "drivers" / "python_client.py"
+MADE = shutil.ignore_patterns("build", "dist", "*.egg-info")
+NEEDED = ["grpcio==1.86.1", "grpcio-tools==1.86.0", "setuptools>=64", "wheel", "types-protobuf", "types-grpcio", "mypy==2.5.0", "ruff==0.17.8"]
+NEEDED += ["opentelemetry-instrumentation-grpc==0.67b1"]
+
+
+def run(*command, status=0, **options):
+    done = subprocess.run([*map(str, command)], capture_output=True, text=True, timeout=seconds(300), check=False, **options)
+    assert done.returncode == status, f"{command} ended with {done.returncode}:\n{done.stdout}{done.stderr}"
+    return done.stdout
+
+
+class PythonPackage(harness.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.python = tools.python_with(*NEEDED)
+        # A copy, so that nothing is written beside the sources: it has the .proto files in the place of the link to them, as a source distribution has.
+        copy = shutil.copytree(PACKAGE, WORK.new("package") / "python", ignore=MADE)
+        cls.environment = cls.install(copy)
+        cls.with_package = ["env", f"PYTHONPATH={cls.environment['PYTHONPATH']}", cls.python]
+        cls.example = copy / "examples" / "order_service.py"
+
+    @classmethod
+    def install(cls, source):
+        """The environment of a program that has the package from there."""
+        place = WORK.new("installed")
+        alone = ("--no-index", "--disable-pip-version-check", "--no-deps", "--no-build-isolation")
+        run(cls.python, "-m", "pip", "install", "--quiet", *alone, "--target", place, source, cwd=place)
+        return {**os.environ, "PYTHONPATH": str(place)}
+
+    def test_its_own_tests(self):
+        command = [self.python, PACKAGE / "tests" / "test_client.py", "--verbose"]
+        done = subprocess.run(command, env=self.environment, capture_output=True, text=True, timeout=seconds(300), check=False)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        skips.relay_unittest(done.stderr)
+
+    def test_cases_with_threads(self):
+        programs.hold_to_cases(self, *self.with_package, DRIVER)
+
+    def test_cases_with_asyncio(self):
+        programs.hold_to_cases(self, *self.with_package, DRIVER, "--asyncio")
+
+    def test_with_opentelemetry(self):
+        """Its instrumentation replaces gRPC's call objects: a stream becomes a plain generator."""
+        run(self.python, PACKAGE / "tests" / "test_client.py", "Watching", env={**self.environment, "WITH_OPENTELEMETRY": "1"})
+        for style in ([], ["--asyncio"]):
+            programs.hold_to_cases(self, "--only", "Watching", *self.with_package, DRIVER, "--opentelemetry", *style)
+
+    def test_shelf(self):
+        shelf_cases.run(self, *self.with_package, DRIVER)
 
     def test_leader_is_killed(self):
         programs.survive_the_leader(self, *self.with_package, DRIVER)

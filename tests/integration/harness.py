@@ -13,6 +13,7 @@ and after each fault; HOLDFAST_KEEP=1 keeps the working directory.
 
 import atexit
 import ctypes
+import datetime
 import os
 import pathlib
 import shutil
@@ -147,6 +148,21 @@ def wait_until(condition, what, timeout=10, pause=0.005):
             text = what() if callable(what) else what
             raise AssertionError(f"not within {seconds(timeout):.1f} s: {text}")
         time.sleep(max(pause, min((time.monotonic() - begun) / 10, LONGEST_PAUSE)))
+
+
+def instant():
+    """An RFC 3339 time that is later than every command so far, and earlier than the next one."""
+
+    def now():
+        return datetime.datetime.now(datetime.timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+
+    def tick():
+        last = now()
+        return wait_until(lambda: now() > last and now(), "the clock advances")
+
+    between = tick()
+    tick()
+    return between
 
 
 def spawn(arguments, **options):

@@ -679,7 +679,8 @@ typedef struct hf_v1_list_past_stock_response {
  *
  * The argument must be the object that the library returned, not a copy or an element of a list.
  * The message is valid as long as that object. These functions return NULL if there is no message:
- * after an error, if the record was not found, or if `at` is out of range. */
+ * after an error, if the record was not found, if `at` is out of range, or if hf_watch_next timed
+ * out without an event. */
 
 HF_API const hf_v1_command_result *hf_result_message(const hf_result *result);
 HF_API const hf_v1_command_result *hf_result_message_at(const hf_results *results, size_t at);

@@ -45,7 +45,7 @@ async function watch(json, count, options) {
   const events = [];
   try {
     for await (const event of client.watch(onlyGiven(json, WatchRequest.fromJSON(json)), options)) {
-      if (event.change !== undefined && events.push(WatchEvent.toJSON(event)) === count) {
+      if ((event.change ?? event.warehouseChange) !== undefined && events.push(WatchEvent.toJSON(event)) === count) {
         break;
       }
     }

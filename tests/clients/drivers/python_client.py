@@ -91,7 +91,7 @@ class Threads:
     def watch(self, request, count, timeout):
         events = []
         for event in self.client.watch(timeout=timeout, **fields_of("Watch", request)[1]):
-            if event.HasField("change"):
+            if event.HasField("change") or event.HasField("warehouse_change"):
                 events.append(json_format.MessageToDict(event))
             if len(events) == count:
                 return {"outcome": "answer", "events": events}
@@ -138,7 +138,7 @@ class Tasks:
     async def watch(self, request, count, timeout):
         events = []
         async for event in self.client.watch(timeout=timeout, **fields_of("Watch", request)[1]):
-            if event.HasField("change"):
+            if event.HasField("change") or event.HasField("warehouse_change"):
                 events.append(json_format.MessageToDict(event))
             if len(events) == count:
                 return {"outcome": "answer", "events": events}

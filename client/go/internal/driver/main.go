@@ -219,7 +219,7 @@ func (d *driver) watch(ctx context.Context, asked line) outcome {
 		case errors.Is(err, holdfast.ErrNotExecuted): // it goes on when a node is there
 		case err != nil:
 			return failure(err)
-		case event.Change != nil:
+		case event.Change != nil || event.WarehouseChange != nil:
 			said.Events = append(said.Events, toJSON(event))
 		}
 	}

@@ -216,8 +216,8 @@ class _Stream(threading.Thread):
 class Watch:
     """An iterator that yields each event once, in log order. It resumes on another node after a failure.
 
-    An event with neither `change` nor `expiring` is a heartbeat: there are no other events up to its `position`. With a
-    `timeout`, Unreachable is raised if nothing arrives in time; iteration can continue afterwards.
+    An event without `change`, `warehouse_change` or `expiring` is a heartbeat: there are no other events up to its `position`.
+    With a `timeout`, Unreachable is raised if nothing arrives in time; iteration can continue afterwards.
     """
 
     def __init__(self, client: Client, method: Method, request: Any, timeout: Optional[float]) -> None:

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
  * silent for 10 s, the stream resumes on another node.
  *
  * <p>For exactly-once processing, store each event's position in the same transaction as your result, and resume from
- * it after a restart. An event with neither {@code change} nor {@code expiring} is a heartbeat: there are no other
- * events up to its position.
+ * it after a restart. An event without {@code change}, {@code warehouse_change} or {@code expiring} is a heartbeat:
+ * there are no other events up to its position.
  */
 public final class Watch implements Iterator<WatchEvent>, AutoCloseable {
     /** So many events may wait here. A program that is slow holds back its own stream only. */

@@ -140,7 +140,7 @@ public final class Driver {
             JsonArray events = new JsonArray();
             while (events.size() < count) {
                 WatchEvent event = next(watch);
-                if (event.hasChange()) {
+                if (event.hasChange() || event.hasWarehouseChange()) {
                     events.add(json(event));
                 }
             }

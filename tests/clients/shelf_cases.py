@@ -1,0 +1,126 @@
+"""The methods, fields and events of ledger version 4, used through a driver on a real node. The packages have no code for any of them.
+
+Every command is sent twice under one request id, as after a crash, and must take effect once.
+"""
+
+import itertools
+
+from driver import Driver
+from harness import instant
+
+
+def lines(sku, quantity, **more):
+    return [{"sku": sku, "quantity": str(quantity), **more}]
+
+
+class Shelf:
+    def __init__(self, test, driver):
+        self.test = test
+        self.driver = driver
+        self._ids = itertools.count()
+        self._began = instant()
+
+    def read(self, method, **request):
+        outcome = self.driver.ask(call=method, request=request).outcome()
+        self.test.assertEqual(outcome.outcome, "answer", outcome)
+        return outcome.result
+
+    def send(self, method, verdict="OK", **request):
+        request |= {"requestId": f"request-{next(self._ids)}", "requestedAt": self._began}
+        first, again = (self.read(method, **request) for _ in range(2))
+        self.test.assertEqual((first["verdict"], again["verdict"]), (verdict, verdict), first)
+        return first
+
+    def expect(self, sku, warehouse=1, **numbers):
+        stock = self.read("GetStock", sku=sku, warehouse=warehouse)["stock"]
+        self.test.assertEqual({name: int(stock.get(name, 0)) for name in numbers}, numbers)
+
+    def items(self):
+        self.send("PutItem", sku="POT", name="Blue teapot", barcode="4006381333931")
+        self.send("PutItem", sku="POT", barcode="")  # an empty field is sent; an absent one is not
+        [item] = self.read("SearchItems", query="tea")["items"]
+        self.test.assertEqual((item["name"], item.get("barcode", "")), ("Blue teapot", ""))
+        self.test.assertEqual(self.read("GetItem", sku="POT")["item"], item)
+
+    def paid_orders(self):
+        self.send("SetStock", sku="PAID", onHand="3")
+        self.send("SetStock", sku="PAID", warehouse=2, onHand="3")
+        self.send("Reserve", orderId="cart", lines=lines("PAID", 1))
+        self.send("Confirm", orderId="cart")
+        self.test.assertIn("confirmedAt", self.read("GetOrder", orderId="cart")["order"])
+        self.send(
+            "Reserve",
+            orderId="divided",
+            lines=lines("PAID", 4),
+            sources=[1, 2],
+            split=True,
+            splitLines=True,
+            confirm=True,
+        )
+        self.expect("PAID", confirmed=3, available=0)
+        self.expect("PAID", 2, confirmed=2, available=1)
+
+    def late_reports(self):
+        self.send("SetStock", sku="LATE", onHand="10")
+        dropped, observed = instant(), instant()
+        self.send("DeductNow", orderId="sale", lines=lines("LATE", 2))
+        self.send("SetStock", sku="LATE", onHand="9", asOf=observed, importId="feed")
+        self.expect("LATE", onHand=7)
+        self.send("SetStock", "COUNT_STALE", sku="LATE", onHand="10", asOf=dropped)
+        self.send("AdjustStock", sku="LATE", change="-1", reason="DAMAGE", occurredAt=dropped)
+        self.expect("LATE", onHand=7)
+
+    def undo(self):
+        self.send("SetStock", sku="WRONG", onHand="5")
+        self.send("SetStock", sku="WRONG", onHand="500", importId="mistake")
+        undo = self.send("UndoImport", importId="mistake")["undo"]
+        self.test.assertEqual((undo["restored"], undo["done"]), ("1", True))
+        self.expect("WRONG", onHand=5)
+
+    def conditions(self):
+        self.send("SetStock", sku="CUP", onHand="9")
+        self.send("MarkStock", sku="CUP", quantity="2", condition="DAMAGED")
+        self.send("MarkStock", sku="CUP", quantity="1", fromCondition="DAMAGED", discard=True)
+        self.expect("CUP", onHand=8, damaged=1, sellable=7)
+        self.send("DeductNow", orderId="cups", lines=lines("CUP", 3))
+        self.send("ReturnOrder", orderId="cups", lines=lines("CUP", 1), destination=2, condition="INSPECTION")
+        self.expect("CUP", 2, onHand=1, inspection=1, available=0)
+
+    def lost_goods(self):
+        self.send("SetStock", sku="BOX", onHand="5")
+        self.send("ShipTransfer", transferId="van", lines=lines("BOX", 3), toWarehouse=2)
+        self.send("ReceiveTransfer", transferId="van", lines=lines("BOX", 1), condition="DAMAGED")
+        self.send("CancelTransfer", transferId="van", lost=True)
+        total = self.read("GetTransfer", transferId="van", closed=True)["transfer"]["total"]
+        self.test.assertEqual((total["received"], total["lost"]), ("1", "2"))
+        self.expect("BOX", onHand=2)
+
+    def events(self):
+        self.send("SetStock", sku="LAST", warehouse=2, onHand="1")
+        self.send("DeductNow", orderId="last", lines=lines("LAST", 1, warehouse=2))
+        self.send("PutWarehouse", warehouse=2, enabled=False)
+        watch = {"fromOldest": True, "skus": ["LAST"], "ops": ["SOLD_OUT", "WAREHOUSE_DISABLED"]}
+        sold_out, disabled = self.driver.ask(watch=watch, events=2, timeoutMs=20000).outcome().events
+        change = sold_out["change"]
+        self.test.assertEqual((change["op"], change["availableAfter"]), ("SOLD_OUT", "0"))  # present, although 0
+        self.test.assertEqual((disabled["warehouse"], disabled["warehouseChange"].get("enabled", False)), (2, False))
+
+
+def run(test, *command):
+    cluster = test.open_cluster(1)
+    driver = Driver(command)
+    test.addCleanup(driver.close)
+    test.assertEqual(driver.ask(open={"endpoints": cluster.endpoints}).outcome().outcome, "ok")
+    shelf = Shelf(test, driver)
+    shelf.send("PutWarehouse", warehouse=2, name="Store")
+    for case in (
+        shelf.items,
+        shelf.paid_orders,
+        shelf.late_reports,
+        shelf.undo,
+        shelf.conditions,
+        shelf.lost_goods,
+        shelf.events,
+    ):
+        with test.subTest(case.__name__):
+            case()
