@@ -73,6 +73,10 @@ const hf_call_options *job_options(struct job *job);
  * within a day gets the first answer. Else there is none, and a second call is a second request. */
 void job_identify(struct job *job, hf_command *command, const char *step);
 
+/* Gives a command the time of the call's occurred-at header, if it has one. job_send does this
+ * itself. False: the header is invalid or does not apply, and the job has failed. */
+bool job_date(struct job *job, hf_request *request);
+
 /* ---- back ---- */
 
 /* `message` is a protobuf-c message of the method's output type, and need not outlive the call. */

@@ -14,6 +14,7 @@
 #include "base/error.h"
 #include "base/hash.h"
 #include "base/limits.h"
+#include "event_time.h"
 #include "message_texts.h"
 #include "traces.h"
 
@@ -257,31 +258,40 @@ static bool refuse_nameless_lines(struct job *job, const hf_command *command)
     return refused;
 }
 
-/* They go on in the trace of the call. */
-static const hf_request *trace_all(struct job *job, const hf_request *requests, size_t count)
+bool job_date(struct job *job, hf_request *request)
 {
-    if (job->trace_parent[0] == '\0') {
-        return requests;
+    const char *text = rpc_call_metadata(job->call, "occurred-at");
+    struct error error;
+    int64_t time_ms;
+    if (text == NULL) {
+        return true;
     }
-    hf_request *traced = job_alloc(job, count * sizeof *traced);
-    memcpy(traced, requests, count * sizeof *traced);
-    for (size_t i = 0; i < count; i++) {
-        traced[i].command.trace_id = job->trace_parent;
+    if (event_time_parse("the header occurred-at", text, &time_ms, &error)) {
+        if (event_time_set(request, time_ms)) {
+            return true;
+        }
+        error_set(&error, "the header occurred-at applies only to calls that set, add, remove, "
+                          "sell or return stock");
     }
-    return traced;
+    job_fail(job, RPC_INVALID_ARGUMENT, "%s", error.text);
+    return false;
 }
 
 void job_send(struct job *job, const hf_request *requests, size_t count, job_answer answer)
 {
     assert(!job->method->method->asks);
+    hf_request *sent = job_alloc(job, count * sizeof *sent);
     for (size_t i = 0; i < count; i++) {
-        if (refuse_nameless_lines(job, &requests[i].command)) {
+        sent[i] = requests[i];
+        if (job->trace_parent[0] != '\0') {
+            sent[i].command.trace_id = job->trace_parent;
+        }
+        if (refuse_nameless_lines(job, &sent[i].command) || !job_date(job, &sent[i])) {
             return;
         }
     }
     job->answer = answer;
-    int refusal = hf_submit_requests(job->client, trace_all(job, requests, count), count,
-                                     job_options(job), on_results, job);
+    int refusal = hf_submit_requests(job->client, sent, count, job_options(job), on_results, job);
     if (refusal != 0) {
         job_refuse(job, (hf_verdict)refusal, hf_last_error());
     }

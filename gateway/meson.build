@@ -27,7 +27,7 @@ gateway_proto_dep = declare_dependency(link_with: gateway_proto_lib, sources: ga
   include_directories: include_directories('.', is_system: true), dependencies: proto_dep)
 
 gateway_lib = static_library('gateway',
-  'cluster_token.c', 'door.c', 'gateway.c', 'jobs.c', 'json_needs.c', 'message_texts.c', 'methods.c', 'options.c', 'own_tls.c', 'refusals.c', 'reload.c', 'services.c',
+  'cluster_token.c', 'door.c', 'event_time.c', 'gateway.c', 'jobs.c', 'json_needs.c', 'message_texts.c', 'methods.c', 'options.c', 'own_tls.c', 'refusals.c', 'reload.c', 'services.c',
   'shop_history.c', 'shop_lines.c', 'shop_orders.c', 'shop_stocks.c', 'shop_values.c', 'traces.c', 'visitors.c',
   'services/goods_service.c',
   'services/inventory_changes.c', 'services/inventory_history.c', 'services/inventory_orders.c', 'services/inventory_service.c',

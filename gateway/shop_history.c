@@ -10,11 +10,10 @@
 
 #define SUB_PER_ENTRY 100000 /* an entry has fewer changes */
 
-/* Alerts and confirmations are in the history, too, and change no quantity that the services show.
- */
+/* Alerts, confirmations and marks change neither on_hand nor reserved. */
 static bool is_change(hf_history_op op)
 {
-    return op != HF_OP_CONFIRM && op < HF_OP_LOW_STOCK;
+    return op != HF_OP_CONFIRM && op != HF_OP_MARK && op < HF_OP_LOW_STOCK;
 }
 
 enum shop_change shop_change_of(const hf_history_row *row, int64_t *units)

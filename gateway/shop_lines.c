@@ -55,12 +55,11 @@ static bool is_refused_as_before(const hf_result *result)
 }
 
 /* After so many refusals it is a request of its own. */
-static hf_verdict send_line(struct job *job, hf_command_kind kind, const struct shop_line *line,
+static hf_verdict send_line(struct job *job, hf_request request, const struct shop_line *line,
                             int refusals, hf_result **result)
 {
     const hf_line one = {.sku = line->sku, .quantity = line->quantity};
-    const char *step = kind == HF_DEDUCT ? "deduct" : "release";
-    hf_request request = HF_REQUEST(kind);
+    const char *step = request.command.kind == HF_DEDUCT ? "deduct" : "release";
     request.command.order_id = line->order_id;
     if (line->sku[0] != '\0') {
         request.command.lines = &one;
@@ -76,11 +75,15 @@ static hf_verdict send_line(struct job *job, hf_command_kind kind, const struct 
 bool shop_line_close(struct job *job, hf_command_kind kind, const struct shop_line *line)
 {
     bool may_go_on = line->sku[0] != '\0' && job_key(job) == NULL;
+    hf_request request = HF_REQUEST(kind);
     hf_result *result;
-    hf_verdict verdict = send_line(job, kind, line, 0, &result);
+    if (!job_date(job, &request)) {
+        return false;
+    }
+    hf_verdict verdict = send_line(job, request, line, 0, &result);
     for (int i = 1; may_go_on && i < MOST_REFUSALS && is_refused_as_before(result); i++) {
         hf_free(result);
-        verdict = send_line(job, kind, line, i, &result);
+        verdict = send_line(job, request, line, i, &result);
     }
     if (verdict != HF_OK) {
         job_refuse_result(job, result);

@@ -14,6 +14,23 @@ void shop_sell(struct job *job, const char *order_id, const hf_line *lines, size
     job_send(job, &request, 1, answer);
 }
 
+static void on_marked_paid(struct job *job, const hf_results *results)
+{
+    /* A retry may arrive after the order was shipped. */
+    const hf_result *result = &results->items[0];
+    shop_reply_order(job, result,
+                     result->order_state == HF_STATE_DEDUCTED ? HF_STATE_DEDUCTED
+                                                              : HF_STATE_ACTIVE);
+}
+
+void shop_mark_paid(struct job *job, const char *order_id)
+{
+    hf_request request = HF_REQUEST(HF_CONFIRM);
+    request.command.order_id = order_id;
+    job_identify(job, &request.command, NULL);
+    job_send(job, &request, 1, on_marked_paid);
+}
+
 hf_verdict shop_order_verdict(const hf_result *result, hf_order_state wanted)
 {
     if (result->verdict != HF_OK || result->order_state == wanted) {

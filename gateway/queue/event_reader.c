@@ -13,6 +13,7 @@
 
 #include "base/hash.h"
 #include "base/limits.h"
+#include "event_time.h"
 
 #define NAMES_MOST 8
 
@@ -25,6 +26,10 @@ static const char *const usual_names[EVENT_FIELDS][NAMES_MOST] = {
     [EVENT_QUANTITY] = {"quantity", "num", "count", "qty"},
     [EVENT_WAREHOUSE] = {"warehouse_id", "warehouse"},
     [EVENT_ID] = {"event_id", "message_id"},
+    [EVENT_TIME] = {"occurred_at", "as_of"},
+    [EVENT_CONDITION] = {"condition"},
+    [EVENT_FROM] = {"from_condition"},
+    [EVENT_DESTINATION] = {"destination"},
 };
 static const char *const event_names[] = {"event", "event_type", "event_name", "type"};
 static const char *const data_names[] = {"data", "payload"};
@@ -125,18 +130,19 @@ static bool take_quantity(const struct event *event, const json_t *value, int64_
         return error_set(error, "%s of a line is missing or not an integer",
                          name_of(event, EVENT_QUANTITY));
     }
-    return *quantity > 0 || error_set(error, "%s is %" PRId64 "; it must be at least 1",
-                                      name_of(event, EVENT_QUANTITY), *quantity);
+    hf_command_kind kind = event->row->action->kind; /* the node validates these two */
+    return *quantity > 0 || kind == HF_SET_STOCK || kind == HF_ADJUST_STOCK ||
+           error_set(error, "%s is %" PRId64 "; it must be at least 1",
+                     name_of(event, EVENT_QUANTITY), *quantity);
 }
 
 /* Without it, or with 0, it is the first one. */
-static bool take_warehouse(const struct event *event, const json_t *value, uint32_t *warehouse,
-                           struct error *error)
+static bool take_warehouse(const struct event *event, enum event_field which, const json_t *value,
+                           uint32_t *warehouse, struct error *error)
 {
     int64_t number = 0;
     if (value != NULL && (!take_number(value, &number) || number < 0 || number > UINT32_MAX)) {
-        return error_set(error, "%s is not a valid warehouse number",
-                         name_of(event, EVENT_WAREHOUSE));
+        return error_set(error, "%s is not a valid warehouse number", name_of(event, which));
     }
     *warehouse = (uint32_t)number;
     return true;
@@ -149,7 +155,8 @@ static bool take_one_line(struct event *event, const json_t *object, hf_line *li
     if (*line->sku == '\0') {
         return error_set(error, "a line has no %s", name_of(event, EVENT_SKU));
     }
-    return take_warehouse(event, field(event, object, EVENT_WAREHOUSE), &line->warehouse, error) &&
+    return take_warehouse(event, EVENT_WAREHOUSE, field(event, object, EVENT_WAREHOUSE),
+                          &line->warehouse, error) &&
            take_quantity(event, field(event, object, EVENT_QUANTITY), &line->quantity, error);
 }
 
@@ -159,8 +166,9 @@ static bool take_lines(struct event *event, const json_t *data, struct error *er
     const json_t *list = field(event, data, EVENT_LINES);
     size_t count = json_is_array(list) ? json_array_size(list) : 1;
     if (count == 0 || count > LIMIT_LINES) {
-        return error_set(error, "%s has %zu lines; it must have 1 to %d",
-                         name_of(event, EVENT_LINES), count, LIMIT_LINES);
+        error_set(error, "%s has %zu lines; it must have 1 to %d", name_of(event, EVENT_LINES),
+                  count, LIMIT_LINES);
+        return false;
     }
     event->lines = memory_zalloc(count * sizeof *event->lines);
     event->request.command.lines = event->lines;
@@ -172,6 +180,55 @@ static bool take_lines(struct event *event, const json_t *data, struct error *er
         }
     }
     return true;
+}
+
+/* ---- times and conditions ---- */
+
+/* In the event, or else in its envelope. *time_ms is 0 if there is none. */
+static bool take_time(struct event *event, const json_t *root, int64_t *time_ms,
+                      struct error *error)
+{
+    enum event_time use =
+        event->row->fields[EVENT_TIME] != NULL ? TIME_REQUIRED : event->row->action->time;
+    const json_t *value = field(event, open_envelope(root), EVENT_TIME);
+    value = value != NULL ? value : field(event, root, EVENT_TIME);
+    *time_ms = 0;
+    if (use == TIME_IF_MAPPED || value == NULL) {
+        return use != TIME_REQUIRED ||
+               error_set(error, "the event has no %s", name_of(event, EVENT_TIME));
+    }
+    return event_time_parse(name_of(event, EVENT_TIME), id_text(event, value), time_ms, error) &&
+           event_time_set(&event->request, *time_ms);
+}
+
+static bool take_condition(struct event *event, const json_t *data, struct error *error)
+{
+    hf_request *request = &event->request;
+    const json_t *value = field(event, data, EVENT_CONDITION);
+    const char *text = value != NULL ? id_text(event, value) : event->row->as;
+    if (text != NULL &&
+        !event_condition_read(text, &request->condition, &request->discard, error)) {
+        return error_wrap(error, "%s", name_of(event, EVENT_CONDITION));
+    }
+    if (request->command.kind == HF_MARK_STOCK) {
+        value = field(event, data, EVENT_FROM);
+        return value == NULL ||
+               event_condition_read(id_text(event, value), &request->from_condition, NULL, error) ||
+               error_wrap(error, "%s", name_of(event, EVENT_FROM));
+    }
+    /* A return has one condition for all its lines. A line's own must not be overlooked. */
+    const json_t *list = field(event, data, EVENT_LINES);
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        if (field(event, json_array_get(list, i), EVENT_CONDITION) != NULL) {
+            return error_set(error,
+                             "a line has its own %s. Send one event for each condition, and set it "
+                             "beside the lines",
+                             name_of(event, EVENT_CONDITION));
+        }
+    }
+    value = field(event, data, EVENT_DESTINATION);
+    request->has_destination = value != NULL;
+    return take_warehouse(event, EVENT_DESTINATION, value, &request->destination, error);
 }
 
 /* ---- identity ---- */
@@ -190,15 +247,18 @@ static struct hash128 hash_lines(const struct event *event)
 }
 
 /* "OrderCreated:order-17", "inventory_lock:order-17:EVENT"; a hash of it where that is too long. */
-static void identify(struct event *event, const char *event_id)
+static void identify(struct event *event, const char *event_id, int64_t time_ms)
 {
     struct buffer id = {0};
-    buffer_printf(&id, "%s:%s", event->row->name, event->request.command.order_id);
+    buffer_printf(&id, "%s:%s", event->row->name, event->subject);
     if (event->row->action->may_repeat && *event_id != '\0') {
         buffer_printf(&id, ":%s", event_id);
     } else if (event->row->action->may_repeat) {
         struct hash128 lines = hash_lines(event);
         buffer_printf(&id, ":%016" PRIx64 "%016" PRIx64, lines.high, lines.low);
+        if (time_ms != 0) {
+            buffer_printf(&id, ":%" PRId64, time_ms);
+        }
     }
     if (id.len > LIMIT_ID_BYTES) {
         struct hash128 hash = hash128_of(buffer_bytes(&id));
@@ -213,25 +273,77 @@ static void identify(struct event *event, const char *event_id)
 
 /* ---- all of it ---- */
 
+/* Turns the event's only line into a command on that stock level. */
+static bool take_stock_level(struct event *event, const json_t *data, int64_t time_ms,
+                             struct error *error)
+{
+    hf_request *request = &event->request;
+    const json_t *list = field(event, data, EVENT_LINES);
+    if (json_is_array(list)) {
+        return error_set(error, "the action %s takes one stock level, without a list of lines",
+                         event->row->action->name);
+    }
+    request->command.sku = event->lines->sku;
+    request->command.warehouse = event->lines->warehouse;
+    request->command.quantity = event->lines->quantity;
+    request->command.reason = event->row->name;
+    request->command.lines = NULL;
+    request->command.line_count = 0;
+    if (request->command.kind == HF_SET_STOCK) { /* the rows of one time are one feed */
+        json_t *import_id = json_sprintf("%s:%" PRId64, event->row->name, time_ms);
+        json_array_append_new(event->kept, import_id);
+        request->import_id = json_string_value(import_id);
+        request->net_of_confirmed = event->row->net_of_confirmed;
+        request->net_of_unsellable = event->row->net_of_unsellable;
+    }
+    return true;
+}
+
+/* The order and its lines, or the stock level. */
+static bool take_subject(struct event *event, const json_t *data, struct error *error)
+{
+    const struct event_action *action = event->row->action;
+    if (action->is_on_stock) {
+        if (!take_lines(event, data, error)) {
+            return false;
+        }
+        event->subject = event->lines->sku;
+        return true;
+    }
+    event->subject = id_text(event, field(event, data, EVENT_ORDER));
+    event->request.command.order_id = event->subject;
+    if (*event->subject == '\0') {
+        return error_set(error, "the event has no %s", name_of(event, EVENT_ORDER));
+    }
+    return !action->has_lines || take_lines(event, data, error);
+}
+
 static bool take_request(struct event *event, const struct event_source *source, const json_t *root,
                          struct error *error)
 {
     const struct event_action *action = event->row->action;
     const json_t *data = open_envelope(root);
+    bool has_condition = action->kind == HF_RETURN_ORDER || action->kind == HF_MARK_STOCK;
+    int64_t time_ms;
     event->request = (hf_request)HF_REQUEST(action->kind);
-    event->request.command.order_id = id_text(event, field(event, data, EVENT_ORDER));
-    event->request.command.add_lines = action->kind == HF_RESERVE;
-    if (*event->request.command.order_id == '\0') {
-        return error_set(error, "the event has no %s", name_of(event, EVENT_ORDER));
-    }
-    if (action->has_lines && !take_lines(event, data, error)) {
+    event->request.command.add_lines = action->kind == HF_RESERVE && !action->confirms;
+    event->request.confirm = action->confirms;
+    if (!take_subject(event, data, error) || !take_time(event, root, &time_ms, error) ||
+        (has_condition && !take_condition(event, data, error))) {
         return false;
     }
     const char *id = id_text(event, field(event, data, EVENT_ID));
     id = *id == '\0' ? id_text(event, field(event, root, EVENT_ID)) : id;
     id = *id == '\0' && root != data ? id_text(event, json_object_get(root, "id")) : id;
-    identify(event, *id != '\0' ? id : source->id);
-    return true;
+    id = *id == '\0' ? source->id : id;
+    if (action->is_on_stock && *id == '\0' && time_ms == 0) {
+        return error_set(
+            error,
+            "the event has neither %s nor %s, so a duplicate cannot be told from a new event",
+            name_of(event, EVENT_ID), name_of(event, EVENT_TIME));
+    }
+    identify(event, id, time_ms);
+    return !action->is_on_stock || take_stock_level(event, data, time_ms, error);
 }
 
 bool event_read(struct event *event, const struct event_rows *rows,

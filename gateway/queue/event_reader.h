@@ -20,8 +20,9 @@ struct event_source {
 
 struct event {
     const struct event_row *row;
-    hf_request request; /* of a row that is not ignored */
-    json_t *kept;       /* private: what the request points into */
+    hf_request request;  /* of a row that is not ignored */
+    const char *subject; /* its order, or its SKU if it has none */
+    json_t *kept;        /* private: what the request points into */
     hf_line *lines;
     char *request_id;
 };

@@ -11,17 +11,34 @@
 #include "base/limits.h"
 #include "daemon/config_file.h"
 #include "daemon/option_value.h"
+#include "event_time.h"
 
 #define PROGRAM "holdfast-gateway"
 
 static const struct event_action actions[] = {
-    {"sell", HF_DEDUCT_NOW, true, false, "StockDeducted", "StockDeductFailed"},
-    {"hold", HF_RESERVE, true, true, "StockReserved", "StockReserveFailed"},
-    {"deduct", HF_DEDUCT, false, false, "StockDeducted", "StockDeductFailed"},
-    {"release", HF_RELEASE, true, true, "StockReleased", "StockReleaseFailed"},
-    {"give-back", HF_RELEASE, false, false, "StockReleased", NULL},
-    {"cancel", HF_CANCEL, false, false, "StockReleased", "StockReleaseFailed"},
-    {"ignore", 0, false, false, NULL, NULL},
+    {"sell", HF_DEDUCT_NOW, true, false, "StockDeducted", "StockDeductFailed",
+     .time = TIME_IF_MAPPED},
+    {"hold", HF_RESERVE, true, true, "StockReserved", "StockReserveFailed", .time = TIME_IF_MAPPED},
+    {"hold-paid", HF_RESERVE, true, false, "StockConfirmed", "StockConfirmFailed",
+     .confirms = true},
+    {"confirm", HF_CONFIRM, false, false, "StockConfirmed", "StockConfirmFailed",
+     .time = TIME_IF_MAPPED},
+    {"deduct", HF_DEDUCT, false, false, "StockDeducted", "StockDeductFailed",
+     .time = TIME_IF_MAPPED},
+    {"release", HF_RELEASE, true, true, "StockReleased", "StockReleaseFailed",
+     .time = TIME_IF_MAPPED},
+    {"give-back", HF_RELEASE, false, false, "StockReleased", NULL, .time = TIME_IF_MAPPED},
+    {"cancel", HF_CANCEL, false, false, "StockReleased", "StockReleaseFailed",
+     .time = TIME_IF_MAPPED},
+    {"return", HF_RETURN_ORDER, true, true, "StockReturned", "StockReturnFailed",
+     .time = TIME_OPTIONAL},
+    {"set", HF_SET_STOCK, true, true, "StockSet", "StockSetFailed", TIME_REQUIRED,
+     .is_on_stock = true},
+    {"adjust", HF_ADJUST_STOCK, true, true, "StockAdjusted", "StockAdjustFailed", TIME_OPTIONAL,
+     .is_on_stock = true},
+    {"mark", HF_MARK_STOCK, true, true, "StockMarked", "StockMarkFailed", TIME_OPTIONAL,
+     .is_on_stock = true},
+    {.name = "ignore"},
 };
 #define ACTIONS (sizeof actions / sizeof *actions)
 
@@ -32,7 +49,8 @@ static const char defaults[][2][20] = {
 };
 
 static const char *const field_names[EVENT_FIELDS] = {
-    "order", "lines", "sku", "quantity", "warehouse", "id",
+    "order", "lines", "sku",       "quantity", "warehouse",
+    "id",    "time",  "condition", "from",     "destination",
 };
 
 /* ---- names ---- */
@@ -84,6 +102,26 @@ const struct event_row *event_rows_find(const struct event_rows *rows, const cha
     return find_name(rows, name);
 }
 
+bool event_condition_read(const char *text, hf_v1_condition *condition, bool *discard,
+                          struct error *error)
+{
+    static const char *const names[] = {[HF_V1_CONDITION_SELLABLE] = "sellable",
+                                        [HF_V1_CONDITION_DAMAGED] = "damaged",
+                                        [HF_V1_CONDITION_INSPECTION] = "inspection"};
+    for (size_t i = HF_V1_CONDITION_SELLABLE; i < sizeof names / sizeof *names; i++) {
+        if (strcasecmp(text, names[i]) == 0) {
+            *condition = (hf_v1_condition)i;
+            return true;
+        }
+    }
+    if (discard != NULL && strcasecmp(text, "discard") == 0) {
+        *discard = true;
+        return true;
+    }
+    return error_set(error, "unknown condition. Use sellable, damaged%s",
+                     discard != NULL ? ", inspection or discard" : " or inspection");
+}
+
 /* ---- rows ---- */
 
 static void clear_row(struct event_row *row)
@@ -91,6 +129,7 @@ static void clear_row(struct event_row *row)
     free(row->name);
     free(row->key);
     free(row->queue);
+    free(row->as);
     for (size_t i = 0; i < EVENT_FIELDS; i++) {
         free(row->fields[i]);
     }
@@ -142,6 +181,39 @@ static bool refuse_action(const char *name, struct error *error)
     return false;
 }
 
+static bool take_net_of(struct event_row *row, const char *value, struct error *error)
+{
+    bool *flag = strcmp(value, "confirmed") == 0    ? &row->net_of_confirmed
+                 : strcmp(value, "unsellable") == 0 ? &row->net_of_unsellable
+                                                    : NULL;
+    if (flag == NULL || row->action->kind != HF_SET_STOCK) {
+        return error_set(
+            error, "net-of applies only to the action set, and takes confirmed or unsellable");
+    }
+    *flag = true;
+    return true;
+}
+
+/* An option that the action would ignore is a mistake. */
+static bool check_options(const struct event_row *row, struct error *error)
+{
+    hf_request request = HF_REQUEST(row->action->kind);
+    bool is_mark = row->action->kind == HF_MARK_STOCK;
+    bool is_return = row->action->kind == HF_RETURN_ORDER;
+    const char *unused = row->fields[EVENT_TIME] != NULL && !event_time_set(&request, 0) ? "time"
+                         : row->fields[EVENT_CONDITION] != NULL && !is_mark && !is_return
+                             ? "condition"
+                         : row->as != NULL && !is_mark && !is_return            ? "as"
+                         : row->fields[EVENT_FROM] != NULL && !is_mark          ? "from"
+                         : row->fields[EVENT_DESTINATION] != NULL && !is_return ? "destination"
+                                                                                : NULL;
+    if (unused != NULL) {
+        return error_set(error, "the action %s does not take %s=", row->action->name, unused);
+    }
+    return row->as == NULL ||
+           event_condition_read(row->as, &request.condition, &request.discard, error);
+}
+
 /* "key=order.paid" */
 static bool take_word(struct event_row *row, char *word, struct error *error)
 {
@@ -150,16 +222,22 @@ static bool take_word(struct event_row *row, char *word, struct error *error)
     if (value != NULL) {
         *value++ = '\0';
         place = strcmp(word, "key") == 0 ? &row->key : place;
+        if (strcmp(word, "net-of") == 0) {
+            return take_net_of(row, value, error);
+        }
         place = strcmp(word, "queue") == 0 ? &row->queue : place;
+        place = strcmp(word, "as") == 0 ? &row->as : place;
         for (size_t i = 0; i < EVENT_FIELDS; i++) {
             place = strcmp(word, field_names[i]) == 0 ? &row->fields[i] : place;
         }
     }
     if (place == NULL || *value == '\0' || strlen(value) > LIMIT_ID_BYTES) {
-        return error_set(error,
-                         "invalid option '%s'. The action may be followed by key=, queue=, or a "
-                         "field mapping: order=, lines=, sku=, quantity=, warehouse=, id=",
-                         word);
+        return error_set(
+            error,
+            "invalid option '%s'. The action may be followed by key=, queue=, as=, net-of=, or a "
+            "field mapping: order=, lines=, sku=, quantity=, warehouse=, id=, time=, condition=, "
+            "from=, destination=",
+            word);
     }
     free(*place);
     *place = memory_strdup(value);
@@ -193,6 +271,9 @@ static bool take_row(struct event_rows *rows, const char *name, char *value, str
         if (!take_word(row, word, error)) {
             return false;
         }
+    }
+    if (!check_options(row, error)) {
+        return false;
     }
     return (rows->count <= LIMIT_EVENT_ROWS && strlen(name) <= LIMIT_ID_BYTES) ||
            error_set(error, "too many events (limit: %d), or a name is too long (limit: %d bytes)",

@@ -20,6 +20,9 @@ struct event_action {
     bool may_repeat;      /* an order may have several such events, each with lines of its own */
     const char *done;     /* the event that tells that it was done, */
     const char *failed;   /* or not; NULL: then there was nothing to do */
+    enum event_time { TIME_IF_MAPPED, TIME_OPTIONAL, TIME_REQUIRED } time;
+    bool is_on_stock; /* it names one stock level, and no order */
+    bool confirms;
 };
 
 enum event_field {
@@ -29,6 +32,10 @@ enum event_field {
     EVENT_QUANTITY,
     EVENT_WAREHOUSE,
     EVENT_ID,
+    EVENT_TIME,
+    EVENT_CONDITION,
+    EVENT_FROM,
+    EVENT_DESTINATION,
     EVENT_FIELDS
 };
 
@@ -38,7 +45,10 @@ struct event_row {
     char *key;                  /* with which it is published; NULL: its name */
     char *queue;                /* where it is read, if it is not published to an exchange */
     char *fields[EVENT_FIELDS]; /* what they are called; NULL: as usual */
-    bool is_told;               /* by the file */
+    char *as;                   /* the condition, if the event has none; may be NULL */
+    bool net_of_confirmed;
+    bool net_of_unsellable;
+    bool is_told; /* by the file */
 };
 
 struct event_rows {
@@ -52,6 +62,10 @@ void event_rows_free(struct event_rows *rows);
 
 /* By name, key or queue. NULL: none is called so. */
 const struct event_row *event_rows_find(const struct event_rows *rows, const char *name);
+
+/* Reads "sellable", "damaged" or "inspection"; "discard" too, unless `discard` is NULL. */
+bool event_condition_read(const char *text, hf_v1_condition *condition, bool *discard,
+                          struct error *error);
 
 /* Shops write ORDER_ID, orderId and order-id. */
 bool event_names_equal(const char *a, const char *b);

@@ -254,12 +254,12 @@ static bool open_watch(struct feed *feed, struct error *error)
 static bool take_event(struct feed *feed, const hf_event *event, struct error *error)
 {
     bool is_first = (*feed->position == '\0' || feed->is_after_gap) && feed->reached.len == 0;
-    if (event->change == NULL && (!is_first || *event->position == '\0')) {
+    if (!news_is_change(event) && (!is_first || *event->position == '\0')) {
         return true;
     }
     buffer_clear(&feed->reached);
     buffer_append(&feed->reached, event->position, strlen(event->position) + 1);
-    if (event->change == NULL) {
+    if (!news_is_change(event)) {
         return true;
     }
     const struct queue_options *options = feed->worker->options;
@@ -291,7 +291,7 @@ static bool publish_changes(struct feed *feed, struct error *error)
         hf_event *event;
         hf_verdict verdict = hf_watch_next(feed->watch, i == 0 ? BROKER_LOOK_MS : 1, &event);
         feed->is_served = verdict == HF_OK;
-        has_more = verdict == HF_OK && event->op != 0;
+        has_more = verdict == HF_OK && news_is_change(event);
         if (verdict == HF_OK) {
             goes_on = take_event(feed, event, error);
         } else if (verdict != HF_UNREACHABLE) {

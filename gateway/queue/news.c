@@ -114,8 +114,15 @@ bool news_of_result(struct news *news, const struct event *event, const hf_resul
     if (news->type == NULL) {
         return false;
     }
-    json_t *data =
-        json_pack("{s:s, s:s}", "order_id", command->order_id, "cause", event->row->name);
+    json_t *data = json_pack("{s:s, s:s}", action->is_on_stock ? "sku" : "order_id", event->subject,
+                             "cause", event->row->name);
+    if (action->is_on_stock) {
+        json_object_set_new(data, "warehouse",
+                            json_integer(command->warehouse != 0 ? command->warehouse : 1));
+    }
+    if (event->request.import_id != NULL) {
+        json_object_set_new(data, "import_id", json_string(event->request.import_id));
+    }
     if (!is_done) {
         json_object_set_new(data, "reason", json_string(hf_verdict_name(result->verdict)));
         json_object_set_new(data, "message", json_string(result->message));
@@ -126,7 +133,7 @@ bool news_of_result(struct news *news, const struct event *event, const hf_resul
     news->stream = BROKER_ANSWERS;
     set_text(&news->key, news->type);
     set_text(&news->id, command->request_id);
-    write_body(news, command->order_id, 0, data, cloud_events);
+    write_body(news, event->subject, 0, data, cloud_events);
     return true;
 }
 
@@ -164,9 +171,75 @@ static void put_particulars(json_t *data, hf_history_op op, const hf_history_det
     }
 }
 
+/* What ledger version 4 records. Parts of the stock appear only while they are in use. */
+static void put_units(json_t *data, const hf_v1_history_row *row)
+{
+    if (row->has_available_after) {
+        put_number(data, "available_before", row->available_before);
+        put_number(data, "available_after", row->available_after);
+    }
+    if (row->confirmed_before != 0 || row->confirmed_after != 0) {
+        put_number(data, "confirmed_after", row->confirmed_after);
+    }
+    if (row->damaged_change != 0 || row->damaged_after != 0) {
+        put_number(data, "damaged_after", row->damaged_after);
+    }
+    if (row->inspection_change != 0 || row->inspection_after != 0) {
+        put_number(data, "inspection_after", row->inspection_after);
+    }
+    if (row->has_available_after && row->available_if_enabled != row->available_after) {
+        put_number(data, "available_if_enabled", row->available_if_enabled);
+    }
+    if (row->op == HF_OP_POLICY) {
+        put_number(data, "safety_stock", row->safety_stock);
+        put_number(data, "low_stock_threshold", row->low_stock_threshold);
+        put_number(data, "backorder_limit", row->backorder_limit);
+    } else if (row->op == HF_OP_LOST) {
+        put_number(data, "lost", row->requested);
+    }
+    if (row->occurred_at_ms != 0) {
+        json_object_set_new(data, "occurred_at", time_value(row->occurred_at_ms));
+    }
+    put_text(data, "import_id", row->import_id);
+}
+
+/* It has the keys of every change, for consumers that read them without looking at the type. */
+static void news_of_warehouse(struct news *news, const hf_event *event, bool cloud_events)
+{
+    const hf_v1_warehouse_change *change = hf_event_message(event)->warehouse_change;
+    const char *op =
+        hf_history_op_name(change->enabled ? HF_OP_WAREHOUSE_ENABLED : HF_OP_WAREHOUSE_DISABLED);
+    char subject[32];
+    json_t *data = json_pack("{s:s, s:I, s:s, s:i, s:i, s:i, s:i, s:I, s:i}", "sku", "",
+                             "warehouse", (json_int_t)event->warehouse, "op", op, "on_hand_change",
+                             0, "on_hand_after", 0, "reserved_change", 0, "reserved_after", 0,
+                             "log_index", (json_int_t)change->log_index, "sub", 0);
+    put_text(data, "actor", change->actor);
+    put_text(data, "reason", change->reason);
+    put_text(data, "remark", change->remark);
+    snprintf(subject, sizeof subject, "warehouse %u", event->warehouse);
+    news->stream = BROKER_CHANGES;
+    news->type = "WarehouseChanged";
+    buffer_clear(&news->key);
+    buffer_printf(&news->key, "warehouse.%s.%u", op, event->warehouse);
+    buffer_append(&news->key, "", 1);
+    set_text(&news->id, event->position);
+    write_body(news, subject, change->time_ms, data, cloud_events);
+}
+
+bool news_is_change(const hf_event *event)
+{
+    const hf_v1_watch_event *whole = hf_event_message(event);
+    return whole != NULL && (whole->change != NULL || whole->warehouse_change != NULL);
+}
+
 void news_of_change(struct news *news, const hf_event *event, bool cloud_events)
 {
     const hf_history_row *row = event->change;
+    if (row == NULL) {
+        news_of_warehouse(news, event, cloud_events);
+        return;
+    }
     const char *op = hf_history_op_name(row->op);
     json_t *data = json_object();
     put_text(data, "sku", event->sku);
@@ -177,6 +250,7 @@ void news_of_change(struct news *news, const hf_event *event, bool cloud_events)
     put_number(data, "reserved_change", row->reserved_change);
     put_number(data, "reserved_after", row->reserved_after);
     put_particulars(data, row->op, &event->details);
+    put_units(data, hf_event_message(event)->change);
     put_text(data, "order_id", row->order_id);
     put_text(data, "actor", row->actor);
     put_text(data, "approved_by", event->details.approved_by);

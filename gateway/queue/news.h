@@ -25,7 +25,8 @@ struct news {
 /* What became of an event. False: there is nothing to tell. */
 bool news_of_result(struct news *news, const struct event *event, const hf_result *result,
                     bool cloud_events);
-/* A change. */
+/* A change of a stock level or a warehouse. */
+bool news_is_change(const hf_event *event);
 void news_of_change(struct news *news, const hf_event *event, bool cloud_events);
 
 /* `exchange` and the news must outlive the post. */

@@ -162,6 +162,12 @@ void inventory_sell(struct job *job, const void *input)
     sell(job, in->ordersn);
 }
 
+void inventory_mark_paid(struct job *job, const void *input)
+{
+    const Inventory__MarkPaidRequest *in = input;
+    shop_mark_paid(job, in->order_id);
+}
+
 /* ---- give back ---- */
 
 static void on_given_back(struct job *job, const hf_results *results)

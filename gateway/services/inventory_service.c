@@ -14,6 +14,7 @@ static const struct service_method methods[] = {
     {.name = "LockInventory", .handler = inventory_lock_inventory},
     {.name = "UnlockInventory", .handler = inventory_unlock_inventory},
     {.name = "ConfirmInventoryReduce", .handler = inventory_confirm_inventory_reduce},
+    {.name = "MarkPaid", .handler = inventory_mark_paid},
     {.name = "GetInventoryHistory",
      .handler = inventory_get_inventory_history,
      .asks = true,

@@ -9,6 +9,7 @@
 #include "services.h"
 #include "shop_history.h"
 #include "shop_lines.h"
+#include "shop_orders.h"
 #include "shop_stocks.h"
 #include "shop_values.h"
 
@@ -175,6 +176,12 @@ static void confirm_inventory(struct job *job, const void *input)
     }
 }
 
+static void mark_paid(struct job *job, const void *input)
+{
+    const MarkPaidRequest *in = input;
+    shop_mark_paid(job, in->order_id);
+}
+
 /* ---- history ---- */
 
 static void fill_entry(struct job *job, const hf_history_row *from, InventoryHistoryEntry *entry,
@@ -228,6 +235,7 @@ static const struct service_method methods[] = {
     {.name = "GetInventoryHistory", .handler = get_inventory_history, .asks = true, .reads = true},
     {.name = "GetInventory", .handler = get_inventory, .reads = true},
     {.name = "ConfirmInventory", .handler = confirm_inventory, .asks = true},
+    {.name = "MarkPaid", .handler = mark_paid},
 };
 
 #define PATH "/api/v1/inventory/"
@@ -239,6 +247,7 @@ static const struct rpc_route routes[] = {
     {"POST", PATH "reserve", "/InventoryService/ReserveInventory"},
     {"POST", PATH "release", "/InventoryService/ReleaseInventory"},
     {"POST", PATH "confirm", "/InventoryService/ConfirmInventory"},
+    {"POST", PATH "paid", "/InventoryService/MarkPaid"},
 };
 
 const struct service product_service = {

@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "shelf_service.h"
 #include "shop_lines.h"
+#include "shop_orders.h"
 
 #define DEFAULT_TIMEOUT_SECONDS 1800
 
@@ -67,6 +68,12 @@ void shelf_deduct(struct job *job, const void *input)
 {
     (void)input;
     close_line(job, HF_DEDUCT);
+}
+
+void shelf_mark_paid(struct job *job, const void *input)
+{
+    const Shelf__MarkPaidRequest *in = input;
+    shop_mark_paid(job, in->order_id);
 }
 
 /* ---- what has expired ---- */

@@ -171,6 +171,9 @@ static void create(struct job *job, const void *input)
     requests[1].command.sku = in->product_id;
     requests[1].has_low_stock_threshold = true;
     requests[1].low_stock_threshold = in->low_stock_threshold;
+    if (!job_date(job, &requests[0])) {
+        return;
+    }
     hf_verdict verdict =
         hf_execute_atomic(job_client(job), requests, 2, key, key != NULL ? HF_UNDATED : 0,
                           job_options(job), &results);
@@ -263,6 +266,7 @@ static const struct service_method methods[] = {
     {.name = "Reserve", .handler = shelf_reserve},
     {.name = "Release", .handler = shelf_release, .asks = true},
     {.name = "Deduct", .handler = shelf_deduct, .asks = true},
+    {.name = "MarkPaid", .handler = shelf_mark_paid},
     {.name = "CleanupExpired", .handler = shelf_cleanup_expired, .asks = true, .reads = true},
 };
 
@@ -282,6 +286,7 @@ static const struct rpc_route routes[] = {
     {"POST", "/inventory/reserve", METHOD("Reserve")},
     {"POST", "/inventory/release", METHOD("Release")},
     {"POST", "/inventory/deduct", METHOD("Deduct")},
+    {"POST", "/inventory/paid", METHOD("MarkPaid")},
     {"POST", "/inventory/cleanup-expired", METHOD("CleanupExpired")},
 };
 

@@ -20,6 +20,7 @@ void shelf_reply_stock(struct job *job, const hf_stock *stock);
 void shelf_reserve(struct job *job, const void *input);
 void shelf_release(struct job *job, const void *input);
 void shelf_deduct(struct job *job, const void *input);
+void shelf_mark_paid(struct job *job, const void *input);
 void shelf_cleanup_expired(struct job *job, const void *input);
 
 /* shelf_lists.c */

@@ -140,6 +140,9 @@ static bool return_lines(struct rollback *rollback, const hf_line *lines, const 
     }
     for (size_t i = 0; i < count; i++) {
         requests[i] = return_request(rollback, &lines[i]);
+        if (!job_date(job, &requests[i])) {
+            return false;
+        }
     }
     hf_verdict verdict =
         hf_execute_requests(job_client(job), requests, count, job_options(job), &results);

@@ -36,7 +36,8 @@ static bool is_same(const char *a, const char *b)
 /* ---- the file ---- */
 
 static const char *const field_names[EVENT_FIELDS] = {
-    "order", "lines", "sku", "quantity", "warehouse", "id",
+    "order", "lines", "sku",       "quantity", "warehouse",
+    "id",    "time",  "condition", "from",     "destination",
 };
 
 static void write_word(struct buffer *out, const char *name, const char *value)
@@ -52,6 +53,9 @@ static void write_row(struct buffer *out, const struct event_row *row)
     buffer_printf(&value, "%s", row->action->name);
     write_word(&value, "key", row->key);
     write_word(&value, "queue", row->queue);
+    write_word(&value, "as", row->as);
+    write_word(&value, "net-of", row->net_of_confirmed ? "confirmed" : NULL);
+    write_word(&value, "net-of", row->net_of_unsellable ? "unsellable" : NULL);
     for (int i = 0; i < EVENT_FIELDS; i++) {
         write_word(&value, field_names[i], row->fields[i]);
     }
@@ -69,7 +73,7 @@ static void compare_rows(const struct event_row *row, const struct event_row *ag
     /* What becomes of an event is told as JSON, with the row's name. */
     bool same = bytes_is_utf8(bytes_of_string(row->name)) && strcmp(row->name, again->name) == 0 &&
                 row->action == again->action && is_same(row->key, again->key) &&
-                is_same(row->queue, again->queue);
+                is_same(row->queue, again->queue) && is_same(row->as, again->as);
     for (int i = 0; i < EVENT_FIELDS; i++) {
         same = same && is_same(row->fields[i], again->fields[i]);
     }
@@ -102,9 +106,10 @@ static void write_rows_again(const struct event_rows *rows)
 /* ---- the message ---- */
 
 /* What the ledger may count on; how large texts may be, it judges itself. */
-static void check_command(const hf_command *command)
+static void check_command(const struct event *event)
 {
-    if (*command->order_id == '\0' || strlen(command->request_id) > LIMIT_ID_BYTES ||
+    const hf_command *command = &event->request.command;
+    if (*event->subject == '\0' || strlen(command->request_id) > LIMIT_ID_BYTES ||
         command->line_count > LIMIT_LINES) {
         fail("no such command", command->request_id);
     }
@@ -118,7 +123,8 @@ static void check_command(const hf_command *command)
 static void compare_commands(const hf_command *command, const hf_command *again)
 {
     bool same = command->kind == again->kind && command->line_count == again->line_count &&
-                strcmp(command->order_id, again->order_id) == 0 &&
+                is_same(command->order_id, again->order_id) && is_same(command->sku, again->sku) &&
+                command->quantity == again->quantity &&
                 strcmp(command->request_id, again->request_id) == 0;
     for (size_t i = 0; same && i < command->line_count; i++) {
         const hf_line *line = &command->lines[i];
@@ -158,7 +164,7 @@ static void take_message(const struct event_rows *rows, struct bytes body)
         fail("written again it is another event", text);
     }
     if (event.row->action->kind != 0) {
-        check_command(&event.request.command);
+        check_command(&event);
         compare_commands(&event.request.command, &again.request.command);
     }
     event_free(&event);

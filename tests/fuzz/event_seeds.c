@@ -27,6 +27,12 @@ void write_seeds(void)
                 "warehouse=site id=nonce\r\nexport order_timeout=ignore\n",
                 "{\"event\": \"ORDER_CREATED\", \"order_id\": \"1\", \"rows\": [{\"article\": "
                 "\"MUG\", \"n\": 1, \"site\": 3}], \"nonce\": 9}");
+    write_event("order.paid = set net-of=confirmed\n",
+                "{\"sku\": \"MUG\", \"qty\": 0, \"as_of\": \"2026-11-20T11:05:00+01:00\"}");
+    write_event("order.paid = mark as=discard time=at\n",
+                "{\"sku\": 1, \"qty\": 1, \"from_condition\": \"damaged\", \"at\": 1795169100}");
+    write_event("order.paid = return\n", "{\"order_id\": 1, \"sku\": 1, \"qty\": 1, \"condition\": "
+                                         "\"damaged\", \"destination\": 2}");
     write_event("order.paid = 'sell' # at once\n",
                 "{\"order_id\": 1, \"sku\": \"MUG\", \"qty\": 1}");
 }

@@ -76,7 +76,7 @@ if has_fuzzer and not sanitized
     'event': {
       'suite': 'gateway',
       'sources': files('memory_file.c', '../../support/daemon/config_file.c', '../../support/daemon/option_value.c',
-        '../../gateway/queue/event_reader.c', '../../gateway/queue/event_rows.c') + base_parsers,
+        '../../gateway/event_time.c', '../../rpc/json/well_known.c', '../../gateway/queue/event_reader.c', '../../gateway/queue/event_rows.c') + base_parsers,
       'generated': [],
       'libraries': ['-ljansson', '-lisal', '-lm'],
       'seeds': base_dep,

@@ -16,8 +16,9 @@ import harness
 import inventory_service_pb2 as stocks
 import inventory_service_pb2_grpc
 from broker_install import Missing
-from cluster import adjust_stock, set_stock
+from cluster import adjust_stock, get_stock, set_stock
 from harness import wait_until
+from holdfast.v1 import ledger_pb2
 
 
 def by_id(heard):
@@ -248,6 +249,36 @@ class Events(QueueCase):
         self.assertIsNone(shop.take_unreadable())
         wait_until(lambda: sum(told["count"] for told in gateway.log_events("events can't be read")) == len(wrong) - 1, "the log does not count them")
 
+    def test_events_of_a_warehouse_system(self):
+        rows = harness.WORK.new("rows") / "events.conf"
+        actions = ("hold-paid", "confirm", "deduct", "return as=inspection", "set net-of=confirmed", "adjust", "mark as=damaged")
+        rows.write_text("".join(f"{name} = {action}\n" for name, action in zip(("Bought", "Paid", "Shipped", "Returned", "Level", "Moved", "Broken"), actions)))
+        product = self.new_stock(20)
+        self.start_gateway("--events", rows)
+        shop = self.open_shop("*")
+
+        def send(name, result, *stock, **data):
+            """Sends the event twice: the duplicate changes nothing."""
+            for _ in range(2):
+                shop.send(name, {"sku": product, **data})
+                [(key, told)] = shop.hear()
+                self.assertEqual((key, self.stock_of(product)), (result, stock), told)
+            return told["data"]
+
+        send("Bought", "StockConfirmed", 20, 2, order_id="bought", quantity=2)
+        send("inventory_lock", "StockReserved", 20, 5, order_id="cart", quantity=3)
+        send("Paid", "StockConfirmed", 20, 5, order_id="cart")
+        dropped, observed = harness.instant(), harness.instant()
+        send("Shipped", "StockDeducted", 17, 2, order_id="cart")
+        self.assertRegex(send("Level", "StockSet", 16, 2, quantity=14, as_of=observed)["import_id"], r"^Level:\d+$")
+        self.assertEqual(send("Level", "StockSetFailed", 16, 2, quantity=15, as_of=dropped)["reason"], "COUNT_STALE")
+        send("Moved", "StockAdjusted", 16, 2, quantity=-1, occurred_at=dropped)
+        send("Moved", "StockAdjusted", 20, 2, quantity=4, event_id="delivery")
+        send("Returned", "StockReturned", 21, 2, order_id="cart", quantity=1)
+        send("Broken", "StockMarked", 21, 2, quantity=2, event_id="crack")
+        stock = self.ledger.GetStock(get_stock(str(product))).stock
+        self.assertEqual((stock.confirmed, stock.inspection, stock.damaged), (2, 1, 2))
+
     def test_inventory_events(self):
         """As a shop tests its own stock service."""
         inventory = inventory_service_pb2_grpc.InventoryServiceStub(self.start_gateway().channel)
@@ -333,6 +364,21 @@ class Changes(QueueCase):
     def publisher(self, several):
         """The one that began last."""
         return max(several, key=lambda each: max((event["time"] for event in each.log_events("publishing changes")), default=""))
+
+    def test_tells_what_is_available(self):
+        product = str(self.new_product())
+        self.ledger.PutWarehouse(ledger_pb2.PutWarehouseRequest(warehouse=7, name="Annex", request_id="open"))
+        self.ledger.SetStock(set_stock(product, 2, warehouse=7))
+        self.start_gateway()
+        shop = self.open_shop("change.#", "warehouse.#")
+        self.ledger.MarkStock(ledger_pb2.MarkStockRequest(sku=product, warehouse=7, quantity=2, condition=ledger_pb2.DAMAGED, request_id="mark"))
+        self.ledger.PutWarehouse(ledger_pb2.PutWarehouseRequest(warehouse=7, enabled=False, request_id="close"))
+        heard = {}
+        while not {f"change.SOLD_OUT.{product}", "warehouse.WAREHOUSE_DISABLED.7"} <= heard.keys():
+            heard.update(shop.hear())
+        mark = heard[f"change.MARK.{product}"]["data"]
+        self.assertEqual((mark["available_before"], mark["available_after"], mark["damaged_after"]), (2, 0, 2))
+        self.assertEqual(heard["warehouse.WAREHOUSE_DISABLED.7"]["event"], "WarehouseChanged")
 
     def test_one_works_whoever_dies(self):
         """Orders come in and changes go out while gateways are killed: each order is sold once, and every change is told in order."""

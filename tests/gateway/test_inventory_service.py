@@ -49,6 +49,14 @@ class WrongPort(InventoryCase):
 class Products(InventoryCase):
     """The calls that say product_id and lock_key."""
 
+    def test_mark_paid(self):
+        product = self.new_stock(10)
+        self.service.Lock(sell_info(self.order, (product, 2)))
+        self.service.MarkPaid(shop.MarkPaidRequest(order_id=self.order))
+        self.assertEqual(self.ledger.GetStock(ledger_pb2.GetStockRequest(sku=str(product))).stock.confirmed, 2)
+        self.service.Reback(sell_info(self.order, (product, 2)))
+        self.assertRefused("FAILED_PRECONDITION", self.service.MarkPaid, shop.MarkPaidRequest(order_id=self.order))
+
     def test_stocks(self):
         product, other, unknown = self.new_product(), self.new_stock(3), self.new_product()
         made = self.service.SetInventory(shop.SetInventoryRequest(product_id=product, stock=10, operator="ann"))

@@ -25,6 +25,12 @@ class Products(paths.TestCase):
     def line(self, product, quantity=2, **more):
         return {"product_id": product, "quantity": quantity, "order_id": self.order, **more}
 
+    def test_mark_paid(self):
+        product = self.new_stock(10)
+        self.call("POST", f"{API}/reserve", self.line(product))
+        self.assertDone(self.call("POST", f"{API}/paid", {"order_id": self.order}))
+        self.assertEqual(self.ledger.GetStock(cluster.get_stock(product)).stock.confirmed, 2)
+
     def test_a_stock(self):
         product = self.new_stock(10)
         self.call("POST", f"{API}/reserve", self.line(product, 3))

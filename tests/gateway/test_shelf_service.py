@@ -2,10 +2,10 @@
 """shelf.Inventory, a shop's inventory under /inventory, by Python's http.client and curl: each operation, with its answers and its errors."""
 
 import paths  # first: it finds grpcio and the stubs, as gateways.py does
-from holdfast.v1 import ledger_pb2
 
 import cluster
 import harness
+from holdfast.v1 import ledger_pb2
 
 
 class Shelf(paths.TestCase):
@@ -42,6 +42,35 @@ class Shelf(paths.TestCase):
         body = {"product_id": f"shelf-{self.new_product()}", "initial_stock": 4}
         for _ in range(2):
             self.assertDone(self.call("POST", "/inventory", body, Idempotency_Key=self.order), 201, total_stock=4)
+
+    def test_a_paid_order_is_held_until_it_is_shipped(self):
+        product = self.new_stock(10)
+        self.assertFailed(self.post("paid", {"order_id": self.order}), 404, "not_found")
+        self.assertDone(self.post("reserve", self.line(product)))
+        for _ in range(2):
+            self.assertDone(self.post("paid", {"order_id": self.order}))
+        self.assertEqual(self.ledger.GetStock(cluster.get_stock(product)).stock.confirmed, 2)
+        self.assertDone(self.post("deduct", {"order_id": self.order}))
+        self.assertDone(self.post("paid", {"order_id": self.order}))
+        self.assertEqual(self.stock_of(product), (8, 0))
+
+    def test_logs_leave_damaged_units_out(self):
+        product = self.new_stock(10)
+        self.ledger.MarkStock(ledger_pb2.MarkStockRequest(sku=product, quantity=3, condition=ledger_pb2.DAMAGED, request_id=self.order))
+        self.assertDone(self.post("reserve", self.line(product)))
+        logs = self.call("GET", f"/inventory/logs/{product}")[1]["logs"]
+        self.assertEqual([(log["available_before"], log["available_after"]) for log in logs], [(7, 5), (0, 10)])
+
+    def test_late_reports(self):
+        product = self.new_stock(10)
+        self.assertDone(self.post("reserve", self.line(product)))
+        shipped, observed = harness.instant(), harness.instant()
+        self.assertDone(self.post("restock", {"product_id": product, "quantity": 5}))
+        self.assertDone(self.call("POST", "/inventory/adjust", {"product_id": product, "new_stock": 8}, Occurred_At=observed), total_stock=13)
+        self.assertDone(self.call("POST", "/inventory/deduct", {"order_id": self.order}, Occurred_At=shipped))
+        self.assertEqual(self.stock_of(product), (13, 0))
+        self.assertFailed(self.call("POST", "/inventory/restock", {"product_id": product, "quantity": 5}, Occurred_At="noon"), 400, "invalid_argument", "RFC 3339")
+        self.assertFailed(self.call("POST", "/inventory/reserve", self.line(product), Occurred_At=shipped), 400, "invalid_argument", "occurred-at")
 
     def test_checks(self):
         a, b = self.new_stock(5), self.new_stock(0)

@@ -2,6 +2,7 @@
 """inventory.StockService, called by Python's grpcio: each operation, with its answers and its errors."""
 
 import gateways  # first: it finds grpcio and the stubs
+import harness
 import stock_service_pb2 as shop
 import stock_service_pb2_grpc
 from cluster import get_order, set_stock, verdict_name
@@ -41,6 +42,15 @@ class StockService(gateways.TestCase):
         self.assertRefused("NOT_FOUND", self.service.GetStock, shop.SkuId(sku_id=unknown), str(unknown))
         self.assertRefused("NOT_FOUND", self.service.BatchGetStock, shop.SkuIds(sku_ids=[a, unknown]), str(unknown))
         self.assertRefused("INVALID_ARGUMENT", self.service.GetStock, shop.SkuId())
+
+    def test_a_late_rollback_is_in_the_newer_observation(self):
+        sku = self.new_stock(10)
+        order = order_stock(self.order, (sku, 2))
+        self.assertTrue(self.service.DeductStock(order).success)
+        returned = harness.instant()
+        self.ledger.SetStock(set_stock(str(sku), 10))
+        self.assertTrue(self.service.RollbackStock(order, metadata=[("occurred-at", returned)]).success)
+        self.assertEqual(self.stock_of(sku), (10, 0))
 
     def test_can_it_be_sold(self):
         a, b, unknown = self.new_stock(10), self.new_stock(1), self.new_product()

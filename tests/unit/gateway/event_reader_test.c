@@ -83,17 +83,23 @@ static void unknown_events_come_with_advice(void **state)
 
 /* ---- the file ---- */
 
-static void assert_file_refused(const char *text, const char *words)
+static bool read_file(struct event_rows *rows, const char *text, struct error *error)
 {
     char path[] = "/tmp/holdfast-events-XXXXXX";
     int file = mkstemp(path);
-    struct event_rows rows;
-    struct error error;
     assert_true(file >= 0);
     assert_int_equal(write(file, text, strlen(text)), (ssize_t)strlen(text));
     close(file);
-    assert_false(event_rows_read(&rows, path, &error));
+    bool is_read = event_rows_read(rows, path, error);
     unlink(path);
+    return is_read;
+}
+
+static void assert_file_refused(const char *text, const char *words)
+{
+    struct event_rows rows;
+    struct error error;
+    assert_false(read_file(&rows, text, &error));
     if (strstr(error.text, words) == NULL) {
         fail_msg("\"%s\" is not in \"%s\"", words, error.text);
     }
@@ -113,6 +119,96 @@ static void the_file_is_utf_8(void **state)
     assert_file_refused("OrderPaid = deduct order=num\xe9ro\n", "UTF-8");
 }
 
+static void options_that_an_action_would_ignore_are_refused(void **state)
+{
+    (void)state;
+    assert_file_refused("E = hold time=at\n", "does not take time=");
+    assert_file_refused("E = sell as=damaged\n", "does not take as=");
+    assert_file_refused("E = mark destination=to\n", "does not take destination=");
+    assert_file_refused("E = adjust net-of=confirmed\n", "net-of");
+    assert_file_refused("E = set net-of=reserved\n", "net-of");
+    assert_file_refused("E = mark as=broken\n", "unknown condition");
+}
+
+/* ---- times, conditions and stock events ---- */
+
+/* Reads an event named E with these members. Returns "" or the error, and the request's scalars. */
+static const char *read_as(const char *action, const char *members, hf_request *request)
+{
+    static struct error error;
+    struct event_rows rows;
+    struct event event;
+    char text[300];
+    snprintf(text, sizeof text, "E = %s\n", action);
+    assert_true(read_file(&rows, text, &error));
+    snprintf(text, sizeof text, "{\"event\": \"E\", \"order_id\": 1, \"sku\": \"MUG\", %s}",
+             members);
+    bool is_read = event_read(&event, &rows, &nameless, bytes_of_string(text), &error);
+    if (is_read) {
+        *request = event.request;
+        event_free(&event);
+    }
+    event_rows_free(&rows);
+    return is_read ? "" : error.text;
+}
+
+static void times_have_three_forms(void **state)
+{
+    (void)state;
+    static const char *const forms[] = {"\"num\": 0, \"as_of\": \"2026-11-20T11:05:00+01:00\"",
+                                        "\"num\": 0, \"as_of\": 1795169100",
+                                        "\"num\": 0, \"asOf\": \"1795169100000\""};
+    hf_request request;
+    for (size_t i = 0; i < sizeof forms / sizeof *forms; i++) {
+        assert_string_equal(read_as("set net-of=confirmed", forms[i], &request), "");
+        assert_int_equal(request.as_of_ms, 1795169100000);
+        assert_true(request.net_of_confirmed && !request.net_of_unsellable);
+    }
+    assert_non_null(
+        strstr(read_as("set", "\"num\": 1, \"as_of\": \"2026-11-20 11:05\"", &request), "offset"));
+    assert_non_null(
+        strstr(read_as("set", "\"num\": 1, \"as_of\": 20261120", &request), "valid time"));
+    assert_non_null(strstr(read_as("set", "\"num\": 1, \"event_id\": 1", &request), "has no"));
+}
+
+static void a_sale_is_dated_only_on_request(void **state)
+{
+    (void)state;
+    hf_request request;
+    assert_string_equal(read_as("sell", "\"num\": 1, \"occurred_at\": \"today\"", &request), "");
+    assert_int_equal(request.occurred_at_ms, 0);
+    assert_string_equal(read_as("sell time=at", "\"num\": 1, \"at\": 1795169100", &request), "");
+    assert_int_equal(request.occurred_at_ms, 1795169100000);
+    assert_string_equal(read_as("sell time=at", "\"num\": 1", &request), "the event has no at");
+}
+
+static void a_stock_event_needs_an_identity(void **state)
+{
+    (void)state;
+    hf_request request;
+    assert_non_null(strstr(read_as("adjust", "\"num\": -1", &request), "duplicate"));
+    assert_string_equal(read_as("adjust", "\"num\": -1, \"event_id\": 7", &request), "");
+    assert_int_equal(request.command.quantity, -1);
+}
+
+static void an_event_overrides_the_default_condition(void **state)
+{
+    (void)state;
+    hf_request request;
+    assert_string_equal(read_as("return as=inspection", "\"num\": 1", &request), "");
+    assert_true(request.condition == HF_V1_CONDITION_INSPECTION && !request.has_destination);
+    assert_string_equal(read_as("return as=inspection",
+                                "\"num\": 1, \"condition\": \"DISCARD\", \"destination\": 2",
+                                &request),
+                        "");
+    assert_true(request.discard && request.condition == HF_V1_CONDITION_UNSPECIFIED);
+    assert_true(request.has_destination && request.destination == 2);
+    assert_non_null(strstr(
+        read_as("return", "\"items\": [{\"sku\": 1, \"num\": 1, \"condition\": \"damaged\"}]",
+                &request),
+        "its own"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -122,6 +218,11 @@ int main(void)
         cmocka_unit_test(unknown_events_come_with_advice),
         cmocka_unit_test(an_event_has_a_name_and_one_line),
         cmocka_unit_test(the_file_is_utf_8),
+        cmocka_unit_test(options_that_an_action_would_ignore_are_refused),
+        cmocka_unit_test(times_have_three_forms),
+        cmocka_unit_test(a_sale_is_dated_only_on_request),
+        cmocka_unit_test(a_stock_event_needs_an_identity),
+        cmocka_unit_test(an_event_overrides_the_default_condition),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
