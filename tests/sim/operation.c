@@ -8,6 +8,7 @@
 #include "operation.h"
 
 #include "moves.h"
+#include "shelf.h"
 
 #include <assert.h>
 #include <stddef.h>
@@ -159,6 +160,8 @@ static void proposal_result(struct proposal *proposal, const struct ledger_resul
         world_count(world, STAT_REFUSALS);
     } else if (operation->raises_to != 0 && !result->replayed) {
         world_count(world, STAT_RAISES);
+    } else if (operation->answered == 1 && operation->shelf_stat != STAT_COUNT) {
+        world_count(world, operation->shelf_stat);
     }
     if (result->replayed && result->verdict != LEDGER_OK && !result->has_stock) {
         world_count(world, STAT_KEPT_REFUSALS);
@@ -379,6 +382,7 @@ static void encode(struct operation *operation, struct request *request)
                      bytes_of(data->data + begin, data->len - begin));
         lines += ledger_command_weight(&command);
     }
+    operation->shelf_stat = shelf_stat(&request->commands[0]);
     if (request->commands[0].kind == LEDGER_RAISE_VERSION) {
         operation->raises_to = request->commands[0].version;
     }

@@ -52,6 +52,7 @@ struct operation {
     size_t answered;
     bool has_more; /* the command that was answered last: other results of it follow */
 
+    enum stat shelf_stat; /* of its first command */
     unsigned raises_to; /* a raise of the ledger's version, which its node judges first; 0: none */
     uint64_t shown_index; /* the highest that its answers name */
     bool is_with_core;

@@ -527,6 +527,9 @@ void plan_bend(struct plan *plan, struct random *random, enum climate climate)
         bend_to_damage(plan, random);
         plan->damage_gap_us = can_be_repaired(plan) ? plan->damage_gap_us : 0;
         break;
+    case CLIMATE_SHELF:
+        plan->has_erp = true;
+        break;
     case CLIMATE_HELD_UP:
         bend_to_held_up(plan, random);
         break;

@@ -69,6 +69,7 @@ static inline const char *fault_name(uint64_t fault)
     X(UPGRADES, "upgrades")                                                                        \
     X(LOW_DISKS, "low-disks")                                                                      \
     X(REPLACEMENTS, "replacements")                                                                \
+    X(SHELF, "shelf")                                                                              \
     X(DAMAGE, "damage")                                                                            \
     X(HELD_UP, "held-up")
 
@@ -148,6 +149,7 @@ struct plan {
     unsigned order_count; /* that are about at any time */
     int64_t longest_ttl_ms;
     unsigned request_weights[REQUEST_KINDS];
+    bool has_erp;            /* requests use the additions of shelf.h */
     unsigned stale_permille; /* of reads */
     unsigned floor_permille; /* reads that name the index that they must show */
 

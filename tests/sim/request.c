@@ -11,6 +11,7 @@
 
 #include "base/limits.h"
 #include "moves.h"
+#include "shelf.h"
 
 static const char *const skus[] = {"A", "AA", "B", "b", "widget", "Widget"};
 
@@ -335,6 +336,9 @@ static void draw_command(struct request *request, size_t place, enum request_kin
     } else {
         draw_order_command(request, place, kind, random, plan, origin->total);
     }
+    if (plan->has_erp) {
+        shelf_rewrite(request, place, random, origin);
+    }
     if (ledger_command_needs_request_id(command) || plan->held_up_permille != 0 ||
         sim_random_chance(random, 200)) {
         command->request_id = draw_request_id(request, place, random, origin);
@@ -342,7 +346,9 @@ static void draw_command(struct request *request, size_t place, enum request_kin
     command->requested_at_ms = requested_at_ms;
     command->actor = bytes_of_string(request->actor);
     command->remark = bytes_of(remark, (size_t)sim_random_below(random, strlen(remark) + 1));
-    take_later_form(request, place, plan, origin->total + place);
+    if (!command->confirm) {
+        take_later_form(request, place, plan, origin->total + place);
+    }
 }
 
 static void draw_read(struct request *request, enum request_kind kind, struct random *random,

@@ -18,6 +18,13 @@
     X(AGES, "that tell their age", true)                                                           \
     X(TOGETHER, "commands made together", true)                                                    \
     X(ON_THEIR_WAY, "sums with units on their way", true)                                          \
+    X(OBSERVATIONS, "observations with as_of", false)                                              \
+    X(LATE_MOVEMENTS, "movements with occurred_at", false)                                         \
+    X(UNDOS, "imports undone", false)                                                              \
+    X(CONFIRMATIONS, "orders confirmed", false)                                                    \
+    X(MARKS, "units marked", false)                                                                \
+    X(DESTINATIONS, "arrivals with a destination", false)                                          \
+    X(LOSSES, "transfers lost", false)                                                             \
     X(NOT_EXECUTED, "surely not executed", true)                                                   \
     X(UNKNOWN, "outcomes unknown", true)                                                           \
     X(RETRIES, "retries under the same identity", true)                                            \
@@ -132,6 +139,13 @@
 /* What a climate (plan.h) is for, and others hardly meet: X(climate, name) must be above 0 over any
  * longer list of its seeds. */
 #define STATS_OF_CLIMATES(X)                                                                       \
+    X("shelf", OBSERVATIONS)                                                                       \
+    X("shelf", LATE_MOVEMENTS)                                                                     \
+    X("shelf", UNDOS)                                                                              \
+    X("shelf", CONFIRMATIONS)                                                                      \
+    X("shelf", MARKS)                                                                              \
+    X("shelf", DESTINATIONS)                                                                       \
+    X("shelf", LOSSES)                                                                             \
     X("damage", DAMAGED_MAJORITIES)                                                                \
     X("damage", HALTED_STARTS)                                                                     \
     X("damage", ABSTENTIONS)                                                                       \

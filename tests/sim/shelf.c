@@ -1,0 +1,131 @@
+/*
+ * shelf.c - see shelf.h.
+ */
+#include "shelf.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+/* Mostly the last seconds; sometimes ahead of the ledger's clock, by little or by too much. */
+static int64_t draw_time(struct random *random, const struct request_origin *origin)
+{
+    int64_t offset_ms =
+        (int64_t)sim_random_below(random, sim_random_chance(random, 900) ? 3000 : 20000);
+    return origin->wall_ms + (sim_random_chance(random, 100) ? offset_ms : -offset_ms);
+}
+
+static enum ledger_condition draw_condition(struct random *random)
+{
+    return (enum ledger_condition)sim_random_between(random, LEDGER_SELLABLE, LEDGER_INSPECTION);
+}
+
+/* All clients share the imports, of which a few are recent. */
+static struct bytes draw_import(struct request *request, size_t place, struct random *random,
+                                const struct request_origin *origin)
+{
+    snprintf(request->transfer_ids[place], sizeof request->transfer_ids[place], "i%" PRIu64,
+             origin->total / 20 + sim_random_below(random, 3));
+    return bytes_of_string(request->transfer_ids[place]);
+}
+
+static void observe(struct request *request, size_t place, struct random *random,
+                    const struct request_origin *origin)
+{
+    struct ledger_command *command = &request->commands[place];
+    if (sim_random_chance(random, 150)) {
+        *command = (struct ledger_command){.kind = LEDGER_UNDO_IMPORT};
+    } else if (sim_random_chance(random, 800)) {
+        command->has_expected_version = false;
+        command->expected_version = 0;
+        command->as_of_ms = draw_time(random, origin);
+        command->net_of_confirmed = sim_random_chance(random, 250);
+        command->net_of_unsellable = sim_random_chance(random, 250);
+    }
+    if (command->kind == LEDGER_UNDO_IMPORT || sim_random_chance(random, 500)) {
+        command->import_id = draw_import(request, place, random, origin);
+    }
+}
+
+static void mark(struct ledger_command *command, struct random *random)
+{
+    *command = (struct ledger_command){
+        .kind = LEDGER_MARK_STOCK, .sku = command->sku, .warehouse = command->warehouse};
+    command->quantity = (int64_t)sim_random_between(random, 1, 4);
+    command->from_condition = draw_condition(random);
+    command->force = sim_random_chance(random, 200);
+    command->discard = sim_random_chance(random, 250);
+    if (!command->discard) {
+        command->condition = (enum ledger_condition)(command->from_condition % 3 + 1);
+    }
+}
+
+static void give_destination(struct ledger_command *command, struct random *random)
+{
+    command->discard = sim_random_chance(random, 200);
+    if (!command->discard) {
+        command->condition = draw_condition(random);
+        command->has_destination = sim_random_chance(random, 300);
+        command->destination = command->has_destination ? 2 : 0;
+    }
+}
+
+static bool is_movement(enum ledger_command_kind kind)
+{
+    return kind == LEDGER_ADJUST_STOCK || kind == LEDGER_DEDUCT || kind == LEDGER_DEDUCT_NOW ||
+           kind == LEDGER_RETURN_ORDER || kind == LEDGER_CANCEL || kind == LEDGER_TRANSFER ||
+           kind == LEDGER_SHIP_TRANSFER || kind == LEDGER_RECEIVE_TRANSFER ||
+           kind == LEDGER_CANCEL_TRANSFER;
+}
+
+void shelf_rewrite(struct request *request, size_t place, struct random *random,
+                   const struct request_origin *origin)
+{
+    struct ledger_command *command = &request->commands[place];
+    enum ledger_command_kind kind = command->kind;
+    if (sim_random_chance(random, 400)) {
+        return;
+    }
+    if (kind == LEDGER_SET_STOCK) {
+        observe(request, place, random, origin);
+    } else if (kind == LEDGER_ADJUST_STOCK && sim_random_chance(random, 500)) {
+        mark(command, random);
+    } else if (kind == LEDGER_RESERVE && sim_random_chance(random, 400)) {
+        command->confirm = true;
+        command->has_ttl = false;
+        command->ttl_ms = 0;
+    } else if ((kind == LEDGER_DEDUCT || kind == LEDGER_RELEASE) &&
+               sim_random_chance(random, 400)) {
+        *command = (struct ledger_command){
+            .kind = LEDGER_CONFIRM, .order_id = command->order_id, .reacquire = command->reacquire};
+    } else if (kind == LEDGER_RETURN_ORDER || kind == LEDGER_RECEIVE_TRANSFER) {
+        give_destination(command, random);
+    } else if (kind == LEDGER_CANCEL_TRANSFER) {
+        command->lost = true;
+    }
+    if (is_movement(command->kind) && sim_random_chance(random, 600)) {
+        command->occurred_at_ms = draw_time(random, origin);
+    }
+}
+
+enum stat shelf_stat(const struct ledger_command *command)
+{
+    if (command->kind == LEDGER_MARK_STOCK) {
+        return STAT_MARKS;
+    }
+    if (command->kind == LEDGER_UNDO_IMPORT) {
+        return STAT_UNDOS;
+    }
+    if (command->kind == LEDGER_CONFIRM) {
+        return STAT_CONFIRMATIONS;
+    }
+    if (command->lost) {
+        return STAT_LOSSES;
+    }
+    if (command->discard || command->condition != LEDGER_CONDITION_UNSPECIFIED) {
+        return STAT_DESTINATIONS;
+    }
+    if (command->as_of_ms != 0) {
+        return STAT_OBSERVATIONS;
+    }
+    return command->occurred_at_ms != 0 ? STAT_LATE_MOVEMENTS : STAT_COUNT;
+}
