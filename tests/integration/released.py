@@ -133,6 +133,16 @@ def find(commit=FIRST):
     return release
 
 
+def gateway_of(release):
+    """The gateway of a release that `find` has returned. Few tests need it, so it is built on demand."""
+    with (release.directory / "lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        program = release.build / "gateway" / "holdfast-gateway"
+        if not program.exists():
+            _run("ninja", "-C", release.build, "-j", JOBS, "gateway/holdfast-gateway")
+    return program
+
+
 def stored_parts(line):
     """An answer without the log's index as of when it was given; a line of history has one of its own."""
     answer = json.loads(line)
@@ -163,5 +173,6 @@ if __name__ == "__main__":
     try:
         for each in COMMITS:
             print(find(each).directory)
+        gateway_of(find(SECOND))
     except unittest.SkipTest as missing:
         harness.skip_program(missing)

@@ -1,10 +1,14 @@
 #!/usr/bin/python3
 """A cluster of each release becomes one of today's, node by node and under load; until the ledger's version is raised it can go back, and after it
-every listing has what was written before."""
+every listing has what was written before. The clients of the second release work throughout, also when the events of version 4 flow."""
+
+import json
+import time
 
 import harness  # first: it finds grpcio and the stubs
 import grpc
 import released
+import released_clients
 from certificates import Certificates
 from cluster import Client, adjust_stock, deduct, execute, reserve, set_stock
 from harness import HOLDFASTD, holdfast, seconds, wait_until
@@ -14,6 +18,7 @@ from load import SKUS, Load
 
 # Little load does here what days do elsewhere.
 FLAGS = ("--snapshot-log-entries", 500, "--log-segment-bytes", 64 << 10)
+NEW_KINDS = {"CORRECTION", "MARK", "WRITE_OFF", "POLICY", "RETIRE", "REVIVE", "CREATE", "LOST", "CONFIRM", "SOLD_OUT", "BACK_IN_STOCK"}
 
 
 class Upgrade:
@@ -47,6 +52,20 @@ class Upgrade:
         for node in [*cluster.followers(), cluster.leader()]:
             self.replace(cluster, node, program, meanwhile=lambda: load.wait_more(25, 60))
             load.wait_more(25, 60)
+            self.after_a_node()
+
+    def before_the_upgrade(self, cluster):
+        pass
+
+    def after_a_node(self):
+        pass
+
+    def after_the_raise(self):
+        """Returns the SKUs and the orders that these three steps have added."""
+        return [], []
+
+    def at_the_end(self, cluster):
+        pass
 
     def test_there_and_back_under_load(self):
         """Today's nodes would take TLS already, which those of the first release do not know."""
@@ -59,15 +78,18 @@ class Upgrade:
         load = Load(cluster)
         self.addCleanup(load.stop)
         load.wait_more(200, 60)
+        self.before_the_upgrade(cluster)
         for program in (HOLDFASTD, release.holdfastd, HOLDFASTD):
             self.replace_all(cluster, load, program)
             self.assertEqual([status.ledger_version for status in cluster.statuses()], 3 * [release.ledger_version], "nobody has raised it")
         self.raise_version(cluster)
         wait_whole(cluster)
+        skus, orders = self.after_the_raise()
         load.wait_more(200, 60)
         load.stop()
         load.check(self)
-        Listings(self, cluster, [*SKUS, "busy"]).check([order for told in load.told for order in told])
+        Listings(self, cluster, [*SKUS, "busy", *skus]).check([order for told in load.told for order in told] + orders)
+        self.at_the_end(cluster)
         cluster.check_sound()
 
     # ---- states ----
@@ -127,6 +149,93 @@ class FromFirstRelease(Upgrade, harness.TestCase):
 
 class FromSecondRelease(Upgrade, harness.TestCase):
     commit = released.SECOND
+
+    def before_the_upgrade(self, cluster):
+        """Leaves a count open and two adjustments pending, whose results differ between the old rules and the new."""
+        self.clients = released_clients.ReleasedClients(self, cluster)
+        self.clients.sell()
+        old = self.clients.holdfast
+        for sku, on_hand in (("two-shelves", 10), ("broken", 600), ("too-high", 600)):
+            old("stock", "set", sku, on_hand)
+        old("settings", "largest_adjustment=100", "larger_adjustments_wait=yes")
+        ledger = Client([node.client_address for node in cluster.nodes])
+        self.addCleanup(ledger.close)
+        asked = [("AdjustStock", adjust_stock("broken", -200, "breakage", actor="tom")), ("SetStock", set_stock("too-high", 40, actor="tom"))]
+        self.assertEqual([ledger.call(*each).verdict for each in asked], 2 * [ledger_pb2.AWAITS_APPROVAL])
+        old("count", "open", "winter", "two-shelves", "broken")
+        old("count", "submit", "winter", "two-shelves=6", "broken=400", "--actor", "tom")
+
+    def after_a_node(self):
+        self.clients.sell()
+
+    def after_the_raise(self):
+        old = self.clients.holdfast
+        self.clients.sell()
+        old("order", "sell", "released-meanwhile", "two-shelves=2", "too-high=5")
+        old("count", "submit", "winter", "two-shelves=2", "--add", "--actor", "tom")  # version 4 refuses this after a sale
+        old("count", "post", "winter", "--actor", "mia")  # in version 4 this ends the pending adjustment of "broken"
+        for number in (1, 2):
+            old("stock", "approve", number, "--actor", "mia")
+        sales = len(self.clients.orders) // 3
+        expected = {"two-shelves": 6, "broken": 200, "too-high": 35, "mug": 100 - 4 * sales, "plate": 100 - sales}
+        self.assertEqual({sku: self.clients.stock(sku)["on_hand"] for sku in expected}, expected)
+        return list(expected), [*self.clients.orders, "released-meanwhile"]
+
+    def cause_new_events(self, cluster):
+        """Every addition of version 4 that writes a new kind of row or event. Leaves 6 of 8 vases sellable, and 2 of those confirmed."""
+        ledger = Client([node.client_address for node in cluster.nodes])
+        self.addCleanup(ledger.close)
+        pb = ledger_pb2
+        now = {"seconds": int(time.time()) - 1}
+        earlier = {"seconds": now["seconds"] - 1}
+
+        def vases(quantity):
+            return [pb.Line(sku="vase", quantity=quantity)]
+
+        commands = [
+            ("SetStock", pb.SetStockRequest(sku="vase", on_hand=12, as_of=now, import_id="feed")),
+            ("AdjustStock", pb.AdjustStockRequest(sku="vase", change=-1, reason="DAMAGE", occurred_at=earlier)),
+            ("SetStock", pb.SetStockRequest(sku="vase", on_hand=0, import_id="mistake")),
+            ("UndoImport", pb.UndoImportRequest(import_id="mistake")),
+            ("Reserve", reserve("paid", ("vase", 2))),
+            ("Confirm", pb.ConfirmRequest(order_id="paid")),
+            ("MarkStock", pb.MarkStockRequest(sku="vase", quantity=2, condition=pb.DAMAGED)),
+            ("MarkStock", pb.MarkStockRequest(sku="vase", quantity=1, from_condition=pb.DAMAGED, discard=True)),
+            ("DeductNow", pb.DeductNowRequest(order_id="sold", lines=vases(1))),
+            ("ReturnOrder", pb.ReturnOrderRequest(order_id="sold", condition=pb.INSPECTION)),
+            ("ShipTransfer", pb.ShipTransferRequest(transfer_id="truck", lines=vases(3), to_warehouse=2)),
+            ("ReceiveTransfer", pb.ReceiveTransferRequest(transfer_id="truck", lines=vases(1), condition=pb.DAMAGED)),
+            ("CancelTransfer", pb.CancelTransferRequest(transfer_id="truck", lost=True)),
+            ("SetPolicy", pb.SetPolicyRequest(sku="vase", safety_stock=1)),
+            ("RetireSku", pb.RetireSkuRequest(sku="vase", warehouse=2)),
+            ("SetStock", pb.SetStockRequest(sku="vase", warehouse=2, on_hand=1)),
+            ("PutWarehouse", pb.PutWarehouseRequest(warehouse=2, enabled=False)),
+            ("PutWarehouse", pb.PutWarehouseRequest(warehouse=2, enabled=True)),
+        ]
+        for number, (method, request) in enumerate(commands):
+            request.request_id = f"new-{number}"
+            result = ledger.call(method, request)
+            self.assertEqual(result.verdict, pb.OK, f"{method}: {result}")
+
+    def at_the_end(self, cluster):
+        old = self.clients.holdfast
+        self.cause_new_events(cluster)
+        stock = self.clients.stock("vase")
+        self.assertEqual([stock[name] for name in ("on_hand", "reserved", "available")], [8, 2, 3])
+        self.assertEqual(json.loads(old("order", "get", "paid", "-o", "json"))["order"]["state"], "ACTIVE")
+        reads = {"stock history vase": "truck", "stock movements vase": "DEDUCT", "order history paid": "vase", "order list": "paid", "stock list": "vase"}
+        for read, word in reads.items():
+            for form in ("table", "json"):
+                self.assertIn(word, old(*read.split(), "-o", form), read)
+        for what in ("stock", "orders", "history"):
+            self.assertIn("vase", old("export", what))
+        old("order", "deduct", "paid")
+        self.assertEqual(self.clients.stock("vase")["on_hand"], 6)
+        self.clients.sell()
+        events = self.clients.check_feeds(last_order=self.clients.orders[-1])
+        kinds = {ledger_pb2.HistoryRow.Op.Name(event.change.op) for event in events}
+        self.assertLessEqual(NEW_KINDS, kinds)
+        self.assertEqual(sum(event.HasField("warehouse_change") for event in events), 2)
 
 
 if __name__ == "__main__":
