@@ -333,6 +333,9 @@ void state_change_stock(struct model *model, struct bytes sku, uint32_t warehous
 void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum history_op op,
                 struct moved by, struct bytes order_id, const struct ledger_command *command)
 {
+    if (by.reserved != 0 && confirm_is_confirmed(model, order_id)) {
+        by.confirmed = by.reserved;
+    }
     if (observations_move_late(model, sku, warehouse, op, by, order_id, command)) {
         return;
     }
@@ -353,9 +356,6 @@ void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum 
         by.inspection -= missing - damaged;
     }
     struct change *change = add_change(model, stock);
-    if (by.reserved != 0 && confirm_is_confirmed(model, order_id)) {
-        by.confirmed = by.reserved;
-    }
     change->row = make_row(model, op, &now, order_id, command);
     change->row.occurred_ms = by.occurred_ms;
     change->row.on_hand_after += by.on_hand;
