@@ -33,7 +33,7 @@ struct feed {
     const struct import *import;
     struct stock_list *list;
     char id[IMPORT_ID_BYTES];
-    uint8_t *outcomes; /* enum outcome, by row; the policy is next once it is not open */
+    enum outcome *outcomes; /* by row; the policy is next once it is not open */
     struct complaints refused;
     struct complaints notes;
 };
@@ -116,7 +116,7 @@ static bool settle_level(struct feed *feed, struct turn turn, const hf_result *r
 static bool settle(void *user, struct turn turn, const hf_result *result)
 {
     struct feed *feed = user;
-    uint8_t *outcome = &feed->outcomes[turn.item];
+    enum outcome *outcome = &feed->outcomes[turn.item];
     if (result->verdict == HF_OK && *outcome == OUTCOME_OPEN) {
         return settle_level(feed, turn, result);
     }
@@ -254,7 +254,7 @@ void import_feed(const struct import *import, struct stock_list *list)
         (zeroes && !missing_levels_add(import, list))) {
         return;
     }
-    feed.outcomes = memory_zalloc(stock_list_count(list) + 1);
+    feed.outcomes = memory_zalloc((stock_list_count(list) + 1) * sizeof *feed.outcomes);
     bool is_done =
         import->dry_run ? stock_list_look_up(list, verb, NULL, foresee, &feed) : send_rows(&feed);
     complaints_print(verb, &feed.notes);

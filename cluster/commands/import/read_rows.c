@@ -93,7 +93,7 @@ static uint64_t container_memory_bytes(void)
 /* A third of what the process may use, because arrays grow by doubling. */
 static uint64_t memory_budget(void)
 {
-    static const int resources[] = {RLIMIT_AS, RLIMIT_DATA};
+    static const unsigned resources[] = {RLIMIT_AS, RLIMIT_DATA};
     uint64_t allowed = container_memory_bytes();
     for (size_t i = 0; i < sizeof resources / sizeof *resources; i++) {
         struct rlimit limit;

@@ -42,6 +42,7 @@ static bool undo_batch(struct verb *verb, hf_v1_undo_totals *totals)
     batch.command.reason = request.command.reason != NULL ? request.command.reason : "UNDO";
     batch.command.remark = request.command.remark;
     hf_verdict verdict = VERB_CALL(verb, hf_call_request(verb->client, &batch, NULL, &result));
+    progress_clear();
     const hf_v1_undo_totals *reported = verdict == HF_OK ? hf_result_message(result)->undo : NULL;
     if (verdict == HF_OK) {
         *totals = reported != NULL ? *reported : *totals;
