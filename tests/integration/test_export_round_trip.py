@@ -218,6 +218,8 @@ class RoundTrip(CommandCase):
         files["transfers"].write_text(json.dumps(row) + "\n")
         target = Ledger(self)
         target.load(files, ["stock", "transfers"])
+        (departure,) = [row for row in target.read("export", "history") if row["op"] == "TRANSFER_OUT"]
+        self.assertEqual(departure["occurred_at"], "2020-11-20T07:35:00.000Z")
         self.assertEqual(target.state(), source.state())
 
     def test_random_ledgers(self) -> None:

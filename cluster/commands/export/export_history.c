@@ -58,6 +58,8 @@ static const char *const history_columns[] = {"sku",
                                               "safety_stock_before",
                                               "backorder_limit_before",
                                               "backorder_limit",
+                                              "occurred_at",
+                                              "import_id",
                                               NULL};
 
 struct history_export {
@@ -176,7 +178,10 @@ static void write_history_page(struct export *export, const struct history_page 
         sheet_uint(sheet, details->other_warehouse);
         sheet_text(sheet, details->approved_by);
         sheet_text(sheet, details->asked_by);
-        write_availability(sheet, hf_history_message_at(history->page, i));
+        const hf_v1_history_row *whole = hf_history_message_at(history->page, i);
+        write_availability(sheet, whole);
+        sheet_time(sheet, whole->occurred_at_ms);
+        sheet_text(sheet, whole->import_id);
         export->rows++;
     }
 }
