@@ -13,6 +13,12 @@ class Users(ClusterCase):
     def user(self, name):
         return next((each for each in self.json_lines("user", "list") if each["user"] == name), None)
 
+    def test_lines_of_a_batch_share_nothing(self):
+        lines = "user set batch-a sell --limits 'Reserve 5/s'\nuser set batch-b read --limits 7/s\nuser set batch-c\n"
+        self.holdfast("batch", "-", input=lines)
+        limits = [[(each["method"], each["per_second"]) for each in self.user(f"batch-{name}")["limits"]] for name in "abc"]
+        self.assertEqual(limits, [[("Reserve", 5)], [("", 7)], []])
+
     def test_users(self):
         self.assertEqual(self.holdfast("user", "set", "shop", "sell", "stock@2:TEA:x@3", "--remark", "web").stdout, "OK, shop has roles: sell, stock@2:TEA:x@3\n")
         shop = self.user("shop")

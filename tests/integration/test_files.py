@@ -498,7 +498,7 @@ class Exports(harness.TestCase):
         self.assertIn("would overwrite the --after file", run("export", "history", directory / "1.csv", "--after", directory / "1.csv", status=USAGE).stderr)
         run("export", "stock", directory / "stock.csv")
         run("export", "history", "--after", directory / "stock.csv", status=USAGE)
-        self.assertEqual(len(rows("1.csv")), 2)
+        self.assertEqual([row["op"] for row in rows("1.csv")], ["SET", "SET", "POLICY"])
 
     def change(self, cluster, number):
         result = cluster.leader().stubs.ledger.AdjustStock(adjust_stock("s0007", 1, f"change-{number}"))

@@ -39,7 +39,10 @@ class Changes(unittest.TestCase):
         for key in ("created_at", "updated_at"):
             self.assertRegex(got["stock"].pop(key), TIME)
         self.assertEqual(got["stock"].pop("last_index"), got.pop("log_index"))
-        self.assertEqual(got["stock"].pop("confirmed"), 0)
+        self.assertRegex(got["stock"].pop("observed_at"), TIME)
+        self.assertEqual(got.pop("correction"), 10)
+        added = {"confirmed": 0, "damaged": 0, "inspection": 0, "shortfall": 0, "sellable": 10, "available_if_enabled": 10}
+        self.assertEqual({key: got["stock"].pop(key) for key in added}, added)
         self.assertEqual(got, {
             "verdict": "OK", "replayed": False, "message": "done", "log_position": 0,
             "order_state": "STATE_UNSPECIFIED", "existed": False, "failed_lines": [],
