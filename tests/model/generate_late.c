@@ -187,8 +187,8 @@ void generator_make_late(struct generator *g, struct sequence *sequence, uint32_
     sequence->entry_lines = chance(g, 500) ? 12 : sequence->entry_lines;
     for (g->ledger_ms = g->time_ms; shop.round < commands; shop.round++) {
         if (chance(g, 600)) {
-            g->ledger_ms +=
-                chance(g, 3) ? (1 + below(g, 8)) * INT64_C(86400000) : below(g, 3) * STEP_MS;
+            g->ledger_ms += chance(g, 3) ? (1 + below(g, 8)) * INT64_C(86400000)
+                                         : (int64_t)below(g, 3) * STEP_MS;
             shop.entry = sequence_add(sequence, sequence->count + 1, g->ledger_ms, 0);
             shop.entry->reopen = chance(g, 20);
         }

@@ -70,6 +70,13 @@ static void assert_result(const Holdfast__V1__CommandResult *message,
         assert_int_equal(message->count->posted, result->count.posted);
     }
     assert_true(message->adjustment == result->adjustment);
+    assert_int_equal(message->correction, result->correction);
+    assert_int_equal(message->undo != NULL, result->has_undo);
+    if (message->undo != NULL) {
+        assert_int_equal(message->undo->restored, result->undo.restored);
+        assert_int_equal(message->undo->skipped, result->undo.skipped);
+        assert_int_equal(message->undo->done, result->undo.done);
+    }
     assert_int_equal(message->stock != NULL, result->has_stock);
     if (message->stock != NULL) {
         assert_sku(message->stock->sku, result->stock_sku);
@@ -145,6 +152,9 @@ static void a_full_result_is_read_as_it_was(void **state)
         .has_count = true,
         .count = {.lines = 3, .counted = 2, .posted = 1},
         .adjustment = UINT64_MAX,
+        .correction = -3,
+        .has_undo = true,
+        .undo = {.restored = 5, .skipped = 1, .done = true},
         .has_stock = true,
         .stock_sku = BYTES_LITERAL("A"),
         .stock_warehouse = 2,
