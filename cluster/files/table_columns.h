@@ -32,9 +32,16 @@ struct table_layout {
     const struct table_column *columns;
     int kind;                 /* among the layouts of one kind, the first that fits wins */
     const char *const *marks; /* names that identify the program that wrote the file */
+    bool is_own;              /* that program is holdfast export */
     bool is_fallback;         /* chosen only if no other layout fits */
     bool is_unquoted;         /* that program does not quote tab-separated values */
 };
+
+/* Is it the export of a shop platform, whose conventions then apply? */
+static inline bool layout_is_platform(const struct table_layout *layout)
+{
+    return layout->marks != NULL && !layout->is_own;
+}
 
 /* What the user has said about the columns; NULL: nothing. */
 struct column_choices {

@@ -732,7 +732,7 @@ bool table_file_id(const struct table_file *file, size_t column, struct bytes *i
                                  "looks like an id that was converted to a date; format the column "
                                  "as text and enter it again, or use --exact-ids to accept it");
     }
-    if (!exact && table_file_layout(file)->marks != NULL && cell_is_marked_digits(*id)) {
+    if (!exact && layout_is_platform(table_file_layout(file)) && cell_is_marked_digits(*id)) {
         *id = bytes_of(id->data + 1, id->len - 1); /* the exporting program protects zeros so */
     }
     return cell_id(*id, exact, &why) || table_file_refuse(file, column, error, "%s", why.text);

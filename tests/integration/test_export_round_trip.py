@@ -179,6 +179,7 @@ class RoundTrip(CommandCase):
             "stock set SHORT 1 --force",
         )
         source.do("stock set FAR 5 --warehouse 2", "order reserve f FAR=2@2", "warehouse put 2 --disable")
+        source.do("warehouse put 7 --name 2")  # an export's 2 is a number, not this name
         source.do("stock set BROKEN 5", "stock mark BROKEN 2 --as damaged", "stock mark BROKEN 1 --as inspection")
         target = self.copy(source)
         self.assertEqual(len(target.read("order", "list")), 6)

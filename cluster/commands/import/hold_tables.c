@@ -47,6 +47,7 @@ static const struct table_layout export_layout = {
     .name = "open holds",
     .columns = export_columns,
     .kind = FILE_HOLDS,
+    .is_own = true,
     .marks = COLUMN_NAMES("order_id", "deducted", "log_index")};
 
 bool hold_table_is_export(const struct table_file *file)

@@ -21,6 +21,7 @@ static const struct table_column columns[] = {{.name = "sku"},
 static const struct table_layout layout = {.name = "a list of items",
                                            .columns = columns,
                                            .kind = FILE_ITEMS,
+                                           .is_own = true,
                                            .marks = COLUMN_NAMES("item_name", "log_index")};
 const struct table_layout *const item_layouts[] = {&layout, NULL};
 

@@ -37,6 +37,7 @@ static const struct table_column columns[] = {
 static const struct table_layout layout = {.name = "goods in transit",
                                            .columns = columns,
                                            .kind = FILE_TRANSFERS,
+                                           .is_own = true,
                                            .marks = COLUMN_NAMES("transfer_id", "in_transit")};
 const struct table_layout *const transfer_layouts[] = {&layout, NULL};
 

@@ -91,7 +91,7 @@ static bool resolve(struct locations *locations, const struct table_file *file, 
         return true;
     }
     *warehouse = 1;
-    locations->assumed_first = table_file_layout(file)->marks != NULL &&
+    locations->assumed_first = layout_is_platform(table_file_layout(file)) &&
                                locations->seen.count == 1 && locations->given == NULL &&
                                (warehouse_names_are_unused() || strcmp(name, "default") == 0);
     return locations->assumed_first || refuse(file, name, why.text, error);
@@ -120,7 +120,7 @@ bool locations_read(struct locations *locations, const struct table_file *file, 
     struct bytes cell = table_file_text(file, column);
     struct error ignored;
     int64_t number = 0;
-    bool is_name = cell.len > 0 && (table_file_layout(file)->marks != NULL ||
+    bool is_name = cell.len > 0 && (layout_is_platform(table_file_layout(file)) ||
                                     find_given(locations->given, cell, warehouse) ||
                                     !cell_number(cell, INT64_MIN, INT64_MAX, &number, &ignored));
     if (is_name) {

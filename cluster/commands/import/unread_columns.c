@@ -122,7 +122,7 @@ static void find_suspects(struct unread_columns *unread, const struct table_file
             struct suspect suspect = {rule, position, column_of(file, rule->column)};
             bool competes = rule->trigger == IF_VARYING || rule->trigger == IF_DIFFERENT;
             if ((rule->kinds & 1u << layout->kind) != 0 &&
-                (layout->marks == NULL || rule->also_in_exports) &&
+                (!layout_is_platform(layout) || rule->also_in_exports) &&
                 !(competes &&
                   (suspect.column == TABLE_NO_CELL || is_settled(file, suspect.column))) &&
                 matches(rule->patterns, names.each[position])) {
