@@ -149,6 +149,7 @@ static void write_sparse(struct buffer *out, const struct history_record *row)
     size_t mask_at = out->len;
     unsigned mask = 0;
     write_u16(out, 0);
+#pragma GCC unroll 16
     for (size_t i = 0; i < SPARSE_COUNT(texts); i++) {
         const struct bytes *text = (const void *)((const char *)row + texts[i]);
         if (text->len != 0) {
