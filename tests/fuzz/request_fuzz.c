@@ -162,8 +162,8 @@ static void take_read(struct world *world, const ProtobufCMessageDescriptor *typ
 static bool take_request(struct world *world, uint8_t method, struct bytes message)
 {
     static const ProtobufCMessageDescriptor *const reads[] = {
-#define X(Name, name) &holdfast__v1__##name##_request__descriptor,
-        QUERIES(X) VIEW_QUERIES(X)
+#define X(Name, name, ...) &holdfast__v1__##name##_request__descriptor,
+        QUERIES(X)
 #undef X
     };
     unsigned commands = holdfast__v1__command__descriptor.n_fields + 1;

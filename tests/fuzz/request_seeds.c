@@ -45,7 +45,8 @@ static void add_reads(struct buffer *out)
         const ProtobufCMessageDescriptor *type;
         const char *json;
     } reads[] = {
-        /* As QUERIES has them. */
+        {&holdfast__v1__get_item_request__descriptor, "{\"sku\":\"A\"}"},
+        {&holdfast__v1__search_items_request__descriptor, "{\"query\":\"blue tea\"}"},
         {&holdfast__v1__get_stock_request__descriptor, "{\"sku\":\"A\",\"warehouse\":1}"},
         {&holdfast__v1__batch_get_stock_request__descriptor, "{\"keys\":[{\"sku\":\"A\"}]}"},
         {&holdfast__v1__sum_stock_request__descriptor, "{\"skus\":[\"A\",\"B\"]}"},
@@ -68,13 +69,23 @@ static void add_reads(struct buffer *out)
         {&holdfast__v1__sum_history_request__descriptor, "{\"sku\":\"A\"}"},
         {&holdfast__v1__list_past_stock_request__descriptor, "{\"at\":\"2025-12-23T14:30:00Z\"}"},
     };
+    static const ProtobufCMessageDescriptor *const types[] = {
+#define X(Name, name, ...) &holdfast__v1__##name##_request__descriptor,
+        QUERIES(X)
+#undef X
+    };
     for (unsigned i = 0; i < sizeof reads / sizeof reads[0]; i++) {
-        add(out, holdfast__v1__command__descriptor.n_fields + 1 + i, reads[i].type, reads[i].json);
+        unsigned place = 0;
+        while (types[place] != reads[i].type) {
+            place++;
+        }
+        add(out, holdfast__v1__command__descriptor.n_fields + 1 + place, reads[i].type,
+            reads[i].json);
     }
 }
 
-#define X(Name, name) +1
-enum { READS = QUERIES(X) VIEW_QUERIES(X) };
+#define X(Name, name, ...) +1
+enum { READS = QUERIES(X) };
 #undef X
 
 /* What is none of the two: methods that request_fuzz.c has after the reads. */
