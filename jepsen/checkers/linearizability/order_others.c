@@ -23,6 +23,10 @@ static void replace(struct order_state *order, struct order_answer *answer,
     } else if (order->state == HF_STATE_ACTIVE) {
         order_give_back(order, false, effects);
     }
+    /* A late payment cannot reacquire the units of a replaced order. */
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        order->lines[i].last = 0;
+    }
 }
 
 /* The units have just come back, so they are there. */

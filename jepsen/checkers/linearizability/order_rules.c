@@ -55,6 +55,11 @@ static void deduct(struct order_state *order, struct order_wish *wish, bool whol
         answer->verdict = HF_ORDER_NOT_FOUND;
         return;
     }
+    if (command->reacquire && order_shown_state(order) == HF_STATE_RETURNED &&
+        rest_of(order) != 0) {
+        answer->verdict = HF_ORDER_RETURNED;
+        return;
+    }
     int rest = rest_of(order);
     bool reacquire = rest != 0 && command->reacquire;
     if (whole && order->state == HF_STATE_DEDUCTED && rest == 0) {
