@@ -170,7 +170,7 @@ static void trim(struct model *model, uint64_t record_limit, uint64_t byte_limit
         consider(&list, model->time_ms,
                  (struct due){model->imports.items[i].purge_ms, LEDGER_KIND_IMPORT,
                               bytes_of(&tags[i], sizeof tags[i]),
-                              (uint64_t)LIMIT_PURGED_IMPORT_LEVELS * IMPORTED_LEVEL_BYTES});
+                              imports_bytes(model, model->imports.items[i].tag)});
     }
     uint64_t *numbers = memory_alloc((model->adjustments.count + 1) * sizeof *numbers);
     for (uint32_t i = 0; i < model->adjustments.count; i++) {

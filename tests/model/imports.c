@@ -77,6 +77,16 @@ static void remove_level(struct model *model, struct imported *level)
             (size_t)(model->imported.items + model->imported.count - level) * sizeof *level);
 }
 
+/* What purging it counts as: its own record, and one for each stock level. */
+uint64_t imports_bytes(const struct model *model, int64_t tag)
+{
+    uint64_t records = 1;
+    for (uint32_t i = 0; i < model->imported.count; i++) {
+        records += model->imported.items[i].tag == tag;
+    }
+    return records * IMPORTED_LEVEL_BYTES;
+}
+
 void imports_purge(struct model *model, int64_t tag)
 {
     struct import *import = find_import(model, tag);

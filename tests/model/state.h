@@ -692,6 +692,7 @@ void imports_undo(struct model *model, const struct ledger_command *command,
 /* What a result says of the command's import, as that is now. */
 void imports_show(const struct model *model, const struct ledger_command *command,
                   struct ledger_result *result);
+uint64_t imports_bytes(const struct model *model, int64_t tag);
 void imports_purge(struct model *model, int64_t tag);
 struct imports_copy {
     struct import *imports;

@@ -94,8 +94,8 @@ static bool note_key(void *context, struct bytes key, struct bytes value)
     return --list->left > 0;
 }
 
-void ledger_list_imported(struct ledger *ledger, const struct import_slot *import, uint32_t count,
-                          struct buffer *keys)
+uint32_t ledger_list_imported(struct ledger *ledger, const struct import_slot *import,
+                              uint32_t count, struct buffer *keys)
 {
     struct key_list list = {keys, count};
     struct ledger_key first;
@@ -106,6 +106,7 @@ void ledger_list_imported(struct ledger *ledger, const struct import_slot *impor
     ledger_scan(ledger, LEDGER_KIND_IMPORT,
                 import->record.next.len != 0 ? import->record.next : ledger_key_bytes(&first),
                 ledger_key_bytes(&end), note_key, &list);
+    return count - list.left;
 }
 
 /* ---- the commands of an import ---- */
@@ -235,15 +236,16 @@ void ledger_purge_import(struct ledger *ledger, int64_t when_ms, struct bytes id
         ledger_inconsistent(ledger, "a purge row does not match the purge time of an import");
         return;
     }
-    *bytes_left -= (int64_t)LIMIT_PURGED_IMPORT_LEVELS * IMPORTED_LEVEL_BYTES;
-    if (*bytes_left < 0) {
-        return;
-    }
     if (!import.record.is_purging) {
         import.record.is_purging = true;
         import.record.next = bytes_of(NULL, 0);
     }
-    ledger_list_imported(ledger, &import, LIMIT_PURGED_IMPORT_LEVELS + 1, &keys);
+    uint32_t levels = ledger_list_imported(ledger, &import, LIMIT_PURGED_IMPORT_LEVELS + 1, &keys);
+    *bytes_left -= (1 + (int64_t)levels) * IMPORTED_LEVEL_BYTES;
+    if (*bytes_left < 0) {
+        buffer_free(&keys);
+        return;
+    }
     struct reader in = reader_of(buffer_bytes(&keys));
     for (uint32_t i = 0; i < LIMIT_PURGED_IMPORT_LEVELS && reader_left(&in) > 0; i++) {
         ledger_touch(ledger, 1);

@@ -31,9 +31,10 @@ void ledger_load_import(struct ledger *ledger, int64_t tag, struct import_slot *
 void ledger_save_import(struct ledger *ledger, struct import_slot *import);
 struct imported_level_slot ledger_load_imported(struct ledger *ledger, int64_t tag,
                                                 struct level level);
-/* Appends to `keys` those of the import's next level records, each with its length. */
-void ledger_list_imported(struct ledger *ledger, const struct import_slot *import, uint32_t count,
-                          struct buffer *keys);
+/* Appends to `keys` those of the import's next level records, each with its length. Returns their
+ * number. */
+uint32_t ledger_list_imported(struct ledger *ledger, const struct import_slot *import,
+                              uint32_t count, struct buffer *keys);
 /* Makes the level record with this key the import's next one. */
 void import_set_next(struct import_slot *import, struct bytes key);
 

@@ -141,11 +141,29 @@ static void an_import_is_purged_in_batches(void **state)
     fixture_close(&fixture);
 }
 
+static void many_small_imports_are_purged_in_one_entry(void **state)
+{
+    struct fixture fixture;
+    (void)state;
+    fixture_open(&fixture);
+    for (int i = 0; i < 50; i++) {
+        char rest[32];
+        snprintf(rest, sizeof rest, "%d import=i%d", i, i);
+        set_levels(&fixture, 1, rest);
+    }
+    fixture_run(&fixture, "count F => 100\n"
+                          "wait 400d\n"
+                          "tick\n"
+                          "count F => 0\n");
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_large_import_is_undone_in_batches),
         cmocka_unit_test(an_import_is_purged_in_batches),
+        cmocka_unit_test(many_small_imports_are_purged_in_one_entry),
     };
     return fixture_run_cases("ledger/undo_import", cases, sizeof cases / sizeof cases[0], tests,
                              sizeof tests / sizeof tests[0]);
