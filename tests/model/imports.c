@@ -290,6 +290,12 @@ static void undo_level(struct model *model, const struct ledger_command *command
         wanted.retired = true;
         state_edit_stock(model, stock, &wanted, command, corrects);
     }
+    if (by.on_hand != 0) { /* it overtakes the lines of a count of the old kind */
+        struct stock_record now = *state_stock_now(stock);
+        now.counted_ms = model->time_ms;
+        now.counted_version = now.version + 1;
+        state_note_quietly(model, stock, &now);
+    }
     if (corrects) {
         state_move(model, level->sku, level->warehouse, HISTORY_CORRECTION, by, (struct bytes){0},
                    command);

@@ -147,6 +147,10 @@ static void undo_level(struct undo *undo, struct bytes key)
     bool corrects = (correction.on_hand | correction.damaged | correction.inspection) != 0;
     restore_policies(undo, level, &imported);
     save_edits(undo, level, &before, corrects);
+    if (correction.on_hand != 0) {
+        /* A count from before ledger version 4 would apply the same difference again. */
+        ledger_note_counted(ledger, &slot, true);
+    }
     if (corrects) {
         ledger_change_stock(ledger, level.sku, level.warehouse, &slot, &correction);
     } else {

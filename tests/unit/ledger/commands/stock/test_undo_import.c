@@ -75,6 +75,17 @@ static const struct fixture_case cases[] = {
          "set A 50 import=i actor=tom => AWAITS_APPROVAL existed #1 10/0 v1\n"
          "undo i => OK restored=1 skipped=0\n"
          "approve 1 actor=mia => IMPORT_UNDONE existed 10/0 v1\n"},
+    {"a count from before ledger version 4 does not repeat the correction of an undo",
+     "version 1\n"
+     "raise 3 => OK\n" TEN "open c => OK 0/0/0\n"
+     "raise 4 => OK\n"
+     "set A 100 import=i => OK existed 100/0 v2\n"
+     "submit c A=10 => OK 1/1/0\n"
+     "undo i => OK restored=1 skipped=0\n"
+     "post c => COUNT_STALE 1/1/0 | A 10>10 COUNT_STALE\n"
+     "submit c A=10 => OK 1/1/0\n"
+     "post c => OK 1/1/1\n"
+     "stock A => 10/0 v3\n"},
     {"unchanged feed rows do not pile up",
      TEN "set A 10 as-of=-3m import=a => OK existed 10/0 v1\n"
          "set A 10 as-of=-2m import=b => OK existed 10/0 v1\n"
