@@ -20,6 +20,7 @@ struct summed_line {
     bool keeps_place; /* among those that wait, of an order that is replaced */
     int64_t available;
     int64_t backordered; /* of the quantity: is not there, and may be promised */
+    int64_t confirmed;   /* of the quantity: stays confirmed until it is sold (deduct_now.c) */
 };
 
 /* A command and a line in a log entry take at least this (entry_codec.c): how many an entry can

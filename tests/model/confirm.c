@@ -16,6 +16,15 @@ bool confirm_is_confirmed(const struct model *model, struct bytes order_id)
     return order != NULL && order->confirmed_ms != 0;
 }
 
+int64_t confirm_sold_late(const struct model *model, const struct want *want)
+{
+    bool is_late = model->occurred_at_ms != 0 && model->occurred_at_ms < model->time_ms;
+    int64_t held = is_late && confirm_is_confirmed(model, model->replaced)
+                       ? places_freed(model, want->sku, want->warehouse).held
+                       : 0;
+    return held < want->quantity ? held : want->quantity;
+}
+
 int64_t confirm_shippable(const struct model *model, const struct want *want, bool is_confirmed)
 {
     const struct stock_record *now =

@@ -153,19 +153,26 @@ static bool was_sold_this(const struct model *model, const struct order_record *
 
 static void sell_now(struct model *model, const struct ledger_command *command)
 {
+    int64_t *confirmed = memory_alloc(model->wants.count * sizeof *confirmed);
+    wants_sort_by_key(&model->wants);
+    for (uint32_t i = 0; i < model->wants.count; i++) {
+        confirmed[i] = confirm_sold_late(model, &model->wants.items[i]);
+    }
+    places_take(model, command, true);
     struct order_version *version =
         state_change_order(model, command->order_id, model->wants.count);
     struct order_record *order = &version->record;
-    wants_sort_by_key(&model->wants);
     for (uint32_t i = 0; i < model->wants.count; i++) {
         const struct want *want = &model->wants.items[i];
         version->lines[i] = (struct order_line){.sku = state_text(model, want->sku),
                                                 .warehouse = want->warehouse,
                                                 .reserved = want->quantity,
                                                 .deducted = want->quantity};
-        state_change_stock(model, want->sku, want->warehouse, HISTORY_DEDUCT, -want->quantity, 0,
-                           command->order_id, command);
+        const struct moved by = {.on_hand = -want->quantity, .confirmed = -confirmed[i]};
+        state_move(model, want->sku, want->warehouse, HISTORY_DEDUCT, by, command->order_id,
+                   command);
     }
+    free(confirmed);
     order->state = ORDER_DEDUCTED;
     order->created_ms = model->time_ms;
     order->closed_ms = model->time_ms;
@@ -207,7 +214,6 @@ void rules_deduct_now(struct model *model, const struct ledger_command *command,
         places_choose(model, command);
         if (!rules_has_too_many_lines(model, model->wants.count, result) &&
             rules_all_available(model, true, false, result)) {
-            places_take(model, command, true);
             sell_now(model, command);
             rules_note_first(model, command);
             result->verdict = LEDGER_OK;

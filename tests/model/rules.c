@@ -215,6 +215,20 @@ static int64_t open_of(const struct order_line *line)
     return line->reserved - line->deducted - line->released - line->expired;
 }
 
+/* Of a replaced order's line: the confirmed units that a late DeductNow goes on to sell. */
+static int64_t sold_late(const struct model *model, const struct ledger_command *command,
+                         const struct order_line *line)
+{
+    bool is_sale = command != NULL && command->kind == LEDGER_DEDUCT_NOW;
+    for (uint32_t i = 0; is_sale && i < model->wants.count; i++) {
+        const struct want *want = &model->wants.items[i];
+        if (want->warehouse == line->warehouse && bytes_equal(want->sku, line->sku)) {
+            return confirm_sold_late(model, want);
+        }
+    }
+    return 0;
+}
+
 void rules_give_back(struct model *model, struct order_version *version, struct bytes order_id,
                      enum history_op op, const struct ledger_command *command)
 {
@@ -224,6 +238,7 @@ void rules_give_back(struct model *model, struct order_version *version, struct 
         if (open > 0) {
             struct part part = waiting_part(line);
             struct moved by = {.reserved = -part.held, .backordered = -part.waiting};
+            by.stays_confirmed = sold_late(model, command, line);
             *(op == HISTORY_EXPIRE ? &line->expired : &line->released) += open;
             line->released_last = op == HISTORY_RELEASE ? open : 0;
             line->backordered = 0;
@@ -399,6 +414,14 @@ static bool adds_something(struct model *model, const struct order_record *order
 static bool has_left(const struct model *model, const struct want *want, enum ledger_verdict reason)
 {
     const struct ledger_command sale = {.occurred_at_ms = model->occurred_at_ms};
+    int64_t confirmed = confirm_sold_late(model, want);
+    if (confirmed > 0) { /* an observation that is net of them has not seen them leave */
+        const struct stock_record *now =
+            state_stock_now(state_stock(model, want->sku, want->warehouse));
+        if (now->observed.net_of % 2 == 1 && confirmed > conditions_sellable(now)) {
+            return false;
+        }
+    }
     return reason == LEDGER_INSUFFICIENT_STOCK &&
            observations_saw_leave(model, &sale, want->sku, want->warehouse, want->quantity);
 }

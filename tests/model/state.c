@@ -334,7 +334,7 @@ void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum 
                 struct moved by, struct bytes order_id, const struct ledger_command *command)
 {
     if (by.reserved != 0 && confirm_is_confirmed(model, order_id)) {
-        by.confirmed = by.reserved;
+        by.confirmed = by.reserved + by.stays_confirmed;
     }
     if (observations_move_late(model, sku, warehouse, op, by, order_id, command)) {
         return;

@@ -351,6 +351,7 @@ struct moved {
     int64_t occurred_ms;
     bool more_comes;
     const struct stock_observed *observed; /* if that changes too */
+    int64_t stays_confirmed;               /* of the reserved units that are given back */
 };
 void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum history_op op,
                 struct moved by, struct bytes order_id, const struct ledger_command *command);
@@ -523,6 +524,9 @@ bool confirm_is_confirmed(const struct model *model, struct bytes order_id);
 /* Sets model->confirmed_ms. */
 void confirm_look(struct model *model, const struct ledger_command *command);
 /* The units on the shelf that an order may ship. */
+/* Of the units that a DeductNow wants, those that left earlier as confirmed units of the order that
+ * it replaces. */
+int64_t confirm_sold_late(const struct model *model, const struct want *want);
 int64_t confirm_shippable(const struct model *model, const struct want *want, bool is_confirmed);
 /* Can the line be held, and confirmed if model->confirmed_ms says so? The units of `order`, which
  * may be NULL, are its own. */

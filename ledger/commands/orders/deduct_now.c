@@ -35,6 +35,19 @@ static enum ledger_verdict check_existing(struct order_context *sale)
     return LEDGER_OK;
 }
 
+/* The confirmed units of a replaced order stopped being confirmed when a late sale occurred, not
+ * when it is booked. So they leave `confirmed` in the sale's dated row, as in a late Deduct. */
+static int64_t confirmed_until_sold(const struct order_context *sale, const struct order_line *of,
+                                    int64_t quantity)
+{
+    int64_t occurred_ms = sale->command->occurred_at_ms;
+    if (sale->replaced->record.confirmed_ms == 0 || occurred_ms == 0 ||
+        occurred_ms >= ledger_now_ms(sale->ledger)) {
+        return 0;
+    }
+    return quantity < order_line_held(of) ? quantity : order_line_held(of);
+}
+
 static enum ledger_verdict check(struct order_context *sale)
 {
     struct ledger *ledger = sale->ledger;
@@ -60,13 +73,20 @@ static enum ledger_verdict check(struct order_context *sale)
     for (uint32_t i = 0; sale->replaced != NULL && i < sale->lines->count; i++) {
         struct summed_line *line = &sale->lines->items[i];
         const struct order_line *of = ledger_order_line(sale->replaced, &at, line);
+        line->confirmed = of != NULL ? confirmed_until_sold(sale, of, line->quantity) : 0;
         if (of != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED) {
             ledger_judge_line(line, &sale->stocks[i],
                               ledger_shippable(sale->replaced, &sale->stocks[i].record));
         }
     }
     for (uint32_t i = 0; i < sale->lines->count; i++) {
-        ledger_excuse_observed(ledger, sale->command, &sale->lines->items[i], &sale->stocks[i]);
+        struct summed_line *line = &sale->lines->items[i];
+        const struct stock_record *stock = &sale->stocks[i].record;
+        /* Units that the observation left out are not offset, so they must be there. */
+        if ((stock->observed.net_of & NET_OF_CONFIRMED) == 0 ||
+            line->confirmed <= stock_sellable(stock)) {
+            ledger_excuse_observed(ledger, sale->command, line, &sale->stocks[i]);
+        }
     }
     return ledger_lines_verdict(ledger, sale->lines, sale->result);
 }
@@ -89,8 +109,10 @@ static void apply(struct order_context *sale, struct order_request request)
     ledger_merge_lines(sale);
     for (uint32_t i = 0; i < order->record.line_count; i++) {
         struct order_line *line = &order->lines.items[i];
-        struct stock_change change = {
-            .op = HISTORY_DEDUCT, .on_hand = -line->reserved, .command = sale->command};
+        struct stock_change change = {.op = HISTORY_DEDUCT,
+                                      .on_hand = -line->reserved,
+                                      .confirmed = -sale->lines->items[i].confirmed,
+                                      .command = sale->command};
         line->deducted = line->reserved;
         if (!PLANTED(SALE_STAYS_ON_HAND)) {
             ledger_change_order_stock(ledger, order, line->sku, line->warehouse, &sale->stocks[i],

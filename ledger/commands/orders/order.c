@@ -172,14 +172,16 @@ void ledger_give_back_open(struct ledger *ledger, struct order_slot *order,
         if (open == 0) {
             continue;
         }
+        const struct summed_line *next =
+            changed_next != NULL ? ledger_wanted_line(changed_next, &at, line) : NULL;
         struct stock_slot stock;
         struct stock_change change = {
             .op = command != NULL ? HISTORY_RELEASE : HISTORY_EXPIRE,
             .reserved = -order_line_held(line),
             .backordered = -line->backordered,
+            .confirmed = next != NULL ? next->confirmed : 0, /* these are not released */
             .command = command,
-            .more_comes =
-                changed_next != NULL && ledger_wanted_line(changed_next, &at, line)->quantity > 0,
+            .more_comes = next != NULL && next->quantity > 0,
         };
         ledger_load_stock(ledger, line->sku, line->warehouse, &stock);
         ledger_change_order_stock(ledger, order, line->sku, line->warehouse, &stock, &change);

@@ -123,6 +123,25 @@ static const struct fixture_case cases[] = {
          "set B 7 as-of=-5m net-confirmed => OK 10/3 v1 confirmed=3\n"
          "deduct p occurred=-6m => OK DEDUCTED\n"
          "stock B => 7/0 v2\n"},
+    {"the same holds for a sale that replaces a confirmed order",
+     TEN "set B 10 as-of=-1h => OK 10/0 v1\n"
+         "reserve o A=3 confirm => OK ACTIVE\n"
+         "reserve p B=3 confirm => OK ACTIVE\n"
+         "wait 10m\n"
+         "sell o2 A=3 replaces=o occurred=-6m => OK DEDUCTED\n"
+         "set A 7 as-of=-5m net-confirmed => OK 7/0 v2\n"
+         "set B 6 as-of=-5m net-confirmed => OK 9/3 v2 confirmed=3\n"
+         "sell p2 B=4 replaces=p occurred=-6m => OK DEDUCTED\n"
+         "stock B => 6/0 v4\n"},
+    {"its units must be there if the observation left them out",
+     TEN "reserve o A=3 confirm => OK ACTIVE\n"
+         "wait 10m\n"
+         "set A 0 as-of=-5m net-confirmed => OK 3/3 v2 confirmed=3\n"
+         "mark A 1 as=damaged force => OK 3/3 v2 confirmed=3 damaged=1\n"
+         "sell p A=3 replaces=o occurred=-6m => INSUFFICIENT_STOCK | A 3>2 INSUFFICIENT_STOCK\n"
+         "mark A 1 from=damaged as=sellable => OK 3/3 v2 confirmed=3\n"
+         "sell p A=5 replaces=o occurred=-6m => OK DEDUCTED\n"
+         "stock A => 0/0 v4\n"},
     {"net of unsellable units, as they were at that time",
      TEN "mark A 2 as=damaged => OK 10/0 v1 damaged=2\n"
          "wait 10m\n"
