@@ -56,7 +56,8 @@ def write_until_trimmed(cluster, beyond):
 
 
 def names_in(node):
-    return sorted(path.name for path in node.data.iterdir())
+    """The entries of the data directory, without the scrubber's record, which each node writes on a timer of its own."""
+    return sorted(path.name for path in node.data.iterdir() if not path.name.startswith("scrub"))
 
 
 def segments_of(node):
