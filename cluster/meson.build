@@ -1,5 +1,5 @@
 # The holdfast command: what people and scripts call. It knows the cluster only through libholdfast's public header, so the verbs
-# are compiled against that header alone and take the library, or a test's stand-in for it, when a program is linked.
+# are compiled against that header alone and take the library when the program is linked.
 cluster_json = custom_target('cluster_json', input: descriptors, output: ['render_messages.h', 'render_messages.c'],
   command: [find_program('/usr/bin/python3'), '-B', files('../api/cli_json.py'), '@INPUT@', '@OUTPUT@'],
   depend_files: method_table + client_headers + files('../api/c_types.py'))

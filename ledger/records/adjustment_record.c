@@ -3,8 +3,10 @@
  *
  *   adjustment   is_set u8, force u8, sku, warehouse u32, change, on_hand i64, version u64, asked,
  *                purge i64, request_id, actor, reason, remark, trace_id
- *   adjustment,  the same, and from (index i64, sub u32), given, quantity i64, net_of u8,
- * import_id, format 2     is_superseded u8 adjustments  last u64, waiting u32
+ *   format 2     the same, and from (index i64, sub u32), given, quantity i64, net_of u8,
+ *                import_id, is_superseded u8
+ *
+ *   adjustments  last u64, waiting u32
  */
 #include "ledger/record.h"
 #include "record_parts.h"

@@ -1,8 +1,10 @@
 /*
  * import_record.c - encodes and decodes the records of imports (record.c has the general rules).
  *
- *   import  flags u8 (1: undone, 2: the undo is done, 4: purging), purge i64, restored, skipped
- * u64, next level   `numbers` as sparse numbers (sparse.h)
+ *   import  flags u8 (1: undone, 2: the undo is done, 4: purging), purge i64,
+ *           restored, skipped u64, next
+ *
+ *   level   `numbers` as sparse numbers (sparse.h)
  */
 #include "key.h"
 #include "ledger/record.h"
