@@ -100,6 +100,17 @@ bool warehouse_find_name(struct verb *verb, const char *name, uint32_t *warehous
     return found == 1;
 }
 
+bool warehouse_name_matches_other(const char *name, uint32_t warehouse)
+{
+    for (size_t i = 0; i < registered.count; i++) {
+        if (registered.items[i].number != warehouse &&
+            strcasecmp(registered.items[i].name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool warehouse_names_are_unused(void)
 {
     return registered.is_read && registered.count == 0;

@@ -17,6 +17,8 @@ bool take_warehouse(struct verb *verb, const char *what, const char *text, uint3
 /* The same for a name in a file. It reports only a cluster that does not answer. */
 bool warehouse_find_name(struct verb *verb, const char *name, uint32_t *warehouse,
                          struct error *error);
+/* After a search by name: does it match a warehouse other than this one, regardless of case? */
+bool warehouse_name_matches_other(const char *name, uint32_t warehouse);
 /* After a search by name: is there no warehouse with a name? */
 bool warehouse_names_are_unused(void);
 

@@ -227,6 +227,19 @@ class Platforms(ImportCase):
         self.assert_stops(self.SHOPIFY + "North Shop\npan,Pan,,,PAN,,,12\n", "South (2)")
         self.assert_imports("source_code,sku,status,quantity\ndefault,JUG,1,2\n", {"JUG": 2})
 
+    def test_names_that_differ_only_in_case(self) -> None:
+        header = "sku,warehouse,on_hand\n"
+        given = ("--location", "Bonn=7,bonn=8")
+        self.assert_imports(header + "A,bonn,1\nA,Bonn,2\n", {"A@8": 1, "A@7": 2}, *given)
+        self.assert_stops(header + "B,BONN,1\n", "differ only in case", *given)
+        self.assert_imports(header + "B,BONN,1\n", {"B@7": 1}, "--location", "Bonn=7")
+        self.name_warehouses("Berlin", "berlin", "Default", "DEFAULT")
+        self.assert_imports(header + "C,berlin,1\nC,Berlin,2\n", {"C@3": 1, "C@2": 2})
+        self.assert_stops(header + "D,BERLIN,1\n", "matches several warehouses")
+        self.assert_stops(header + "D,berlin,1\n", "differ only in case", "--location", "Berlin=2")
+        self.assert_stops("source_code,sku,status,quantity\ndefault,D,1,2\n", "matches several warehouses")
+        self.assert_imports(self.SHOPIFY + "berlin\ne,E,,,E,,,4\n", {"E@3": 4})
+
     def test_shopify(self) -> None:
         older = (
             self.SHOPIFY
@@ -249,7 +262,9 @@ class Platforms(ImportCase):
 
     def test_magento(self) -> None:
         sources = "source_code,sku,status,quantity\nnorth,MUG,1,12.0000\nsouth,MUG,0,7.0000\n"
-        self.assert_stops(sources, '--location "north=NUMBER"')
+        messages = self.assert_stops(sources, '--location "north=NUMBER,south=NUMBER"')
+        self.assertIn('line 3: the file has a second location, "south"', messages)
+        self.assertIn("as warehouse; if quantity excludes reserved units", messages)
         self.assertIn(
             "line 3: units with status 0",
             self.assert_imports(sources, {"MUG": 12, "MUG@2": 7}, "--location", "north=1,south=2"),

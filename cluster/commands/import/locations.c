@@ -42,16 +42,27 @@ bool locations_check_given(const char *given, struct error *error)
     return true;
 }
 
-static bool find_given(const char *given, struct bytes wanted, uint32_t *warehouse)
+enum match { MATCH_NONE, MATCH_EXACT, MATCH_OTHER_CASE, MATCH_AMBIGUOUS };
+
+static enum match find_given(const char *given, struct bytes wanted, uint32_t *warehouse)
 {
+    enum match match = MATCH_NONE;
     struct bytes name;
-    while (given != NULL && next_given(&given, &name, warehouse)) {
+    uint32_t number;
+    while (given != NULL && next_given(&given, &name, &number)) {
+        if (bytes_equal(name, wanted)) {
+            *warehouse = number;
+            return MATCH_EXACT;
+        }
         if (name.len == wanted.len &&
             strncasecmp((const char *)name.data, (const char *)wanted.data, name.len) == 0) {
-            return true;
+            bool agrees =
+                match == MATCH_NONE || (match == MATCH_OTHER_CASE && number == *warehouse);
+            match = agrees ? MATCH_OTHER_CASE : MATCH_AMBIGUOUS;
+            *warehouse = number;
         }
     }
-    return false;
+    return match;
 }
 
 /* The advice comes first, because a long list of warehouses is cut off. */
@@ -75,25 +86,49 @@ static bool is_number(const char *name, uint32_t *warehouse)
     return is;
 }
 
+static bool refuse_second(const struct table_file *file, const char *first, const char *second,
+                          struct error *error)
+{
+    int first_len = bytes_shown_len(bytes_of_string(first), SHOWN_NAME_BYTES);
+    int second_len = bytes_shown_len(bytes_of_string(second), SHOWN_NAME_BYTES);
+    error_refuse(error, ERROR_BROKEN,
+                 "the file has a second location, \"%.*s\", so the first cannot be assumed to be "
+                 "warehouse 1; use --location \"%.*s=NUMBER,%.*s=NUMBER\", or register their names "
+                 "with: holdfast warehouse put NUMBER --name NAME",
+                 second_len, second, first_len, first, second_len, second);
+    return table_file_place(file, error);
+}
+
 static bool resolve(struct locations *locations, const struct table_file *file, const char *name,
                     uint32_t *warehouse, struct error *error)
 {
     struct error why;
+    uint32_t registered = 0;
     if (locations->assumed_first) {
-        error_set(&why,
-                  "the file has a second location, \"%.60s\"; register their names with: "
-                  "holdfast warehouse put NUMBER --name NAME",
-                  name);
-        return refuse(file, id_table_text(&locations->seen, 0), why.text, error);
+        return refuse_second(file, id_table_text(&locations->seen, 0), name, error);
     }
-    if (find_given(locations->given, bytes_of_string(name), warehouse) ||
-        warehouse_find_name(locations->verb, name, warehouse, &why) || is_number(name, warehouse)) {
+    enum match match = find_given(locations->given, bytes_of_string(name), warehouse);
+    if (match == MATCH_EXACT) {
+        return true;
+    }
+    bool is_registered = warehouse_find_name(locations->verb, name, &registered, &why);
+    if (locations->verb->exit_code != EXIT_CODE_DONE) {
+        return refuse(file, name, why.text, error);
+    }
+    if (match != MATCH_NONE) {
+        return (match == MATCH_OTHER_CASE && !warehouse_name_matches_other(name, *warehouse)) ||
+               refuse(file, name, "names that differ only in case refer to different warehouses",
+                      error);
+    }
+    *warehouse = registered;
+    if (is_registered || is_number(name, warehouse)) {
         return true;
     }
     *warehouse = 1;
     locations->assumed_first = layout_is_platform(table_file_layout(file)) &&
                                locations->seen.count == 1 && locations->given == NULL &&
-                               (warehouse_names_are_unused() || strcmp(name, "default") == 0);
+                               (warehouse_names_are_unused() || strcmp(name, "default") == 0) &&
+                               !warehouse_name_matches_other(name, 1);
     return locations->assumed_first || refuse(file, name, why.text, error);
 }
 
@@ -121,7 +156,7 @@ bool locations_read(struct locations *locations, const struct table_file *file, 
     struct error ignored;
     int64_t number = 0;
     bool is_name = cell.len > 0 && (layout_is_platform(table_file_layout(file)) ||
-                                    find_given(locations->given, cell, warehouse) ||
+                                    find_given(locations->given, cell, warehouse) != MATCH_NONE ||
                                     !cell_number(cell, INT64_MIN, INT64_MAX, &number, &ignored));
     if (is_name) {
         return locations_find(locations, file, cell, warehouse, error);

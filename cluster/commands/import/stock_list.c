@@ -431,10 +431,8 @@ static void tell(const struct reader *reader)
                       table_file_column_name(reader->file, STOCK_HELD));
     } else if (!is_whole(name) && !reader->list->is_feed &&
                &reader->layout->table != stock_layouts[0]) {
-        buffer_printf(&text,
-                      "on_hand is %s; if that excludes reserved units, pass the file of open holds "
-                      "with --held",
-                      name);
+        buffer_printf(
+            &text, "if %s excludes reserved units, pass the file of open holds with --held", name);
     }
     if (reader->list->is_feed) {
         char time[READABLE_BYTES];

@@ -392,7 +392,7 @@ class ShopTables(unittest.TestCase):
         stock = "id\tgoods\tstocks\tversion\tlock_stocks\talert_threshold\tdeleted_at\n1\t421\t10\t7\t2\t10\tNULL\n2\t422\t9\t7\t0\tNULL\tNULL\n"
         told, stocks, words = self.run_import(stock + f"3\t423\t9\t7\t0\tNULL\t{self.PAST}.475\n")
         self.assertEqual((told, stocks), ({"lines": 2, "created": 2, "left_out": 1}, {"421": (10, 0), "422": (9, 0)}))
-        self.assertIn("goods as sku, stocks as on_hand, alert_threshold as low_stock_threshold; on_hand is stocks; if that excludes reserved", words)
+        self.assertIn("goods as sku, stocks as on_hand, alert_threshold as low_stock_threshold; if stocks excludes reserved", words)
         told, stocks, words = self.run_import(self.LOCKS, STAND_IN_STOCKS="9")
         self.assertEqual((told, stocks["sku-000008"], stocks["sku-000005"]), ({"lines": 2, "orders": 1, "held": 1, "left_out": 4}, (8, 2), (5, 1)))
         self.assertIn("is read as open holds, with order_sn as order, lock_time as since; times without a zone are read as +00:00", words)
