@@ -84,6 +84,19 @@ class Feeds(FeedCase):
             "line 2: MUG is skipped: COUNT_STALE", self.assert_imports("sku,on_hand\nMUG,9\n", {}, "--as-of", earlier)
         )
 
+    def test_a_feed_that_applies_no_row_warns(self) -> None:
+        earlier = self.moment()
+        self.assertNotIn("warning", self.load(text_of({"MUG": 3}), "--as-of", self.moment()))
+        self.assertRegex(
+            self.assert_imports(text_of({"MUG": 9}), {}, "--as-of", earlier),
+            "warning: every row of .* is skipped, .* --as-of, which was read as 20",
+        )
+        self.assertNotIn("warning", self.assert_imports(text_of({"MUG": 9, "POT": 1}), {"POT": 1}, "--as-of", earlier))
+        self.assertRegex(
+            self.assert_imports(text_of({}), {}, "--as-of", "now", "--zero-missing"),
+            "warning: .* has no stock levels, so nothing was changed; --zero-missing",
+        )
+
     def test_a_column_of_times(self) -> None:
         self.load("sku,on_hand\nMUG,10\nPOT,10\n")
         before = self.moment()
@@ -237,6 +250,14 @@ class Undo(FeedCase):
         self.assertEqual((self.levels(), self.levels("safety_stock")), ({"MUG": 9}, {"MUG": 2}))
         self.assertIn("IMPORT_UNDONE", self.load(wrong, "--as-of", at, status=REFUSED))
         self.assert_imports("sku,on_hand\nMUG,12\n", {"MUG": 11}, "--as-of", at)
+
+    def test_a_wrong_feed_that_was_sent_twice(self) -> None:
+        self.load(text_of({"MUG": 10}))
+        first, second = (self.summary(text_of({"MUG": 99}), "--as-of", self.moment())["import_id"] for _ in range(2))
+        self.assertRegex(self.holdfast("undo", second).stderr, "changed no stock level; .* an earlier import")
+        self.assertEqual(self.json_lines("stock", "history", "MUG")[-1]["import_id"], first)
+        self.assertEqual(self.holdfast("undo", first).stderr, "")
+        self.assertEqual(self.levels(), {"MUG": 10})
 
     def test_an_unknown_id(self) -> None:
         self.assertIn("IMPORT_NOT_FOUND", self.holdfast("undo", "0123456789abcdef", status=REFUSED).stderr)

@@ -144,9 +144,10 @@ static void run_import(struct verb *verb)
 
 const struct subcommand import_subcommand = {
     .name = "import",
-    .title = "Import stock levels, holds or warehouses",
+    .title = "Import stock levels, holds and other data",
     .operands = "FILE",
-    .summary = "Import stock levels, open holds or warehouses from a file, or load an export.",
+    .summary = "Import stock levels, open holds, warehouses, items or transfers from a file, or "
+               "load an export.",
     .details =
         "The file is CSV, JSON lines or .xlsx (see Files in holdfast(1)). Its columns determine "
         "what "
@@ -171,10 +172,13 @@ const struct subcommand import_subcommand = {
         "Exports of Shopify, Magento, WooCommerce, Square and Amazon are recognized, as are common "
         "column names of shop databases. Locations are matched to warehouses by name. If a "
         "stock list has only available quantities, use --held to add the units of open holds. "
-        "Confirmed, cancelled and deleted holds are skipped.\n\n"
+        "Holds that another system marks as confirmed (sold), cancelled or deleted are skipped. "
+        "Confirmed orders in a Holdfast export are imported, and stay confirmed.\n\n"
         "A file of warehouses needs the columns warehouse (a number) and enabled. Optional "
         "columns are name, address, contact and kind. An existing warehouse is reported if it "
         "differs, and is changed only with --overwrite.\n\n"
+        "Items and open transfers are read in the form that export items and export transfers "
+        "write.\n\n"
         "The whole file is validated before anything changes. To resume an interrupted import, "
         "run it again. Repeating a completed import changes nothing, even if orders have "
         "changed the stock since. With --overwrite, the same file is applied again after 24 "

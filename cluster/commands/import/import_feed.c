@@ -242,6 +242,32 @@ static void tell(const struct feed *feed, size_t lines, double seconds)
     import_print_summary(feed->import, figures, count, feed->id);
 }
 
+/* A feed that applies none of its rows succeeds, but is seldom what the sender intended. */
+static void warn_if_unapplied(const struct feed *feed, size_t lines)
+{
+    const struct import *import = feed->import;
+    size_t stale = 0;
+    for (size_t i = 0; i < lines; i++) {
+        stale += feed->outcomes[i] == OUTCOME_STALE;
+    }
+    stdout_flush();
+    if (lines == 0) {
+        verb_note(import->verb, "warning: %s has no stock levels, so nothing was changed%s",
+                  import->name,
+                  import->zero_missing
+                      ? "; --zero-missing applies only to warehouses that occur in the file"
+                      : "");
+    } else if (stale == lines) {
+        char time[READABLE_BYTES];
+        bool has_option = import->as_of_ms != 0;
+        verb_note(import->verb,
+                  "warning: every row of %s is skipped, because its stock level has a newer "
+                  "observation; check %s%s",
+                  import->name, has_option ? "--as-of, which was read as " : "the as_of column",
+                  has_option ? readable_time(import->as_of_ms, time) : "");
+    }
+}
+
 void import_feed(const struct import *import, struct stock_list *list)
 {
     struct feed feed = {.import = import, .list = list};
@@ -260,6 +286,7 @@ void import_feed(const struct import *import, struct stock_list *list)
     complaints_print(verb, &feed.notes);
     if (is_done) {
         tell(&feed, lines, (double)(clock_now_ns() - start_ns) / 1e9);
+        warn_if_unapplied(&feed, lines);
     }
     import_tell_refused(import, &feed.refused);
     if (is_done && import->zero_missing && !zeroes) {

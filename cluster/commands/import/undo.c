@@ -79,6 +79,12 @@ static void run_undo(struct verb *verb)
                                          {"skipped", (double)totals.skipped, 0}};
         summary_print_with(verb, figures, sizeof figures / sizeof *figures, "import_id", import_id);
     }
+    if (good && totals.restored == 0 && totals.skipped == 0) {
+        stdout_flush();
+        verb_note(verb, "this import changed no stock level; if the quantities are wrong, an "
+                        "earlier import may be the one to undo. To find its id, run: holdfast "
+                        "stock history SKU -o json");
+    }
 }
 
 const struct subcommand undo_subcommand = {
