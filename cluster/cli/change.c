@@ -76,6 +76,23 @@ static bool says_state(hf_verdict verdict, hf_order_state state)
            (verdict == HF_ORDER_RETURNED && state == HF_STATE_RETURNED);
 }
 
+static void append_order_state(struct buffer *line, const hf_command *command,
+                               const hf_result *result)
+{
+    hf_order_state state = result->order_state;
+    if (state == HF_STATE_NONE || says_state(result->verdict, state)) {
+        return;
+    }
+    if (result->verdict != HF_OK) {
+        buffer_printf(line, " (order state: %s)", hf_order_state_name(state));
+    } else if (command->kind == HF_RETURN_ORDER && state != HF_STATE_RETURNED) {
+        buffer_printf(line, ", units returned; the rest of the order is still %s",
+                      hf_order_state_name(state));
+    } else {
+        buffer_printf(line, ", the order is %s", hf_order_state_name(state));
+    }
+}
+
 /* Of what was granted and shows no stock or order: what has happened. */
 static void append_deed(struct buffer *line, const hf_request *request, const hf_result *result)
 {
@@ -99,9 +116,9 @@ static void append_deed(struct buffer *line, const hf_request *request, const hf
         buffer_printf(line, ", received");
         break;
     case HF_CANCEL_TRANSFER:
-        buffer_printf(
-            line,
-            ", cancelled; outstanding units are back in their source warehouse, if they had one");
+        buffer_printf(line, ", cancelled; outstanding units are %s",
+                      request->lost ? "written off as lost"
+                                    : "back in their source warehouse, if they had one");
         break;
     case HF_RETIRE_SKU:
         buffer_printf(line, ", retired; to reactivate it, use holdfast stock set");
@@ -130,6 +147,20 @@ static void append_deed(struct buffer *line, const hf_request *request, const hf
     default:
         break;
     }
+}
+
+static const char *sources_advice(const hf_request *request)
+{
+    if (request->split_lines) {
+        return "the warehouses in --sources together have too little stock (the shortfall is shown "
+               "at the first)";
+    }
+    if (request->split || request->command.line_count == 1) {
+        return "no warehouse in --sources has enough stock (the first is shown); use --split-lines "
+               "to divide a line among them";
+    }
+    return "no warehouse in --sources can fill all lines (the first is shown); use --split to "
+           "allow a different warehouse for each line, or --split-lines to also divide a line";
 }
 
 /* Of a refusal: what was perhaps meant instead. */
@@ -205,14 +236,7 @@ static void append_way_out(struct buffer *line, const hf_request *request, const
                 : "; to record surplus units, use holdfast stock adjust");
     }
     if (request->source_count > 1 && result->failed_line_count > 0) {
-        buffer_printf(line,
-                      request->split_lines
-                          ? "; the warehouses in --sources together have too little stock (the "
-                            "shortfall is shown at the first)"
-                      : request->split
-                          ? "; no warehouse in --sources has enough stock (the first is shown)"
-                          : "; no warehouse in --sources can fill all lines (the first is shown); "
-                            "use --split to allow a different warehouse for each line");
+        buffer_printf(line, "; %s", sources_advice(request));
     }
     if (result->verdict == HF_VERSION_MISMATCH && result->stock == NULL) {
         buffer_printf(line, "; the stock level does not exist");
@@ -254,6 +278,38 @@ bool change_has_note(const hf_result *result)
     return result->message[0] != '\0' && strcmp(result->message, hf_verdict_text(HF_OK)) != 0;
 }
 
+void change_append_count_message(struct buffer *line, const char *message, bool is_from_file)
+{
+    const struct {
+        const char *api;
+        const char *command_line;
+    } terms[] = {
+        {"use add)", "use --add)"},
+        {"check that it is in UTC", "check the date and the time zone"},
+        {"counted_at ", is_from_file ? "counted_at " : "--counted-at "},
+    };
+    const char *copied = message;
+    for (const char *at = message; *at != '\0'; at++) {
+        for (size_t i = 0; i < sizeof terms / sizeof *terms; i++) {
+            if (at >= copied && strncmp(at, terms[i].api, strlen(terms[i].api)) == 0) {
+                append_printable(line, bytes_of(copied, (size_t)(at - copied)));
+                buffer_printf(line, "%s", terms[i].command_line);
+                copied = at + strlen(terms[i].api);
+            }
+        }
+    }
+    append_printable(line, bytes_of_string(copied));
+}
+
+static void append_message(struct buffer *line, const hf_command *command, const hf_result *result)
+{
+    if (command->kind == HF_SUBMIT_COUNT) {
+        change_append_count_message(line, result->message, false);
+    } else {
+        append_printable(line, bytes_of_string(result->message));
+    }
+}
+
 void change_append_outcome(struct buffer *line, const hf_request *request, const hf_result *result,
                            const hf_v1_command_result *message)
 {
@@ -261,7 +317,7 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
     buffer_printf(line, "%s", hf_verdict_name(result->verdict));
     if (result->verdict != HF_OK) {
         buffer_printf(line, "%s: ", result->replayed ? " (stored result for this request id)" : "");
-        append_printable(line, bytes_of_string(result->message));
+        append_message(line, command, result);
     } else if (result->replayed) {
         /* Where this call has asked more than once, it may have been its own doing. */
         buffer_printf(line, result->attempts > 1 ? " (already applied; confirmed by a retry)"
@@ -296,16 +352,14 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
             warehouse_append_hint(line, command->sku);
         }
     }
-    if (result->order_state != HF_STATE_NONE && !says_state(result->verdict, result->order_state)) {
-        buffer_printf(line, ", the order is %s", hf_order_state_name(result->order_state));
-    }
+    append_order_state(line, command, result);
     if (result->verdict == HF_OK && !result->replayed) {
         append_deed(line, request, result);
     }
     append_count(line, request, result, message->count);
     if (result->verdict == HF_OK && change_has_note(result)) {
         buffer_printf(line, "; ");
-        append_printable(line, bytes_of_string(result->message));
+        append_message(line, command, result);
     }
     append_way_out(line, request, result);
     if (result->verdict == HF_AWAITS_APPROVAL) {

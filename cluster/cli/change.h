@@ -21,6 +21,9 @@ void change_print_lines(const hf_v1_command_result *message);
 /* Prints a table of lines, unless there are none. */
 void change_print_line_table(const char *const *headings, const hf_v1_line *const *lines,
                              size_t count);
+/* Appends the ledger's message about a count submission, with options in place of API fields. In a
+ * file, counted_at is a column. */
+void change_append_count_message(struct buffer *line, const char *message, bool is_from_file);
 /* Whether a successful result has a message that says more than its verdict. */
 bool change_has_note(const hf_result *result);
 

@@ -406,6 +406,23 @@ static void fail_unreachable(struct verb *verb, const char *message)
     }
 }
 
+/* Replaces the API fields in a node's advice with options, if the subcommand has them. */
+static const char *advise_options(const struct verb *verb, const char *message, struct error *text)
+{
+    const char *advice = strstr(message, "specify sku_prefix and warehouse");
+    for (const struct command_option *option = verb->syntax->options;
+         advice != NULL && option != NULL && option->name != NULL; option++) {
+        if (strcmp(option->name, "sku-prefix") == 0) {
+            error_set(text,
+                      "%.*suse --sku-prefix if your role is limited to some SKUs, and --warehouse "
+                      "if it is limited to a warehouse",
+                      (int)(advice - message), message);
+            return text->text;
+        }
+    }
+    return message;
+}
+
 /* The message for an error. A node gives an unauthenticated client no reason, and speaks of HTTP
  * headers; this program knows which token it sent, and has options for it. */
 static const char *explain(const struct verb *verb, hf_verdict verdict, const char *message,
@@ -415,6 +432,8 @@ static const char *explain(const struct verb *verb, hf_verdict verdict, const ch
     if (verdict != HF_DENIED) {
         return message;
     }
+    struct error advised;
+    message = advise_options(verb, message, &advised);
     if (source == NULL) {
         error_set(text, "%s; no token was sent: use --token-file FILE or set HOLDFAST_TOKEN",
                   message);

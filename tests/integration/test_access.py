@@ -369,7 +369,7 @@ class Changes(AccessCase):
         tea("count", "show", "drinks", status=DENIED)
 
         for kind, rows in (("stock", 1), ("history", 2)):
-            self.assertIn("specify sku_prefix", tea("export", kind, status=DENIED))
+            self.assertIn("use --sku-prefix if", tea("export", kind, status=DENIED))
             exported = tea("export", kind, "--json", "--sku-prefix", "TEA").splitlines()
             self.assertEqual([json.loads(row)["sku"] for row in exported], ["TEA1"] * rows)
         partial = admin("export", "history", WORK.new("export") / "tea.csv", "--done", "--sku-prefix", "TEA", status=2)

@@ -76,6 +76,21 @@ class Conditions(ClusterCase):
         self.assertEqual((self.level("lamp", 2), self.level("lamp")), ([1, 1, 0, 0, 0], [1, 0, 0, 1, 1]))
         self.assertEqual({row["available_after"] for row in self.history("lamp", 2)[1:]}, {0})
 
+    def test_the_reason_lost_only_warns(self) -> None:
+        self.run_line("stock set wok 4")
+        for reason, warns in (("LOST", True), ("lost", True), ("MISTAKE", False)):
+            self.run_line(f"transfer ship van-{reason} wok=4 --to 2")
+            run = self.holdfast("transfer", "cancel", f"van-{reason}", "--reason", reason)
+            self.assertIn("back in their source warehouse", run.stdout)
+            self.assertEqual("without --lost" in run.stderr, warns, run.stderr)
+            self.assertEqual(self.level("wok")[0], 4)
+
+    def test_a_partial_return_says_that_units_came_back(self) -> None:
+        self.run_line("stock set bowl 2")
+        self.run_line("order sell bowls bowl=2")
+        for expected in ("units returned; the rest of the order is still DEDUCTED", "the order is RETURNED"):
+            self.assertEqual(self.run_line("order return bowls bowl=1"), f"OK, {expected}\n")
+
     def test_lost_units_are_written_off_and_the_transfer_is_kept(self) -> None:
         self.run_line("stock set pan 10")
         self.run_line("transfer ship truck pan=10 --to 2")
@@ -83,7 +98,10 @@ class Conditions(ClusterCase):
         self.run_line("transfer receive truck pan=7")
         self.run_line("transfer receive truck pan=1 --as damaged --to 3")
         self.run_line("transfer list truck --closed", REFUSED)
-        self.run_line("transfer cancel truck --lost --reason LOST")
+        self.assertEqual(
+            self.run_line("transfer cancel truck --lost --reason LOST"),
+            "OK, cancelled; outstanding units are written off as lost\n",
+        )
         self.assertEqual([self.level("pan", warehouse)[:2] for warehouse in (1, 2, 3)], [[0, 0], [7, 0], [1, 1]])
         self.assertEqual((self.history("pan")[-1]["op"], self.history("pan")[-1]["requested"]), ("LOST", 2))
 

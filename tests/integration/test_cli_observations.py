@@ -50,12 +50,29 @@ class Observations(ClusterCase):
     def test_a_second_shelf_after_a_sale(self) -> None:
         self.holdfast("stock", "set", "SHELVES", "10")
         self.holdfast("count", "open", "shelves", "SHELVES")
+        self.assertIn("nothing has been counted", self.holdfast("count", "show", "shelves").stdout)
+        early = self.holdfast(
+            "count", "submit", "shelves", "SHELVES=6", "--counted-at", "2020-11-20 07:35:30Z", status=REFUSED
+        )
+        self.assertIn("COUNT_STALE: --counted-at is before the count was opened; check the date", early.stdout)
+        self.holdfast("count", "submit", "shelves", "SHELVES=10")
+        self.assertIn("no differences", self.holdfast("count", "show", "shelves", "--different").stdout)
         self.holdfast("count", "submit", "shelves", "SHELVES=6")
         self.holdfast("order", "sell", "between", "SHELVES=2")
         refused = self.json_line("count", "submit", "shelves", "SHELVES=2", "--add", status=REFUSED)
         self.assertEqual(refused["verdict"], "COUNT_STALE")
         self.assertIn("either", refused["message"])
-        self.assertIn("replaced", self.holdfast("count", "submit", "shelves", "SHELVES=8").stdout)
+        advice = "still holds only the first quantity.*count all shelves again and submit the total"
+        self.assertRegex(refused["message"], advice)
+        path = harness.WORK.new("count") / "shelf.csv"
+        path.write_text("sku,counted\nSHELVES,2\n")
+        from_file = ("count", "submit", "shelves", "--file", str(path), "--counted-at", "now")
+        self.assertRegex(self.holdfast(*from_file, "--add", status=REFUSED).stderr, advice)
+        self.assertIn("use --add)", self.holdfast(*from_file).stderr)
+        self.assertIn(
+            "replaced (to count another shelf, use --add)",
+            self.holdfast("count", "submit", "shelves", "SHELVES=8").stdout,
+        )
         self.holdfast("count", "post", "shelves")
         self.assertEqual(self.stock("SHELVES")["on_hand"], 8)
 

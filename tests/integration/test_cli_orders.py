@@ -79,7 +79,7 @@ class Orders(ClusterCase):
         self.holdfast("order", "release", "cli-part-1")
         for again in (("extend", "cli-part-1", "--ttl", "1h"), ("reserve", "cli-part-1", "cli-part=5")):
             self.assertResult(self.json_line("order", *again, status=REFUSED), "ORDER_RELEASED", order_state="DEDUCTED")
-            self.assertRegex(self.holdfast("order", *again, status=REFUSED).stdout, "^ORDER_RELEASED: .*, the order is DEDUCTED")
+            self.assertRegex(self.holdfast("order", *again, status=REFUSED).stdout, r"^ORDER_RELEASED: .* \(order state: DEDUCTED\)")
         self.assertEqual(self.json_line("order", "get", "cli-part-1")["order"]["state"], "DEDUCTED")
         self.assertRegex(self.holdfast("order", "get", "cli-part-1").stdout, r"\nstate +DEDUCTED\n")
 

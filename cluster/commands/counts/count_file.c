@@ -274,9 +274,14 @@ static void drop_failed(struct run *run, struct part *part, const hf_result *res
 {
     for (size_t i = 0; i < result->failed_line_count; i++) {
         const hf_failed_line *failed = &result->failed_lines[i];
+        bool is_stale = failed->reason == HF_COUNT_STALE;
+        bool has_message = is_stale && result->verdict == HF_COUNT_STALE;
+        if (is_stale && !has_message && i > 0) {
+            continue; /* it is sent again, and then refused with its own message */
+        }
         struct error why;
         error_set(&why, ": %s: %s", hf_verdict_name(failed->reason),
-                  hf_verdict_text(failed->reason));
+                  has_message ? result->message : hf_verdict_text(failed->reason));
         for (size_t at = part->first; at < part->first + part->count; at++) {
             if (strcmp(run->lines[at].sku, failed->sku) == 0) {
                 drop_line(run, part, at, why.text);
@@ -320,7 +325,10 @@ static bool settle(void *user, struct turn turn, const hf_result *result)
     if (result->verdict == HF_OK) {
         run->submitted += part->count;
         if (change_has_note(result)) {
-            verb_note(run->file->verb, "%s", result->message);
+            struct buffer note = {0};
+            change_append_count_message(&note, result->message, true);
+            verb_note(run->file->verb, "%.*s", (int)note.len, (const char *)note.data);
+            buffer_free(&note);
         }
         return true;
     }

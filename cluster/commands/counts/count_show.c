@@ -36,6 +36,8 @@ static void tabulate_count(struct table *table, const hf_count *count)
 
 static const char *count_id; /* NULL: all counts */
 
+static bool has_counted_lines;
+
 static hf_verdict fetch_counts(struct verb *verb, const char *token, void *page)
 {
     return count_id != NULL
@@ -46,6 +48,7 @@ static hf_verdict fetch_counts(struct verb *verb, const char *token, void *page)
 static void print_count(struct table *table, const void *page, size_t at)
 {
     const hf_count_list *list = page;
+    has_counted_lines = list->items[at].totals.counted > 0;
     table != NULL ? tabulate_count(table, &list->items[at])
                   : PRINT_JSON(render_count_with_totals, &list->items[at]);
 }
@@ -138,7 +141,7 @@ static void tell_sums(void)
     char surplus[READABLE_BYTES];
     char shortage[READABLE_BYTES];
     if (sums.different == 0) {
-        puts("no differences");
+        puts(has_counted_lines ? "no differences" : "nothing has been counted");
         return;
     }
     printf("SKUs with differences: %s; surplus units: %s, missing units: %s\n",

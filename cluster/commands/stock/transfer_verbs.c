@@ -3,6 +3,7 @@
  */
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #include "cli/change.h"
 #include "cli/moment.h"
@@ -102,6 +103,20 @@ const struct subcommand transfer_receive_subcommand = {
     .run = run_receive,
 };
 
+/* Released scripts rely on a reason having no effect, so this only warns. */
+static bool warn_of_lost_reason(struct verb *verb)
+{
+    const char *reason = request.command.reason;
+    if (!request.lost && reason != NULL && strcasecmp(reason, "LOST") == 0) {
+        verb_note(verb,
+                  "warning: --reason %s writes nothing off; without --lost, outstanding units go "
+                  "back on sale in their source warehouse. To remove them afterwards, use "
+                  "holdfast stock adjust",
+                  reason);
+    }
+    return true;
+}
+
 const struct subcommand transfer_cancel_subcommand = {
     .name = "transfer cancel",
     .title = "Cancel the rest of a transfer",
@@ -109,12 +124,14 @@ const struct subcommand transfer_cancel_subcommand = {
     .summary = "Cancel the rest of a transfer. Units not yet received go back to their source "
                "warehouse; for a supplier delivery, they are no longer expected.",
     .details = "If the units left the source and will never arrive, use --lost. Otherwise they are "
-               "for sale there again.",
+               "for sale there again. --reason LOST is only a label in the history, and does not "
+               "replace --lost.",
     .examples = "holdfast transfer cancel po-1001\n"
                 "holdfast transfer cancel truck-1 --lost\n",
     .options = OPTIONS(
         FLAG_OPTION("lost", &request.lost, "Write the units off instead of returning them")),
     .id = {"the transfer id", &request.transfer_id},
+    .check = warn_of_lost_reason,
     .sends = HF_CANCEL_TRANSFER,
 };
 

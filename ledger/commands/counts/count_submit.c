@@ -128,8 +128,8 @@ static const char *add_shelf(struct count_command *submit, struct level level,
         ledger_moved_between(submit->ledger, level, line->counted_ms, from, line->until_ms, &moved);
     if (unknown == NULL && moved) {
         return "units have moved since the other shelf was counted, and may have been on either; "
-               "count all "
-               "shelves again, or give the counted_at at which both quantities were right";
+               "the line still holds only the first quantity, which posting would apply; count all "
+               "shelves again and submit the total in its place";
     }
     if (ledger_review_count_line(submit->ledger, &submit->count->record, level, &earlier) != NULL) {
         line->version = 0;

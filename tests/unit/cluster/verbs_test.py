@@ -251,9 +251,11 @@ class Changes(unittest.TestCase):
 
     def test_sources(self):
         words = ("order", "reserve", "o", "sku-000002=5", "--sources", "2,1")
-        told = b"; no warehouse in --sources can fill all lines (the first is shown); use --split to allow a different warehouse for each line\n"
-        self.assertIn(told, holdfast(*words, STAND_IN_STOCKS="9").stdout)
-        self.assertIn(b"; no warehouse in --sources has enough stock (the first is shown)\n", holdfast(*words, "--split", STAND_IN_STOCKS="9").stdout)
+        told = b"; use --split to allow a different warehouse for each line, or --split-lines to also divide a line\n"
+        self.assertIn(told, holdfast(*words, "sku-000005=1", STAND_IN_STOCKS="9").stdout)
+        told = b"; no warehouse in --sources has enough stock (the first is shown); use --split-lines to divide a line among them\n"
+        for more in ((), ("sku-000005=1", "--split")):
+            self.assertIn(told, holdfast(*words, *more, STAND_IN_STOCKS="9").stdout)
         result = holdfast(*words, "--warehouse", "2", STAND_IN_STOCKS="9")
         self.assertEqual((result.returncode, result.stdout), (2, b""))
         self.assertIn(b"--warehouse and --sources cannot be used together", result.stderr)
