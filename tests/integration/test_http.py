@@ -28,7 +28,8 @@ SERVICES = {
     "holdfast.v1.Cluster": (cluster_pb2.DESCRIPTOR.services_by_name["Cluster"], "cluster"),
     "grpc.health.v1.Health": (health_pb2.DESCRIPTOR.services_by_name["Health"], "health"),
 }
-ONCE = {"BeginBackup"}  # is refused for a while when it was done
+# The first call differs from its repetitions: a second backup is refused for a while, and a replay has no correction.
+ONCE = {"BeginBackup", "SetStock"}
 STREAMS = {"Watch"}  # Python's descriptors of Debian 12 do not tell
 
 

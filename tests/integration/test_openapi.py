@@ -19,7 +19,7 @@ from harness import seconds
 
 FIRST_STEPS = ("SetStock", "Reserve", "Deduct", "GetStock")  # that a newcomer takes
 # Needed in some requests only: unless another key is there; or because the example's goods would go to where they are.
-SOMETIMES_NEEDED = {("ListHistory", "sku"), ("Transfer", "toWarehouse"), ("ShipTransfer", "toWarehouse")}
+SOMETIMES_NEEDED = {("ListHistory", "sku"), ("Transfer", "toWarehouse"), ("ShipTransfer", "toWarehouse"), ("MarkStock", "condition")}
 
 
 def places(schema, value, path=()):
