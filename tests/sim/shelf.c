@@ -69,12 +69,64 @@ static void give_destination(struct ledger_command *command, struct random *rand
     }
 }
 
+/* Another recent order, or none if the draw is the command's own. */
+static struct bytes draw_other_order(struct request *request, size_t place, struct random *random,
+                                     const struct request_origin *origin)
+{
+    snprintf(request->replaced_ids[place], sizeof request->replaced_ids[place], "o%" PRIu64,
+             origin->total / 3 + sim_random_below(random, 4));
+    struct bytes other = bytes_of_string(request->replaced_ids[place]);
+    return bytes_equal(other, request->commands[place].order_id) ? bytes_of(NULL, 0) : other;
+}
+
+/* A Reserve may be split, and may be confirmed or become a sale. */
+static void order(struct request *request, size_t place, struct random *random,
+                  const struct request_origin *origin)
+{
+    struct ledger_command *command = &request->commands[place];
+    if (sim_random_chance(random, 250)) {
+        command->sources = (struct ledger_sources){2, {2, 1}};
+        command->split_lines = true;
+        for (uint32_t i = 0; i < command->line_count; i++) {
+            request->lines[place][i].warehouse = 0;
+        }
+        /* Often more than one source has. */
+        request->lines[place][0].quantity = (int64_t)sim_random_between(random, 1, 60);
+    }
+    if (sim_random_chance(random, 400)) {
+        return;
+    }
+    command->has_ttl = false;
+    command->ttl_ms = 0;
+    command->confirm = sim_random_chance(random, 650);
+    if (!command->confirm) {
+        command->kind = LEDGER_DEDUCT_NOW;
+        command->mode = LEDGER_RESERVE_WHOLE;
+    }
+    if (sim_random_chance(random, command->confirm ? 200 : 600)) {
+        command->replaces = draw_other_order(request, place, random, origin);
+    }
+}
+
+static void put_item(struct ledger_command *command, struct random *random)
+{
+    static const char *const names[] = {"", "Green tea", "Red teapot, for tea"};
+    static const char *const barcodes[] = {"", "4001", "4001-T"};
+    *command =
+        (struct ledger_command){.kind = LEDGER_PUT_ITEM, .sku = command->sku, .has_barcode = true};
+    command->barcode = bytes_of_string(barcodes[sim_random_below(random, 3)]);
+    command->has_name = sim_random_chance(random, 500);
+    if (command->has_name) {
+        command->name = bytes_of_string(names[sim_random_below(random, 3)]);
+    }
+}
+
 static bool is_movement(enum ledger_command_kind kind)
 {
     return kind == LEDGER_ADJUST_STOCK || kind == LEDGER_DEDUCT || kind == LEDGER_DEDUCT_NOW ||
            kind == LEDGER_RETURN_ORDER || kind == LEDGER_CANCEL || kind == LEDGER_TRANSFER ||
            kind == LEDGER_SHIP_TRANSFER || kind == LEDGER_RECEIVE_TRANSFER ||
-           kind == LEDGER_CANCEL_TRANSFER;
+           kind == LEDGER_CANCEL_TRANSFER || kind == LEDGER_MARK_STOCK;
 }
 
 void shelf_rewrite(struct request *request, size_t place, struct random *random,
@@ -89,10 +141,20 @@ void shelf_rewrite(struct request *request, size_t place, struct random *random,
         observe(request, place, random, origin);
     } else if (kind == LEDGER_ADJUST_STOCK && sim_random_chance(random, 500)) {
         mark(command, random);
-    } else if (kind == LEDGER_RESERVE && sim_random_chance(random, 400)) {
+    } else if (kind == LEDGER_ADJUST_STOCK && sim_random_chance(random, 200)) {
+        put_item(command, random);
+    } else if (kind == LEDGER_SET_POLICY) {
+        command->import_id = draw_import(request, place, random, origin);
+    } else if (kind == LEDGER_RESERVE) {
+        order(request, place, random, origin);
+    } else if (kind == LEDGER_RETURN_ORDER && sim_random_chance(random, 400)) {
+        snprintf(request->replaced_ids[place], sizeof request->replaced_ids[place], "h%" PRIu64,
+                 origin->total);
+        command->hold_again = bytes_of_string(request->replaced_ids[place]);
         command->confirm = true;
-        command->has_ttl = false;
-        command->ttl_ms = 0;
+        command->lines = NULL; /* the whole order, since random lines are rarely granted */
+        command->line_count = 0;
+        return; /* hold_again cannot have a time */
     } else if ((kind == LEDGER_DEDUCT || kind == LEDGER_RELEASE) &&
                sim_random_chance(random, 400)) {
         *command = (struct ledger_command){
@@ -117,6 +179,24 @@ enum stat shelf_stat(const struct ledger_command *command)
     }
     if (command->kind == LEDGER_CONFIRM) {
         return STAT_CONFIRMATIONS;
+    }
+    if (command->has_barcode) {
+        return STAT_ITEMS;
+    }
+    if (command->kind == LEDGER_SET_POLICY && command->import_id.len != 0) {
+        return STAT_IMPORTED_POLICIES;
+    }
+    if (command->hold_again.len != 0 && command->confirm) {
+        return STAT_HELD_RETURNS;
+    }
+    if (command->replaces.len != 0 && command->occurred_at_ms != 0) {
+        return STAT_LATE_REPLACEMENTS;
+    }
+    if (command->split_lines) {
+        return STAT_SPLIT_LINES;
+    }
+    if (command->net_of_confirmed || command->net_of_unsellable) {
+        return STAT_NET_OBSERVATIONS;
     }
     if (command->lost) {
         return STAT_LOSSES;

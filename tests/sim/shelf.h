@@ -1,6 +1,7 @@
 /*
  * shelf.h - the requests of a shop with an ERP: late observations and movements, confirmed orders,
- * marks, destinations, lost goods and undo. Only the climate "shelf" makes them.
+ * split lines, marks, destinations, lost goods, undo and barcodes. Only the climate "shelf" makes
+ * them.
  */
 #ifndef TESTS_SIM_SHELF_H
 #define TESTS_SIM_SHELF_H

@@ -25,6 +25,12 @@
     X(MARKS, "units marked", false)                                                                \
     X(DESTINATIONS, "arrivals with a destination", false)                                          \
     X(LOSSES, "transfers lost", false)                                                             \
+    X(NET_OBSERVATIONS, "observations with net_of", false)                                         \
+    X(SPLIT_LINES, "orders with split_lines", false)                                               \
+    X(LATE_REPLACEMENTS, "late sales with replaces", false)                                        \
+    X(HELD_RETURNS, "returns confirmed again", false)                                              \
+    X(IMPORTED_POLICIES, "policies with import_id", false)                                         \
+    X(ITEMS, "items with a barcode", false)                                                        \
     X(NOT_EXECUTED, "surely not executed", true)                                                   \
     X(UNKNOWN, "outcomes unknown", true)                                                           \
     X(RETRIES, "retries under the same identity", true)                                            \
@@ -146,6 +152,12 @@
     X("shelf", MARKS)                                                                              \
     X("shelf", DESTINATIONS)                                                                       \
     X("shelf", LOSSES)                                                                             \
+    X("shelf", NET_OBSERVATIONS)                                                                   \
+    X("shelf", SPLIT_LINES)                                                                        \
+    X("shelf", LATE_REPLACEMENTS)                                                                  \
+    X("shelf", HELD_RETURNS)                                                                       \
+    X("shelf", IMPORTED_POLICIES)                                                                  \
+    X("shelf", ITEMS)                                                                              \
     X("damage", DAMAGED_MAJORITIES)                                                                \
     X("damage", HALTED_STARTS)                                                                     \
     X("damage", ABSTENTIONS)                                                                       \
