@@ -89,6 +89,10 @@ static void trade(struct shop *shop, struct ledger_command *command)
     } else if (kind != LEDGER_TRANSFER) {
         command->transfer_id = recent_id(shop, "t", 60);
     }
+    if (kind == LEDGER_DEDUCT_NOW && shop->round % 2 == 0) {
+        struct bytes cart = generator_text(g, "o", shop->round / 8 + shop->round / 2 % 2);
+        command->replaces = bytes_equal(cart, command->order_id) ? bytes_of(NULL, 0) : cart;
+    }
     if (kind == LEDGER_RETURN_ORDER || kind == LEDGER_RECEIVE_TRANSFER) {
         command->discard = chance(g, 150);
         command->condition = command->discard ? 0 : (enum ledger_condition)below(g, 4);
