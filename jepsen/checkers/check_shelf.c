@@ -1,14 +1,18 @@
 /*
- * check_shelf.c - late reports, confirmed orders and unsellable units.
+ * check_shelf.c - late reports, undo, confirmed and split orders, unsellable units and items.
  *
  * Every read of a stock level must show what the requests granted before it add up to. on_hand is
- * the newest observation plus the movements that occurred after it, whatever their order in the
- * log. confirmed, damaged, inspection and incoming are plain sums. The ledger's history is not
- * used. A read is skipped if a request on its level may lie on either side of it.
+ * the newest observation that was not undone, plus the units that it leaves out, plus the movements
+ * that occurred after it, whatever their order in the log. confirmed, damaged, inspection and
+ * incoming are plain sums. The ledger's history is not used. A read is skipped if a request on its
+ * level may lie on either side of it. A read of an item must show a name that may be its last.
  *
  * The checker applies to histories whose SetStock commands have times. Their workload must give
  * every command a request id, every movement a time, and every order and transfer one line and one
  * client. Stock must be plentiful, so that only a stale observation or an expired cart is refused.
+ * An import is one row, which makes a correction. A split order has two sources, and stock levels
+ * that only its client changes. Only those get observations without a time or net of confirmed
+ * units, and then nothing but a Deduct: the history does not say when an order was confirmed.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -24,29 +28,42 @@ static const char *const quantity_names[QUANTITIES] = {"on hand", "confirmed", "
 struct step {
     uint32_t stock;
     uint32_t operation;
-    enum { STEP_CHANGE, STEP_OBSERVATION, STEP_STALE, STEP_READ } kind;
+    enum { STEP_CHANGE, STEP_OBSERVATION, STEP_STALE, STEP_UNDO, STEP_READ } kind;
     uint64_t from;  /* it took place after this key in the log, */
     uint64_t until; /* and at this one at the latest */
     int64_t at_ms;
     int64_t units[QUANTITIES];
+    /* observations */
+    uint32_t import; /* also of an undo; NAME_NONE: none */
+    bool net_of_confirmed;
+    bool net_of_unsellable;
+    uint64_t undone_by; /* the `until` of its undo, once that is replayed; 0: none */
 };
 
-/* An order or a transfer. */
+/* An order, a transfer or an import. */
 struct document {
     uint32_t stock;
     uint32_t destination;
     int64_t units;
     bool is_confirmed;
+    uint32_t second_stock; /* of a split order */
+    int64_t second_units;
 };
 
 struct shelves {
     struct check *check;
     const struct history *history;
     struct document *documents; /* by name */
+    int64_t *last_set;          /* by stock level: the quantity of its last SetStock so far */
     struct buffer steps;
+    struct buffer names; /* struct said, of each PutItem that may have been granted */
     int64_t reads;
     int64_t skipped_reads;
     int64_t stale_observations;
+    int64_t split_orders;
+    int64_t net_observations;
+    int64_t undos;
+    int64_t item_reads;
 };
 
 /* ---- requests become steps ---- */
@@ -76,6 +93,20 @@ static void arrive(struct step *step, unsigned condition, int64_t units)
     mark(step, condition, units);
 }
 
+/* A source that has the whole line gives it. Otherwise the first gives all that it has. */
+static void split(struct shelves *shelves, const struct operation *command, struct document *order)
+{
+    order->stock = operation_stock_at(shelves->history, command, 0, 0);
+    order->second_stock = operation_stock_at(shelves->history, command, 1, 0);
+    int64_t in_first = shelves->last_set[order->stock];
+    if (in_first < order->units) {
+        bool second_has_all = shelves->last_set[order->second_stock] >= order->units;
+        order->second_units = second_has_all ? order->units : order->units - in_first;
+        order->units -= order->second_units;
+        shelves->split_orders += !second_has_all;
+    }
+}
+
 static void add_order_command(struct shelves *shelves, const struct said *said,
                               const struct operation *command)
 {
@@ -85,6 +116,9 @@ static void add_order_command(struct shelves *shelves, const struct said *said,
         *order = (struct document){.stock = operation_stock(history, command),
                                    .units = operation_quantity(history, command)};
     }
+    if (command->split_lines && command->places == 2) {
+        split(shelves, command, order);
+    }
     if (command->function == FUNCTION_RETURN_ORDER) {
         uint32_t stock =
             command->places != 0 ? operation_stock_at(history, command, 0, 0) : order->stock;
@@ -92,10 +126,13 @@ static void add_order_command(struct shelves *shelves, const struct said *said,
                operation_quantity(history, command));
         return;
     }
-    struct step *step = add_step(shelves, said, order->stock);
     bool is_confirmed = command->confirm || command->function == FUNCTION_CONFIRM;
-    step->units[CONFIRMED] = order->units * (is_confirmed - order->is_confirmed);
-    step->units[ON_HAND] = command->function == FUNCTION_DEDUCT ? -order->units : 0;
+    for (int part = 0; part <= (order->second_units != 0); part++) {
+        struct step *step = add_step(shelves, said, part == 0 ? order->stock : order->second_stock);
+        int64_t units = part == 0 ? order->units : order->second_units;
+        step->units[CONFIRMED] = units * (is_confirmed - order->is_confirmed);
+        step->units[ON_HAND] = command->function == FUNCTION_DEDUCT ? -units : 0;
+    }
     order->is_confirmed = is_confirmed;
 }
 
@@ -130,9 +167,34 @@ static void add_stock_command(struct shelves *shelves, const struct said *said,
         mark(step, command->from_condition, -units);
         mark(step, command->condition, units);
     } else {
-        step->kind = command->function == FUNCTION_SET_STOCK ? STEP_OBSERVATION : STEP_CHANGE;
         step->units[ON_HAND] = units;
     }
+}
+
+static void add_observation(struct shelves *shelves, const struct said *said,
+                            const struct operation *command)
+{
+    struct step *step = add_step(shelves, said, operation_stock(shelves->history, command));
+    step->kind = STEP_OBSERVATION;
+    step->at_ms = command->has_time ? step->at_ms : INT64_MAX;
+    step->units[ON_HAND] = operation_quantity(shelves->history, command);
+    step->import = command->order;
+    step->net_of_confirmed = command->net_of_confirmed;
+    step->net_of_unsellable = command->net_of_unsellable;
+    shelves->net_observations += command->net_of_confirmed || command->net_of_unsellable;
+    shelves->last_set[step->stock] = step->units[ON_HAND];
+    if (step->import != NAME_NONE) {
+        shelves->documents[step->import].stock = step->stock;
+    }
+}
+
+static void add_undo(struct shelves *shelves, const struct said *said,
+                     const struct operation *command)
+{
+    struct step *step = add_step(shelves, said, shelves->documents[command->order].stock);
+    step->kind = STEP_UNDO;
+    step->import = command->order;
+    shelves->undos++;
 }
 
 static void add_refusal(struct shelves *shelves, const struct said *said,
@@ -154,6 +216,12 @@ static void add_request(struct shelves *shelves, const struct said *said)
     enum event_function function = (enum event_function)command->function;
     if (!said_may_be_done(shelves->history, said)) {
         add_refusal(shelves, said, command);
+    } else if (function == FUNCTION_SET_STOCK) {
+        add_observation(shelves, said, command);
+    } else if (function == FUNCTION_UNDO_IMPORT) {
+        add_undo(shelves, said, command);
+    } else if (function == FUNCTION_PUT_ITEM) {
+        buffer_append(&shelves->names, said, sizeof *said);
     } else if (function_is_transfer(function)) {
         add_transfer_command(shelves, said, command);
     } else if (function_is_order_command(function) || function == FUNCTION_CONFIRM) {
@@ -198,27 +266,52 @@ static int by_place(const void *left, const void *right)
 /* One stock level, after all steps so far. */
 struct level {
     int64_t units[QUANTITIES];
-    int64_t observed_ms;
+    struct step basis;     /* the newest observation; zeroed: none */
     uint64_t certain_from; /* the key by which all of them have taken place */
 };
 
-static void apply(struct level *level, const struct step *first, const struct step *step)
+/* What a change adds to on_hand. The observation includes an earlier one, except for the units that
+ * it leaves out. */
+static int64_t added_to(const struct step *basis, const struct step *change)
+{
+    const int64_t *units = change->units;
+    if (change->at_ms > basis->at_ms) {
+        return units[ON_HAND];
+    }
+    return (basis->net_of_confirmed ? units[CONFIRMED] : 0) +
+           (basis->net_of_unsellable ? units[DAMAGED] + units[INSPECTION] : 0);
+}
+
+static void recount(struct level *level, const struct step *first, const struct step *last)
+{
+    level->basis = (struct step){0};
+    for (const struct step *step = first; step <= last; step++) {
+        if (step->kind == STEP_OBSERVATION && step->undone_by == 0 &&
+            step->at_ms > level->basis.at_ms) {
+            level->basis = *step;
+        }
+    }
+    level->units[ON_HAND] = level->basis.units[ON_HAND];
+    for (const struct step *step = first; step <= last; step++) {
+        level->units[ON_HAND] += step->kind == STEP_CHANGE ? added_to(&level->basis, step) : 0;
+    }
+}
+
+static void apply(struct level *level, struct step *first, const struct step *step)
 {
     level->certain_from = step->until > level->certain_from ? step->until : level->certain_from;
     if (step->kind == STEP_CHANGE) {
         for (int i = 0; i < QUANTITIES; i++) {
-            level->units[i] +=
-                i != ON_HAND || step->at_ms > level->observed_ms ? step->units[i] : 0;
+            level->units[i] += i == ON_HAND ? added_to(&level->basis, step) : step->units[i];
         }
-    } else if (step->at_ms > level->observed_ms) {
-        level->observed_ms = step->at_ms;
-        level->units[ON_HAND] = step->units[ON_HAND];
-        for (const struct step *earlier = first; earlier < step; earlier++) {
-            if (earlier->kind == STEP_CHANGE && earlier->at_ms > step->at_ms) {
-                level->units[ON_HAND] += earlier->units[ON_HAND];
-            }
+        return;
+    }
+    for (struct step *earlier = first; step->kind == STEP_UNDO && earlier < step; earlier++) {
+        if (earlier->kind == STEP_OBSERVATION && earlier->import == step->import) {
+            earlier->undone_by = step->until;
         }
     }
+    recount(level, first, step);
 }
 
 static void compare(struct shelves *shelves, const struct level *level, const struct step *read)
@@ -242,12 +335,14 @@ static void compare(struct shelves *shelves, const struct level *level, const st
 }
 
 static void check_stale_refusal(struct shelves *shelves, const struct level *level,
-                                const struct step *refused, const struct step *end)
+                                const struct step *first, const struct step *refused,
+                                const struct step *end)
 {
-    bool has_newer = level->observed_ms > refused->at_ms;
-    for (const struct step *step = refused; !has_newer && step < end && step->from < refused->until;
+    bool has_newer = level->basis.at_ms > refused->at_ms;
+    for (const struct step *step = first; !has_newer && step < end && step->from < refused->until;
          step++) {
-        has_newer = step->kind == STEP_OBSERVATION && step->at_ms > refused->at_ms;
+        has_newer = step->kind == STEP_OBSERVATION && step->at_ms > refused->at_ms &&
+                    (step->undone_by == 0 || step->undone_by > refused->from);
     }
     shelves->stale_observations++;
     if (!has_newer) {
@@ -256,14 +351,14 @@ static void check_stale_refusal(struct shelves *shelves, const struct level *lev
     }
 }
 
-static void replay_level(struct shelves *shelves, const struct step *first, const struct step *end)
+static void replay_level(struct shelves *shelves, struct step *first, const struct step *end)
 {
     struct level level = {0};
     for (const struct step *step = first; step < end; step++) {
         if (step->kind == STEP_READ) {
             compare(shelves, &level, step);
         } else if (step->kind == STEP_STALE) {
-            check_stale_refusal(shelves, &level, step, end);
+            check_stale_refusal(shelves, &level, first, step, end);
         } else {
             apply(&level, first, step);
         }
@@ -282,6 +377,29 @@ static void replay(struct shelves *shelves)
             end++;
         }
         replay_level(shelves, &steps[first], &steps[end]);
+    }
+}
+
+/* ---- items ---- */
+
+static void check_item(struct shelves *shelves, uint32_t at)
+{
+    const struct operation *operations = shelves->history->operations.items;
+    const struct operation *read = &operations[at];
+    const struct said *names = (const struct said *)shelves->names.data;
+    const struct said *shown = NULL;
+    uint64_t since = 0;
+    for (size_t i = 0; i < shelves->names.len / sizeof *names; i++) {
+        const struct operation *put = &operations[names[i].first];
+        if (put->order == read->order) {
+            since = said_since(since, &names[i], key_of(read));
+            shown = put->request == read->note ? &names[i] : shown;
+        }
+    }
+    shelves->item_reads++;
+    if (read->note == NAME_NONE ? since != 0
+                                : shown == NULL || !said_may_count(shown, since, key_of(read))) {
+        check_invalid(shelves->check, CHECK_NAMES(at), "the item does not have its last name");
     }
 }
 
@@ -307,7 +425,8 @@ void check_shelf(struct check *check, const struct history *history,
     struct shelves shelves = {
         .check = check,
         .history = history,
-        .documents = memory_zalloc((history->texts.count + 1u) * sizeof *shelves.documents)};
+        .documents = memory_zalloc((history->texts.count + 1u) * sizeof *shelves.documents),
+        .last_set = memory_zalloc((history_stock_count(history) + 1u) * sizeof *shelves.last_set)};
     check_looked(check);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *operation = &history->operations.items[i];
@@ -318,13 +437,25 @@ void check_shelf(struct check *check, const struct history *history,
         }
     }
     replay(&shelves);
+    for (uint32_t i = 0; i < history->operations.count; i++) {
+        const struct operation *operation = &history->operations.items[i];
+        if (operation->function == FUNCTION_READ_ITEM && operation->outcome == OUTCOME_OK) {
+            check_item(&shelves, i);
+        }
+    }
     if (shelves.reads == 0) {
         check_unknown(check, CHECK_NAMES_NONE, "no read could be compared");
     }
     check_add_fact(check, "reads", shelves.reads);
     check_add_fact(check, "skipped-reads", shelves.skipped_reads);
     check_add_fact(check, "stale-observations", shelves.stale_observations);
+    check_add_fact(check, "split-orders", shelves.split_orders);
+    check_add_fact(check, "net-observations", shelves.net_observations);
+    check_add_fact(check, "undos", shelves.undos);
+    check_add_fact(check, "item-reads", shelves.item_reads);
     buffer_free(&shelves.steps);
+    buffer_free(&shelves.names);
+    free(shelves.last_set);
     free(shelves.documents);
     free(said);
 }

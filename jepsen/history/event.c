@@ -40,9 +40,12 @@ const char *event_function_name(enum event_function function)
         [FUNCTION_CHANGE_SETTINGS] = "change-settings",
         [FUNCTION_CONFIRM] = "confirm",
         [FUNCTION_MARK_STOCK] = "mark-stock",
+        [FUNCTION_UNDO_IMPORT] = "undo-import",
+        [FUNCTION_PUT_ITEM] = "put-item",
         [FUNCTION_READ_STOCK] = "read-stock",
         [FUNCTION_CHECK_STOCK] = "check-stock",
         [FUNCTION_READ_ORDER] = "read-order",
+        [FUNCTION_READ_ITEM] = "read-item",
         [FUNCTION_READ_HISTORY] = "read-history",
         [FUNCTION_READ_EVENTS] = "read-events",
         [FUNCTION_READ_DIGEST] = "read-digest",
@@ -138,6 +141,12 @@ const char *event_condition_name(int condition)
 
 const char *event_name_key(enum event_function function)
 {
+    if (function == FUNCTION_SET_STOCK || function == FUNCTION_UNDO_IMPORT) {
+        return "import";
+    }
+    if (function == FUNCTION_PUT_ITEM || function == FUNCTION_READ_ITEM) {
+        return "item";
+    }
     return function_is_transfer(function)         ? "transfer"
            : function_is_count(function)          ? "count"
            : function == FUNCTION_CHANGE_SETTINGS ? "setting"

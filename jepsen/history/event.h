@@ -70,11 +70,14 @@ enum event_function {
     FUNCTION_CANCEL_COUNT,
     FUNCTION_PUT_WAREHOUSE,   /* does it take new holds? */
     FUNCTION_CHANGE_SETTINGS, /* one of them */
-    FUNCTION_CONFIRM,         /* known only to check_shelf.c, like MARK_STOCK */
+    FUNCTION_CONFIRM,         /* known only to check_shelf.c, like the next three */
     FUNCTION_MARK_STOCK,
+    FUNCTION_UNDO_IMPORT,
+    FUNCTION_PUT_ITEM,    /* its request id is the item's new name */
     FUNCTION_READ_STOCK,  /* one stock or more, at one index */
     FUNCTION_CHECK_STOCK, /* are these quantities available? */
     FUNCTION_READ_ORDER,
+    FUNCTION_READ_ITEM,
     FUNCTION_READ_HISTORY, /* all rows of one stock */
     FUNCTION_READ_EVENTS,  /* what a consumer was sent since it read last */
     FUNCTION_READ_DIGEST,  /* of one node's state */
@@ -148,7 +151,7 @@ const char *event_verdict_name(int verdict);
 const char *event_state_name(hf_order_state state);
 const char *event_history_op_name(hf_history_op op);
 const char *event_condition_name(int condition);
-/* What `order` names: "order", "transfer", "count", "setting", "consumer". */
+/* What `order` names: "order", "transfer", "count", "setting", "consumer", "import", "item". */
 const char *event_name_key(enum event_function function);
 
 struct event_line {
@@ -238,6 +241,7 @@ struct event {
     const uint32_t *sources;
     uint32_t source_count;
     bool split;
+    bool split_lines;
     uint32_t to_warehouse; /* Transfer, ShipTransfer, ReturnOrder; PutWarehouse: which one */
     bool disabled;         /* PutWarehouse: it takes no new holds */
     bool from_outside;
@@ -249,6 +253,8 @@ struct event {
     uint64_t min_index;
     int64_t at_ms; /* as_of or occurred_at, in Unix time; 0: none. Not with an expected version */
     bool confirm;  /* Reserve */
+    bool net_of_confirmed; /* SetStock */
+    bool net_of_unsellable;
     enum event_condition from_condition; /* MarkStock */
     enum event_condition condition;      /* MarkStock, ReturnOrder, Receive- and CancelTransfer */
     uint32_t node;                       /* READ_DIGEST */
@@ -274,6 +280,7 @@ struct event {
     const struct event_row *rows; /* READ_HISTORY, READ_EVENTS */
     uint32_t row_count;
     struct bytes digest; /* READ_DIGEST: 32 hexadecimal digits */
+    struct bytes name;   /* READ_ITEM */
 };
 
 /* Appends the event's line, with its end. */

@@ -105,6 +105,7 @@ static bool read_order_command(struct reading *reading, uint32_t value)
         !reading_flag(reading, value, "reacquire", &event->reacquire) ||
         !reading_flag(reading, value, "allow-backorder", &event->allow_backorder) ||
         !reading_flag(reading, value, "split", &event->split) ||
+        !reading_flag(reading, value, "split-lines", &event->split_lines) ||
         !reading_flag(reading, value, "confirm", &event->confirm) ||
         !reading_u32(reading, value, "to", &event->to_warehouse) ||
         !reading_warehouses(reading, value, "sources", EVENT_PLACES, &event->sources,
@@ -133,6 +134,8 @@ static bool read_stock_command(struct reading *reading, uint32_t value)
     event->has_expected_version =
         expected != EDN_NONE && edn_at(reading->edn, expected)->kind != EDN_NIL;
     return read_one_stock(reading, value, set ? "on-hand" : "change", set ? 0 : INT64_MIN) &&
+           reading_flag(reading, value, "net-of-confirmed", &event->net_of_confirmed) &&
+           reading_flag(reading, value, "net-of-unsellable", &event->net_of_unsellable) &&
            reading_u64(reading, value, "expected-version", &event->expected_version);
 }
 
@@ -250,6 +253,14 @@ static bool read_asked(struct reading *reading, uint32_t value)
         return read_order_command(reading, value);
     case FUNCTION_MARK_STOCK:
         return read_lines(reading, value, "lines", false);
+    case FUNCTION_UNDO_IMPORT:
+    case FUNCTION_PUT_ITEM:
+        return (event->order.len != 0 && event->request.len != 0) ||
+               error_set(reading->error, ":%s or :request-id is missing",
+                         event_name_key(event->function));
+    case FUNCTION_READ_ITEM:
+        return read_consistency(reading, value) &&
+               (event->order.len != 0 || error_set(reading->error, ":item is missing"));
     case FUNCTION_TRANSFER:
     case FUNCTION_SHIP_TRANSFER:
     case FUNCTION_RECEIVE_TRANSFER:

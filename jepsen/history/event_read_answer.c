@@ -196,6 +196,8 @@ static bool read_particulars(struct reading *reading, uint32_t value)
     case FUNCTION_READ_HISTORY:
     case FUNCTION_READ_EVENTS:
         return event->verdict != HF_OK || read_rows(reading, value);
+    case FUNCTION_READ_ITEM:
+        return reading_text(reading, value, "name", &event->name);
     case FUNCTION_READ_DIGEST:
         return reading_u32(reading, value, "node", &event->node) &&
                reading_text(reading, value, "digest", &event->digest);

@@ -137,6 +137,7 @@ static void write_places(struct buffer *out, const struct event *event)
 {
     write_warehouses(out, "sources", event->sources, event->source_count);
     write_flag(out, "split", event->split);
+    write_flag(out, "split-lines", event->split_lines);
     write_nonzero(out, "to", function_has_destination(event->function) ? event->to_warehouse : 0);
     write_flag(out, "from-outside", event->from_outside);
 }
@@ -156,6 +157,9 @@ static void write_asked(struct buffer *out, const struct event *event)
         write_stock_name(out, line->sku, line->warehouse);
         write_number(out, event->function == FUNCTION_SET_STOCK ? "on-hand" : "change",
                      line->quantity);
+        write_name(out, event);
+        write_flag(out, "net-of-confirmed", event->net_of_confirmed);
+        write_flag(out, "net-of-unsellable", event->net_of_unsellable);
         if (event->has_expected_version) {
             write_number(out, "expected-version", (int64_t)event->expected_version);
         }
@@ -335,6 +339,7 @@ static void write_answer(struct buffer *out, const struct event *event)
     write_warehouses(out, "placed", event->placed, event->placed_count);
     write_failed(out, event);
     write_nonempty(out, "digest", event->digest);
+    write_nonempty(out, "name", event->name);
     if (event->function == FUNCTION_READ_STOCK || !function_is_order_command(event->function)) {
         write_stocks(out, event);
     }

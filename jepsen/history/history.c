@@ -195,6 +195,9 @@ static bool add_invocation(struct history *history, const struct event *event, s
         .resumed = event->resumed,
         .has_time = event->at_ms != 0,
         .confirm = event->confirm,
+        .split_lines = event->split_lines,
+        .net_of_confirmed = event->net_of_confirmed,
+        .net_of_unsellable = event->net_of_unsellable,
         .from_condition = event->from_condition & 7u,
         .condition = event->condition & 7u,
     };
@@ -310,6 +313,9 @@ static void add_answer(struct history *history, struct operation *operation,
         break;
     case FUNCTION_READ_DIGEST:
         operation->note = text_of(history, event->digest);
+        break;
+    case FUNCTION_READ_ITEM:
+        operation->note = text_of(history, event->name);
         break;
     default:
         add_failed(history, operation, event);

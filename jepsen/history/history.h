@@ -44,7 +44,7 @@ struct operation {
     uint32_t other;    /* likewise: the order that it replaces, or that holds again */
     uint32_t request;  /* likewise: the request id */
     uint32_t batch;    /* likewise: the atomic Execute that it is a part of */
-    uint32_t note;     /* likewise: why there is no answer, or a digest */
+    uint32_t note;     /* likewise: why there is no answer, a digest, or an item's name */
     uint32_t asked;    /* of history.lines, `asked_count` of them */
     uint32_t answered; /* of history.stocks, order_lines, failed or rows, by function */
     uint32_t answered_count;
@@ -73,6 +73,9 @@ struct operation {
     bool resumed : 1; /* READ_EVENTS */
     bool has_time : 1;
     bool confirm : 1;
+    bool split_lines : 1;
+    bool net_of_confirmed : 1;
+    bool net_of_unsellable : 1;
     unsigned from_condition : 3; /* enum event_condition */
     unsigned condition : 3;
 };

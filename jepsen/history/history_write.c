@@ -93,6 +93,9 @@ void history_write_invocation(struct buffer *out, const struct history *history,
         .strict = operation->strict,
         .resumed = operation->resumed,
         .confirm = operation->confirm,
+        .split_lines = operation->split_lines,
+        .net_of_confirmed = operation->net_of_confirmed,
+        .net_of_unsellable = operation->net_of_unsellable,
         .from_condition = (enum event_condition)operation->from_condition,
         .condition = (enum event_condition)operation->condition,
         .stale = operation->stale && operation->function != FUNCTION_READ_EVENTS,
@@ -220,6 +223,9 @@ static void *show_answer(const struct history *history, const struct operation *
     case FUNCTION_READ_DIGEST:
         event->node = (uint32_t)operation->number;
         event->digest = text_of(history, operation->note);
+        return NULL;
+    case FUNCTION_READ_ITEM:
+        event->name = text_of(history, operation->note);
         return NULL;
     default:
         return show_failed(history, operation, event);

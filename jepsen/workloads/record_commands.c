@@ -60,10 +60,12 @@ static enum event_function function_of(hf_command_kind kind)
         return FUNCTION_CONFIRM;
     case HF_MARK_STOCK:
         return FUNCTION_MARK_STOCK;
+    case HF_UNDO_IMPORT:
+        return FUNCTION_UNDO_IMPORT;
+    case HF_PUT_ITEM:
+        return FUNCTION_PUT_ITEM;
     case HF_APPROVE_ADJUSTMENT: /* no workload sends them */
     case HF_REJECT_ADJUSTMENT:
-    case HF_UNDO_IMPORT:
-    case HF_PUT_ITEM:
     case HF_SET_USER:
     case HF_REMOVE_USER:
     case HF_ADD_TOKEN:
@@ -74,10 +76,14 @@ static enum event_function function_of(hf_command_kind kind)
     return FUNCTION_COUNT;
 }
 
-/* The order, transfer, count or setting. */
+/* The order, transfer, count, setting, import or item. */
 static const char *name_of(const hf_request *request)
 {
+    if (request->command.kind == HF_PUT_ITEM) {
+        return request->command.sku;
+    }
     return request->transfer_id != NULL  ? request->transfer_id
+           : request->import_id != NULL  ? request->import_id
            : request->count_id != NULL   ? request->count_id
            : request->setting_count != 0 ? request->settings[0].name
                                          : request->command.order_id;
@@ -147,6 +153,9 @@ struct event recording_asked(struct client *client, const hf_request *request)
         .expected_version = command->expected_version,
         .at_ms = command->kind == HF_SET_STOCK ? request->as_of_ms : request->occurred_at_ms,
         .confirm = request->confirm,
+        .split_lines = request->split_lines,
+        .net_of_confirmed = request->net_of_confirmed,
+        .net_of_unsellable = request->net_of_unsellable,
         .from_condition = condition_of(request->from_condition),
         .condition = request->discard || request->lost ? CONDITION_DISCARDED
                                                        : condition_of(request->condition),

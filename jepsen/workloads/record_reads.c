@@ -25,6 +25,26 @@ static struct event answered_at(hf_verdict verdict, uint64_t log_index, int64_t 
         .type = EVENT_OK, .verdict = (int)verdict, .log_index = log_index, .age_ms = age_ms};
 }
 
+/* ---- items ---- */
+
+enum client_outcome client_read_item(struct client *client, const char *sku)
+{
+    struct event asked = asked_with(FUNCTION_READ_ITEM, NULL);
+    asked.order = bytes_of_string(sku);
+    recording_invoke(client, &asked);
+
+    const hf_v1_get_item_request request = {.size = sizeof request, .sku = sku};
+    hf_v1_get_item_response *response = NULL;
+    hf_verdict verdict = hf_v1_get_item(client->library, &request, NULL, &response);
+    client->answer = response;
+    if (verdict <= 0) {
+        return recording_give_up(client, &asked, verdict, response->message, false);
+    }
+    struct event answer = answered_at(verdict, response->log_index, response->age_ms);
+    answer.name = bytes_of_string(response->item != NULL ? response->item->name : NULL);
+    return recording_complete(client, &asked, &answer);
+}
+
 /* ---- stocks ---- */
 
 static const struct event_stock *shown_stocks(struct client *client, const hf_stock_list *list)

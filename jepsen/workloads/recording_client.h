@@ -70,6 +70,7 @@ enum client_outcome client_check_stock(struct client *client, const hf_line *lin
                                        const hf_availability **answer);
 enum client_outcome client_read_order(struct client *client, const char *order,
                                       const hf_call_options *options, const hf_order **answer);
+enum client_outcome client_read_item(struct client *client, const char *sku);
 /* All pages, as one operation, at one index or later ones; recorded with the last page's index.
  * row_count may be NULL. */
 enum client_outcome client_read_history(struct client *client, const char *sku, uint32_t warehouse,

@@ -1,7 +1,9 @@
 /*
  * shelf.c - a shop with an ERP: stock levels and movements are reported late and out of order,
  * orders are confirmed long before they ship, returns and receipts come back damaged, and goods are
- * lost in transit. All clients share a few stock levels. check_shelf.c says what it relies on.
+ * lost in transit. Wrong feed rows are undone, and items are renamed. All clients share a few stock
+ * levels, except that each split order has a scarce SKU of its own. check_shelf.c says what it
+ * relies on.
  *
  * Each client takes one order or transfer at a time through its steps, and repeats each request
  * until it has an answer.
@@ -21,7 +23,24 @@ enum {
     END_ATTEMPTS = 20,
 };
 
-enum stage { IDLE, IN_CART, PAID, SHIPPED, IN_TRANSIT, PARTLY_RECEIVED, MARKED };
+enum stage {
+    IDLE,
+    IN_CART,
+    PAID,
+    SHIPPED,
+    IN_TRANSIT,
+    PARTLY_RECEIVED,
+    MARKED,
+    IMPORTED,
+    /* A split order. From SPLIT on, its stock levels are read after each request. */
+    ONE_SOURCE_STOCKED,
+    BOTH_SOURCES_STOCKED,
+    SPLIT,
+    SPLIT_OBSERVED,
+    SPLIT_SHIPPED,
+};
+
+static const uint32_t sources[] = {2, 1};
 
 /* What a client is working on. */
 struct task {
@@ -30,6 +49,7 @@ struct task {
     char name[SHOP_NAME];
     hf_line line;
     hf_v1_condition condition;
+    int64_t marked_ms;
     bool is_unanswered; /* `request` is to be sent again */
     enum stage next;    /* if it is granted */
     hf_request request;
@@ -113,6 +133,11 @@ static hf_request *prepare(struct task *task, hf_command_kind kind, enum stage n
         task->request.command.sku = task->line.sku;
         task->request.command.warehouse = task->line.warehouse;
         task->request.command.quantity = task->line.quantity;
+    } else if (kind == HF_UNDO_IMPORT) {
+        task->request.import_id = task->name;
+    } else if (kind == HF_PUT_ITEM) {
+        task->request.command.sku = task->line.sku;
+        task->request.name = task->request_id;
     } else {
         task->request.command.order_id = task->name;
     }
@@ -143,18 +168,32 @@ static void start_task(struct shelf *shelf, struct task *task, struct random *ra
     task->line = (hf_line){shop_sku(shelf->shop, shop_draw_sku(shelf->shop, random)),
                            1 + draw_below(random, 2), 2 + draw_below(random, 8)};
     snprintf(task->name, sizeof task->name, "%s", task->request_id);
-    if (draw < 25) {
+    if (draw < 5) {
+        prepare(task, HF_PUT_ITEM, IDLE);
+    } else if (draw < 10) {
+        task->line.sku = task->name;
+        task->line.warehouse = sources[0];
+        prepare(task, HF_SET_STOCK, ONE_SOURCE_STOCKED)->as_of_ms = next_time(shelf);
+    } else if (draw < 17) {
+        request = prepare(task, HF_SET_STOCK, IMPORTED);
+        request->import_id = task->name;
+        request->as_of_ms = next_time(shelf);
+        /* Far from every other observation, so that it makes a correction. */
+        request->command.quantity = UNITS * (1 + request->as_of_ms - shelf->start_ms);
+        request->net_of_unsellable = draw_permille(random, 300);
+    } else if (draw < 35) {
         request = prepare(task, HF_SET_STOCK, IDLE);
         request->command.quantity = UNITS + draw_below(random, 1000);
         request->as_of_ms = next_time(shelf);
-    } else if (draw < 40) {
+        request->net_of_unsellable = draw_permille(random, 300);
+    } else if (draw < 47) {
         request = prepare(task, HF_ADJUST_STOCK, IDLE);
         request->command.quantity *= draw % 2 == 0 ? 1 : -1;
         request->command.reason = "ADJUSTMENT";
         request->occurred_at_ms = next_time(shelf);
-    } else if (draw < 55) {
+    } else if (draw < 60) {
         prepare_with_line(task, HF_RESERVE, IN_CART)->command.ttl_ms = CART_TTL_MS;
-    } else if (draw < 70) {
+    } else if (draw < 73) {
         prepare_with_line(task, HF_RESERVE, PAID)->confirm = true;
     } else if (draw < 90) {
         request = prepare_with_line(task, HF_SHIP_TRANSFER, IN_TRANSIT);
@@ -162,7 +201,41 @@ static void start_task(struct shelf *shelf, struct task *task, struct random *ra
         request->occurred_at_ms = next_time(shelf);
     } else {
         task->condition = draw % 2 == 0 ? HF_V1_CONDITION_DAMAGED : HF_V1_CONDITION_INSPECTION;
-        prepare(task, HF_MARK_STOCK, MARKED)->condition = task->condition;
+        request = prepare(task, HF_MARK_STOCK, MARKED);
+        request->condition = task->condition;
+        request->occurred_at_ms = task->marked_ms = next_time(shelf);
+    }
+}
+
+/* Stocks the second source, orders nearly all of both, observes the first, and ships. */
+static void continue_split(struct shelf *shelf, struct task *task, struct random *random)
+{
+    hf_request *request;
+    switch (task->stage) {
+    case ONE_SOURCE_STOCKED:
+        request = prepare(task, HF_SET_STOCK, BOTH_SOURCES_STOCKED);
+        request->command.warehouse = sources[1];
+        request->command.quantity = 2 + draw_below(random, 8);
+        request->as_of_ms = next_time(shelf);
+        task->line.quantity += request->command.quantity - draw_below(random, 4);
+        task->line.warehouse = 0;
+        break;
+    case BOTH_SOURCES_STOCKED:
+        request = prepare_with_line(task, HF_RESERVE, SPLIT);
+        request->sources = sources;
+        request->source_count = 2;
+        request->split_lines = true;
+        request->confirm = true;
+        break;
+    case SPLIT:
+        request = prepare(task, HF_SET_STOCK, SPLIT_OBSERVED);
+        request->command.warehouse = sources[0];
+        request->command.quantity = draw_below(random, 10);
+        request->net_of_confirmed = true;
+        break;
+    default:
+        prepare(task, HF_DEDUCT, SPLIT_SHIPPED)->occurred_at_ms = next_time(shelf);
+        break;
     }
 }
 
@@ -171,7 +244,17 @@ static void continue_task(struct shelf *shelf, struct task *task, struct random 
     hf_request *request;
     switch (task->stage) {
     case IDLE:
+    case SPLIT_SHIPPED:
         start_task(shelf, task, random);
+        return;
+    case ONE_SOURCE_STOCKED:
+    case BOTH_SOURCES_STOCKED:
+    case SPLIT:
+    case SPLIT_OBSERVED:
+        continue_split(shelf, task, random);
+        return;
+    case IMPORTED:
+        prepare(task, HF_UNDO_IMPORT, IDLE);
         return;
     case IN_CART:
         prepare(task, HF_CONFIRM, PAID);
@@ -180,6 +263,7 @@ static void continue_task(struct shelf *shelf, struct task *task, struct random 
         request = prepare(task, HF_MARK_STOCK, IDLE);
         request->from_condition = task->condition;
         request->condition = HF_V1_CONDITION_SELLABLE;
+        request->occurred_at_ms = task->marked_ms; /* a new time might be an earlier one */
         return;
     case PAID:
         if (draw_permille(random, 200)) {
@@ -214,6 +298,10 @@ static void send_request(struct task *task, struct client *client)
     if (!task->is_unanswered) {
         task->stage = outcome == CLIENT_OK ? task->next : IDLE;
     }
+    if (outcome == CLIENT_OK && task->stage >= SPLIT) {
+        const hf_line levels[] = {{task->name, sources[0], 0}, {task->name, sources[1], 0}};
+        client_read_stock(client, levels, 2, NULL, NULL);
+    }
 }
 
 static void shelf_turn(void *shared, struct client *client, uint32_t client_number)
@@ -223,6 +311,10 @@ static void shelf_turn(void *shared, struct client *client, uint32_t client_numb
     struct random *random = client_random(client);
     if (draw_permille(random, 200)) {
         shop_look_everywhere(shelf->shop, client, shop_draw_sku(shelf->shop, random));
+        return;
+    }
+    if (draw_permille(random, 40)) {
+        client_read_item(client, shop_sku(shelf->shop, shop_draw_sku(shelf->shop, random)));
         return;
     }
     if (!task->is_unanswered) {
@@ -260,7 +352,7 @@ static void shelf_judge(struct check_options *options)
 
 const struct workload workload_shelf = {
     .name = "shelf",
-    .help = "late stock reports, confirmed orders, damaged returns and goods lost in transit",
+    .help = "late stock reports, undo, confirmed and split orders, damaged and lost goods, items",
     .rate = 800,
     .open = shelf_open,
     .close = shelf_close,

@@ -100,12 +100,96 @@ static void test_unknown_outcome(void **state)
     expect(check_shelf, CHECK_UNKNOWN, "no read could be compared", RETRIED(":on-hand 8"));
 }
 
+static void test_split_lines(void **state)
+{
+    (void)state;
+#define SPLIT(units)                                                                               \
+    TEN DONE("set-stock", 2, ":stock ['A' 2], :on-hand 4, :at-ms 100") DONE(                       \
+        "reserve", 3,                                                                              \
+        ":order 'o', :lines [['A' " #units "]], :sources [2 1], :split-lines true, :confirm true")
+#define SHIPPED SPLIT(12) DONE("deduct", 4, ":order 'o', :at-ms 200")
+    valid(SPLIT(12) A2(3, ":on-hand 4, :confirmed 4") A(3, ":on-hand 10, :confirmed 8"));
+    invalid("has 10 confirmed", SPLIT(12) A(3, ":on-hand 10, :confirmed 10"));
+    valid(SPLIT(4) A2(3, ":on-hand 4, :confirmed 4") A(3, ":on-hand 10"));
+    valid(SPLIT(5) A2(3, ":on-hand 4") A(3, ":on-hand 10, :confirmed 5"));
+    invalid("has 4 confirmed", SPLIT(5) A2(3, ":on-hand 4, :confirmed 4"));
+    valid(SHIPPED A2(4, ":on-hand 0") A(4, ":on-hand 2"));
+    invalid("add up to 2", SHIPPED A(4, ":on-hand 10"));
+}
+
+static void test_net_observations(void **state)
+{
+    (void)state;
+#define DAMAGED(index, at) DONE("mark-stock", index, ":lines [['A' 2]], :as :damaged, :at-ms " #at)
+#define NET(index)                                                                                 \
+    DONE("set-stock", index, ":stock 'A', :on-hand 5, :net-of-unsellable true, :at-ms 300")
+#define NET_OF_PAID  PAID DONE("set-stock", 4, ":stock 'A', :on-hand 5, :net-of-confirmed true")
+#define SHIPPED_LATE NET_OF_PAID DONE("deduct", 5, ":order 'o', :at-ms 200")
+    valid(TEN DAMAGED(2, 200) NET(3) A(3, ":on-hand 7, :damaged 2"));
+    invalid("add up to 7", TEN DAMAGED(2, 200) NET(3) A(3, ":on-hand 5, :damaged 2"));
+    invalid("add up to 7", TEN NET(2) DAMAGED(3, 200) A(3, ":on-hand 5, :damaged 2"));
+    invalid("add up to 5", TEN DAMAGED(2, 400) NET(3) A(3, ":on-hand 7, :damaged 2"));
+    valid(NET_OF_PAID A(4, ":on-hand 8, :confirmed 3"));
+    invalid("add up to 8", NET_OF_PAID A(4, ":on-hand 5, :confirmed 3"));
+    valid(SHIPPED_LATE A(5, ":on-hand 5"));
+    invalid("add up to 5", SHIPPED_LATE A(5, ":on-hand 8"));
+}
+
+/* The first attempt of request `id`, whose outcome is unknown. */
+#define LOST_ANSWER(act, id, words)                                                                \
+    "{:type :invoke, :process 2, :f :" act ", :value {" words ", :request-id 'r" #id               \
+    "'}}\n" INFO(2, act)
+
+static void test_undo(void **state)
+{
+    (void)state;
+#define IMPORTED     TEN DONE("set-stock", 2, ":stock 'A', :on-hand 50, :import 'i', :at-ms 300")
+#define UNDO(index)  DONE("undo-import", index, ":import 'i'")
+#define MAYBE_UNDONE IMPORTED A(2, ":on-hand 50") LOST_ANSWER("undo-import", 9, ":import 'i'")
+#define STALE(index)                                                                               \
+    ASK("set-stock", index, ":stock 'A', :on-hand 5, :at-ms 200")                                  \
+    REFUSED(1, "set-stock", "count-stale", index, "")
+    valid(IMPORTED MOVED(3, -2, 200) A(3, ":on-hand 50") UNDO(4) A(4, ":on-hand 8"));
+    invalid("add up to 10", IMPORTED UNDO(3) A(3, ":on-hand 50"));
+    invalid("add up to 8", IMPORTED MOVED(3, -2, 200) UNDO(4) A(4, ":on-hand 10"));
+    invalid("add up to 7", IMPORTED OBSERVED(3, 7, 400) UNDO(4) A(4, ":on-hand 10"));
+    valid(IMPORTED UNDO(3) OBSERVED(4, 7, 200) A(4, ":on-hand 7"));
+    invalid("no newer observation", IMPORTED UNDO(3) STALE(4) A(4, ":on-hand 10"));
+    valid(MAYBE_UNDONE STALE(4) A(4, ":on-hand 50"));
+    valid(MAYBE_UNDONE A(4, ":on-hand 10"));
+}
+
+static void test_items(void **state)
+{
+    (void)state;
+#define NAMED(index) DONE("put-item", index, ":item 'A'")
+#define ITEM(index, words)                                                                         \
+    "{:type :invoke, :process 0, :f :read-item, :value {:item 'A'}}\n"                             \
+    "{:type :ok, :process 0, :f :read-item, :value {:log-index " #index ", " words "}}\n"
+#define NAME_IS(index, id) ITEM(index, ":verdict :ok, :name 'r" #id "'")
+#define NO_NAME(index)     ITEM(index, ":verdict :sku-not-found")
+#define STOCKED            TEN A(1, ":on-hand 10")
+#define MAYBE_RENAMED      STOCKED NAMED(2) LOST_ANSWER("put-item", 9, ":item 'A'")
+    valid(STOCKED NO_NAME(1) NAMED(2) NAME_IS(2, 2) NAMED(3) NAME_IS(3, 3));
+    invalid("its last name", STOCKED NAMED(2) NO_NAME(2));
+    invalid("its last name", STOCKED NAMED(2) NAMED(3) NAME_IS(3, 2));
+    invalid("its last name", STOCKED DONE("put-item", 2, ":item 'B'") NAME_IS(2, 2));
+    valid(MAYBE_RENAMED NAME_IS(4, 2));
+    valid(MAYBE_RENAMED NAME_IS(4, 9));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_late_reports),       cmocka_unit_test(test_refusals),
-        cmocka_unit_test(test_orders_and_returns), cmocka_unit_test(test_lost_goods),
+        cmocka_unit_test(test_late_reports),
+        cmocka_unit_test(test_refusals),
+        cmocka_unit_test(test_orders_and_returns),
+        cmocka_unit_test(test_lost_goods),
         cmocka_unit_test(test_unknown_outcome),
+        cmocka_unit_test(test_split_lines),
+        cmocka_unit_test(test_net_observations),
+        cmocka_unit_test(test_undo),
+        cmocka_unit_test(test_items),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
