@@ -54,13 +54,13 @@ bool model_stock_record_equal(const struct stock_record *a, const struct stock_r
            same_signed("confirmed", a->confirmed, b->confirmed, difference) &&
            same_signed("damaged", a->damaged, b->damaged, difference) &&
            same_signed("inspection", a->inspection, b->inspection, difference) &&
+           same_signed("created_ms", a->created_ms, b->created_ms, difference) &&
            same_signed("observed", stock_observed_ms(a), stock_observed_ms(b), difference) &&
            same_signed("newest", stock_newest_observed_ms(a), stock_newest_observed_ms(b),
                        difference) &&
            same_signed("basis", stock_basis_ms(a), stock_basis_ms(b), difference) &&
            same_signed("shortfall", a->observed.shortfall, b->observed.shortfall, difference) &&
            same_unsigned("version", a->version, b->version, difference) &&
-           same_signed("created_ms", a->created_ms, b->created_ms, difference) &&
            same_signed("updated_ms", a->updated_ms, b->updated_ms, difference) &&
            same_unsigned("last_index", a->last_index, b->last_index, difference);
 }

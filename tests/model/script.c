@@ -372,6 +372,18 @@ static void put_policy(struct buffer *out, const struct stock_record *stock)
         buffer_printf(out, " backordered=%" PRId64 "/%" PRId64, stock->backordered,
                       stock->backorder_limit);
     }
+    if (stock->confirmed != 0) {
+        buffer_printf(out, " confirmed=%" PRId64, stock->confirmed);
+    }
+    if (stock->damaged != 0) {
+        buffer_printf(out, " damaged=%" PRId64, stock->damaged);
+    }
+    if (stock->inspection != 0) {
+        buffer_printf(out, " inspection=%" PRId64, stock->inspection);
+    }
+    if (stock->observed.shortfall != 0) {
+        buffer_printf(out, " shortfall=%" PRId64, stock->observed.shortfall);
+    }
     if (stock->retired) {
         buffer_printf(out, " retired");
     }
@@ -396,6 +408,10 @@ static void put_answer(struct buffer *out, const struct ledger_result *result)
         buffer_printf(out, " %" PRId64 "/%" PRId64 " v%" PRIu64, result->stock.on_hand,
                       result->stock.reserved, result->stock.version);
         put_policy(out, &result->stock);
+    }
+    if (result->has_undo) {
+        buffer_printf(out, " restored=%" PRIu64 " skipped=%" PRIu64 "%s", result->undo.restored,
+                      result->undo.skipped, result->undo.done ? "" : " more");
     }
     if (result->has_count) {
         buffer_printf(out, " %" PRIu32 "/%" PRIu32 "/%" PRIu32, result->count.lines,
