@@ -205,6 +205,13 @@ def fits(pattern, key):
     return key.startswith(pattern[:-1]) if pattern.endswith("#") else key == pattern
 
 
+def routing_key(kind, data):
+    """The key under which RabbitMQ would route a message of this type."""
+    if kind == "StockChanged":
+        return f"change.{data['op']}.{data['sku']}"
+    return f"warehouse.{data['op']}.{data['warehouse']}" if kind == "WarehouseChanged" else kind
+
+
 class Shop:
     """Publishes events as a shop's services do, and hears what the gateway publishes from now on, or what of it fits these keys."""
 
@@ -257,8 +264,7 @@ class Shop:
                 event = json.loads(message.value())
                 headers = {name: value.decode() for name, value in message.headers()}
                 assert (event["id"], event.get("event", event.get("type"))) == (headers["id"], headers["type"]), event
-                data = event["data"]
-                key = f"change.{data['op']}.{data['sku']}" if headers["type"] == "StockChanged" else headers["type"]
+                key = routing_key(headers["type"], event["data"])
                 if any(fits(pattern, key) for pattern in self.keys):
                     heard.append((key, event))
             return len(heard) == count

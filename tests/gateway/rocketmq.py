@@ -279,7 +279,7 @@ class Shop:
                     tag, body, properties = message
                     event = json.loads(body)
                     assert (event["id"], event.get("event", event.get("type"))) == (properties["id"], tag), event
-                    key = f"change.{event['data']['op']}.{event['data']['sku']}" if tag == "StockChanged" else tag
+                    key = routing_key(tag, event["data"])
                     if any(fits(pattern, key) for pattern in self.keys):
                         heard.append((key, event))
             return len(heard) == count
