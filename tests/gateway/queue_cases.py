@@ -272,9 +272,9 @@ class Events(QueueCase):
         send("Shipped", "StockDeducted", 17, 2, order_id="cart")
         self.assertRegex(send("Level", "StockSet", 16, 2, quantity=14, as_of=observed)["import_id"], r"^Level:\d+$")
         self.assertEqual(send("Level", "StockSetFailed", 16, 2, quantity=15, as_of=dropped)["reason"], "COUNT_STALE")
-        send("Moved", "StockAdjusted", 16, 2, quantity=-1, occurred_at=dropped)
+        send("Moved", "StockAdjusted", 16, 2, quantity=-1, occurred_at=dropped, event_id="fall")
         send("Moved", "StockAdjusted", 20, 2, quantity=4, event_id="delivery")
-        send("Returned", "StockReturned", 21, 2, order_id="cart", quantity=1)
+        send("Returned", "StockReturned", 21, 2, order_id="cart", quantity=1, event_id="parcel")
         send("Broken", "StockMarked", 21, 2, quantity=2, event_id="crack")
         stock = self.ledger.GetStock(get_stock(str(product))).stock
         self.assertEqual((stock.confirmed, stock.inspection, stock.damaged), (2, 1, 2))

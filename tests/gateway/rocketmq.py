@@ -17,7 +17,7 @@ import gateways  # noqa: F401 - first: it finds the integration tests' modules
 import cluster
 from broker_install import CACHE, Missing, install
 from harness import SOURCES, WORK, seconds, spawn, wait_until
-from kafka import JAVA, fits
+from kafka import JAVA, fits, routing_key
 
 JARS = CACHE / "rocketmq"
 OPENED = ("java.base/sun.nio.ch", "java.base/java.nio", "java.base/jdk.internal.ref")
