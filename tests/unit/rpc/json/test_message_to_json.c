@@ -40,7 +40,7 @@ static void each_key_is_written(void **state)
                      "{\"verdict\":\"VERDICT_UNSPECIFIED\",\"replayed\":false,\"message\":\"\","
                      "\"logIndex\":0,\"logPosition\":0,\"orderState\":\"STATE_UNSPECIFIED\","
                      "\"existed\":false,\"failedLines\":[],\"placedLines\":[],"
-                     "\"backorderedLines\":[],\"adjustment\":0}");
+                     "\"backorderedLines\":[],\"adjustment\":0,\"correction\":0}");
     Google__Protobuf__Timestamp expires_at = GOOGLE__PROTOBUF__TIMESTAMP__INIT;
     Holdfast__V1__FailedLine line = HOLDFAST__V1__FAILED_LINE__INIT;
     Holdfast__V1__FailedLine *lines[] = {&line, &line};
@@ -59,12 +59,13 @@ static void each_key_is_written(void **state)
 #define LINE                                                                                       \
     "{\"sku\":\"TEA\\\"POT\",\"warehouse\":0,\"requested\":\"9223372036854775807\","               \
     "\"available\":-1,\"reason\":\"INSUFFICIENT_STOCK\"}"
-    assert_packed_as(&result.base,
-                     "{\"verdict\":\"OK\",\"replayed\":false,\"message\":\"done\","
-                     "\"logIndex\":9007199254740991,\"logPosition\":0,"
-                     "\"orderState\":\"STATE_UNSPECIFIED\",\"existed\":false,"
-                     "\"expiresAt\":\"2026-12-23T10:00:00.005Z\",\"failedLines\":[" LINE "," LINE
-                     "],\"placedLines\":[],\"backorderedLines\":[],\"adjustment\":0}");
+    assert_packed_as(
+        &result.base,
+        "{\"verdict\":\"OK\",\"replayed\":false,\"message\":\"done\","
+        "\"logIndex\":9007199254740991,\"logPosition\":0,"
+        "\"orderState\":\"STATE_UNSPECIFIED\",\"existed\":false,"
+        "\"expiresAt\":\"2026-12-23T10:00:00.005Z\",\"failedLines\":[" LINE "," LINE
+        "],\"placedLines\":[],\"backorderedLines\":[],\"adjustment\":0,\"correction\":0}");
 }
 
 static void messages_without_fields(void **state)
@@ -93,11 +94,12 @@ static void fields_in_any_order(void **state)
                                  "1234\x10\x01"),
                    "{\"sku\":\"\",\"warehouse\":1,\"quantity\":0}");
     /* A message in two records is both of them; a list's elements may have others in between. */
-    assert_written(&holdfast__v1__get_order_response__descriptor,
-                   BYTES_LITERAL("\x12\x03\x0a\x01"
-                                 "A\x08\x01\x12\x02\x10\x01"),
-                   "{\"verdict\":\"OK\",\"order\":{\"orderId\":\"A\",\"state\":\"ACTIVE\","
-                   "\"lines\":[],\"actor\":\"\",\"reason\":\"\"},\"logIndex\":0}");
+    assert_written(
+        &holdfast__v1__get_order_response__descriptor,
+        BYTES_LITERAL("\x12\x03\x0a\x01"
+                      "A\x08\x01\x12\x02\x10\x01"),
+        "{\"verdict\":\"OK\",\"order\":{\"orderId\":\"A\",\"state\":\"ACTIVE\","
+        "\"lines\":[],\"actor\":\"\",\"reason\":\"\",\"replacedBy\":\"\"},\"logIndex\":0}");
     assert_written(&holdfast__v1__sum_stock_request__descriptor,
                    BYTES_LITERAL("\x0a\x01"
                                  "A\x18\x01\x0a\x01"
@@ -107,6 +109,7 @@ static void fields_in_any_order(void **state)
     assert_written(&holdfast__v1__command__descriptor, BYTES_LITERAL("\x1a\x00\x4a\x00\x1a\x00"),
                    "{\"reserve\":{\"orderId\":\"\",\"lines\":[],\"mode\":\"WHOLE\","
                    "\"replaces\":\"\",\"sources\":[],\"split\":false,\"allowBackorder\":false,"
+                   "\"confirm\":false,\"splitLines\":false,"
                    "\"requestId\":\"\",\"actor\":\"\",\"reason\":\"\",\"remark\":\"\","
                    "\"traceId\":\"\",\"resent\":false}}");
 }
