@@ -127,7 +127,7 @@ class BadInput(harness.TestCase):
         self.refused("Reserve", good + field(3, 2, field(1, 0, 60) + field(7, 0, 1)), words="unknown field")
         self.refused("Execute", field(1, 2, field(3, 2, good)) + field(4, 0, 1), words="unknown field")
         # Commands that have a number already, and no meaning yet.
-        for number in (12, 22, 28, 64):
+        for number in (22, 28, 64):
             self.refused("Execute", field(1, 2, field(number, 2, b"")), words="unknown field")
         self.refused("/holdfast.v1.Cluster/Status", field(1, 0, 1), words="unknown field")
 
