@@ -4,6 +4,7 @@
 import concurrent.futures
 import http.client
 import json
+import os
 import re
 import signal
 import urllib.request
@@ -228,6 +229,9 @@ class Collectors(harness.TestCase):
         self.collector.start()
         self.addCleanup(self.collector.stop)
         self.collector.hold.clear()
+        # Large caches and AddressSanitizer's quarantine would grow with the load, too.
+        sanitizer = os.environ.get("ASAN_OPTIONS", "") + ":quarantine_size_mb=8"
+        self.cluster.nodes[0].environment = {"HOLDFAST_MEMORY": "256MiB", "ASAN_OPTIONS": sanitizer}
         self.cluster.start()
         before = self.cluster.nodes[0].resident_bytes()
         batch = [ledger_pb2.Command(set_stock=set_stock("s" * 200, number, f"r-{number}")) for number in range(1000)]
@@ -236,7 +240,7 @@ class Collectors(harness.TestCase):
                 command.set_stock.request_id = f"{turn}-{number}"
             self.cluster.nodes[0].stubs.ledger.Execute(ledger_pb2.ExecuteRequest(commands=batch))
         self.assertGreater(self.dropped(), 0)
-        room = 250 if harness.SANITIZED else 100  # AddressSanitizer keeps 64 MiB of what was freed, and notes about it
+        room = 250 if harness.SANITIZED else 100  # AddressSanitizer pads and records every allocation
         self.assertLess(self.cluster.nodes[0].resident_bytes() - before, room << 20)
 
     def test_reload(self):
