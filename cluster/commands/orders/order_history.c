@@ -6,6 +6,7 @@
  * time after the ledger was raised. Until then it is looked up in the histories of the order's
  * SKUs, from when the order was made on.
  */
+#include <assert.h>
 #include <stdlib.h>
 
 #include "base/limits.h"
@@ -40,6 +41,7 @@ static bool read_pages(struct order_run *run, const hf_history_filter *filter)
                       hf_verdict_text(verdict));
         }
     }
+    assert(run->pages != NULL); /* a list has at least one page */
     return verdict == HF_OK;
 }
 
