@@ -105,7 +105,7 @@ struct arguments {
     bool version;
     /* The values of OPTION_WAREHOUSE are left to the caller, because a name needs the cluster. */
     struct {
-        const struct command_option *option; /* NULL: no more */
+        const struct command_option *option; /* NULL at the end */
         const char *text;
     } warehouses[MAX_WAREHOUSE_OPTIONS];
 };

@@ -82,7 +82,7 @@ bool verb_connect(struct verb *verb);
 bool verb_split_endpoints(struct verb *verb, struct endpoints *endpoints);
 
 /* Makes a call that waits for the cluster, and returns its verdict. Meanwhile a terminal shows the
- * elapsed time, and a log is told once if no node is listening. */
+ * elapsed time, and one warning is logged if no node listens. */
 #define VERB_CALL(verb, call) (verb_wait(verb), verb_waited((verb), (call)))
 void verb_wait(struct verb *verb);
 hf_verdict verb_waited(struct verb *verb, hf_verdict verdict);

@@ -1,5 +1,5 @@
 /*
- * stock_list.h - the rows of a stock list, checked: no stock stands in it twice.
+ * stock_list.h - the rows of a stock list, validated: no stock level is listed twice.
  *
  * Ownership: the list owns its SKUs and rows until stock_list_free.
  */
