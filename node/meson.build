@@ -5,6 +5,7 @@ node_sources = files(
   'answer_first.c',
   'build.c',
   'bulk_sender.c',
+  'ephemeral.c',
   'log_writer.c',
   'node.c',
   'peers.c',

@@ -502,13 +502,17 @@ void options_print_help(void)
         "usage: holdfastd --data DIR --join HOST:PORT,... --peer-address HOST:PORT [OPTION]...\n"
         "       holdfastd --id N --data DIR --initial-cluster ID=HOST:PORT,... [OPTION]...\n"
         "       holdfastd --id N --data DIR --cluster-id HEX --peer-address HOST:PORT [OPTION]...\n"
-        "       holdfastd --data DIR [OPTION]...\n\n"
+        "       holdfastd --data DIR [OPTION]...\n"
+        "       holdfastd --ephemeral [OPTION]...\n\n"
         "Use the first form in a permanent configuration: an empty node waits for `holdfast "
         "cluster init` or\n"
         "`holdfast cluster replace`. The second form bootstraps a cluster whenever its directory "
         "is empty.\n"
         "The third joins a cluster (see `holdfast cluster add`). The fourth restarts an existing "
-        "node.\n\n");
+        "node.\n"
+        "The fifth runs a throwaway node for tests: it prints its address, and removes its data "
+        "and exits\n"
+        "when its standard input ends.\n\n");
     option_list_print(&node_option_list);
     printf("Sizes and durations accept a unit: 64MiB, 500ms.\n"
            "The log has one JSON object per line. SIGTERM drains calls and exits with status 0.\n");

@@ -66,6 +66,7 @@ foreach each : [
     ['files', 120, 2],
     ['import', 120, 2],
     ['feeds', 120, 1],
+    ['ephemeral', 120, 1],
     ['feed_scale', 120, 1],
     ['against', 180, 1],
     ['membership_verbs', 120, 1],
