@@ -97,8 +97,8 @@ node_method_list = custom_target('method_list', output: 'method_list.h',
 generated += node_method_list
 node_lib = static_library('node', node_sources, node_method_list, console_files,
   include_directories: '.',
-  dependencies: [node_core_dep, base_dep, daemon_dep, proto_dep, ledger_dep, storage_dep, raft_dep, raft_transport_dep, rpc_server_dep, rpc_json_dep, trace_dep, api_dep, tls_dep, tls_token_dep, jwt_dep, uv])
+  dependencies: [node_core_dep, archive_dep, base_dep, daemon_dep, proto_dep, ledger_dep, storage_dep, raft_dep, raft_transport_dep, rpc_server_dep, rpc_json_dep, trace_dep, api_dep, tls_dep, tls_token_dep, jwt_dep, uv])
 node_dep = declare_dependency(link_with: node_lib, sources: node_method_list, include_directories: '.',
-  dependencies: [node_core_dep, base_dep, daemon_dep, proto_dep, ledger_dep, storage_dep, raft_dep, raft_transport_dep, rpc_server_dep, rpc_json_dep, trace_dep, api_dep, tls_dep, tls_token_dep, jwt_dep, uv, threads])
+  dependencies: [node_core_dep, archive_dep, base_dep, daemon_dep, proto_dep, ledger_dep, storage_dep, raft_dep, raft_transport_dep, rpc_server_dep, rpc_json_dep, trace_dep, api_dep, tls_dep, tls_token_dep, jwt_dep, uv, threads])
 node_main = files('main.c')
 holdfastd = executable('holdfastd', node_main, dependencies: node_dep, install: true)
