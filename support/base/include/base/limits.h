@@ -553,7 +553,7 @@
  * them together may have under way (250 bytes each); SKUs of bench. */
 #define LIMIT_LOAD_CALLERS  16384
 #define LIMIT_LOAD_COMMANDS (1 << 20)
-#define LIMIT_LOAD_SKUS     1000000
+#define LIMIT_LOAD_SKUS     100000000
 #define LIMIT_LOAD_RATE     10000000 /* commands a second */
 
 /* ---- client library ---- */
