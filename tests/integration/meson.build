@@ -141,6 +141,12 @@ foreach each : [
   endforeach
 endforeach
 
+# Real peers, for a second each. Sanitizers would see nothing that other tests do not.
+if not sanitized
+  test('peers_checkout', python, args: files('test_peers_checkout.py'), suite: 'integration', env: integration_environment,
+    depends: [holdfastd, holdfastd_short_retention, holdfast, integration_stubs], timeout: 400)
+endif
+
 foreach name, script : faults_tests
   foreach part : [1, 2]
     test('@0@_@1@'.format(name, part), python, args: [script, holdfast_faults, '--part', '@0@/2'.format(part)], suite: 'cluster',
