@@ -126,6 +126,9 @@ void ledger_close(struct ledger *ledger)
     buffer_free(&ledger->changes);
     buffer_free(&ledger->due);
     buffer_free(&ledger->to_cover);
+    key_cache_free(&ledger->disabled_keys);
+    key_cache_free(&ledger->pending_keys);
+    buffer_free(&ledger->cached_import.value);
     order_lines_free(&ledger->query_lines);
     transfer_lines_free(&ledger->query_transfer_lines);
     free(ledger->places.items);

@@ -79,6 +79,7 @@ ledger_sources = files(
   'records/history_record.c',
   'records/import_record.c',
   'records/key.c',
+  'records/key_cache.c',
   'records/record.c',
   'records/stock_record.c',
   'records/store_access.c',

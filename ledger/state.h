@@ -14,6 +14,7 @@
 #include "ledger/ledger.h"
 #include "ledger/results.h"
 #include "ledger/settings.h"
+#include "records/key_cache.h"
 #include "slots.h"
 
 /* The META record "history". */
@@ -59,6 +60,14 @@ struct ledger {
     /* Is there a warehouse that takes no new holds? Exact: set when one is put and when the ledger
      * is opened, so that an order asks for none where there is none. */
     bool has_disabled_warehouse;
+    struct key_cache disabled_keys;
+    struct key_cache pending_keys; /* may include those of adjustments that have ended */
+    /* The import record that was read last, because each row of an import needs it. */
+    struct {
+        int64_t tag; /* 0: none */
+        bool found;
+        struct buffer value;
+    } cached_import;
     /* Is there a stock that has units for those who wait? Exact between entries. If earlier ones
      * have left some, where their rows begin; else empty. And the keys of those that have got
      * units by this entry, each with its length. */

@@ -105,6 +105,17 @@ void ledger_forget_undo(struct ledger *ledger)
     ledger->keeps_undo = false;
 }
 
+static void invalidate_cache(struct ledger *ledger, enum ledger_kind kind)
+{
+    if (kind == LEDGER_KIND_DISABLED) {
+        key_cache_invalidate(&ledger->disabled_keys);
+    } else if (kind == LEDGER_KIND_PENDING) {
+        key_cache_invalidate(&ledger->pending_keys);
+    } else if (kind == LEDGER_KIND_IMPORT) {
+        ledger->cached_import.tag = 0;
+    }
+}
+
 static void put_back(struct ledger *ledger, struct bytes note)
 {
     const struct ledger_store *store = &ledger->store;
@@ -115,6 +126,7 @@ static void put_back(struct ledger *ledger, struct bytes note)
     assert(!in.failed && key.data != NULL && key.len > 0); /* our own note */
     enum ledger_kind kind = (enum ledger_kind)key.data[0];
     key = bytes_of(key.data + 1, key.len - 1);
+    invalidate_cache(ledger, kind);
     if (found) {
         store->ops->put(store->store, kind, key, value, &ledger->error);
     } else {

@@ -55,7 +55,8 @@ static unsigned char is_asked_for(void *context, const char *key, size_t len)
 {
     (void)context;
     return len > 0 && (key[0] == LEDGER_KIND_ORDER || key[0] == LEDGER_KIND_REQUEST ||
-                       key[0] == LEDGER_KIND_STOCK || key[0] == LEDGER_KIND_HISTORY);
+                       key[0] == LEDGER_KIND_STOCK || key[0] == LEDGER_KIND_HISTORY ||
+                       key[0] == LEDGER_KIND_IMPORT);
 }
 
 static char *whole_key(void *context, const char *key, size_t len, size_t *whole)
@@ -78,7 +79,9 @@ static void nothing_to_free(void *context)
     (void)context;
 }
 
-/* RocksDB writes it down in each file, and asks no filter that was made by another rule. */
+/* RocksDB writes it down in each file, and asks no filter that was made by another rule. The name
+ * must change if a kind is added that a released program has stored; imports are newer than that.
+ */
 static const char *filter_rule_name(void *context)
 {
     (void)context;
