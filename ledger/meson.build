@@ -9,6 +9,7 @@ ledger_sources = files(
   'verdict.c',
   'audit/audit.c',
   'audit/audit_adjustments.c',
+  'audit/audit_balances.c',
   'audit/audit_counts.c',
   'audit/audit_imports.c',
   'audit/audit_orders.c',
