@@ -154,6 +154,10 @@ foreach name, script : faults_tests
   endforeach
 endforeach
 
+test('chain_size', python, suite: 'integration',
+  args: [files('../../bench/chain-size'), '--levels', '2000', '--orders', '200', '--settle', '0'],
+  env: integration_environment, depends: [holdfastd, holdfast, integration_stubs], timeout: 240)
+
 # Needs no node, so that it is quick to build while you work on the ledger.
 test('released_digests', python, args: files('test_released_digests.py'), suite: ['integration', 'full'],
   env: integration_environment, depends: [ledger_transcript, integration_stubs], timeout: 600)
