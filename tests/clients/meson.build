@@ -22,24 +22,24 @@ if not sanitized
     args: files('test_go.py'),
     suite: ['clients', 'integration'],
     env: integration_environment,
-    depends: [holdfastd, holdfast, integration_stubs],
+    depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
     timeout: 300)
   test('clients_node', python,
     args: files('test_node.py'),
     suite: ['clients', 'integration'],
     env: integration_environment,
-    depends: [holdfastd, holdfast, integration_stubs],
+    depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
     timeout: 300)
   test('clients_java', python,
     args: files('test_java.py'),
     suite: ['clients', 'integration'],
     env: integration_environment,
-    depends: [holdfastd, holdfast, integration_stubs],
+    depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
     timeout: 300)
   test('clients_python', python,
     args: files('test_python.py'),
     suite: ['clients', 'integration'],
     env: integration_environment,
-    depends: [holdfastd, holdfast, integration_stubs],
+    depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
     timeout: 300)
 endif
