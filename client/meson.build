@@ -1,6 +1,7 @@
 # libholdfast. client_dep is for the project's own programs. What is installed is one shared and one static library that hold
 # everything of ours they need, and show nothing but hf_*.
-client_headers = files('include/holdfast/holdfast.h', 'include/holdfast/messages.h')
+client_headers = files('include/holdfast/explicit.h', 'include/holdfast/holdfast.h', 'include/holdfast/iterators.h',
+  'include/holdfast/messages.h', 'include/holdfast/testing.h')
 client_codecs = custom_target('client_codecs', input: descriptors, output: ['codecs.h', 'codecs.c'],
   command: [find_program('/usr/bin/python3'), '-B', files('../api/c_codecs.py'), '@INPUT@', '@OUTPUT@'],
   depend_files: method_table + client_headers + files('../api/c_client.py', '../api/c_types.py'))
@@ -23,16 +24,19 @@ client_lib = static_library('client', client_codecs,
   'src/commands.c',
   'src/dispatch.c',
   'src/endpoints.c',
+  'src/explicit.c',
   'src/gather.c',
   'src/guest.c',
   'src/hints.c',
   'src/method.c',
   'src/names.c',
+  'src/pager.c',
   'src/pauses.c',
   'src/read_call.c',
   'src/read_calls.c',
   'src/request_id.c',
   'src/retry.c',
+  'src/testing.c',
   'src/tls_files.c',
   'src/watch.c',
   'src/watch_stream.c',

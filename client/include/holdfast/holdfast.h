@@ -47,7 +47,8 @@
  * fields unless they are zero. Returned objects may grow at the end, but the elements of their
  * arrays do not. Any enum may gain values. The soname identifies the ABI.
  *
- * New reads, and new fields of replies, are in messages.h, which this header includes.
+ * This header includes messages.h (new reads, and new fields of replies), iterators.h (pages),
+ * explicit.h (guards against forgotten fields) and testing.h (a node for tests).
  */
 #ifndef HOLDFAST_HOLDFAST_H
 #define HOLDFAST_HOLDFAST_H
@@ -231,8 +232,8 @@ HF_API void hf_client_set_leader_hints(hf_client *client, bool follow);
  * NULL. */
 HF_API void hf_client_close(hf_client *client);
 
-/* Returns why this thread's last hf_client_open or hf_submit* call failed, or "". The string is
- * valid until the thread's next call. */
+/* Returns why this thread's last hf_client_open, hf_submit*, iterator or hf_test_node_start call
+ * failed, or "". The string is valid until the thread's next call. */
 HF_API const char *hf_last_error(void);
 
 /* Frees any object returned by the library. Accepts NULL. */
@@ -1803,5 +1804,9 @@ HF_API HF_MUST_CHECK hf_verdict hf_list_past_stock(hf_client *client, int64_t at
 #endif
 
 #include "messages.h"
+
+#include "explicit.h"
+#include "iterators.h"
+#include "testing.h"
 
 #endif

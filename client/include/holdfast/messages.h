@@ -14,10 +14,10 @@
  * All these structs may grow at the end. Never allocate a reply yourself. Zero a request and set
  * its `size` to sizeof the struct.
  */
+#include "holdfast.h" /* outside the guard: it includes this header before those that need it */
+
 #ifndef HOLDFAST_MESSAGES_H
 #define HOLDFAST_MESSAGES_H
-
-#include "holdfast.h"
 
 #ifdef __cplusplus
 extern "C" {

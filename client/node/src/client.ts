@@ -86,7 +86,7 @@ interface Needed {
 type RequestOf<Name extends keyof Methods> = ReplaceBigint<DeepPartial<MessageOf<Methods[Name]["requestType"]>>, bigint | number>;
 type ReplyOf<Name extends keyof Methods> = MessageOf<Methods[Name]["responseType"]>;
 type Promised<Name extends keyof Methods, Int extends Int64> = Promise<WithInt64<Answer<ReplyOf<Name>>, Int>>;
-type ItemOf<Page> = Extract<Page[keyof Page], unknown[]>[number];
+type ItemOf<Page> = Page extends { rows: (infer Row)[] } ? Row : Extract<Page[keyof Page], unknown[]>[number];
 type SelectsLines = (typeof SELECTS_LINES)[number];
 
 /** The unary methods. An omitted request is treated as empty. */
