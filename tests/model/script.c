@@ -205,7 +205,7 @@ static void put_options(struct buffer *out, const struct ledger_command *command
 
 static void put_user(struct buffer *out, const struct ledger_command *command)
 {
-    static const char *const roles[] = {"?", "read", "sell", "stock", "admin"};
+    static const char *const roles[] = {"?", "read", "sell", "stock", "admin", "backup"};
     struct ledger_grant grants[LIMIT_GRANTS];
     struct ledger_limit limits[LIMIT_CALL_LIMITS];
     put_text(out, command->user);
