@@ -75,6 +75,7 @@ node_sources = files(
   'services/cluster_change.c',
   'services/cluster_service.c',
   'services/ledger_service.c',
+  'services/log_service.c',
   'services/member_view.c',
   'services/pages.c',
   'services/reflection_service.c',

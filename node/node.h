@@ -19,6 +19,7 @@
 #include "scrub/scrubber.h"
 #include "services/backup_service.h"
 #include "services/handlers.h"
+#include "services/log_service.h"
 #include "services/pages.h"
 #include "services/service.h"
 #include "services/snapshot_service.h"
@@ -53,6 +54,7 @@ struct node {
     struct cluster_service cluster;
     struct verify_service verify;
     struct backup_service backup;
+    struct log_service log_reads;
     struct reflection *reflection;
     struct metrics metrics;
     struct call_traces traces;

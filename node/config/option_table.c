@@ -246,7 +246,8 @@ const struct option_row option_table[OPTION_COUNT] = {
          .low = LEAST_LOG_BYTES,
          .high = MOST_LOG_BYTES,
          .initial = HELD_LOG_BYTES,
-         .help = "maximum log size to retain for a node that is receiving a snapshot",
+         .help =
+             "maximum log size to retain for an archiver or a node that is receiving a snapshot",
          .reloads = true},
     [OPTION_LOG_SEGMENT_BYTES] =
         {.name = "log-segment-bytes",

@@ -20,6 +20,7 @@ struct metrics {
     const struct peers *peers;
     const struct ledger_service *ledger;
     const struct verify_service *verify;
+    const struct backup_service *backup;
     const struct scrubber *scrubber;
     struct log_writer *log_writer;
     struct rpc_server *server;

@@ -496,6 +496,11 @@
  * which 6 GiB of state leave. */
 #define HELD_LOG_BYTES         (UINT64_C(1) << 30)
 #define LIMIT_HELD_LOG_ENTRIES 1000000
+/* Archivers for which a node retains log at the same time, within the same bounds. */
+#define LIMIT_LOG_HOLDS 8
+/* A ReadLog reply ends with the entry that reaches either of these. */
+#define LIMIT_READ_LOG_BYTES   (2u << 20)
+#define LIMIT_READ_LOG_ENTRIES 8192
 /* Calls that wait for a snapshot. */
 #define LIMIT_SNAPSHOT_CALLS 16
 
