@@ -39,6 +39,7 @@ const struct archive_timeline *archive_catalog_find(const struct archive_catalog
 struct loading {
     struct archive_store *store;
     struct archive_catalog *catalog;
+    const struct archive_catalog *earlier; /* of a first listing; NULL: this is the first */
     size_t object_count;
 };
 
@@ -59,6 +60,15 @@ static void raise_to(uint64_t *highest, uint64_t value)
     *highest = value > *highest ? value : *highest;
 }
 
+static bool is_too_new(const struct loading *loading, uint64_t id, uint64_t first_index)
+{
+    if (loading->earlier == NULL) {
+        return false;
+    }
+    const struct archive_timeline *timeline = archive_catalog_find(loading->earlier, id);
+    return timeline == NULL || first_index > timeline->last_index;
+}
+
 static bool add_object(void *context, const struct archive_object *object, struct error *error)
 {
     struct loading *loading = context;
@@ -71,7 +81,8 @@ static bool add_object(void *context, const struct archive_object *object, struc
         return error_set(error, "%s has more than %u log segments or %d timelines",
                          archive_store_name(loading->store), MAX_LISTED_OBJECTS, MAX_TIMELINES);
     }
-    if (parse_segment(object->name, &id, &segment)) {
+    if (parse_segment(object->name, &id, &segment) &&
+        !is_too_new(loading, id, segment.first_index)) {
         struct archive_timeline *timeline = find_or_add(loading->catalog, id);
         segment.bytes = object->size;
         timeline->segments =
@@ -184,10 +195,10 @@ static bool check_marker(struct archive_store *store, bool has_timelines, struct
                                           archive_store_name(store)));
 }
 
-bool archive_catalog_load(struct archive_store *store, struct archive_catalog *catalog,
-                          struct error *error)
+static bool load(struct archive_store *store, const struct archive_catalog *earlier,
+                 struct archive_catalog *catalog, struct error *error)
 {
-    struct loading loading = {.store = store, .catalog = catalog};
+    struct loading loading = {.store = store, .catalog = catalog, .earlier = earlier};
     *catalog = (struct archive_catalog){0};
     if (!archive_store_list(store, FOLDER_TIMELINES, add_object, &loading, error) ||
         !check_marker(store, catalog->timeline_count > 0, error)) {
@@ -204,6 +215,36 @@ bool archive_catalog_load(struct archive_store *store, struct archive_catalog *c
     array_sort(catalog->timelines, catalog->timeline_count, sizeof *catalog->timelines,
                compare_timelines);
     return true;
+}
+
+static bool lacks_segments(const struct archive_catalog *catalog)
+{
+    for (size_t i = 0; i < catalog->timeline_count; i++) {
+        const struct archive_timeline *timeline = &catalog->timelines[i];
+        uint64_t reached = 0;
+        for (size_t at = 0; at < timeline->segment_count; at++) {
+            const struct archive_segment *segment = &timeline->segments[at];
+            if (at > 0 && !segment->is_start && segment->first_index > reached + 1) {
+                return true;
+            }
+            raise_to(&reached, segment->last_index);
+        }
+    }
+    return false;
+}
+
+/* A listing can miss a segment that is written meanwhile, and still show the next one. A second
+ * listing, cut off where the first one ended, has only the holes that are real. */
+bool archive_catalog_load(struct archive_store *store, struct archive_catalog *catalog,
+                          struct error *error)
+{
+    bool loaded = load(store, NULL, catalog, error);
+    if (loaded && lacks_segments(catalog)) {
+        struct archive_catalog first = *catalog;
+        loaded = load(store, &first, catalog, error);
+        archive_catalog_free(&first);
+    }
+    return loaded;
 }
 
 void archive_catalog_free(struct archive_catalog *catalog)
