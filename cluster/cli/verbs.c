@@ -70,6 +70,9 @@
     X(NULL, user_token_add) \
     X(NULL, user_token_remove) \
     X("Cluster administration", backup) \
+    X(NULL, archive) \
+    X(NULL, archive_list) \
+    X(NULL, archive_check) \
     X(NULL, cluster_prepare) \
     X(NULL, cluster_init) \
     X(NULL, cluster_status) \
@@ -134,15 +137,19 @@ static int words_of(const char *name, int argc, char *const *argv)
     return 0;
 }
 
+/* The longest name wins: "archive list" over "archive". */
 const struct subcommand *verbs_find(int argc, char *const *argv, int *words)
 {
+    const struct subcommand *found = NULL;
+    *words = 0;
     for (const struct verb_entry *entry = verbs; entry->subcommand != NULL; entry++) {
-        *words = words_of(entry->subcommand->name, argc, argv);
-        if (*words != 0) {
-            return entry->subcommand;
+        int count = words_of(entry->subcommand->name, argc, argv);
+        if (count > *words) {
+            found = entry->subcommand;
+            *words = count;
         }
     }
-    return NULL;
+    return found;
 }
 
 /* The nearest of one noun's verbs. */

@@ -147,14 +147,14 @@ def npm_with(*packages):
     return _cached(f"npm-{_digest(' '.join(packages))}", install) / "node_modules"
 
 
-def conda_program(name):
+def conda_program(name, package=None):
     """Returns the path of a program: from the PATH, or else from conda-forge."""
     if path := shutil.which(name):
         return pathlib.Path(path)
 
     def install(place):
         require("micromamba")
-        _run("micromamba", "create", "--yes", "--prefix", place / "prefix", "--channel", "conda-forge", name)
+        _run("micromamba", "create", "--yes", "--prefix", place / "prefix", "--channel", "conda-forge", package or name)
 
     return _cached(f"conda-{name}", install) / "prefix" / "bin" / name
 
