@@ -84,6 +84,7 @@ ledger_sources = files(
   'records/record.c',
   'records/stock_record.c',
   'records/store_access.c',
+  'records/timeline_record.c',
   'records/transfer_record.c',
   'records/user_record.c')
 ledger_lib = static_library('ledger', ledger_sources, ledger_command_list,
