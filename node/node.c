@@ -27,6 +27,7 @@
 #include "join/rejection.h"
 #include "requests/call_limits.h"
 #include "requests/json_needs.h"
+#include "services/member_view.h"
 #include "storage/state_db.h"
 
 #define DRAIN_MS 10000
@@ -424,6 +425,9 @@ static void on_upkeep(uv_timer_t *timer)
     snapshot_service_log(&node->reported.snapshots, &node->core);
     scrubber_upkeep(&node->scrubber, node->options->scrub_interval_ms,
                     node->options->scrub_rate_bytes);
+    if (cluster_is_remote(&node->peers)) {
+        standby_contact_upkeep(&node->contact, &node->core);
+    }
     watch_service_upkeep(&node->watches);
     hot_skus_upkeep(admission_hot_skus(node->ledger.admission), monotonic_ms());
     certificates_look(&node->certificates, monotonic_ms());

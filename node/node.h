@@ -15,6 +15,7 @@
 #include "answer_first.h"
 #include "bulk_sender.h"
 #include "log_writer.h"
+#include "recovery/standby_contact.h"
 #include "requests/cluster_guard.h"
 #include "scrub/scrubber.h"
 #include "services/backup_service.h"
@@ -39,6 +40,7 @@ struct node {
     struct answer_first answer_first;
     struct stock_prefetch prefetch;
     struct scrubber scrubber;
+    struct standby_contact contact;
     struct certificates certificates;
     struct peers peers;
     struct bulk_sender bulk_sender;

@@ -411,6 +411,10 @@ static bool take_all(struct node_options *options, struct told *told, struct err
     return take_number(told, OPTION_ID, &options->id, error) && take_data(options, told, error) &&
            take_cluster_id(told, OPTION_CLUSTER_ID, &options->cluster_id, error) &&
            take_recovery(options, told, error) && take_restore(options, told, error) &&
+           options_take_restore_point(options, told, error) &&
+           take_cluster_id(told, OPTION_TIMELINE, &options->timeline_id, error) &&
+           take_number(told, OPTION_ABOVE_INDEX, &options->above_index, error) &&
+           options_take_switch(told, OPTION_REMOTE, &options->remote, error) &&
            take_join(options, told, error) && take_timing(options, told, error) &&
            take_memory(options, told, error) &&
            take_number(told, OPTION_DISK_RESERVE, &options->disk_reserve_bytes, error) &&

@@ -132,6 +132,11 @@ void backup_service_begin(void *context, struct rpc_call *call, struct bytes mes
                         message) == NULL) {
         return;
     }
+    if (cluster_is_remote(service->requests->peers)) {
+        rpc_call_fail(call, RPC_FAILED_PRECONDITION,
+                      "this node is a remote standby and serves no backups; use another node");
+        return;
+    }
     struct backup_call *begin = memory_zalloc(sizeof *begin);
     begin->read.ops = &ops;
     begin->service = service;

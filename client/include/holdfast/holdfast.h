@@ -1483,6 +1483,11 @@ typedef struct hf_status {
     const char *repair;
     /* The cluster that this one was restored or forced from; "": none. */
     const char *predecessor_cluster_id;
+    /* The last log index of the predecessor that the ledger contains, and the index after which
+     * this cluster's own entries begin; both 0 if there is no predecessor or they are unknown. */
+    uint64_t branch_index;
+    uint64_t timeline_start_index;
+    bool remote; /* the node is a standby at another site */
 } hf_status;
 
 HF_API HF_MUST_CHECK hf_verdict hf_get_status(hf_client *client, const char *endpoint,

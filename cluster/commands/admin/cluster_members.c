@@ -235,7 +235,16 @@ static bool wait_until_close(struct verb *verb, uint64_t id, uint64_t end_ms, bo
             return false;
         }
         enum standby standby = look_at_standby(&nodes, id, &lacks);
+        bool is_remote = standby != STANDBY_NONE && nodes_is_remote(&nodes, id);
         nodes_free(&nodes);
+        if (is_remote) {
+            progress_clear();
+            verb_fail(verb, EXIT_CODE_REFUSED,
+                      "node %" PRIu64 " is a remote standby, and as a voter it could slow "
+                      "every write. To promote it, restart it without --remote",
+                      id);
+            return false;
+        }
         if (standby == STANDBY_READY || standby == STANDBY_NONE) {
             progress_clear();
             *is_standby = standby == STANDBY_READY;
