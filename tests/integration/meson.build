@@ -83,6 +83,8 @@ foreach each : [
     ['health_watch', 90, 1],
     ['digest', 150, 1],
     ['backup', 180, 1],
+    ['timelines', 120, 1],
+    ['second_site', 180, 1],
     ['cluster_guard', 120, 1],
     ['history', 90, 1],
     ['availability', 90, 1],
