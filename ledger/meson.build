@@ -86,7 +86,13 @@ ledger_sources = files(
   'records/store_access.c',
   'records/timeline_record.c',
   'records/transfer_record.c',
-  'records/user_record.c')
+  'records/user_record.c',
+  'reports/abc.c',
+  'reports/forecast.c',
+  'reports/ranking.c',
+  'reports/report.c',
+  'reports/scan_counts.c',
+  'reports/scan_levels.c')
 ledger_lib = static_library('ledger', ledger_sources, ledger_command_list,
-  include_directories: 'include', dependencies: base_dep)
+  include_directories: 'include', dependencies: [base_dep, math])
 ledger_dep = declare_dependency(link_with: ledger_lib, sources: ledger_command_list, include_directories: 'include', dependencies: base_dep)

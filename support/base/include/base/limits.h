@@ -114,6 +114,13 @@
 #define LIMIT_VIEW_READS 2
 /* Rows that one page of sums reads, but for those of its last stock: some seconds, in the pool. */
 #define LIMIT_SUMMED_ROWS 1000000
+/* Rows in a page of a report. Each page repeats the scan, so pages are larger than in lists. */
+#define LIMIT_REPORT_ROWS 5000
+/* The period of a report, and the lead time of a reorder report. */
+#define LIMIT_REPORT_DAYS    3660
+#define LIMIT_LEAD_TIME_DAYS 366
+/* SKUs with sales in one ABC report, which keeps 8 bytes for each. */
+#define LIMIT_ABC_SKUS 4000000
 /* Times at which an order's lines have changed, beside those when it was made and when it was
  * closed, that its record notes; 800 bytes. What comes after them is found by looking at all
  * changes. */
