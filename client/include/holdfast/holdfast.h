@@ -428,6 +428,21 @@ typedef enum hf_v1_condition {
     HF_V1_CONDITION_INSPECTION = 3,
 } hf_v1_condition;
 
+typedef enum hf_v1_report_kind {
+    HF_V1_REPORT_KIND_UNSPECIFIED = 0,
+    HF_V1_REPORT_KIND_BEST_SELLERS = 1, /* SKUs that were sold or returned, by net_sold */
+    HF_V1_REPORT_KIND_TURNOVER = 2, /* SKUs that were in stock or sold, by turnover */
+    /* all SKUs that are on sale or were sold, by net_sold, with their classes */
+    HF_V1_REPORT_KIND_ABC = 3,
+    /* stock levels with a demand forecast, by reorder.order_quantity */
+    HF_V1_REPORT_KIND_REORDER = 4,
+    /* counts with posted lines, by the number of lines that differed */
+    HF_V1_REPORT_KIND_ACCURACY = 5,
+    /* SKUs that were sold out or had expired holds, by stock_out_rate */
+    HF_V1_REPORT_KIND_RATES = 6,
+    HF_V1_REPORT_KIND_OVERVIEW = 7, /* as BEST_SELLERS, and with low_stock */
+} hf_v1_report_kind;
+
 /* End of generated code */
 /* clang-format on */
 

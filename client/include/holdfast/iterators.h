@@ -87,6 +87,11 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_list_past_stock_iter(
     const hf_call_options *options,
     bool (*visit)(void *user, const hf_v1_past_stock *item), void *user);
 
+HF_API HF_MUST_CHECK hf_verdict hf_v1_get_report_iter(
+    hf_client *client, const hf_v1_get_report_request *request,
+    const hf_call_options *options,
+    bool (*visit)(void *user, const hf_v1_report_row *item), void *user);
+
 /* End of generated code */
 /* clang-format on */
 
