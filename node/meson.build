@@ -94,6 +94,7 @@ node_sources = files(
   'telemetry/call_trace_spans.c',
   'telemetry/hot_skus.c',
   'telemetry/metrics.c',
+  'telemetry/stock_census.c',
   'watch/watch_batch.c',
   'watch/watch_feed.c',
   'watch/watch_filter.c',

@@ -385,6 +385,8 @@ void metrics_page(struct metrics *metrics, struct buffer *out)
     tell_state(metrics, &text);
     tell_damage(metrics, &text);
     tell_shop(metrics, &text);
+    stock_census_write(&metrics->census, &text);
+    stock_census_refresh(&metrics->census, metrics->peers->core);
     call_times_tell(metrics->call_times, verdict_name, &text);
     rpc_server_tell(metrics->server, &text);
     tell_queues(metrics, &text);

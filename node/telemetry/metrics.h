@@ -14,6 +14,7 @@
 #include "base/bytes.h"
 #include "base/durations.h"
 #include "rpc/call_times.h"
+#include "stock_census.h"
 
 struct metrics {
     /* The parts that the page reports on. */
@@ -31,6 +32,7 @@ struct metrics {
     struct durations turns; /* of the loop */
     uint64_t loop_cpu_ns;   /* at the end of the last iteration */
     bool is_serving;
+    struct stock_census census;
 };
 
 void metrics_page(struct metrics *metrics, struct buffer *out);

@@ -169,6 +169,37 @@ groups:
             A count or a forced SetStock reduced on_hand below the reserved quantity. List the SKUs with holdfast stock
             list --overcommitted, and their orders with holdfast order list --sku SKU.
 
+      # What is normal differs between shops: adjust the shares in the next three alerts.
+      - alert: HoldfastManySoldOut
+        expr: >-
+          max by (job) (holdfast_stock_levels{state="sold_out"} >= 10)
+          / max by (job) (sum without (state) (holdfast_stock_levels)) > 0.2
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the stock levels are sold out"
+          description: "List them with holdfast stock list --low. Check that deliveries and feeds are being booked."
+
+      - alert: HoldfastManyLow
+        expr: >-
+          max by (job) (holdfast_stock_levels{state="low"} >= 10)
+          / max by (job) (sum without (state) (holdfast_stock_levels)) > 0.3
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the stock levels are low"
+          description: "holdfast report reorder suggests what to order."
+
+      - alert: HoldfastHoldsExpire
+        expr: >-
+          max by (job) (increase(holdfast_stock_units_total{kind="EXPIRE"}[1h]) >= 100)
+          / max by (job) (increase(holdfast_stock_units_total{kind="RESERVE"}[1h])) > 0.5
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "most reserved units expire instead of being sold or released"
+          description: "Payments may be failing, or holds may be too short. holdfast report rates lists the SKUs."
+
       - alert: HoldfastHistoryWaits
         expr: holdfast_history_waits == 1
         for: 1h
