@@ -53,6 +53,13 @@
     X(NULL, transfer_receive) \
     X(NULL, transfer_cancel) \
     X(NULL, transfer_list) \
+    X("Reports", report_best_sellers) \
+    X(NULL, report_turnover) \
+    X(NULL, report_abc) \
+    X(NULL, report_reorder) \
+    X(NULL, report_accuracy) \
+    X(NULL, report_rates) \
+    X(NULL, report_value) \
     X("Bulk data and change feed", batch) \
     X(NULL, watch) \
     X(NULL, import) \

@@ -93,6 +93,7 @@ foreach each : [
     ['cli_warehouses', 60, 1],
     ['cli_conditions', 60, 1],
     ['cli_items', 60, 1],
+    ['cli_reports', 120, 1],
     ['cli_users', 60, 1],
     ['cli_confirm', 60, 1],
     ['cli_orders', 60, 1],
