@@ -70,6 +70,7 @@ subdir('endurance')
 if not sanitized
   subdir('link')
   subdir('manual')
+  subdir('packages')
   subdir('tools')
 
   test('at-leisure', python,
