@@ -72,7 +72,7 @@ spec:
                   matchLabels: {app: holdfast}
       containers:
         - name: holdfastd
-          image: holdfast
+          image: holdfast:0.2.0
           imagePullPolicy: IfNotPresent
           command: [holdfastd]
           # Every advertised name is fully qualified. A client in another namespace would resolve a short one there.
