@@ -517,6 +517,7 @@ void options_print_help(void)
         "The fifth runs a throwaway node for tests: it prints its address, and removes its data "
         "and exits\n"
         "when its standard input ends.\n\n");
+    printf("  %-36s %s\n", "--ephemeral", "run a throwaway node; must be the first argument");
     option_list_print(&node_option_list);
     printf("Sizes and durations accept a unit: 64MiB, 500ms.\n"
            "The log has one JSON object per line. SIGTERM drains calls and exits with status 0.\n");
