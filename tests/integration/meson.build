@@ -85,6 +85,9 @@ foreach each : [
     ['backup', 180, 1],
     ['timelines', 120, 1],
     ['second_site', 180, 1],
+    ['restore', 240, 2],
+    ['drill', 300, 1],
+    ['drill_s3', 600, 1],
     ['cluster_guard', 120, 1],
     ['history', 90, 1],
     ['availability', 90, 1],
@@ -135,7 +138,7 @@ foreach each : [
   foreach part : range(1, parts + 1)
     test(parts > 1 ? '@0@_@1@'.format(each[0], part) : each[0], python,
       args: [files('test_' + each[0] + '.py'), parts > 1 ? ['--part', '@0@/@1@'.format(part, parts)] : []],
-      suite: ['integration'] + (each[0].startswith('released_') ? ['full'] : []) + (each[0] in left_to_sanitizers ? ['left-to-sanitizers'] : []),
+      suite: ['integration'] + (each[0].startswith('released_') or each[0].endswith('_s3') ? ['full'] : []) + (each[0] in left_to_sanitizers ? ['left-to-sanitizers'] : []),
       env: integration_environment,
       depends: [against, recheck, holdfastd, holdfastd_next, holdfast, gateway, order_example, order_example_static, disk_faults, integration_stubs, spoil_state, watchers, crowd],
       timeout: each[1],

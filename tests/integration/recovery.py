@@ -14,11 +14,13 @@ import threading
 import time
 
 import harness  # first: it finds grpcio and the stubs
-import grpc
 
-from cluster import RETRIED, Cluster, Node, Stubs, get_order, reserve, verdict_name
+# isort: split
+import grpc
 from harness import seconds, wait_until
 from switch import Switch
+
+from cluster import RETRIED, Cluster, Node, Stubs, get_order, reserve, verdict_name
 
 sys.path.insert(0, str(harness.SOURCES / "tests" / "manual"))
 

@@ -8,9 +8,12 @@ import time
 
 import harness  # first: it finds grpcio and the stubs
 
-from cluster import Cluster, Node
+# isort: split
+
 from harness import WORK, wait_until
 from recovery import GAP, DelayLine, RecoveryCase, Shop, unix_time
+
+from cluster import Cluster, Node
 
 DELAY = 0.08
 

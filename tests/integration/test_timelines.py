@@ -8,12 +8,14 @@ import pathlib
 import re
 
 import harness  # first: it finds grpcio and the stubs
+
+# isort: split
 import grpc
+from harness import WORK, seconds
 from holdfast.v1 import ledger_pb2
+from recovery import GAP, RecoveryCase, facts_of, run
 
 from cluster import Cluster
-from harness import WORK, seconds
-from recovery import GAP, RecoveryCase, facts_of, run
 
 
 class TimelineCase(RecoveryCase):
