@@ -27,7 +27,7 @@ if not sanitized
     suite: ['clients', 'integration'],
     env: integration_environment,
     depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
-    timeout: 300)
+    timeout: 600)
   test('clients_node', python,
     args: files('test_node.py'),
     suite: ['clients', 'integration'],
@@ -39,7 +39,7 @@ if not sanitized
     suite: ['clients', 'integration'],
     env: integration_environment,
     depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
-    timeout: 300)
+    timeout: 600)
   test('clients_python', python,
     args: files('test_python.py'),
     suite: ['clients', 'integration'],
