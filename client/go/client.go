@@ -5,8 +5,8 @@
 //	…
 //	result, err := client.Reserve(ctx, &holdfastv1.ReserveRequest{OrderId: "order-1", Lines: []*holdfastv1.Line{{Sku: "TEAPOT", Quantity: 2}}})
 //
-// Client has every method of the Ledger service (package holdfastv1). Refusals are returned in result.Verdict. Errors
-// have the type *Error.
+// Client has every method of the Ledger service (package holdfastv1). Refusals are returned in result.Verdict, and Check
+// turns them into errors. All other errors have the type *Error. Package holdfasttest starts a node for a test.
 package holdfast
 
 //go:generate ./generate
@@ -58,6 +58,8 @@ type Options struct {
 // Client calls the ledger. It is safe for concurrent use, so one Client can serve a whole process.
 //
 // A call returns no later than its context ends. A stream from Watch resumes on another node after a failure.
+//
+// In a test, &Client{LedgerClient: mock} is a Client whose methods all call the mock.
 type Client struct {
 	holdfastv1.LedgerClient
 
@@ -103,7 +105,7 @@ func Open(addresses string, options Options) (*Client, error) {
 func (client *Client) Close() {
 	client.lock.Lock()
 	defer client.lock.Unlock()
-	if !client.isClosed {
+	if !client.isClosed && client.closing != nil { // a Client around a mock has nothing to close
 		client.isClosed = true
 		close(client.closing)
 		client.endpoints.close()
