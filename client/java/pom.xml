@@ -44,6 +44,13 @@
       <version>${grpc.version}</version>
       <scope>runtime</scope>
     </dependency>
+    <!-- For holdfast.testing.HoldfastExtension. A project that uses it has JUnit itself. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <version>5.14.5</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- As grpc-java has it. -->
     <dependency>
       <groupId>com.google.code.gson</groupId>

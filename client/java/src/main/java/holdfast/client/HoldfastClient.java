@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * A thread-safe client for a Holdfast cluster. One client can serve a whole process.
  *
  * <p>Commands are retried across nodes with the same request id, so each is executed only once.
- * Refusals are returned, not thrown, so check the verdict:
+ * Refusals are returned, not thrown, so check the verdict, or pass the reply to {@link Verdicts#check}:
  *
  * <pre>{@code
  * try (HoldfastClient ledger = HoldfastClient.open("127.0.0.1:7070,127.0.0.1:7071,127.0.0.1:7072")) {
@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * }
  * }</pre>
  */
-public final class HoldfastClient extends LedgerMethods implements AutoCloseable {
+public final class HoldfastClient extends LedgerMethods implements LedgerClient, AutoCloseable {
     private static final Duration LONGEST_TIMEOUT = Duration.ofMinutes(10);
 
     final Nodes nodes;
@@ -76,6 +76,7 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
      * @param request the start position and filters
      * @return the stream
      */
+    @Override
     public Watch watch(WatchRequest request) {
         return Watch.begin(nodes, request, timeout);
     }
