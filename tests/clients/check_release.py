@@ -1,9 +1,9 @@
 #!/usr/bin/python3
-"""Runs the manual's fixture tests for Python, Node.js and C outside the checkout, with only the release files.
+"""Runs the manual's fixture tests of each client library outside the checkout, with only the release files.
 
-usage: check_release.py DIRECTORY [python|node|c]...
+usage: check_release.py DIRECTORY [python|node|c|go|java]...
 
-DIRECTORY is what `./dev release` wrote. pip and npm fetch the clients' dependencies from their registries.
+DIRECTORY is what `./dev release` wrote. The package managers fetch the clients' dependencies from their registries.
 """
 
 import os
@@ -57,17 +57,46 @@ def check_node(release: pathlib.Path) -> None:
     print(run("node", "--test", "shop.test.mjs"))
 
 
-def check_c(release: pathlib.Path) -> None:
+def install_tarball(release: pathlib.Path) -> pathlib.Path:
     prefix = pathlib.Path("prefix").resolve()
     prefix.mkdir()
     run("tar", "-C", prefix, "--strip-components=1", "-xf", only(release, "holdfast-*-linux-*.tar.*"))
+    return prefix
+
+
+def check_c(release: pathlib.Path) -> None:
+    prefix = install_tarball(release)
     save_sample("docs/guides/c-client.md", "test_shop.c")
     flags = run("pkg-config", "--cflags", "--libs", "holdfast", PKG_CONFIG_PATH=f"{prefix}/lib/pkgconfig")
     run("cc", "test_shop.c", *flags.split(), "-o", "test_shop")
     print(run("./test_shop", PATH=f"{prefix}/bin", LD_LIBRARY_PATH=f"{prefix}/lib"))
 
 
-CHECKS = {"python": check_python, "node": check_node, "c": check_c}
+def check_go(release: pathlib.Path) -> None:
+    path = f"{install_tarball(release)}/bin:{os.environ['PATH']}"
+    os.mkdir("shop")
+    os.chdir("shop")
+    run("tar", "-xf", only(release, "holdfast-go-*.tar.gz"))
+    directives = re.findall(r"^```text\n(require .*?)^```", (SOURCES / "client/go/README.md").read_text(), re.S | re.M)
+    pathlib.Path("go.mod").write_text(f"module shop\ngo 1.19\n{directives[0]}")
+    save_sample("client/go/README.md", "shop_test.go")
+    run("go", "mod", "tidy")
+    print(run("go", "test", "-v", "-count=1", PATH=path))
+
+
+def check_java(release: pathlib.Path) -> None:
+    path = f"{install_tarball(release)}/bin:{os.environ['PATH']}"
+    maven = ["mvn", "--batch-mode", f"-Dmaven.repo.local={pathlib.Path('repository').resolve()}"]
+    pom = only(release, "holdfast-client-*.pom")
+    run(*maven, "install:install-file", f"-Dfile={pom.with_suffix('.jar')}", f"-DpomFile={pom}")
+    shutil.copy(SOURCES / "client/java/examples/checkout/pom.xml", ".")
+    os.makedirs("src/test/java")
+    save_sample("client/java/README.md", "src/test/java/TeapotTest.java")
+    run(*maven, "test", "-DfailIfNoTests", PATH=path)
+    print(pathlib.Path("target/surefire-reports/TeapotTest.txt").read_text())
+
+
+CHECKS = {"python": check_python, "node": check_node, "c": check_c, "go": check_go, "java": check_java}
 
 
 def main() -> None:
