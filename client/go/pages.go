@@ -142,3 +142,8 @@ func (client *Client) SumHistoryIter(ctx context.Context, request *holdfastv1.Su
 func (client *Client) ListPastStockIter(ctx context.Context, request *holdfastv1.ListPastStockRequest, options ...grpc.CallOption) *Iterator[*holdfastv1.PastStock] {
 	return iterate(ctx, client.ListPastStock, request, (*holdfastv1.ListPastStockResponse).GetStocks, options)
 }
+
+// GetReportIter iterates over the rows on all pages of GetReport.
+func (client *Client) GetReportIter(ctx context.Context, request *holdfastv1.GetReportRequest, options ...grpc.CallOption) *Iterator[*holdfastv1.ReportRow] {
+	return iterate(ctx, client.GetReport, request, (*holdfastv1.GetReportResponse).GetRows, options)
+}
