@@ -6,17 +6,15 @@
  */
 #include "archive/maintain.h"
 
-#include <inttypes.h>
-
 #include "archive/base.h"
 #include "backend.h"
 #include "names.h"
 
 /* A listing is not atomic. One that overlaps both the writing of a merged segment and the removal
  * of its parts could miss them all, so the parts stay this long. */
-#define MERGED_PARTS_KEPT_MS (10 * 60 * 1000)
+#define MERGED_PARTS_KEPT_MS (INT64_C(10) * 60 * 1000)
 /* Chunks without a manifest may belong to a base backup that another archiver is uploading. */
-#define UNFINISHED_KEPT_MS (24 * 60 * 60 * 1000)
+#define UNFINISHED_KEPT_MS (INT64_C(24) * 60 * 60 * 1000)
 
 /* ---- creating ---- */
 
@@ -91,7 +89,8 @@ static bool mark_chunks(struct pruning *pruning, uint64_t timeline, const struct
         }
     }
     archive_manifest_free(&manifest);
-    return complete || error_wrap(error, "base backup at index %" PRIu64, base->index);
+    object_name name;
+    return complete || error_wrap(error, "base backup %s", name_of_base(timeline, base, name));
 }
 
 static bool prune_segments(struct pruning *pruning, const struct archive_timeline *timeline,

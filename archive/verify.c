@@ -9,6 +9,7 @@
 #include "archive/base.h"
 #include "archive/log.h"
 #include "archive/maintain.h"
+#include "names.h"
 
 struct verification {
     struct archive_store *store;
@@ -123,7 +124,8 @@ static bool verify_base(struct verification *run, uint64_t id, const struct arch
     }
     archive_manifest_free(&manifest);
     if (!is_read) {
-        error_wrap(error, "base backup at index %" PRIu64, base->index);
+        object_name name;
+        error_wrap(error, "base backup %s", name_of_base(id, base, name));
     }
     return is_read || note_failure(run, id, base, NULL, error);
 }

@@ -62,7 +62,8 @@ static bool verify_objects(struct check *check, struct archive_store *store,
     if (count > 0) {
         return verb_fail(check->verb, EXIT_CODE_REFUSED,
                          "the archive is damaged (%zu %s). Replace the damaged objects from a "
-                         "copy, or delete them and restart the archiver, which then takes a new "
+                         "copy, or delete them and the base backups named above, and restart the "
+                         "archiver, which then takes a new "
                          "base backup if it needs one",
                          count, readable_words(count, "problem", "problems"));
     }

@@ -47,7 +47,8 @@ enum task { TASK_LOG, TASK_BASE, TASK_PRUNE, TASKS };
 struct archiver_state {
     struct identity identity;
     struct sources sources;
-    bool has_successor;     /* a configured endpoint leads to a cluster restored from this one */
+    bool is_following;  /* the last read showed that the cluster's log continues the archive's */
+    bool has_successor; /* a configured endpoint leads to a cluster restored from this one */
     uint64_t cluster_index; /* the highest that a node has applied */
 
     /* The last unbroken run of archived entries. 0: there is none. */

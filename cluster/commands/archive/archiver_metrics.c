@@ -22,10 +22,9 @@ static void write_metrics(struct archiver *archiver, struct buffer *out)
     metric_gauge_ms(&text, "holdfast_archive_lag_seconds",
                     "Everything that was committed this long ago can be restored.",
                     archiver_now_ms() - state.durable_complete_ms);
-    metric_gauge(
-        &text, "holdfast_archive_durable_index",
-        "The last log index that can be restored from the destination; 0 if not known yet.",
-        state.durable_index);
+    metric_gauge(&text, "holdfast_archive_durable_index",
+                 "A restore would include every entry up to this log index; 0 if not known yet.",
+                 state.durable_index);
     metric_gauge(&text, "holdfast_archive_cluster_index",
                  "The highest log index that a node has reported to the archiver.",
                  state.cluster_index);
@@ -63,7 +62,6 @@ static bool wait_for(int fd, short event, int64_t until_ms)
 static bool read_request(int fd, char request[REQUEST_BYTES], int64_t until_ms)
 {
     size_t len = 0;
-    request[0] = '\0';
     while (strstr(request, "\r\n\r\n") == NULL) {
         ssize_t got =
             wait_for(fd, POLLIN, until_ms) ? read(fd, request + len, REQUEST_BYTES - 1 - len) : 0;
@@ -104,7 +102,7 @@ static void respond(struct archiver *archiver, const char *request, struct buffe
 
 void archiver_metrics_serve(struct archiver *archiver, int listener)
 {
-    char request[REQUEST_BYTES];
+    char request[REQUEST_BYTES] = "";
     struct buffer response = {0};
     int64_t until_ms = archiver_now_ms() + PATIENCE_MS;
     int fd = accept4(listener, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);

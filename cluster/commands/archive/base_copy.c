@@ -40,8 +40,10 @@ static bool find_time(struct copying *copying, struct error *error)
         hf_log *log;
         if (hf_read_log(copying->client, copy->endpoint, 0, NULL, &options, &log) != HF_OK) {
             may_retry = node_call_failed(copy->endpoint, log->verdict, log->message, error);
-        } else if (is_other_cluster(&copy->identity, copy->base.index, log)) {
-            may_retry = error_set(error, "%s belongs to another cluster", copy->endpoint);
+        } else if (is_other_cluster(&copy->identity, copy->base.index, log) ||
+                   copy->base.index < copy->min_index) {
+            may_retry = error_set(error, "%s belongs to another cluster, or was rolled back",
+                                  copy->endpoint);
         } else if (log->applied_index < copy->base.index) {
             error_set(error, "%s has stopped applying entries", copy->endpoint);
         } else {

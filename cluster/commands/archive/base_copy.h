@@ -14,6 +14,7 @@
 struct base_copy {
     struct archiver *archiver;
     struct identity identity;
+    uint64_t min_index; /* archived before the copy began, so the backup must contain it */
     const char *endpoint;
     const struct archive_manifest *previous; /* may have no files */
     const struct archive_chunks *chunks;     /* that the archive has */

@@ -11,7 +11,7 @@
 #include "output/readable.h"
 
 #define POLL_MS         100
-#define REVIEW_MS       (10 * 60 * 1000)
+#define REVIEW_MS       (INT64_C(10) * 60 * 1000)
 #define FIRST_REVIEW_MS 30000 /* notices a second archiver soon after the start */
 #define FIRST_RETRY_MS  500
 #define MAX_RETRY_MS    30000
@@ -150,6 +150,7 @@ static bool take_base(struct bases *bases, struct error *error)
         }
         struct base_copy copy = {.archiver = bases->archiver,
                                  .identity = bases->state.identity,
+                                 .min_index = bases->state.run_last_index,
                                  .endpoint = source->endpoint,
                                  .previous = &bases->previous,
                                  .chunks = &bases->chunks};
@@ -217,7 +218,8 @@ void *bases_run(void *argument)
         struct error error;
         next_ms = archiver_now_ms() + POLL_MS;
         archiver_look(archiver, &bases.state);
-        bool is_ready = state->run_first_index != 0 && state->sources.items[0].node_id != 0;
+        bool is_ready = state->is_following && state->run_first_index != 0 &&
+                        state->sources.items[0].node_id != 0;
         if (!is_ready || (!is_base_due(archiver, state) && archiver_now_ms() < review_ms)) {
             continue;
         }

@@ -348,7 +348,7 @@ static bool reattach(struct stream *stream, struct error *error)
     state->run_last_ms = found.last_ms;
     state->run_complete_ms = stream->complete_ms;
     state->base = (struct archive_base){0};
-    state->has_successor = false;
+    state->has_successor = state->is_following = false;
     state->cluster_index = state->durable_index = state->first_written_index = 0;
     archiver_unlock(stream->archiver);
     verb_note(stream->archiver->verb, "archiving timeline %016" PRIx64 " to %s",
@@ -377,6 +377,8 @@ static bool copy_once(struct stream *stream, struct error *error)
         is_read = read_from_any(stream, error);
     } while (is_read && !stream->is_caught_up && stream->batch.entries.len < FULL_BATCH_BYTES &&
              !atomic_load(&stream->archiver->is_cancelled));
+    archiver_lock(stream->archiver)->is_following = is_read && stream->batch.last.index != 0;
+    archiver_unlock(stream->archiver);
     return store_batch(stream, error) && is_read;
 }
 
