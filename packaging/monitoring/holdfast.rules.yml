@@ -299,3 +299,76 @@ groups:
           description: >-
             The events were not applied, so stock levels may differ from what their sender expects. They are in the
             queue holdfast.unreadable, each with the reason.
+
+      # ---- backups and the archive ----
+      - alert: HoldfastArchiverDown
+        expr: up{job="holdfast-archive"} == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "the archiver {{ $labels.instance }} is down"
+          description: "New writes are not archived. The nodes retain the log for it only up to held-log-bytes."
+
+      - alert: HoldfastArchiveLags
+        expr: holdfast_archive_lag_seconds > 60
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "the archive is {{ $value | humanizeDuration }} behind"
+          description: "A disaster now would lose that much. The log of {{ $labels.instance }} has the cause."
+
+      - alert: HoldfastArchiveGap
+        # An archiver that was down usually finds the gap before its first scrape.
+        expr: >-
+          increase(holdfast_archive_gaps_total[1h]) > 0
+          or (holdfast_archive_gaps_total > 0 unless holdfast_archive_gaps_total offset 1h)
+        labels: {severity: warning}
+        annotations:
+          summary: "the archive of {{ $labels.instance }} has a new gap"
+          description: "Times within the gap cannot be restored; holdfast archive list shows them. Later ones can."
+
+      - alert: HoldfastArchiveNotPruned
+        expr: increase(holdfast_archive_errors_total{task="prune"}[30m]) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot prune its archive"
+          description: "The archive may be damaged, and it keeps growing. Run holdfast archive check."
+
+      - alert: HoldfastBaseBackupOverdue
+        expr: >-
+          time() - (holdfast_archive_base_backup_timestamp_seconds > 0)
+          > 2 * holdfast_archive_base_backup_interval_seconds
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "the archive's latest base backup is {{ $value | humanizeDuration }} old"
+          description: "A restore has more log to replay. The log of {{ $labels.instance }} has the cause."
+
+      - alert: HoldfastArchiveCheckOverdue
+        expr: time() - holdfast_archive_check_timestamp_seconds > 7 * 86400
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: "the archive of {{ $labels.instance }} has not passed a check for over a week"
+          description: "Run holdfast archive check, and schedule it weekly."
+
+      - alert: HoldfastBackupOverdue
+        # A node forgets the time when it restarts. Silent until the first backup, and if there is an archive.
+        expr: >-
+          time() - (max by (job) (max_over_time(holdfast_backup_timestamp_seconds[30d])) > 0) > 2 * 86400
+          unless on () holdfast_archive_lag_seconds
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "the last backup is {{ $value | humanizeDuration }} old"
+          description: "Check the job that runs holdfast backup."
+
+      - alert: HoldfastVerifyOverdue
+        # Silent until the first verification.
+        expr: time() - (max by (job) (max_over_time(holdfast_audit_timestamp_seconds[30d])) > 0) > 8 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "the state was last verified {{ $value | humanizeDuration }} ago"
+          description: "Run holdfast cluster verify, and schedule it weekly."
