@@ -29,7 +29,7 @@ not_sanitized = not sanitized ? [] : [
 # These have the same cases in both builds, and bound no time or memory that sanitizers would stretch. ./dev test --full runs them only
 # with sanitizers.
 sanitizers_suffice = [
-  'access', 'backup', 'bad_input', 'digest', 'discovery', 'disk_faults', 'files', 'gateway_queues', 'history', 'membership', 'metrics', 'startup',
+  'access', 'archive', 'archive_s3', 'backup', 'bad_input', 'digest', 'discovery', 'disk_faults', 'files', 'gateway_queues', 'history', 'membership', 'metrics', 'startup',
   'texts', 'watch',
 ]
 foreach name : sanitizers_suffice

@@ -15,8 +15,11 @@ from collections.abc import Mapping
 from typing import IO, Any
 
 import harness  # first: it finds grpcio and the stubs
-from cluster import HOST, new_address
+
+# isort: split
 from harness import SOURCES, WORK, seconds, wait_until
+
+from cluster import HOST, new_address
 
 sys.path.insert(0, str(SOURCES / "tests" / "interop"))
 import tools  # noqa: E402

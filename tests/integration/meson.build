@@ -88,6 +88,8 @@ foreach each : [
     ['restore', 240, 2],
     ['drill', 300, 1],
     ['drill_s3', 600, 1],
+    ['archive', 180, 2],
+    ['archive_s3', 300, 1],
     ['cluster_guard', 120, 1],
     ['history', 90, 1],
     ['availability', 90, 1],
