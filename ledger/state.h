@@ -57,6 +57,12 @@ struct ledger {
      * entries; within one a lower bound, if the flag is set. */
     int64_t first_confirmed_ms;
     bool first_confirmed_changed;
+    /* Those three times when ledger_try began, for ledger_reopen. */
+    struct {
+        int64_t expiry_hold_ms;
+        int64_t purge_ms;
+        int64_t confirmed_ms;
+    } first_before_try;
     /* Is there a warehouse that takes no new holds? Exact: set when one is put and when the ledger
      * is opened, so that an order asks for none where there is none. */
     bool has_disabled_warehouse;

@@ -289,7 +289,7 @@ static bool try_here(struct applier *applier, const struct entry *entry, bool *g
         return error_wrap(error, "cannot apply entry %" PRIu64, entry->index);
     }
     applier->state.ops->rollback(applier->state.state);
-    struct ledger *ledger = open_ledger(applier, &applier->state, error);
+    struct ledger *ledger = ledger_reopen(applier->ledger, error);
     *gave_up = ledger != NULL;
     if (ledger != NULL) {
         ledger_close(applier->ledger);

@@ -90,6 +90,10 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
  * more. False, with *gave_up: the store's owner must drop the changes, and the ledger be closed. */
 bool ledger_try(struct ledger *ledger, uint64_t index, struct bytes entry, uint32_t most,
                 ledger_result_visit visit, void *context, bool *gave_up, struct error *error);
+/* Returns a new ledger that is as `given_up` was before ledger_try, once the store has dropped the
+ * changes; NULL on failure. Unlike ledger_open, it does not search for the next expiry and purge,
+ * which means passing the tombstones of all earlier ones. */
+struct ledger *ledger_reopen(const struct ledger *given_up, struct error *error);
 
 /* ---- what the node needs to know between entries ---- */
 
