@@ -14,6 +14,7 @@ ledger_sources = files(
   'audit/audit_imports.c',
   'audit/audit_orders.c',
   'audit/audit_stocks.c',
+  'audit/audit_summaries.c',
   'audit/audit_users.c',
   'commands/admin/old_changes.c',
   'commands/admin/register_node.c',

@@ -192,7 +192,8 @@ bool audit_row(struct audit_run *run, const struct ledger_key *row, const char *
     }
     if (result == STORE_ABSENT) {
         audit_violation(run, "%s of %.*s is missing", what, (int)id.len, (const char *)id.data);
-    } else if (!bytes_equal(value, bytes_of(ledger_row_mark, sizeof ledger_row_mark))) {
+    } else if (!bytes_equal(value, bytes_of(ledger_row_mark, sizeof ledger_row_mark)) &&
+               !audit_is_order_summary(run, bytes_of(row->data, row->len), value)) {
         audit_violation(run, "%s of %.*s has an invalid value", what, (int)id.len,
                         (const char *)id.data);
     }
@@ -314,11 +315,9 @@ static bool count_expiry(struct audit_run *run, struct bytes key, struct bytes v
 static bool count_purge(struct audit_run *run, struct bytes key, struct bytes value,
                         struct error *error)
 {
-    (void)key;
-    (void)error;
     audit_due_row_found(run, value);
     run->rows_of_purge++;
-    return true;
+    return audit_order_summary(run, key, value, error);
 }
 
 static void check_sums(struct audit_run *run)
@@ -326,6 +325,7 @@ static void check_sums(struct audit_run *run)
     const struct ledger_audit *audit = run->audit;
     audit_balances(run);
     audit_user_sums(run);
+    audit_summary_sums(run);
     if (run->rows_of_expiry != run->records_to_expire) {
         audit_violation(run, "%" PRIu64 " expiry rows for %" PRIu64 " orders with open lines",
                         run->rows_of_expiry, run->records_to_expire);

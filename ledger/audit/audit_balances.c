@@ -57,7 +57,8 @@ bool audit_due_row(struct audit_run *run, const struct ledger_key *row, const ch
 
 void audit_due_row_found(struct audit_run *run, struct bytes value)
 {
-    bool is_valid = bytes_equal(value, bytes_of(ledger_row_mark, sizeof ledger_row_mark));
+    bool is_valid = bytes_equal(value, bytes_of(ledger_row_mark, sizeof ledger_row_mark)) ||
+                    audit_is_order_summary(run, buffer_bytes(&run->full_key), value);
     add_row(run, hash128_of(buffer_bytes(&run->full_key)), is_valid ? UINT64_MAX : 2);
 }
 

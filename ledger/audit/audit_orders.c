@@ -170,6 +170,7 @@ bool audit_order(struct audit_run *run, struct bytes id, struct bytes value, str
     }
     struct ledger_key row;
     ledger_key_purge(&row, order.purge_ms, LEDGER_KIND_ORDER, id);
+    audit_closed_order(run, &row, value);
     run->records_to_purge++;
     return audit_due_row(run, &row, "the purge row of order", id, error);
 }

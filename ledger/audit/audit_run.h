@@ -58,6 +58,15 @@ struct stock_total {
     int64_t inspection;
 };
 
+/* Each sum is that of the summaries and their records with opposite signs: 0 if they match. */
+struct audit_summaries {
+    struct hash128 rows;
+    struct hash128 orders;
+    struct ledger_position rows_from; /* the history rows that have a summary */
+    struct ledger_position rows_end;
+    int64_t last_ms;
+};
+
 struct audit_run {
     struct ledger_store store;
     struct ledger_audit *audit;
@@ -86,6 +95,7 @@ struct audit_run {
     struct ledger_position named_from; /* the first row that the order of changes names, and */
     struct hash128 rows_named;         /* sums over the keys of rows, from there on */
     struct hash128 rows_found;
+    struct audit_summaries summaries;
     uint64_t units_shipped;   /* sums over units and the times at which they are expected: as */
     uint64_t units_expected;  /* transfers say, and as the stocks' arrivals do */
     uint64_t count_lines;     /* records, and */
@@ -116,6 +126,19 @@ void audit_violation(struct audit_run *run, const char *format, ...)
 bool audit_row(struct audit_run *run, const struct ledger_key *row, const char *what,
                struct bytes id, struct error *error);
 bool audit_is_id(struct bytes id);
+
+/* ---- audit_summaries.c ---- */
+
+/* Each is called with the record at hand: a record of the change feed, then a history row. */
+void audit_change_summary(struct audit_run *run, struct bytes record);
+void audit_summarized_row(struct audit_run *run, struct ledger_position at, struct bytes value);
+/* A closed order, then a purge row. */
+void audit_closed_order(struct audit_run *run, const struct ledger_key *row, struct bytes value);
+bool audit_order_summary(struct audit_run *run, struct bytes key, struct bytes value,
+                         struct error *error);
+/* True if this value is a summary, and the row may have one. The key begins with its kind. */
+bool audit_is_order_summary(const struct audit_run *run, struct bytes row_key, struct bytes value);
+void audit_summary_sums(struct audit_run *run);
 
 /* ---- audit_balances.c ---- */
 

@@ -40,6 +40,7 @@ bool audit_changes(struct audit_run *run, struct bytes key, struct bytes value, 
     (void)error;
     struct ledger_position at;
     struct ledger_position last = add_changes(run, value);
+    audit_change_summary(run, value);
     if (!ledger_key_read_changes(key, &at.index, &at.sub) || at.index != last.index ||
         at.sub != last.sub) {
         audit_violation(run, "the changes up to index %" PRIu64 " are stored under the wrong key",
@@ -326,6 +327,7 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
         return true;
     }
     struct ledger_position at = {index, sub};
+    audit_summarized_row(run, at, value);
     bool has_place = run->clock.ledger_version >= 2 &&
                      (!ledger_position_is_before(at, run->old_end) ||
                       bytes_compare(key, ledger_key_bytes(&run->old_from)) < 0);

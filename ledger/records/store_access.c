@@ -93,6 +93,7 @@ void ledger_begin_undo(struct ledger *ledger)
     buffer_append_bytes(&ledger->before.changes, buffer_bytes(&ledger->changes));
     ledger->before.changes_count = ledger->changes_count;
     ledger->before.changes_index = ledger->changes_index;
+    ledger->before.changes_hash = ledger->changes_hash;
     ledger->before.has_disabled_warehouse = ledger->has_disabled_warehouse;
     ledger->before.settings = ledger->settings;
     ledger->before.request_floor = ledger->request_floor;
@@ -149,6 +150,7 @@ void ledger_undo(struct ledger *ledger)
     buffer_append_bytes(&ledger->changes, buffer_bytes(&ledger->before.changes));
     ledger->changes_count = ledger->before.changes_count;
     ledger->changes_index = ledger->before.changes_index;
+    ledger->changes_hash = ledger->before.changes_hash;
     ledger->has_disabled_warehouse = ledger->before.has_disabled_warehouse;
     ledger->settings = ledger->before.settings;
     ledger->request_floor = ledger->before.request_floor;
@@ -218,12 +220,18 @@ void ledger_remove_row(struct ledger *ledger, const struct ledger_key *key)
 void ledger_schedule_purge(struct ledger *ledger, enum ledger_kind kind, struct bytes id,
                            int64_t when_ms)
 {
+    ledger_schedule_purge_with(ledger, kind, id, when_ms, row_mark());
+}
+
+void ledger_schedule_purge_with(struct ledger *ledger, enum ledger_kind kind, struct bytes id,
+                                int64_t when_ms, struct bytes value)
+{
     struct ledger_key key;
     ledger_key_purge(&key, when_ms, kind, id);
     if (when_ms < ledger->first_purge_ms) {
         ledger->first_purge_ms = when_ms;
     }
-    ledger_put_row(ledger, &key);
+    ledger_put(ledger, &key, NULL, value, NULL);
 }
 
 /* The digest cannot count itself, so it bypasses ledger_put. */
