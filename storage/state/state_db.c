@@ -270,7 +270,7 @@ struct state_db *state_db_open(const struct state_db_options *options, struct er
     db->is_read_only = options->is_read_only;
     db->pending = overlay_new(STATE_OVERLAY_KEPT_BYTES);
     atomic_init(&db->views, 0);
-    db->options = state_options_new(options->node_id,
+    db->options = state_options_new(options->node_id, write_buffer_bytes,
                                     size_or(options->block_cache_bytes, STATE_BLOCK_CACHE_BYTES));
     db->merging = merging_new(db->options);
     char *words = NULL;
