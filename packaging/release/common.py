@@ -43,6 +43,8 @@ def commit_time() -> int:
 def copy_sources(folder: str, target: Path) -> Path:
     """Copies a folder of the repository to `target`, without the files that Git ignores."""
     for name in run("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", folder).split("\0")[:-1]:
+        if not os.path.lexists(SOURCES / name):  # deleted, but not yet committed
+            continue
         copy = target / Path(name).relative_to(folder)
         copy.parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(SOURCES / name, copy, follow_symlinks=False)

@@ -99,6 +99,9 @@ def debian(build: Build, output: Path, work: Path) -> None:
 def containers(output: Path, work: Path) -> None:
     shutil.copy(SOURCES / "packaging/container/Containerfile", output)
     shutil.copy(SOURCES / "packaging/kubernetes/holdfast.yaml", output)
+    write_tarball(
+        output / f"holdfast-chart-{version()}.tgz", copy_sources("packaging/helm", work / "chart"), "holdfast"
+    )
     name = f"holdfast-compose-{version()}"
     for folder in ("compose", "monitoring"):
         copy_sources(f"packaging/{folder}", work / name / folder)

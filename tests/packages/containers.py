@@ -98,6 +98,15 @@ class Container:
         done = self.run("curl", "--silent", "--max-time", seconds(20), "--write-out", "%{http_code}", *options, url)
         return int(done.stdout[-3:]), done.stdout[:-3]
 
+    def answer(self, url, *options):
+        """Returns the HTTP status. Like any client, it repeats a request that an election has kept from being served."""
+
+        def final_status():
+            status = self.curl(url, *options)[0]
+            return None if status in (0, 503, 504) else status
+
+        return wait_until(final_status, f"{url} is unavailable", 30, pause=0.1)
+
     def wait_for_status(self, url, status):
         def has_status():
             assert self.process.poll() is None, f"{self.name} has ended:\n{self.log.read_text()}"

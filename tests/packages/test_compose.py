@@ -63,8 +63,7 @@ class Compose(harness.TestCase):
             container.wait_for_status(f"{urls[name]}/health", 200)
         running["node-2"].holdfast("stock", "set", "TEAPOT", 10)
         url = f"{urls['gateway']}/inventory/reserve"
-        # While a leader is elected the gateway may answer 503, and a client repeats the request.
-        wait_until(lambda: monitor.curl(url, *containers.RESERVE_TWO_TEAPOTS)[0] == 200, url, 30)
+        self.assertEqual(monitor.answer(url, *containers.RESERVE_TWO_TEAPOTS), 200)
         running["node-3"].holdfast("order", "deduct", "order-1")
         self.assertEqual(
             json.loads(running["node-1"].holdfast("stock", "get", "TEAPOT", "-o", "json"))["stock"]["on_hand"], 8

@@ -93,6 +93,12 @@ class Release(harness.TestCase):
                     store.unlink()
                     self.assertEqual(done.returncode, 0, done)
 
+    def test_libraries_that_are_loaded_on_demand_are_bundled(self):
+        libraries = self.unpacked / "lib/holdfast"
+        self.assertTrue((libraries / "libcurl.so.4").is_file())
+        for name in re.findall(r"(\S+) => ", run("ldd", libraries / "libcurl.so.4")):
+            self.assertTrue((libraries / name).is_file() or name in run("dpkg-query", "--listfiles", "libc6"), name)
+
     def test_a_c_program_builds_against_the_tarball(self):
         environment = {"PKG_CONFIG_LIBDIR": str(self.unpacked / "lib/pkgconfig"), "PATH": os.environ["PATH"]}
         flags = run("pkg-config", "--cflags", "--libs", "holdfast", env=environment).split()
@@ -104,7 +110,7 @@ class Release(harness.TestCase):
     def test_the_notices_cover_the_libraries(self):
         text = (self.unpacked / "share/doc/holdfast/THIRD-PARTY-NOTICES").read_text()
         titles = {title.split()[0] for title in re.findall(r"^={79}\n(.+)\n={79}$", text, re.MULTILINE)}
-        self.assertLessEqual({"raft", "rocksdb", "openssl", "librdkafka", "xxhash"}, titles)
+        self.assertLessEqual({"raft", "rocksdb", "openssl", "librdkafka", "xxhash", "curl"}, titles)
         self.assertIn("/usr/share/common-licenses/Apache-2.0", titles)
         self.assertIn("GNU LESSER GENERAL PUBLIC LICENSE", text)
 
@@ -134,7 +140,8 @@ class Release(harness.TestCase):
         self.assertEqual(pathlib.Path(path), (project / "node_modules/.bin/holdfastd").resolve())
 
     def test_the_debian_packages_use_system_paths_and_libraries(self):
-        self.assertEqual(len(list(self.files.glob(f"*_{self.version}+deb*.deb"))), 5)
+        for name in ("holdfast", "holdfastd", "holdfast-gateway", "libholdfast0", "libholdfast-dev"):
+            self.file(f"{name}_{self.version}+deb*.deb")
         package = self.file("holdfastd_*.deb")
         self.assertIn("librocksdb", run("dpkg-deb", "--field", package, "Depends"))
         content = subprocess.check_output(["dpkg-deb", "--fsys-tarfile", package])
@@ -144,6 +151,17 @@ class Release(harness.TestCase):
             self.assertIn(b"ExecStart=/usr/bin/holdfastd ", archive.extractfile(unit).read())
         self.assertIn("./usr/bin/holdfastd", names)
         self.assertIn("./usr/share/doc/holdfastd/THIRD-PARTY-NOTICES.gz", names)
+
+    def test_the_container_files_are_complete(self):
+        for pattern, expected in (
+            ("holdfast-chart-*.tgz", ["holdfast/Chart.yaml", "holdfast/templates/nodes.yaml"]),
+            ("holdfast-compose-*.tar.gz", ["compose/compose.yaml", "monitoring/dashboard.json"]),
+        ):
+            with tarfile.open(self.file(pattern)) as archive:
+                names = {name.removeprefix(f"holdfast-compose-{self.version}/") for name in archive.getnames()}
+            self.assertLessEqual(set(expected), names)
+        (context,) = re.findall(r"^ADD (\S+)", self.file("Containerfile").read_text(), re.MULTILINE)
+        self.assertEqual(self.file(context), self.tarball)
 
     def test_bad_arguments_change_nothing(self):
         directory = WORK.new("other")
