@@ -83,6 +83,8 @@ struct ledger {
 
     /* Whose the last history rows are: too few for a record (changes.c). */
     struct buffer changes;
+    uint32_t changes_loaded;     /* how many of them are from before the ledger was opened */
+    struct hash128 changes_hash; /* the sum of the hashes of the others */
 
     /* What is gone of the history (trim_history.c). */
     struct trimmed_record trimmed;
@@ -96,12 +98,11 @@ struct ledger {
 
     /* The entry being applied. */
     uint64_t index;
-    uint32_t sub;                /* next history row's place in it */
-    uint32_t changes_count;      /* rows in `changes`, and */
-    uint64_t changes_index;      /* the entry of the last of them, if it is this one */
-    struct hash128 changes_hash; /* the sum of the hashes of this entry's rows among them */
-    uint32_t touched;            /* lines, as ledger_try counts them */
-    uint32_t touched_most;       /* it is given up beyond; 0: never */
+    uint32_t sub;           /* next history row's place in it */
+    uint32_t changes_count; /* rows in `changes`, and */
+    uint64_t changes_index; /* the entry of the last of them, if it is this one */
+    uint32_t touched;       /* lines, as ledger_try counts them */
+    uint32_t touched_most;  /* it is given up beyond; 0: never */
     bool gave_up;
     struct ledger_moves moves; /* so far */
 
@@ -115,6 +116,7 @@ struct ledger {
         struct buffer changes;
         uint32_t changes_count;
         uint64_t changes_index;
+        uint32_t changes_loaded;
         struct hash128 changes_hash;
         bool has_disabled_warehouse;
         struct ledger_settings settings;

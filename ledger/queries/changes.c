@@ -65,14 +65,14 @@ struct hash128 ledger_hash_change(struct ledger *ledger, const struct change *ch
     return ledger_record_hash(&key, row);
 }
 
-/* The rows of earlier entries, fewer than LEAST_CHANGES_PER_RECORD, are read again: the clock's
- * record keeps their names across a restart, but not their hashes. */
+/* The rows from before the ledger was opened, fewer than LEAST_CHANGES_PER_RECORD, are read again:
+ * the clock's record has their names, but not their hashes. */
 static void write_summary(struct ledger *ledger)
 {
     struct hash128 sum = ledger->changes_hash;
     struct change_reader reader = change_reader_of(buffer_bytes(&ledger->changes));
     struct change change;
-    while (ledger_read_change(&reader, &change) && change.at.index != ledger->index) {
+    for (uint32_t i = 0; i < ledger->changes_loaded && ledger_read_change(&reader, &change); i++) {
         sum = hash128_add(sum, ledger_hash_change(ledger, &change));
     }
     write_u8(&ledger->changes, 0);
@@ -92,6 +92,7 @@ static void store_changes(struct ledger *ledger)
     ledger_put(ledger, &key, NULL, buffer_bytes(&ledger->changes), NULL);
     buffer_clear(&ledger->changes);
     ledger->changes_count = 0;
+    ledger->changes_loaded = 0;
     ledger->changes_hash = (struct hash128){0};
     if (ledger->awaits_changes) {
         ledger->history_due_ms = 0;
@@ -122,7 +123,6 @@ void ledger_end_changes(struct ledger *ledger)
     if (ledger->changes_count >= LEAST_CHANGES_PER_RECORD) {
         store_changes(ledger);
     }
-    ledger->changes_hash = (struct hash128){0};
 }
 
 void ledger_place_change(struct ledger *ledger, const struct change *change)
@@ -182,6 +182,7 @@ bool ledger_load_changes(struct ledger *ledger, struct bytes changes, struct err
     while (ledger_read_change(&reader, &change)) {
         ledger->changes_count++;
     }
+    ledger->changes_loaded = ledger->changes_count;
     return (reader_finished(&reader.in) && !reader.has_summary) ||
            ledger_contradiction(error, "the last changes are damaged");
 }

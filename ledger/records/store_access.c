@@ -93,6 +93,7 @@ void ledger_begin_undo(struct ledger *ledger)
     buffer_append_bytes(&ledger->before.changes, buffer_bytes(&ledger->changes));
     ledger->before.changes_count = ledger->changes_count;
     ledger->before.changes_index = ledger->changes_index;
+    ledger->before.changes_loaded = ledger->changes_loaded;
     ledger->before.changes_hash = ledger->changes_hash;
     ledger->before.has_disabled_warehouse = ledger->has_disabled_warehouse;
     ledger->before.settings = ledger->settings;
@@ -150,6 +151,7 @@ void ledger_undo(struct ledger *ledger)
     buffer_append_bytes(&ledger->changes, buffer_bytes(&ledger->before.changes));
     ledger->changes_count = ledger->before.changes_count;
     ledger->changes_index = ledger->before.changes_index;
+    ledger->changes_loaded = ledger->before.changes_loaded;
     ledger->changes_hash = ledger->before.changes_hash;
     ledger->has_disabled_warehouse = ledger->before.has_disabled_warehouse;
     ledger->settings = ledger->before.settings;

@@ -7,6 +7,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/limits.h"
+
 enum { ORDERS = 40 };
 
 static void open_at(struct fixture *fixture, const char *raise)
@@ -82,6 +84,38 @@ static void records_of_both_versions_are_changed_and_purged(void **state)
     sell(&fixture, "last");
     fixture_audit(&fixture);
     (void)purge_all(&fixture);
+    fixture_close(&fixture);
+}
+
+/* The refused batch stores a record of the change feed, which is undone. */
+static void a_summary_covers_rows_from_before_a_restart(void **state)
+{
+    (void)state;
+    struct fixture fixture;
+    struct ledger_command adjust = {
+        .kind = LEDGER_ADJUST_STOCK, .sku = TEXT("A"), .quantity = 1, .reason = TEXT("TEST")};
+    struct buffer members = {0};
+    open_at(&fixture, "raise 4 => OK\n");
+    fixture_reopen(&fixture);
+    fixture_run(&fixture, "adjust A +1 => OK 1001/0 v2\n");
+    for (int i = 0; i < LIMIT_CHANGES_PER_RECORD; i++) {
+        ledger_command_encode(&members, &adjust);
+    }
+    adjust.quantity = -5000;
+    ledger_command_encode(&members, &adjust);
+    const struct ledger_command batch = {
+        .kind = LEDGER_BATCH,
+        .request_id = TEXT("batch"),
+        .commands = {LIMIT_CHANGES_PER_RECORD + 1, buffer_bytes(&members)},
+    };
+    uint64_t calls = memory_store_calls(fixture.store);
+    fixture_apply(&fixture, &batch, NULL, NULL);
+    assert_true(memory_store_calls(fixture.store) - calls > LIMIT_CHANGES_PER_RECORD);
+    fixture_run(&fixture, "stock A => 1001/0 v2\n");
+    sell(&fixture, "o");
+    fixture_audit(&fixture);
+    (void)purge_all(&fixture);
+    buffer_free(&members);
     fixture_close(&fixture);
 }
 
@@ -181,6 +215,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(version_4_reads_nothing_that_it_purges),
         cmocka_unit_test(records_of_both_versions_are_changed_and_purged),
+        cmocka_unit_test(a_summary_covers_rows_from_before_a_restart),
         cmocka_unit_test(the_audit_finds_a_wrong_summary),
         cmocka_unit_test(a_reopened_ledger_passes_no_tombstones),
     };
