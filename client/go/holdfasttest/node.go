@@ -23,7 +23,11 @@ import (
 	holdfast "holdfast/client/go"
 )
 
-const startTimeout = time.Minute
+// Both allow for a busy test machine.
+const (
+	startTimeout = time.Minute
+	callTimeout  = time.Minute
+)
 
 // Node is a cluster of one node with an empty ledger, on a free port.
 type Node struct {
@@ -38,7 +42,7 @@ type Node struct {
 // NewClient starts a node and returns a client for it. Both are closed when the test ends.
 func NewClient(t testing.TB) *holdfast.Client {
 	t.Helper()
-	client, err := holdfast.Open(StartNode(t).Address, holdfast.Options{})
+	client, err := holdfast.Open(StartNode(t).Address, holdfast.Options{Timeout: callTimeout})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -31,7 +32,8 @@ public final class TestNode implements AutoCloseable {
     private TestNode(Process process, String address) {
         this.process = process;
         this.address = address;
-        client = HoldfastClient.open(address);
+        Duration timeout = Duration.ofSeconds(TIMEOUT_S); // test machines are often busy
+        client = HoldfastClient.builder().endpoints(address).timeout(timeout).build();
     }
 
     /**
