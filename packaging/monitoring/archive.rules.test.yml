@@ -2,7 +2,7 @@
 rule_files:
   - holdfast.rules.yml
 
-evaluation_interval: 30m
+evaluation_interval: 5h
 
 tests:
   - name: archivers
