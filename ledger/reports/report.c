@@ -40,7 +40,8 @@ static void add_figures(struct report_figures *sum, const struct report_figures 
 
 /* ---- rows ---- */
 
-/* Returns whether the report has a row for these figures, and sets its rank. */
+/* Returns whether the report has a row for these figures, and sets its rank. The rank must depend
+ * only on the period: otherwise a sale between two pages could make a row miss both. */
 static bool rank_row(enum report_kind kind, const struct report_figures *figures, double *rank)
 {
     bool has_sales = figures->sold > 0 || figures->returned > 0;
@@ -55,7 +56,7 @@ static bool rank_row(enum report_kind kind, const struct report_figures *figures
         *rank = report_turnover(figures);
         return has_sales || figures->average_on_hand > 0;
     case REPORT_REORDER:
-        *rank = (double)figures->order_quantity;
+        *rank = 0 - report_ratio((double)figures->on_hand, figures->weekly_forecast);
         return figures->weekly_forecast > 0;
     case REPORT_ACCURACY:
         *rank = (double)(figures->counted_lines - figures->exact_lines);

@@ -31,7 +31,7 @@ RANKS = {
     "TURNOVER": lambda row: row["turnover"],
     "ABC": lambda row: row["netSold"],
     "RATES": lambda row: row["stockOutRate"],
-    "REORDER": lambda row: row["reorder"]["orderQuantity"],
+    "REORDER": lambda row: -row["onHand"] / row["reorder"]["weeklyForecast"],
     "ACCURACY": lambda row: row["accuracy"]["lines"] - row["accuracy"]["exactLines"],
 }
 
@@ -229,16 +229,17 @@ class SmallShops(Case):
         self.assertLess(START, purged)
         self.check("TURNOVER", Books(self.shop, purged + 1, self.shop.now + 1).turnover())
 
-    def test_later_pages_keep_the_period(self):
+    def test_a_sale_between_pages_loses_no_row(self):
         self.open()
         for sku, units in (("A", 3), ("B", 2)):
             self.ledger.send(f"set {sku} 100")
             self.ledger.send(f"sell {sku} {sku}={units}")
-        first = self.ledger.report(kind="REPORT_KIND_BEST_SELLERS", maxRows=1)
+        pages = {kind: self.ledger.report(kind=kind, maxRows=1) for kind in ("REPORT_KIND_BEST_SELLERS", "REPORT_KIND_REORDER")}
         self.shop.advance(START + 1)
-        self.ledger.send("sell late B=50")
-        second = self.ledger.report(kind="REPORT_KIND_BEST_SELLERS", pageToken=first["nextPageToken"])
-        self.assertEqual([(row["sku"], row["sold"]) for row in first["rows"] + second["rows"]], [("A", 3), ("B", 2)])
+        self.ledger.send("sell late B=98")
+        for kind, first in pages.items():
+            second = self.ledger.report(kind=kind, pageToken=first["nextPageToken"])
+            self.assertEqual([(row["sku"], row["sold"]) for row in first["rows"] + second["rows"]], [("A", 3), ("B", 2)])
 
     def test_a_disabled_warehouse_has_nothing_available_but_is_not_sold_out(self):
         self.open()

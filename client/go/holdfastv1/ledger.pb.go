@@ -300,7 +300,7 @@ const (
 	ReportKind_REPORT_KIND_BEST_SELLERS ReportKind = 1 // SKUs that were sold or returned, by net_sold
 	ReportKind_REPORT_KIND_TURNOVER     ReportKind = 2 // SKUs that were in stock or sold, by turnover
 	ReportKind_REPORT_KIND_ABC          ReportKind = 3 // all SKUs that are on sale or were sold, by net_sold, with their classes
-	ReportKind_REPORT_KIND_REORDER      ReportKind = 4 // stock levels with a demand forecast, by reorder.order_quantity
+	ReportKind_REPORT_KIND_REORDER      ReportKind = 4 // stock levels with a demand forecast; first those whose on_hand lasts shortest
 	ReportKind_REPORT_KIND_ACCURACY     ReportKind = 5 // counts with posted lines, by the number of lines that differed
 	ReportKind_REPORT_KIND_RATES        ReportKind = 6 // SKUs that were sold out or had expired holds, by stock_out_rate
 	ReportKind_REPORT_KIND_OVERVIEW     ReportKind = 7 // as BEST_SELLERS, and with low_stock

@@ -434,7 +434,7 @@ typedef enum hf_v1_report_kind {
     HF_V1_REPORT_KIND_TURNOVER = 2, /* SKUs that were in stock or sold, by turnover */
     /* all SKUs that are on sale or were sold, by net_sold, with their classes */
     HF_V1_REPORT_KIND_ABC = 3,
-    /* stock levels with a demand forecast, by reorder.order_quantity */
+    /* stock levels with a demand forecast; first those whose on_hand lasts shortest */
     HF_V1_REPORT_KIND_REORDER = 4,
     /* counts with posted lines, by the number of lines that differed */
     HF_V1_REPORT_KIND_ACCURACY = 5,
