@@ -96,6 +96,7 @@ static bool add_object(void *context, const struct archive_object *object, struc
         raise_to(&timeline->last_index, base.index);
     } else if (parse_origin(object->name, &origin)) {
         struct archive_timeline *timeline = find_or_add(loading->catalog, origin.id);
+        raise_to(&timeline->sequence, origin.sequence);
         timeline->predecessor = origin.predecessor;
         timeline->witness_node_id = origin.witness_node_id;
         timeline->witness_incarnation = origin.witness_incarnation;
@@ -124,10 +125,14 @@ static int compare_segments(const void *left, const void *right)
                                           : compare_u64(a->writer, b->writer);
 }
 
+/* Indexes only break ties: a restored cluster can start below a timeline that was abandoned. */
 static int compare_timelines(const void *left, const void *right)
 {
     const struct archive_timeline *a = left;
     const struct archive_timeline *b = right;
+    if (a->sequence != b->sequence) {
+        return compare_u64(a->sequence, b->sequence);
+    }
     return a->last_index != b->last_index ? compare_u64(a->last_index, b->last_index)
                                           : compare_u64(a->id, b->id);
 }

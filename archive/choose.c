@@ -116,6 +116,14 @@ bool archive_choose(const struct archive_catalog *catalog, const struct archive_
         return error_refuse(error, ERROR_ARGUMENT,
                             "the archive is empty: it has no base backup yet");
     }
+    if (named == NULL && catalog->timeline_count > 1 && catalog->timelines[0].sequence == 0) {
+        return error_refuse(error, ERROR_DAMAGED,
+                            "timeline %016" PRIx64 " has lost its origin object, so the latest "
+                            "timeline is unknown. Restore with --timeline. To repair the archive, "
+                            "restart the archiver if it archives that timeline; otherwise replace "
+                            "the object from a copy, or delete the timeline",
+                            catalog->timelines[0].id);
+    }
     struct archive_target wanted = *target;
     if (wanted.index == 0 && wanted.time_ms == 0) {
         named = named != NULL ? named : &catalog->timelines[catalog->timeline_count - 1];

@@ -9,7 +9,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define ORIGIN  FOLDER_TIMELINES "X/origin-X-D-X"
+#define ORIGIN  FOLDER_TIMELINES "X/origin-D-X-D-X"
 #define BASE    FOLDER_TIMELINES "X/bases/I-D-D-D-D"
 #define SEGMENT FOLDER_TIMELINES "X/log/I-I-D-D-X-D"
 #define CHUNK   FOLDER_CHUNKS "XX"
@@ -75,18 +75,21 @@ static bool parse(const char *pattern, const char *name, uint64_t *numbers)
 
 const char *name_of_origin(const struct archive_timeline *timeline, object_name name)
 {
-    const uint64_t numbers[] = {timeline->id, timeline->predecessor, timeline->witness_node_id,
-                                timeline->witness_incarnation};
+    const uint64_t numbers[] = {timeline->id, timeline->sequence, timeline->predecessor,
+                                timeline->witness_node_id, timeline->witness_incarnation};
     return format(ORIGIN, numbers, name);
 }
 
 bool parse_origin(const char *name, struct archive_timeline *timeline)
 {
-    uint64_t n[4] = {0};
+    uint64_t n[5] = {0};
     bool matches = parse(ORIGIN, name, n);
-    *timeline = (struct archive_timeline){
-        .id = n[0], .predecessor = n[1], .witness_node_id = n[2], .witness_incarnation = n[3]};
-    return matches;
+    *timeline = (struct archive_timeline){.id = n[0],
+                                          .sequence = n[1],
+                                          .predecessor = n[2],
+                                          .witness_node_id = n[3],
+                                          .witness_incarnation = n[4]};
+    return matches && timeline->sequence > 0;
 }
 
 const char *name_of_base(uint64_t timeline, const struct archive_base *base, object_name name)

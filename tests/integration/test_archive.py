@@ -228,6 +228,54 @@ class BaseBackups(ArchiveCase):
         return [base["log_index"] for base in timelines(self.destination)[0]["base_backups"]]
 
 
+class Timelines(ArchiveCase):
+    def restored(self, source: pathlib.Path) -> Cluster:
+        cluster = self.new_cluster(1)
+        node = cluster.nodes[0]
+        command = [harness.HOLDFASTD, "--restore", source, "--data", node.data]
+        command += ["--id", node.id, "--peer-address", node.peer_address]
+        run = subprocess.run(
+            list(map(str, command)), capture_output=True, text=True, env=environment_with({}), check=False
+        )
+        self.assertEqual(run.returncode, 0, run.stderr)
+        node.told = []
+        cluster.start()
+        return cluster
+
+    def archive_briefly(self, cluster: Cluster) -> Archiver:
+        archiver = self.archiver(cluster)
+        self.archive_one(cluster, archiver)
+        archiver.stop()
+        return archiver
+
+    def default_timeline(self) -> str:
+        run = read_archive("check", self.destination, "--no-restore", "-o", "json")
+        self.assertEqual(run.returncode, 0, run.stderr)
+        return str(json.loads(run.stdout)["timeline"])
+
+    def test_the_latest_is_the_default_even_below_an_abandoned_one(self) -> None:
+        first = self.open_cluster(1)
+        plain = self.destination.with_name("plain")
+        self.assertEqual(holdfast("backup", plain, endpoints=first.endpoints).returncode, 0)
+        request = cluster_pb2.VerifyRequest(at_index=self.write(first) + 1000)
+        first.leader().stubs.cluster.Verify(request, timeout=seconds(30))  # writes empty entries
+        self.archive_briefly(first)
+        abandoned = self.archive_briefly(self.restored(self.destination))
+        latest = self.restored(plain)
+        latest_id = latest.leader().status(5).cluster_id
+        self.assertLess(self.archive_briefly(latest).durable_index(), abandoned.durable_index())
+        self.assertEqual(self.default_timeline(), latest_id)
+
+        self.assertIn(f"a restore uses the later timeline {latest_id}", self.archive_briefly(first).log())
+        self.assertEqual(self.default_timeline(), latest_id)
+
+        (origin,) = self.destination.glob(f"timelines/{latest_id}/origin-*")
+        origin.unlink()
+        self.assertIn("lost its origin", read_archive("check", self.destination, "--no-restore").stderr)
+        self.assertNotIn("a restore uses the later timeline", self.archive_briefly(latest).log())
+        self.assertEqual(self.default_timeline(), latest_id)
+
+
 class Refusals(ArchiveCase):
     def assert_refused(self, cluster: Cluster, message: str) -> None:
         before = contents(self.destination)

@@ -43,6 +43,7 @@ struct archive_range {
 
 struct archive_timeline {
     uint64_t id;
+    uint64_t sequence;    /* from 1, in the order in which timelines were added; 0: origin lost */
     uint64_t predecessor; /* the timeline that it was restored or forced from; 0: none */
     /* A registration in the ledger, which tells this cluster from another with the same id. */
     uint64_t witness_node_id;
@@ -58,7 +59,7 @@ struct archive_timeline {
 };
 
 struct archive_catalog {
-    struct archive_timeline *timelines; /* by last index, so the current one is the last */
+    struct archive_timeline *timelines; /* by sequence, so the current one is the last */
     size_t timeline_count;
     uint64_t last_index; /* the highest of any timeline */
 };
@@ -90,7 +91,7 @@ struct archive_point {
 };
 
 /* Fails with ERROR_ARGUMENT if the target is outside the archive or in a gap, and with
- * ERROR_DAMAGED if a missing segment is the reason. The message says what can be restored. */
+ * ERROR_DAMAGED if a missing object is the reason. The message says what can be restored. */
 bool archive_choose(const struct archive_catalog *catalog, const struct archive_target *target,
                     struct archive_point *point, struct error *error);
 /* Moves to the previous base backup from which the point can be reached, for use if its own is

@@ -52,7 +52,7 @@ static bool is_acceptable(const struct archiver *archiver, const struct archive_
     }
     const struct archive_timeline *timeline =
         archive_catalog_find(catalog, cluster_id_of(log->cluster_id));
-    if (timeline != NULL) {
+    if (timeline != NULL && timeline->sequence != 0) {
         const struct identity identity = identity_of(timeline);
         return !is_other_cluster(&identity, timeline->last_index + 1, log) ||
                refuse_other_cluster(archiver, question->endpoint, log, true, error);
@@ -62,7 +62,7 @@ static bool is_acceptable(const struct archiver *archiver, const struct archive_
         return error_set(error, "%s: the cluster has not elected its first leader yet",
                          question->endpoint);
     }
-    return catalog->timeline_count == 0 ||
+    return catalog->timeline_count == 0 || timeline != NULL ||
            archive_catalog_find(catalog, cluster_id_of(log->predecessor_cluster_id)) != NULL ||
            refuse_other_cluster(archiver, question->endpoint, log, false, error);
 }
@@ -91,18 +91,16 @@ static const hf_log *choose_node(const struct archiver *archiver,
     return best;
 }
 
-static bool start_timeline(struct archiver *archiver, const hf_log *log,
-                           struct attachment *attachment, struct error *error)
+/* Makes the timeline the latest one. */
+static bool store_origin(struct archiver *archiver, const struct archive_catalog *catalog,
+                         const hf_log *log, struct archive_timeline *timeline, struct error *error)
 {
-    const struct archive_timeline timeline = {
-        .id = cluster_id_of(log->cluster_id),
-        .predecessor = cluster_id_of(log->predecessor_cluster_id),
-        .witness_node_id = log->registrations[0].node_id,
-        .witness_incarnation = log->registrations[0].incarnation,
-    };
-    *attachment =
-        (struct attachment){.identity = identity_of(&timeline), .known_index = log->applied_index};
-    return archive_timeline_create(archiver->log_store, &timeline, error);
+    size_t count = catalog->timeline_count;
+    timeline->sequence = count > 0 ? catalog->timelines[count - 1].sequence + 1 : 1;
+    timeline->predecessor = cluster_id_of(log->predecessor_cluster_id);
+    timeline->witness_node_id = log->registrations[0].node_id;
+    timeline->witness_incarnation = log->registrations[0].incarnation;
+    return archive_timeline_create(archiver->log_store, timeline, error);
 }
 
 static bool note_last(void *context, const struct archive_entry *entry, struct error *error)
@@ -140,6 +138,30 @@ static bool resume_timeline(struct archiver *archiver, const struct archive_time
     return error->kind == ERROR_DAMAGED;
 }
 
+static bool attach_to(struct archiver *archiver, const struct archive_catalog *catalog,
+                      const hf_log *log, struct attachment *attachment, struct error *error)
+{
+    uint64_t id = cluster_id_of(log->cluster_id);
+    const struct archive_timeline *found = archive_catalog_find(catalog, id);
+    struct archive_timeline timeline =
+        found != NULL ? *found
+                      : (struct archive_timeline){.id = id, .last_index = log->applied_index};
+    if (timeline.sequence == 0) {
+        return store_origin(archiver, catalog, log, &timeline, error) &&
+               resume_timeline(archiver, &timeline, attachment, error);
+    }
+    uint64_t latest = catalog->timelines[catalog->timeline_count - 1].id;
+    if (id != latest) {
+        verb_note(
+            archiver->verb,
+            "warning: a restore uses the later timeline %016" PRIx64 " by default, not this "
+            "cluster's. If this cluster is the one in service, restore with --timeline %016" PRIx64
+            ", or archive it to an empty destination",
+            latest, id);
+    }
+    return resume_timeline(archiver, &timeline, attachment, error);
+}
+
 bool attach(struct archiver *archiver, struct attachment *attachment, struct error *error)
 {
     struct question questions[LIMIT_CLIENT_GIVEN_ENDPOINTS];
@@ -155,11 +177,7 @@ bool attach(struct archiver *archiver, struct attachment *attachment, struct err
     }
     nodes_ask_each(ask, questions, count, sizeof *questions);
     const hf_log *log = choose_node(archiver, &catalog, questions, error);
-    const struct archive_timeline *timeline =
-        log != NULL ? archive_catalog_find(&catalog, cluster_id_of(log->cluster_id)) : NULL;
-    bool attached =
-        log != NULL && (timeline != NULL ? resume_timeline(archiver, timeline, attachment, error)
-                                         : start_timeline(archiver, log, attachment, error));
+    bool attached = log != NULL && attach_to(archiver, &catalog, log, attachment, error);
     for (size_t i = 0; i < count; i++) {
         hf_free(questions[i].log);
     }

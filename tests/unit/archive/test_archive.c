@@ -102,6 +102,12 @@ static void put_base(uint64_t timeline, uint64_t index)
     assert_true(archive_base_commit(store, timeline, &base, &manifest, &error));
 }
 
+static void put_origin(uint64_t id, uint64_t sequence)
+{
+    const struct archive_timeline timeline = {.id = id, .sequence = sequence};
+    assert_true(archive_timeline_create(store, &timeline, &error));
+}
+
 static const char *only_file(const char *pattern)
 {
     static char path[PATH_MAX];
@@ -224,6 +230,8 @@ static void chooses_among_timelines(void **state)
     (void)state;
     assert_false(choose((struct archive_target){0}));
     expect_error(ERROR_ARGUMENT, "empty");
+    put_origin(OLD, 1);
+    put_origin(NEW, 2);
     put_base(OLD, 10);
     put_log(11, 20);
     put_log_of(NEW, 100, 110, true, "entry");
@@ -236,6 +244,26 @@ static void chooses_among_timelines(void **state)
     assert_int_equal(catalog.last_index, 110);
     assert_false(choose((struct archive_target){.timeline = 3}));
     expect_error(ERROR_ARGUMENT, "no timeline");
+}
+
+static void the_latest_timeline_is_current_whatever_its_indexes(void **state)
+{
+    (void)state;
+    struct archive_pruned pruned;
+    put_origin(OLD, 9);
+    put_base(OLD, 100);
+    put_origin(NEW, 10);
+    put_base(NEW, 10);
+    put_base(NEW, 20);
+    expect_restore((struct archive_target){0}, 20, 20);
+    assert_int_equal(catalog.last_index, 100);
+    assert_true(archive_prune(store, &catalog, FUTURE, 1, &pruned, &error));
+    expect_restore((struct archive_target){0}, 20, 20);
+
+    assert_int_equal(unlink(only_file("timelines/*b/origin-*")), 0);
+    assert_false(choose((struct archive_target){0}));
+    expect_error(ERROR_DAMAGED, "lost its origin");
+    expect_restore((struct archive_target){.timeline = NEW}, 20, 20);
 }
 
 static void tells_a_missing_segment_from_falling_behind(void **state)
@@ -331,6 +359,8 @@ static void prunes_to_the_cutoff_but_keeps_each_last_point(void **state)
         put_log(index + 1, index + 10);
     }
     put_base(NEW, 100);
+    put_origin(OLD, 1);
+    put_origin(NEW, 2);
     load();
     assert_true(archive_prune(store, &catalog, FUTURE, FUTURE - 25000, &pruned, &error));
     expect_restore((struct archive_target){.time_ms = 25000}, 20, 25);
@@ -390,6 +420,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(chooses_the_latest_base_before_the_target),
         TEST(chooses_among_timelines),
+        TEST(the_latest_timeline_is_current_whatever_its_indexes),
         TEST(tells_a_missing_segment_from_falling_behind),
         TEST(refuses_segments_of_another_history),
         TEST(detects_truncated_and_modified_objects_and_replaces_them),
