@@ -93,6 +93,26 @@ static bool mark_chunks(struct pruning *pruning, uint64_t timeline, const struct
     return complete || error_wrap(error, "base backup %s", name_of_base(timeline, base, name));
 }
 
+static bool discard(void *context, struct bytes data, struct error *error)
+{
+    const struct archive_store *store = context;
+    (void)data;
+    return store->cancelled == NULL || !atomic_load(store->cancelled) ||
+           error_set(error, "reading it was cancelled");
+}
+
+/* Base backups share chunks without reading them, so they inherit damage that keeps the size. */
+static bool read_base(struct archive_store *store, uint64_t timeline,
+                      const struct archive_base *base, struct error *error)
+{
+    object_name name;
+    struct archive_manifest manifest;
+    bool is_intact = archive_manifest_load(store, timeline, base, &manifest, error) &&
+                     archive_base_read(store, &manifest, discard, store, error);
+    archive_manifest_free(&manifest);
+    return is_intact || error_wrap(error, "base backup %s", name_of_base(timeline, base, name));
+}
+
 static bool prune_segments(struct pruning *pruning, const struct archive_timeline *timeline,
                            uint64_t kept_from, struct error *error)
 {
@@ -182,10 +202,11 @@ bool archive_prune(struct archive_store *store, const struct archive_catalog *ca
     bool ok = archive_chunks_list(store, &pruning.chunks, error);
     for (size_t i = 0; ok && i < catalog->timeline_count; i++) {
         const struct archive_timeline *timeline = &catalog->timelines[i];
-        for (size_t base = first_kept_base(&pruning, timeline); ok && base < timeline->base_count;
-             base++) {
+        size_t first = first_kept_base(&pruning, timeline);
+        for (size_t base = first; ok && base < timeline->base_count; base++) {
             ok = mark_chunks(&pruning, timeline->id, &timeline->bases[base], error);
         }
+        ok = ok && (first == 0 || read_base(store, timeline->id, &timeline->bases[first], error));
     }
     for (size_t i = 0; ok && i < catalog->timeline_count; i++) {
         ok = prune_timeline(&pruning, &catalog->timelines[i], error);

@@ -24,7 +24,8 @@ struct archive_pruned {
 
 /* Removes what is not needed to restore any time from `now_ms - keep_ms` on, or the last point of
  * any timeline. With keep_ms 0, removes only duplicates and the remains of interrupted uploads.
- * Removes nothing if a base backup that would be kept is incomplete. */
+ * Removes nothing if a base backup that would be kept is incomplete. Before it removes a base
+ * backup, it reads the timeline's oldest remaining one, and removes nothing if that is damaged. */
 bool archive_prune(struct archive_store *store, const struct archive_catalog *catalog,
                    int64_t now_ms, int64_t keep_ms, struct archive_pruned *pruned,
                    struct error *error);

@@ -388,6 +388,23 @@ static void prunes_nothing_if_the_remaining_base_is_incomplete(void **state)
     expect_restore((struct archive_target){.index = 19}, 10, 19);
 }
 
+static void prunes_nothing_if_the_remaining_base_has_a_flipped_bit(void **state)
+{
+    (void)state;
+    struct archive_pruned pruned;
+    put_base(OLD, 10);
+    put_log(11, 20);
+    put_base(OLD, 20);
+    FILE *chunk = fopen(chunk_of_base(20), "r+");
+    assert_non_null(chunk);
+    fputc(20 ^ 1, chunk);
+    fclose(chunk);
+    load();
+    assert_false(archive_prune(store, &catalog, FUTURE, 1, &pruned, &error));
+    expect_error(ERROR_DAMAGED, "checksum mismatch");
+    expect_restore((struct archive_target){.index = 19}, 10, 19);
+}
+
 static void refuses_other_directories(void **state)
 {
     (void)state;
@@ -427,6 +444,7 @@ int main(void)
         TEST(a_reader_follows_segments_that_are_merged_meanwhile),
         TEST(prunes_to_the_cutoff_but_keeps_each_last_point),
         TEST(prunes_nothing_if_the_remaining_base_is_incomplete),
+        TEST(prunes_nothing_if_the_remaining_base_has_a_flipped_bit),
         TEST(refuses_other_directories),
         TEST(refuses_invalid_destinations),
     };
