@@ -96,7 +96,9 @@ static bool add_object(void *context, const struct archive_object *object, struc
         raise_to(&timeline->last_index, base.index);
     } else if (parse_origin(object->name, &origin)) {
         struct archive_timeline *timeline = find_or_add(loading->catalog, origin.id);
+        /* Two archivers that start together both store an origin. */
         raise_to(&timeline->sequence, origin.sequence);
+        raise_to(&timeline->creator, origin.creator);
         timeline->predecessor = origin.predecessor;
         timeline->witness_node_id = origin.witness_node_id;
         timeline->witness_incarnation = origin.witness_incarnation;

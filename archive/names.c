@@ -9,7 +9,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define ORIGIN  FOLDER_TIMELINES "X/origin-D-X-D-X"
+#define ORIGIN  FOLDER_TIMELINES "X/origin-D-X-D-X-X"
 #define BASE    FOLDER_TIMELINES "X/bases/I-D-D-D-D"
 #define SEGMENT FOLDER_TIMELINES "X/log/I-I-D-D-X-D"
 #define CHUNK   FOLDER_CHUNKS "XX"
@@ -75,20 +75,25 @@ static bool parse(const char *pattern, const char *name, uint64_t *numbers)
 
 const char *name_of_origin(const struct archive_timeline *timeline, object_name name)
 {
-    const uint64_t numbers[] = {timeline->id, timeline->sequence, timeline->predecessor,
-                                timeline->witness_node_id, timeline->witness_incarnation};
+    const uint64_t numbers[] = {timeline->id,
+                                timeline->sequence,
+                                timeline->predecessor,
+                                timeline->witness_node_id,
+                                timeline->witness_incarnation,
+                                timeline->creator};
     return format(ORIGIN, numbers, name);
 }
 
 bool parse_origin(const char *name, struct archive_timeline *timeline)
 {
-    uint64_t n[5] = {0};
+    uint64_t n[6] = {0};
     bool matches = parse(ORIGIN, name, n);
     *timeline = (struct archive_timeline){.id = n[0],
                                           .sequence = n[1],
                                           .predecessor = n[2],
                                           .witness_node_id = n[3],
-                                          .witness_incarnation = n[4]};
+                                          .witness_incarnation = n[4],
+                                          .creator = n[5]};
     return matches && timeline->sequence > 0;
 }
 

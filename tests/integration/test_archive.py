@@ -160,7 +160,7 @@ class Survival(ArchiveCase):
 
 
 class FallingBehind(ArchiveCase):
-    def outage(self, held_log_bytes: int) -> tuple[Cluster, Archiver, int]:
+    def outage(self, held_log_bytes: int, with_other_site: bool = False) -> tuple[Cluster, Archiver, int]:
         """The archiver is down while the node writes enough to trim its log."""
         cluster = self.open_cluster(1, flags=(*TRIMMING, "--held-log-bytes", held_log_bytes))
         node = cluster.leader()
@@ -170,8 +170,21 @@ class FallingBehind(ArchiveCase):
         self.write(cluster, 1000)  # fills the segment
         while (index := node.status(5).applied_index) < last + TRAILING_ENTRIES + 1500:
             node.stubs.cluster.Verify(cluster_pb2.VerifyRequest(at_index=index + 1000))  # writes empty entries
+        if with_other_site:
+            away = self.destination.rename(self.destination.with_name("away"))
+            other = self.archiver(cluster)
+            self.archive_one(cluster, other)
+            other.stop()
+            shutil.rmtree(self.destination)
+            away.rename(self.destination)
         node.stubs.cluster.TakeSnapshot(cluster_pb2.TakeSnapshotRequest(), timeout=seconds(30))
         return cluster, archiver, last
+
+    def test_another_archive_with_the_same_path_has_its_own_hold(self) -> None:
+        cluster, archiver, _ = self.outage(64 << 20, with_other_site=True)
+        archiver.start()
+        self.archive_one(cluster, archiver)
+        self.assertEqual(archiver.metric("gaps_total"), 0)
 
     def test_the_node_retains_the_log_up_to_its_limit(self) -> None:
         cluster, archiver, _ = self.outage(64 << 20)

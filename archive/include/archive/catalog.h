@@ -48,6 +48,7 @@ struct archive_timeline {
     /* A registration in the ledger, which tells this cluster from another with the same id. */
     uint64_t witness_node_id;
     uint64_t witness_incarnation;
+    uint64_t creator;    /* random; the archiver process that stored the origin */
     uint64_t last_index; /* the highest in any base backup or segment; 0: it has none */
 
     struct archive_base *bases; /* by index */

@@ -12,7 +12,7 @@
 /* Makes an empty destination an archive; has no effect on an archive. Fails with
  * ERROR_PRECONDITION if the destination contains anything else. */
 bool archive_create(struct archive_store *store, struct error *error);
-/* Stores the timeline's origin: its id, sequence, predecessor and witness. */
+/* Stores the timeline's origin: its id, sequence, predecessor, witness and creator. */
 bool archive_timeline_create(struct archive_store *store, const struct archive_timeline *timeline,
                              struct error *error);
 

@@ -36,7 +36,7 @@ static bool open_stores(const char *destination, struct error *error)
     }
     archive_store_cancel_on(archiver.log_store, &archiver.is_cancelled);
     archive_store_cancel_on(archiver.base_store, &archiver.is_stopping);
-    archiver.reader_id = hash64_of(bytes_of_string(archive_store_name(archiver.log_store))) | 1;
+    archiver.destination_hash = hash64_of(bytes_of_string(archive_store_name(archiver.log_store)));
     if (archiver.interval_ms == 0) {
         bool is_bucket = strncmp(destination, "s3://", strlen("s3://")) == 0;
         archiver.interval_ms = is_bucket ? BUCKET_INTERVAL_MS : DIRECTORY_INTERVAL_MS;

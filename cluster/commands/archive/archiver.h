@@ -40,6 +40,7 @@ struct identity {
     uint64_t timeline; /* 0: none yet */
     uint64_t witness_node_id;
     uint64_t witness_incarnation;
+    uint64_t creator; /* of the timeline in this archive */
 };
 
 enum task { TASK_LOG, TASK_BASE, TASK_PRUNE, TASKS };
@@ -75,9 +76,9 @@ struct archiver {
     struct endpoints endpoints;
     int64_t interval_ms;
     int64_t base_every_ms;
-    int64_t keep_ms;    /* 0: forever */
-    uint64_t writer;    /* random */
-    uint64_t reader_id; /* of its log holds; the same after a restart */
+    int64_t keep_ms; /* 0: forever */
+    uint64_t writer; /* random */
+    uint64_t destination_hash;
     struct archive_store *log_store;
     struct archive_store *base_store;
 
@@ -116,6 +117,14 @@ static inline bool archiver_has_base(const struct archiver_state *state)
 {
     return state->run_first_index != 0 && state->base.index != 0 &&
            state->base.index + 1 >= state->run_first_index;
+}
+
+/* The id of its log holds. It is the same after a restart, also on another host, and differs
+ * between archives that have the same path. */
+static inline uint64_t archiver_reader_id(const struct archiver *archiver,
+                                          const struct identity *identity)
+{
+    return (archiver->destination_hash ^ identity->creator) | 1;
 }
 
 /* The first index of the unbroken run that the timeline's log ends with; 0 if it has no log. */

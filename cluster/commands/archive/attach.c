@@ -38,8 +38,8 @@ bool refuse_other_cluster(const struct archiver *archiver, const char *endpoint,
 
 static struct identity identity_of(const struct archive_timeline *timeline)
 {
-    return (struct identity){timeline->id, timeline->witness_node_id,
-                             timeline->witness_incarnation};
+    return (struct identity){timeline->id, timeline->witness_node_id, timeline->witness_incarnation,
+                             timeline->creator};
 }
 
 static bool is_acceptable(const struct archiver *archiver, const struct archive_catalog *catalog,
@@ -100,6 +100,7 @@ static bool store_origin(struct archiver *archiver, const struct archive_catalog
     timeline->predecessor = cluster_id_of(log->predecessor_cluster_id);
     timeline->witness_node_id = log->registrations[0].node_id;
     timeline->witness_incarnation = log->registrations[0].incarnation;
+    timeline->creator = archiver->writer;
     return archive_timeline_create(archiver->log_store, timeline, error);
 }
 

@@ -56,9 +56,9 @@ static hf_verdict read_log(struct stream *stream, const char *endpoint, uint64_t
 {
     const struct archiver *archiver = stream->archiver;
     const hf_call_options options = {.timeout_ms = NODE_TIMEOUT_MS};
-    const hf_log_hold hold = {archiver->reader_id, stream->batch.previous.index != 0
-                                                       ? stream->batch.previous.index
-                                                       : from_index};
+    const hf_log_hold hold = {archiver_reader_id(archiver, &stream->attachment.identity),
+                              stream->batch.previous.index != 0 ? stream->batch.previous.index
+                                                                : from_index};
     for (int attempt = 1;; attempt++) {
         hf_verdict verdict =
             hf_read_log(archiver->verb->client, endpoint, from_index, &hold, &options, log);

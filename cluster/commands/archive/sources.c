@@ -120,9 +120,10 @@ static void ask_all(struct archiver *archiver, struct probe *probes)
     archiver_look(archiver, &before);
     size_t count = before.sources.count;
     for (size_t i = 0; i < count; i++) {
-        probes[i] = (struct probe){.archiver = archiver,
-                                   .source = before.sources.items[i],
-                                   .hold = {archiver->reader_id, before.run_last_index}};
+        probes[i] = (struct probe){
+            .archiver = archiver,
+            .source = before.sources.items[i],
+            .hold = {archiver_reader_id(archiver, &before.identity), before.run_last_index}};
     }
     nodes_ask_each(ask, probes, count, sizeof *probes);
     learn(archiver_lock(archiver), probes, count);
