@@ -18,6 +18,7 @@ NUMBER = r"\d+\.\d+\.\d+"
 COPIES = {
     "client/*.toml": r'name = "holdfast[\w-]*"\nversion = "|"holdfast[\w-]*==',
     "client/*.json": r'"name": "@holdfast/[\w-]+",\s+"version": "|"@holdfast/[\w-]+": "',
+    "integrations/*.json": r'"name": "@holdfast/[\w-]+",\s+"version": "|"@holdfast/[\w-]+": "',
     "client/*pom.xml": r"<artifactId>holdfast-[\w-]+</artifactId>\s*<version>",
     "client/*go.mod": r"holdfast/client/go v",
     "packaging/*.yaml": r"^version: |^appVersion: |\bholdfast:",

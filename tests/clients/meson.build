@@ -34,6 +34,12 @@ if not sanitized
     env: integration_environment,
     depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
     timeout: 300)
+  test('medusa', python,
+    args: files('test_medusa.py'),
+    suite: ['clients', 'medusa'],
+    env: {'HOLDFASTD': holdfastd.full_path(), 'PYTHONDONTWRITEBYTECODE': '1'},
+    depends: holdfastd,
+    timeout: 300)
   test('clients_java', python,
     args: files('test_java.py'),
     suite: ['clients', 'integration'],
