@@ -22,6 +22,12 @@ def node(output: Path, work: Path) -> None:
     run("npm", "ci", "--ignore-scripts", "--no-audit", cwd=package)
     run("npm", "pack", "--pack-destination", output, cwd=package)
 
+    medusa = copy_sources("integrations/medusa", work / "medusa")
+    run("npm", "ci", "--ignore-scripts", "--no-audit", cwd=medusa)
+    (medusa / "node_modules/@holdfast").mkdir()
+    (medusa / "node_modules/@holdfast/client").symlink_to(package)
+    run("npm", "pack", "--pack-destination", output, cwd=medusa)
+
 
 def java(output: Path, work: Path) -> None:
     package = copy_client("java", work)
