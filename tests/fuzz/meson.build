@@ -61,7 +61,7 @@ if has_fuzzer and not sanitized
     'config': {
       'suite': 'node',
       'sources': files('memory_file.c', '../../support/daemon/config_file.c', '../../support/daemon/host_names.c', '../../support/daemon/log.c', '../../support/daemon/log_file.c', '../../support/daemon/option_list.c',
-        '../../support/daemon/log_options.c', '../../support/daemon/option_sources.c', '../../support/daemon/option_value.c', '../../support/daemon/trace_options.c', '../../node/config/access_options.c', '../../node/config/data_path.c', '../../node/config/memory_plan.c', '../../support/base/machine_memory.c', '../../node/config/option_members.c', '../../node/config/option_table.c', '../../node/config/options.c') + tls_sources + base_parsers,
+        '../../support/daemon/log_options.c', '../../support/daemon/option_sources.c', '../../support/daemon/option_value.c', '../../support/daemon/trace_options.c', '../../node/config/access_options.c', '../../node/config/data_path.c', '../../node/config/memory_plan.c', '../../support/base/machine_memory.c', '../../node/config/option_members.c', '../../node/config/option_table.c', '../../node/config/options.c', '../../node/config/recovery_options.c') + tls_sources + base_parsers,
       'generated': [],
       'libraries': ['-lssl', '-lcrypto', '-lisal', '-lm'],
       'seeds': base_dep,

@@ -16,7 +16,7 @@ foreach each : [
     ['tls-issue', tls_issue_lib, [base_dep, openssl]],
     ['tls-token', tls_token_lib, [base_dep, openssl]],
     ['archive', archive_lib, archive_libraries],
-    ['ledger', ledger_lib, [base_dep]],
+    ['ledger', ledger_lib, [base_dep, math]],
     ['storage', storage_lib, [base_dep, rocksdb, lz4, threads]],
     ['raft', raft_lib, [base_dep, libraft]],
     ['raft-transport', raft_transport_lib, [raft_dep, tls_dep, uv, protobuf_c], [peer_proto_lib]],
