@@ -209,7 +209,6 @@ class Cluster:
         self.directory = WORK.new(name)
         self.election_timeout_ms = int(election_timeout_ms * harness.ELECTION_FACTOR * harness.crowding())
         self.flags = tuple(flags)
-        self._term_began_by = {}  # by cluster id and term: the first last_index seen of its leader
         self.nodes = [Node(self, node_id, self.directory) for node_id in range(1, size + 1)]
         self.initial_cluster = ",".join(f"{node.id}={node.peer_address}" for node in self.nodes)
         for node in self.nodes:
@@ -325,19 +324,14 @@ class Cluster:
         return "; ".join(parts) + f"; logs in {self.directory}"
 
     def _agreed_leader(self):
-        """The node that leads, as it and a majority see it in one term; None if that isn't so.
-
-        A new leader refuses some requests until it has applied the first entry of its term, so this waits for that too.
-        """
+        """The node that leads, as it and a majority see it in one term; None if that isn't so."""
         statuses = {node.id: node.status() for node in self.nodes if node.responsive}
         for node in self.nodes:
             own = statuses.get(node.id)
             if own is None or own.state != cluster_pb2.StatusResponse.LEADER:
                 continue
             followers = [s for s in statuses.values() if s is not None and s.term == own.term and s.leader_id == node.id]
-            term = (own.cluster_id, own.term)
-            self._term_began_by[term] = min(own.last_index, self._term_began_by.get(term, own.last_index))
-            if len(followers) * 2 > len(self.nodes) and own.applied_index >= self._term_began_by[term]:
+            if len(followers) * 2 > len(self.nodes):
                 return node
         return None
 
