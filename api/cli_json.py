@@ -35,10 +35,7 @@ OMITTED_UNLESS = {
     **{f"HistoryRow.{name}_before": POLICY for name in ("low_stock_threshold", "safety_stock", "backorder_limit")},
     "OrderLine.backorder_index": "false",
     "OrderLine.backorder_sub": "value->backordered > 0",
-    **{
-        f"StatusResponse.{name}": "false"
-        for name in ("predecessor_cluster_id", "branch_index", "timeline_start_index", "remote")
-    },
+    "StatusResponse.predecessor_cluster_id": "false",
     "TransferOnItsWay.lines": "false",
     "TransferOnItsWay.progress": "false",
     **{f"StockSum.{name}": "render_options.promise" for name in PROMISE},

@@ -31,33 +31,20 @@ func TokenFile(path string) TokenSource {
 	}
 }
 
-// tokenFor returns the token for an attempt, or "" if the client has none. The errors are statuses, as a node's would be.
-func (client *Client) tokenFor(ctx context.Context) (string, error) {
+// authorized adds the token to what an attempt says. The errors are statuses, as a node's would be.
+func (client *Client) authorized(ctx context.Context) (context.Context, error) {
 	if client.token == nil {
-		return "", nil
+		return ctx, nil
 	}
 	token, err := client.token(ctx)
 	if err != nil {
-		return "", status.Errorf(codes.Unauthenticated, "cannot get the token: %v", err)
+		return nil, status.Errorf(codes.Unauthenticated, "cannot get the token: %v", err)
 	}
 	isWrong := func(letter rune) bool { return letter <= ' ' || letter > '~' }
 	if token == "" || strings.IndexFunc(token, isWrong) >= 0 {
-		return "", status.Error(codes.Unauthenticated, "the token is empty, or contains white space or invalid characters")
+		return nil, status.Error(codes.Unauthenticated, "the token is empty, or contains white space or invalid characters")
 	}
-	return token, nil
-}
-
-func withToken(ctx context.Context, token string) context.Context {
-	if token == "" {
-		return ctx
-	}
-	return metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+token)
-}
-
-// authorized adds the client's token to the outgoing metadata.
-func (client *Client) authorized(ctx context.Context) (context.Context, error) {
-	token, err := client.tokenFor(ctx)
-	return withToken(ctx, token), err
+	return metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+token), nil
 }
 
 // TLSFiles builds Options.TLS from PEM files: the trusted CAs ("" for the system's), and a client certificate and key

@@ -39,7 +39,6 @@ struct service_contexts {
     struct verify_service *verify;
     struct backup_service *backup;
     struct reflection *reflection;
-    struct log_service *log;
 };
 
 struct service service_new(const struct service_contexts *contexts);

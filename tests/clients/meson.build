@@ -3,10 +3,6 @@ libholdfast_driver = executable('libholdfast-driver', 'drivers/libholdfast.c',
   include_directories: '../../client/include',
   link_with: holdfast_shared,
   dependencies: [jansson, threads])
-checkout_example = executable('checkout', '../../client/examples/checkout.c',
-  include_directories: '../../client/include',
-  link_with: holdfast_shared,
-  dependencies: [jansson, dependency('libmicrohttpd', version: '>=0.9.71')])
 
 # They hold others' libraries, compilers and interpreters to the cases: sanitizers would see nothing of ours.
 if not sanitized
@@ -14,7 +10,7 @@ if not sanitized
     args: files('test_c.py'),
     suite: ['clients', 'integration'],
     env: integration_environment,
-    depends: [holdfastd, holdfastd_next, holdfast, integration_stubs, libholdfast_driver, checkout_example],
+    depends: [holdfastd, holdfast, integration_stubs, libholdfast_driver],
     timeout: 120)
   test('clients_wrong', python,
     args: files('test_wrong_client.py'),
@@ -26,30 +22,24 @@ if not sanitized
     args: files('test_go.py'),
     suite: ['clients', 'integration'],
     env: integration_environment,
-    depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
-    timeout: 600)
+    depends: [holdfastd, holdfast, integration_stubs],
+    timeout: 300)
   test('clients_node', python,
     args: files('test_node.py'),
     suite: ['clients', 'integration'],
     env: integration_environment,
-    depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
-    timeout: 300)
-  test('medusa', python,
-    args: files('test_medusa.py'),
-    suite: ['clients', 'medusa'],
-    env: {'HOLDFASTD': holdfastd.full_path(), 'PYTHONDONTWRITEBYTECODE': '1'},
-    depends: holdfastd,
+    depends: [holdfastd, holdfast, integration_stubs],
     timeout: 300)
   test('clients_java', python,
     args: files('test_java.py'),
     suite: ['clients', 'integration'],
     env: integration_environment,
-    depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
-    timeout: 600)
+    depends: [holdfastd, holdfast, integration_stubs],
+    timeout: 300)
   test('clients_python', python,
     args: files('test_python.py'),
     suite: ['clients', 'integration'],
     env: integration_environment,
-    depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
+    depends: [holdfastd, holdfast, integration_stubs],
     timeout: 300)
 endif

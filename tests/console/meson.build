@@ -1,27 +1,20 @@
-# The console in Chromium, against real nodes, and its type check. The first two take minutes, and so begin early.
+# The console in Chromium, against real nodes, and its type check. The first takes a minute, and so begins early.
 if 'console' not in not_sanitized
   test('console', python,
     args: files('test_console.py'),
     suite: 'integration',
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs],
-    timeout: 600,
+    timeout: 180,
     priority: 1)
 endif
 if 'console' not in not_sanitized
-  test('console-tasks', python,
-    args: files('test_tasks.py'),
-    suite: 'integration',
-    env: integration_environment,
-    depends: [holdfastd, holdfast, integration_stubs],
-    timeout: 1500,
-    priority: 1)
   test('console-login', python,
     args: files('test_login.py'),
     suite: 'integration',
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs],
-    timeout: 300)
+    timeout: 120)
 endif
 test('console-types', python,
   args: [files('check_types.py'), meson.project_source_root() / 'console', meson.project_build_root() / 'api'],

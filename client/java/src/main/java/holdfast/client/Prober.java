@@ -75,7 +75,7 @@ final class Prober {
                 ask(
                         nodes.connections.to(address),
                         STATUS,
-                        Attempt.credentials(Attempt.tokenOf(nodes)),
+                        Attempt.credentials(nodes),
                         new Metadata());
         return id == null ? "" : Report.id(id.getValue(), Report.CLUSTER_ID);
     }

@@ -1,3 +1,0 @@
-module holdfast/bench/go_load
-
-go 1.19

@@ -1,2 +1,0 @@
-/** A throwaway Holdfast node for tests. */
-package holdfast.testing;
