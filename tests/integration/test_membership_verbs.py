@@ -167,13 +167,21 @@ class Rpcs(harness.TestCase):
             self.assertEqual((member.heard, member.last_contact_ms), (False, 0))
 
 
+def established_leader(cluster):
+    """A new leader refuses a transfer until it has applied the first entry of its term."""
+    leader = cluster.leader()
+    last_index = leader.status().last_index
+    wait_until(lambda: leader.status().applied_index >= last_index, "the leader does not apply its log")
+    return leader
+
+
 class Leadership(harness.TestCase):
     def test_each_node_in_turn(self):
         cluster = self.open_cluster(3)
         cluster.leader().stubs.ledger.SetStock(set_stock("sku", 1000))
         pauses = []
         for target in [*cluster.nodes, *reversed(cluster.nodes)]:
-            leader = cluster.leader()
+            leader = established_leader(cluster)
             if leader is target:
                 continue
             began = time.monotonic()
@@ -183,7 +191,7 @@ class Leadership(harness.TestCase):
             self.assertEqual((reply.leader_id, reply.unchanged), (target.id, False))
             self.assertEqual(cluster.leader().id, target.id)
         # To whom it likes.
-        leader = cluster.leader()
+        leader = established_leader(cluster)
         status, reply, _ = ask(leader, "TransferLeadership", transfer())
         self.assertEqual(status, OK, reply)
         self.assertNotEqual(reply.leader_id, leader.id)
