@@ -1,5 +1,5 @@
 project('holdfast', 'c',
-  version: '0.1.0',
+  version: '0.2.0',
   meson_version: '>=1.0.0',
   default_options: [
     'c_std=c17',
@@ -69,6 +69,7 @@ generated = []
 subdir('support/base')
 subdir('support/tls')
 subdir('support/daemon')
+subdir('archive')
 subdir('proto')
 subdir('ledger')
 subdir('storage')
@@ -81,6 +82,7 @@ subdir('node')
 subdir('client')
 subdir('gateway')
 subdir('cluster')
+subdir('packaging/release')
 if get_option('tests')
   cmocka = dependency('cmocka', version: '>=1.1.5')
   subdir('bench')

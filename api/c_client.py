@@ -97,8 +97,27 @@ def reads(header: str, messages: Messages) -> Iterator[str]:
         yield commented(function, messages.api.words[f"{PACKAGE}Ledger.{method.name}"])
 
 
+def paginated(messages: Messages) -> Iterator[tuple[str, str, str]]:
+    """For each paginated read: its name, the type of its pages, and the signature of its iterator."""
+    for method, response in zip(messages.queries, messages.responses, strict=True):
+        members = {member.name: member for member in messages.members(response)}
+        if "next_page_token" in members and "items" in members:
+            signature = (
+                f"hf_verdict hf_v1_{method.c_name}_iter(\n"
+                f"    hf_client *client, const hf_v1_{c_name(method.request.name)} *request,\n"
+                f"    const hf_call_options *options,\n"
+                f"    bool (*visit)(void *user, {declare(members['items'].element_type, 'item')}), void *user)"
+            )
+            yield method.c_name, f"hf_v1_{c_name(response)}", signature
+
+
+def iterators(header: str, messages: Messages) -> Iterator[str]:
+    for _, _, signature in paginated(messages):
+        yield f"HF_API HF_MUST_CHECK {signature};\n\n"
+
+
 def updated(header: str, messages: Messages) -> str:
-    parts = {part.__name__: part for part in (kinds, enums, request, replies, reads)}
+    parts = {part.__name__: part for part in (kinds, enums, request, replies, reads, iterators)}
     return PART.sub(lambda part: part[1] + "".join(parts[part[2]](header, messages)) + part[3], header)
 
 

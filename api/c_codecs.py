@@ -57,6 +57,22 @@ RELEASED: dict[str, tuple[str, dict[str, str]]] = {
     "past_stock_list": ("ListPastStockResponse", {}),
 }
 VALUE_TYPES = {"bool": "FLAG", "int64_t": "I64", "uint64_t": "U64"}  # all others have 32 bits
+ITERATOR = """
+{signature}
+{{
+    hf_v1_{name}_request next = {{0}};
+    struct pager pager;
+    bool more = pager_begin(&pager, &next, sizeof next, request, options, visit != NULL);
+    while (more) {{
+        {page} *page;
+        hf_verdict verdict = hf_v1_{name}(client, &next, &pager.options, &page);
+        more = pager_take(&pager, page, verdict, page->message, page->log_index);
+        for (size_t i = 0; more && i < page->count; i++) more = visit(user, page->items[i]);
+        next.page_token = page->next_page_token;
+        more = more && next.page_token[0] != '\\0';
+    }}
+    return pager_end(&pager);
+}}"""
 
 
 class Output:
@@ -196,6 +212,12 @@ def reads(out: Output, messages: Messages) -> None:
         ]
 
 
+def iterators(out: Output, messages: Messages) -> None:
+    out.source.append('\n#include "pager.h"')
+    for name, page, signature in c_client.paginated(messages):
+        out.source.append(ITERATOR.format(name=name, page=page, signature=signature))
+
+
 def request_row(member: Member) -> str:
     if member.has_flag:
         return f'has_{member.name}, "{member.field.name}", "", VALUE_OPTIONAL, has_{member.name}'
@@ -227,6 +249,7 @@ def main() -> None:
     decoders(out, messages)
     fillers(out)
     reads(out, messages)
+    iterators(out, messages)
     commands(out, messages)
     header.write_text("\n".join(out.header) + "\n", encoding="utf-8")
     source.write_text("\n".join(out.source) + "\n", encoding="utf-8")

@@ -35,7 +35,10 @@ OMITTED_UNLESS = {
     **{f"HistoryRow.{name}_before": POLICY for name in ("low_stock_threshold", "safety_stock", "backorder_limit")},
     "OrderLine.backorder_index": "false",
     "OrderLine.backorder_sub": "value->backordered > 0",
-    "StatusResponse.predecessor_cluster_id": "false",
+    **{
+        f"StatusResponse.{name}": "false"
+        for name in ("predecessor_cluster_id", "branch_index", "timeline_start_index", "remote")
+    },
     "TransferOnItsWay.lines": "false",
     "TransferOnItsWay.progress": "false",
     **{f"StockSum.{name}": "render_options.promise" for name in PROMISE},

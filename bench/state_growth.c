@@ -1,31 +1,48 @@
 /*
- * state_growth.c - what an order costs the state database as it grows: orders as a node's ledger
- * writes them, without the rest of the node.
+ * state_growth.c - what a checkout costs one node's ledger and state database as the state grows,
+ * without the network or the log.
  *
- *     build/bench/state_growth DIR ORDERS [KEPT]
+ *     build/bench/state_growth DIR SKUS CHECKOUTS [KEPT]
  *
- * Each order is held, and deducted HELD orders later; with KEPT it is forgotten after so many more,
- * with its history, as a node forgets old ones: then the state stops growing, and so must its cost.
- * Nothing in the state goes by the clock, so this is any span of time in a hurry. For each tenth of
- * the orders: processor time an order (flushes and compactions included), the slowest commit, the
- * files' size, and the process's memory.
+ * The checkouts are those of `holdfast bench --workload checkout`, and the caches those of a node
+ * with 2 GiB. Time is simulated. With KEPT, so many checkouts make a day, and orders and history
+ * are purged after a day: then the state stops growing, and so must the cost.
+ *
+ * For each tenth of the checkouts it prints the processor time per checkout, of the applying thread
+ * and in total, the slowest entry, the size of the files, and the process's memory. At the end it
+ * audits the state if AUDIT is set in the environment.
  */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/resource.h>
-#include <sys/stat.h>
 #include <time.h>
 
-#include "base/codec.h"
-#include "base/hash.h"
-#include "storage/file.h"
+#include "base/random.h"
+#include "config/memory_plan.h"
+#include "ledger/ledger.h"
 #include "storage/state_db.h"
 
-#define SKUS      100000u
-#define HELD      20000u
-#define IN_COMMIT 64u
+#define MEMORY_BYTES        (UINT64_C(2) << 30)
+#define CHECKOUTS_PER_ENTRY 16u
+#define STOCKS_PER_ENTRY    500u
+#define LINES               3
+#define DAY_MS              INT64_C(86400000)
+#define DEFAULT_PER_DAY     1000000u
+#define ID_BYTES            40
+
+struct run {
+    struct state_db *db;
+    struct ledger *ledger;
+    struct random random;
+    uint64_t skus;
+    int64_t time_ms;
+    struct buffer entry;
+    uint32_t command_count;
+    double slowest_s;
+    /* The orders of the previous entry; empty at first. */
+    char orders[CHECKOUTS_PER_ENTRY][ID_BYTES];
+};
 
 static struct error error;
 
@@ -37,128 +54,6 @@ static void must(bool ok)
     }
 }
 
-/* ---- records, as large as the ledger's ---- */
-
-struct order {
-    uint64_t number;
-    char id[32];
-    char sku[16];
-};
-
-static struct order order_of(uint64_t number)
-{
-    struct order order = {.number = number};
-    struct hash128 hash = hash128_of(bytes_of(&number, sizeof number));
-    snprintf(order.id, sizeof order.id, "order-%016" PRIx64, hash.low);
-    snprintf(order.sku, sizeof order.sku, "SKU-%06u", (unsigned)(hash.high % SKUS));
-    return order;
-}
-
-static struct bytes filled(uint8_t *memory, uint64_t number, size_t size)
-{
-    memset(memory, (int)(number % 7), size);
-    memcpy(memory, &number, sizeof number);
-    return bytes_of(memory, size);
-}
-
-static void put(struct ledger_store store, enum ledger_kind kind, struct buffer *key, size_t size,
-                uint64_t number)
-{
-    uint8_t value[128];
-    must(store.ops->put(store.store, kind, buffer_bytes(key), filled(value, number, size), &error));
-}
-
-static void drop(struct ledger_store store, enum ledger_kind kind, struct buffer *key)
-{
-    must(store.ops->remove(store.store, kind, buffer_bytes(key), &error));
-}
-
-static void read_one(struct ledger_store store, enum ledger_kind kind, struct buffer *key)
-{
-    struct bytes value;
-    must(store.ops->get(store.store, kind, buffer_bytes(key), &value, &error) != STORE_ERROR);
-}
-
-static void set_key(struct buffer *key, const char *text, uint64_t number)
-{
-    buffer_clear(key);
-    buffer_append_bytes(key, bytes_of_string(text));
-    write_u64(key, number);
-}
-
-static void set_due_key(struct buffer *key, const struct order *order)
-{
-    buffer_clear(key);
-    write_u64(key, __builtin_bswap64(order->number));
-    buffer_append_bytes(key, bytes_of_string(order->id));
-}
-
-enum step { STEP_HOLD, STEP_DEDUCT };
-
-/* They grow with time, as places in the log do. */
-static void set_history_key(struct buffer *key, const struct order *order, enum step step)
-{
-    uint64_t place = step == STEP_HOLD ? 2 * order->number : 2 * (order->number + HELD) + 1;
-    set_key(key, order->sku, __builtin_bswap64(place));
-}
-
-/* The stock and its history, for each step. */
-static void take_step(struct ledger_store store, struct buffer *key, const struct order *order,
-                      enum step step)
-{
-    buffer_clear(key);
-    buffer_append_bytes(key, bytes_of_string(order->sku));
-    read_one(store, LEDGER_KIND_STOCK, key);
-    put(store, LEDGER_KIND_STOCK, key, 60, order->number);
-    set_history_key(key, order, step);
-    put(store, LEDGER_KIND_HISTORY, key, 70, order->number);
-}
-
-/* The ledger reads what it removes, for its digest. */
-static void read_and_drop(struct ledger_store store, enum ledger_kind kind, struct buffer *key)
-{
-    read_one(store, kind, key);
-    drop(store, kind, key);
-}
-
-static void hold(struct ledger_store store, struct buffer *key, uint64_t number)
-{
-    struct order order = order_of(number);
-    set_key(key, order.id, 0);
-    read_one(store, LEDGER_KIND_ORDER, key);
-    put(store, LEDGER_KIND_ORDER, key, 90, number);
-    take_step(store, key, &order, STEP_HOLD);
-    set_due_key(key, &order);
-    put(store, LEDGER_KIND_EXPIRY, key, 8, number);
-}
-
-static void deduct(struct ledger_store store, struct buffer *key, uint64_t number)
-{
-    struct order order = order_of(number);
-    set_key(key, order.id, 0);
-    read_one(store, LEDGER_KIND_ORDER, key);
-    put(store, LEDGER_KIND_ORDER, key, 100, number);
-    take_step(store, key, &order, STEP_DEDUCT);
-    set_due_key(key, &order);
-    drop(store, LEDGER_KIND_EXPIRY, key);
-    put(store, LEDGER_KIND_PURGE, key, 8, number);
-}
-
-static void forget(struct ledger_store store, struct buffer *key, uint64_t number)
-{
-    struct order order = order_of(number);
-    set_due_key(key, &order);
-    drop(store, LEDGER_KIND_PURGE, key);
-    set_key(key, order.id, 0);
-    read_and_drop(store, LEDGER_KIND_ORDER, key);
-    set_history_key(key, &order, STEP_HOLD);
-    read_and_drop(store, LEDGER_KIND_HISTORY, key);
-    set_history_key(key, &order, STEP_DEDUCT);
-    read_and_drop(store, LEDGER_KIND_HISTORY, key);
-}
-
-/* ---- figures ---- */
-
 static double seconds(clockid_t clock)
 {
     struct timespec now;
@@ -166,77 +61,167 @@ static double seconds(clockid_t clock)
     return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
 }
 
-struct listing {
-    const char *path;
-    uint64_t bytes;
-};
+/* ---- entries ---- */
 
-static bool add_file(void *context, const char *name)
+static void add_command(struct run *run, const struct ledger_command *command)
 {
-    struct listing *listing = context;
-    char file[512];
-    struct stat status;
-    snprintf(file, sizeof file, "%s/%s", listing->path, name);
-    listing->bytes += stat(file, &status) == 0 ? (uint64_t)status.st_size : 0;
-    return true;
+    if (run->command_count++ == 0) {
+        const struct ledger_entry_header header = {
+            .format = LEDGER_ENTRY_FORMAT,
+            .ledger_version = (uint16_t)ledger_version(run->ledger),
+            .time_ms = run->time_ms,
+        };
+        buffer_clear(&run->entry);
+        ledger_entry_begin(&run->entry, &header);
+    }
+    ledger_command_encode(&run->entry, command);
 }
 
-static uint64_t directory_bytes(const char *path)
+static void expect_ok(void *context, uint32_t position, const struct ledger_result *result)
 {
-    struct listing listing = {.path = path};
-    must(file_system_posix.list(NULL, path, add_file, &listing, &error));
-    return listing.bytes;
+    (void)context;
+    must(result->verdict == LEDGER_OK ||
+         error_set(&error, "command %" PRIu32 " has verdict %d", position, result->verdict));
 }
 
-static void run(const char *path, uint64_t orders, uint64_t kept)
+static void apply_entry(struct run *run)
 {
-    const struct state_db_options options = {.path = path};
-    struct state_db *db = state_db_open(&options, &error);
-    must(db != NULL);
-    struct ledger_store store = state_db_store(db);
-    struct buffer key = {0};
-    uint64_t index = state_db_applied_index(db);
-    double processor = seconds(CLOCK_PROCESS_CPUTIME_ID);
-    double slowest = 0;
-    printf("%12s %12s %12s %12s %12s\n", "orders", "us_an_order", "slowest_ms", "disk_mib",
-           "memory_mib");
-    for (uint64_t number = 0; number < orders; number++) {
-        hold(store, &key, number);
-        if (number >= HELD) {
-            deduct(store, &key, number - HELD);
-        }
-        if (kept > 0 && number >= HELD + kept) {
-            forget(store, &key, number - HELD - kept);
-        }
-        if (number % IN_COMMIT == 0) {
-            double begin = seconds(CLOCK_MONOTONIC);
-            must(state_db_commit(db, ++index, &error));
-            double took = seconds(CLOCK_MONOTONIC) - begin;
-            slowest = took > slowest ? took : slowest;
-        }
-        if ((number + 1) % (orders / 10) == 0) {
-            struct rusage usage;
-            getrusage(RUSAGE_SELF, &usage);
-            double now = seconds(CLOCK_PROCESS_CPUTIME_ID);
-            printf("%12" PRIu64 " %12.2f %12.1f %12" PRIu64 " %12ld\n", number + 1,
-                   (now - processor) * 1e6 / ((double)orders / 10), slowest * 1e3,
-                   directory_bytes(path) >> 20, usage.ru_maxrss >> 10);
-            fflush(stdout);
-            processor = now;
-            slowest = 0;
+    uint64_t index = state_db_applied_index(run->db) + 1;
+    double begin_s = seconds(CLOCK_MONOTONIC);
+    ledger_entry_finish(&run->entry, run->command_count);
+    run->command_count = 0;
+    must(ledger_apply(run->ledger, index, buffer_bytes(&run->entry), expect_ok, NULL, &error) &&
+         state_db_commit(run->db, index, &error));
+    double took_s = seconds(CLOCK_MONOTONIC) - begin_s;
+    run->slowest_s = took_s > run->slowest_s ? took_s : run->slowest_s;
+}
+
+static struct bytes random_id(struct run *run, char id[ID_BYTES])
+{
+    uint64_t high = random_next(&run->random);
+    snprintf(id, ID_BYTES, "%016" PRIx64 "----%016" PRIx64, high, random_next(&run->random));
+    return bytes_of_string(id);
+}
+
+static struct bytes sku_of(uint64_t number, char sku[ID_BYTES])
+{
+    snprintf(sku, ID_BYTES, "bench-%07" PRIu64, number + 1);
+    return bytes_of_string(sku);
+}
+
+static void set_up(struct run *run, bool purges)
+{
+    char id[ID_BYTES];
+    char sku[ID_BYTES];
+    add_command(run,
+                &(struct ledger_command){.kind = LEDGER_RAISE_VERSION, .version = LEDGER_VERSION});
+    apply_entry(run);
+    if (purges) {
+        struct ledger_command change = {.kind = LEDGER_CHANGE_SETTINGS,
+                                        .request_id = random_id(run, id)};
+        change.settings.order_retention = change.settings.history_retention = DAY_MS;
+        change.has_order_retention = change.has_history_retention = true;
+        add_command(run, &change);
+        apply_entry(run);
+    }
+    for (uint64_t i = 0; i < run->skus; i++) {
+        add_command(run, &(struct ledger_command){.kind = LEDGER_SET_STOCK,
+                                                  .request_id = sku_of(i, id),
+                                                  .sku = sku_of(i, sku),
+                                                  .quantity = INT64_C(1000000000000)});
+        if (run->command_count == STOCKS_PER_ENTRY || i + 1 == run->skus) {
+            apply_entry(run);
         }
     }
-    buffer_free(&key);
-    must(state_db_close(db, &error));
+}
+
+/* Ends the orders of the previous entry, and reserves new ones. */
+static void check_out(struct run *run)
+{
+    for (unsigned i = 0; i < CHECKOUTS_PER_ENTRY; i++) {
+        char skus[LINES][ID_BYTES];
+        struct ledger_line lines[LINES];
+        uint64_t fate = random_next(&run->random) % 10;
+        if (run->orders[i][0] != '\0' && fate != 0) {
+            add_command(run, &(struct ledger_command){
+                                 .kind = fate == 1 ? LEDGER_RELEASE : LEDGER_DEDUCT,
+                                 .order_id = bytes_of_string(run->orders[i]),
+                             });
+        }
+        for (unsigned k = 0; k < LINES; k++) {
+            lines[k] = (struct ledger_line){
+                .sku = sku_of(random_next(&run->random) % run->skus, skus[k]), .quantity = 1};
+        }
+        add_command(run, &(struct ledger_command){.kind = LEDGER_RESERVE,
+                                                  .order_id = random_id(run, run->orders[i]),
+                                                  .lines = lines,
+                                                  .line_count = LINES});
+    }
+    apply_entry(run);
+}
+
+/* ---- measuring ---- */
+
+static void measure(struct run *run, uint64_t checkouts, uint64_t per_day)
+{
+    uint64_t entries = checkouts / 10 / CHECKOUTS_PER_ENTRY;
+    double count = (double)(entries * CHECKOUTS_PER_ENTRY);
+    printf("%12s %12s %12s %12s %12s %12s\n", "checkouts", "apply_us", "total_us", "slowest_ms",
+           "disk_mib", "memory_mib");
+    for (unsigned tenth = 1; tenth <= 10; tenth++) {
+        double thread_s = seconds(CLOCK_THREAD_CPUTIME_ID);
+        double process_s = seconds(CLOCK_PROCESS_CPUTIME_ID);
+        struct rusage usage;
+        run->slowest_s = 0;
+        for (uint64_t i = 0; i < entries; i++) {
+            run->time_ms += DAY_MS * CHECKOUTS_PER_ENTRY / (int64_t)per_day;
+            check_out(run);
+        }
+        getrusage(RUSAGE_SELF, &usage);
+        printf("%12.0f %12.1f %12.1f %12.1f %12" PRIu64 " %12ld\n", count * tenth,
+               (seconds(CLOCK_THREAD_CPUTIME_ID) - thread_s) * 1e6 / count,
+               (seconds(CLOCK_PROCESS_CPUTIME_ID) - process_s) * 1e6 / count, run->slowest_s * 1e3,
+               state_db_file_bytes(run->db) >> 20, usage.ru_maxrss >> 10);
+        fflush(stdout);
+    }
+}
+
+static void audit_state(const struct run *run)
+{
+    static struct ledger_audit audit;
+    must(ledger_audit_run(state_db_store(run->db), &audit, &error));
+    must(audit.violation_count == 0 || error_set(&error, "%s", audit.violations[0]));
+    printf("the audit found no violation\n");
 }
 
 int main(int argc, char **argv)
 {
-    uint64_t orders = argc > 2 ? strtoull(argv[2], NULL, 10) : 0;
-    if (argc < 3 || argc > 4 || orders < 10) {
-        fprintf(stderr, "usage: state_growth DIR ORDERS [KEPT]\n");
+    struct run run = {.skus = argc > 2 ? strtoull(argv[2], NULL, 10) : 0,
+                      .time_ms = INT64_C(1790000000000)};
+    uint64_t checkouts = argc > 3 ? strtoull(argv[3], NULL, 10) : 0;
+    uint64_t per_day = argc > 4 ? strtoull(argv[4], NULL, 10) : DEFAULT_PER_DAY;
+    if (argc > 5 || run.skus == 0 || checkouts < 1000 || per_day < 1000) {
+        fprintf(stderr, "usage: state_growth DIR SKUS CHECKOUTS [KEPT], each count from 1000 on\n");
         return 2;
     }
-    run(argv[1], orders, argc > 3 ? strtoull(argv[3], NULL, 10) : 0);
+    const struct memory_plan plan = memory_plan_of(MEMORY_BYTES);
+    const struct state_db_options options = {
+        .path = argv[1],
+        .write_buffer_bytes = plan.write_buffer,
+        .stock_cache_bytes = plan.stock_cache,
+        .block_cache_bytes = plan.block_cache,
+        .id_filter_bytes = plan.id_filter,
+    };
+    must((run.db = state_db_open(&options, &error)) != NULL);
+    must(state_db_applied_index(run.db) == 0 || error_set(&error, "%s is not empty", argv[1]));
+    must((run.ledger = ledger_open(state_db_store(run.db), &error)) != NULL);
+    set_up(&run, argc > 4);
+    measure(&run, checkouts, per_day);
+    if (getenv("AUDIT") != NULL) {
+        audit_state(&run);
+    }
+    buffer_free(&run.entry);
+    ledger_close(run.ledger);
+    must(state_db_close(run.db, &error));
     return 0;
 }

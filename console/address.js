@@ -15,9 +15,9 @@ export function href(path, query = {}) {
   return `#/${path.map(encodeURIComponent).join('/')}${parameters.size > 0 ? `?${parameters}` : ''}`;
 }
 
-/** Warehouse 1 is meant where none is named. @param {string} sku @param {number} warehouse */
+/** Without a warehouse, or with 0, the page shows the first warehouse that has the SKU. @param {string} sku @param {number} warehouse */
 export function stockHref(sku, warehouse) {
-  return href(['stock', sku], { warehouse: warehouse > 1 && warehouse });
+  return href(['stock', sku], { warehouse });
 }
 
 /** Null: it is none. @param {string} hash @returns {Address | null} */

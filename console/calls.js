@@ -90,8 +90,13 @@ async function call(method, request, timeoutMs, signal) {
 
 /* ---- reads ---- */
 
-/** The log index of this tab's last change: what is read after it shows it, whichever node has answered. */
+/** The log index of this tab's last change or linearizable read: what is read after it shows it, whichever node has answered. */
 let changedAt = /** @type {import('./messages.d.ts').Int} */ (0);
+
+/** @param {Read} reply */
+function catchUp({ logIndex }) {
+  changedAt = Number(logIndex) > Number(changedAt) ? logIndex : changedAt;
+}
 
 /**
  * What this node has applied, no older than this tab's own changes. Such an answer needs no leader: the console goes on to show what there is
@@ -100,10 +105,11 @@ let changedAt = /** @type {import('./messages.d.ts').Int} */ (0);
  * @param {string} method
  * @param {object} request
  * @param {AbortSignal} [signal]
+ * @param {number} [timeoutMs]
  * @returns {Promise<Response>}
  */
-export function read(method, request, signal) {
-  return call(`Ledger/${method}`, { ...request, consistency: 'STALE', minLogIndex: changedAt }, READ_TIMEOUT_MS, signal);
+export function read(method, request, signal, timeoutMs = READ_TIMEOUT_MS) {
+  return call(`Ledger/${method}`, { ...request, consistency: 'STALE', minLogIndex: changedAt }, timeoutMs, signal);
 }
 
 /**
@@ -113,8 +119,22 @@ export function read(method, request, signal) {
  * @param {object} request
  * @returns {Promise<Response>}
  */
-export function readNow(method, request) {
-  return call(`Ledger/${method}`, request, READ_TIMEOUT_MS);
+export async function readNow(method, request) {
+  const reply = await call(`Ledger/${method}`, request, READ_TIMEOUT_MS);
+  catchUp(reply);
+  return reply;
+}
+
+/** Undefined if the user's role does not cover the call. @template T @param {Promise<T>} reply */
+export async function unlessDenied(reply) {
+  try {
+    return await reply;
+  } catch (error) {
+    if (error instanceof CallError && error.code === 'permission_denied') {
+      return undefined;
+    }
+    throw error;
+  }
 }
 
 /** @param {AbortSignal} [signal] @returns {Promise<import('./messages.d.ts').Status>} */
@@ -124,44 +144,71 @@ export function status(signal) {
 
 /* ---- commands ---- */
 
+/** One command of the ledger, without its request id. @typedef {{method: string, request: Record<string, unknown>}} Step */
+
 /**
- * One change that somebody wants, under one identity for all attempts.
+ * One call that changes the ledger. All attempts send the same request ids.
  * @typedef {object} Command
+ * @property {string} id
  * @property {string} method
- * @property {Record<string, unknown> & {requestId: string}} request
+ * @property {Record<string, unknown>} request
  * @property {string} words what it does: "Set TEAPOT to 12"
  * @property {boolean} sent from now on each attempt says `resent`
  * @property {boolean} inDoubt an attempt may have been executed
  */
 
+/** The result of a call. A batch also has the result of each step. @typedef {CommandResult & {results?: CommandResult[]}} Outcome */
+
 /** 128 random bits. crypto.randomUUID is there for https alone. */
-function newId() {
+export function newId() {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   return `console-${Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')}`;
 }
 
 /**
- * @param {string} method
- * @param {Record<string, unknown>} request
+ * Several steps become one batch, which is atomic unless they are independent.
+ * @param {Step[]} steps
+ * @param {boolean} independent each step has its own request id and verdict
  * @param {string} words
  * @param {number} now the ledger's time: a wrong clock of this machine would have the command refused
  * @returns {Command}
  */
-export function newCommand(method, request, words, now) {
-  const identity = { requestId: newId(), requestedAt: new Date(now).toISOString() };
-  return { method, request: { ...request, ...identity }, words, sent: false, inDoubt: false };
+export function newCommand(steps, independent, words, now) {
+  const id = newId();
+  const requestedAt = new Date(now).toISOString();
+  const command = { id, words, sent: false, inDoubt: false };
+  if (steps.length === 1 && !independent) {
+    return { ...command, method: steps[0].method, request: { ...steps[0].request, requestId: id, requestedAt } };
+  }
+  const commands = steps.map(({ method, request }, i) => ({
+    [method[0].toLowerCase() + method.slice(1)]: independent ? { ...request, requestId: `${id}-${i}`, requestedAt } : request,
+  }));
+  return { ...command, method: 'Execute', request: independent ? { commands } : { commands, atomic: true, requestId: id, requestedAt } };
+}
+
+/** @param {Command} command @param {CommandResult[]} results of a batch @returns {Outcome} */
+function outcomeOf(command, results) {
+  const last = results[results.length - 1];
+  const refused = results.filter(({ verdict }) => verdict !== 'OK' && verdict !== 'BATCH_REFUSED');
+  if (command.request.atomic) {
+    return { ...(refused[0] ?? last), results };
+  }
+  const message = refused.length > 0 ? `${refused.length} of ${results.length} changes were not applied` : 'done';
+  const logIndex = Math.max(...results.map((result) => Number(result.logIndex)));
+  return { ...last, verdict: 'OK', message, logIndex, results };
 }
 
 /** @param {number} ms */
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
 
-/** @param {Command} command @returns {Promise<CommandResult>} */
+/** @param {Command} command @returns {Promise<Outcome>} */
 async function attempt(command) {
   const request = command.sent ? { ...command.request, resent: true } : command.request;
   command.sent = true;
   keep(command);
-  const result = await call(`Ledger/${command.method}`, request, ATTEMPT_TIMEOUT_MS);
-  changedAt = Number(result.logIndex) > Number(changedAt) ? result.logIndex : changedAt;
+  const reply = await call(`Ledger/${command.method}`, request, ATTEMPT_TIMEOUT_MS);
+  const result = command.method === 'Execute' ? outcomeOf(command, reply.results) : reply;
+  catchUp(result);
   forget(command);
   return result;
 }
@@ -170,7 +217,7 @@ async function attempt(command) {
  * Sends it until there is an answer, or patience ends: then the same command can be sent again, later too.
  * @param {Command} command
  * @param {(error: CallError) => void} onWait told after each attempt without an answer
- * @returns {Promise<CommandResult>}
+ * @returns {Promise<Outcome>}
  */
 export async function send(command, onWait) {
   const until = Date.now() + COMMAND_PATIENCE_MS;
@@ -204,12 +251,16 @@ export function unanswered() {
 
 /** @param {Command} command */
 function others(command) {
-  return unanswered().filter((each) => each.request.requestId !== command.request.requestId);
+  return unanswered().filter((each) => (each.id ?? each.request.requestId) !== (command.id ?? command.request.requestId));
 }
 
-/** @param {Command} command */
+/** A command that could not be retried after a reload is not sent. @param {Command} command */
 function keep(command) {
-  sessionStorage.setItem(KEPT, JSON.stringify([...others(command), command].slice(-KEPT_MOST)));
+  try {
+    sessionStorage.setItem(KEPT, JSON.stringify([...others(command), command].slice(-KEPT_MOST)));
+  } catch {
+    throw new CallError('failed_precondition', 'the browser has no space to store the request. Retry or dismiss the unconfirmed changes first', true);
+  }
 }
 
 /** @param {Command} command */

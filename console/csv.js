@@ -11,7 +11,7 @@ const markedDigits = /^'+\d+$/;
 const total = /^(totals?|grandtotal|subtotal|sum)$/i;
 
 /** @param {string} text */
-function needsGuard(text) {
+export function needsGuard(text) {
   const bare = text.replace(/^'+/, '');
   return formula.test(bare) || blankAtEnd.test(bare) || doubtful.test(bare) || markedDigits.test(text) || total.test(bare.replace(/[\t-\r _-]/g, ''));
 }

@@ -11,7 +11,7 @@ const MARGIN = { top: 12, right: 8, bottom: 22 };
 const DIGIT = 7;
 
 /** The next of 1, 2, 4, 6, 8, 10, 20, ... that is no less. @param {number} value */
-function round(value) {
+export function round(value) {
   const power = 10 ** Math.floor(Math.log10(Math.max(value, 1)));
   return [1, 2, 4, 6, 8, 10].map((step) => step * power).find((step) => step >= value) ?? value;
 }

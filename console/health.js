@@ -37,6 +37,7 @@ export function showHealth() {
   if (text !== shownHealth) {
     shownHealth = text; // what stays the same is not read aloud again
     pill.className = look;
+    pill.title = text;
     fill(pill, words);
   }
 }

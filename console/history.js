@@ -1,7 +1,8 @@
 // Changes of stocks as rows of a table: of one stock, of an order, of everything.
-import { href, stockHref } from './address.js';
+import { href } from './address.js';
+import { actorColumn, itemColumn, warehouseColumn } from './columns.js';
 import { el } from './dom.js';
-import { Table, warehouseColumn } from './table.js';
+import { Table } from './table.js';
 import { change, name, number, word } from './words.js';
 
 /** @typedef {import('./messages.d.ts').HistoryRow} HistoryRow */
@@ -61,13 +62,8 @@ const alarms = new Set(['LOW_STOCK', 'OVERCOMMITTED', 'RESERVE_FAILED']);
 
 /** @type {Column<HistoryRow>[]} */
 const columns = [
-  { head: 'Time', kind: 'time', main: true, value: (row) => row.time },
-  {
-    head: 'SKU',
-    main: 'long',
-    value: (row) => row.sku,
-    show: (row) => el('a', { href: stockHref(row.sku, row.warehouse) }, name(row.sku)),
-  },
+  { head: 'Time', kind: 'time', value: (row) => row.time },
+  itemColumn,
   warehouseColumn,
   {
     head: 'Activity',
@@ -83,14 +79,16 @@ const columns = [
   { head: 'Available', csvLast: true, kind: 'number', value: (row) => row.availableAfter, still: (row) => row.availableAfter === row.availableBefore },
   { head: 'Occurred', csvLast: true, kind: 'time', quiet: true, value: (row) => row.occurredAt },
   {
-    head: 'Order',
+    head: 'Reference',
+    csv: 'Order',
     quiet: true,
     value: (row) => row.orderId,
     // These rows follow an order or a transfer, and do not say which.
     show: (row) => (row.op === 'WRITE_OFF' || row.op === 'CORRECTION' ? name(row.orderId) : el('a', { href: href([pageOf(row), row.orderId]) }, name(row.orderId))),
   },
   { head: 'Reason', csv: 'Why', quiet: true, value: (row) => [told(row), conditionText(row), row.reason, row.remark].filter(Boolean).join(', ') },
-  { head: 'Actor', csv: 'Who', quiet: true, value: (row) => row.actor, show: (row) => name(row.actor) },
+  { head: 'Import', csv: null, quiet: true, value: (row) => row.importId, show: (row) => name(row.importId) },
+  actorColumn,
   { head: 'Approved by', quiet: true, value: (row) => row.approvedBy, show: (row) => name(row.approvedBy) },
 ];
 

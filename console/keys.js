@@ -34,7 +34,15 @@ function onKey(event) {
   if (event.key === 'Escape' && writes) {
     /** @type {HTMLElement} */ (target).blur();
   }
-  if (event.ctrlKey || event.metaKey || event.altKey || writes || document.querySelector('dialog[open]') || localStorage.getItem(OFF)) {
+  if (event.ctrlKey || event.metaKey || event.altKey || writes || document.querySelector('dialog[open]')) {
+    return;
+  }
+  const scanField = /** @type {HTMLElement | null} */ (document.querySelector('main [data-takes-keys]'));
+  if (scanField?.checkVisibility() && /^[\p{L}\p{N}]$/u.test(event.key)) {
+    scanField.focus(); // a barcode scanner types wherever the focus is, and must not press shortcuts
+    return;
+  }
+  if (localStorage.getItem(OFF)) {
     return;
   }
   const element = targets().find((each) => each.getAttribute('aria-keyshortcuts') === event.key);

@@ -2,30 +2,37 @@
 //
 // Pages read when they are opened, when something that they show has changed, and when changes may have been missed. While the node does not
 // answer they keep what they have, and go on by themselves.
-import { href, parse, stockHref } from './address.js';
-import { CallError, read, unanswered } from './calls.js';
-import { offerAgain } from './change_dialog.js';
-import { byId, el, fill, set } from './dom.js';
+import { href, parse } from './address.js';
+import { CallError, unanswered } from './calls.js';
+import { byId, el, fill } from './dom.js';
 import { ask } from './filter.js';
+import { offerAgain, whenChanged } from './forms/task_dialog.js';
 import { showHealth } from './health.js';
+import { expireItems } from './items.js';
 import { listenToKeys, showKeys } from './keys.js';
 import { noteLeader } from './leadership.js';
 import { follow, health, ledgerNow } from './live.js';
+import { countApprovals, listenToMenu, markPage } from './menu.js';
 import { warn } from './notices.js';
 import { approvalsPage } from './pages/approvals.js';
 import { changesPage } from './pages/changes.js';
 import { countPage, countsPage } from './pages/counts.js';
+import { importsPage } from './pages/imports.js';
 import { nodesPage } from './pages/nodes.js';
 import { orderPage } from './pages/order.js';
 import { ordersPage } from './pages/orders.js';
+import { overviewPage } from './pages/overview.js';
+import { reportPage } from './pages/report.js';
+import { exactMatch, searchPage } from './pages/search.js';
 import { settingsPage } from './pages/settings.js';
 import { stockPage } from './pages/stock.js';
 import { stocksPage } from './pages/stocks.js';
 import { transferPage, transfersPage } from './pages/transfers.js';
 import { warehousesPage } from './pages/warehouses.js';
 import { Refresher } from './refresher.js';
+import { expireReports } from './reports/reader.js';
 import { showUser } from './session.js';
-import { warehouseNumber } from './warehouse_names.js';
+import { expireWarehouses, loadWarehouses, warehouseNumber } from './warehouse_names.js';
 import { countDown } from './words.js';
 
 /** @typedef {import('./address.js').Address} Address */
@@ -33,6 +40,10 @@ import { countDown } from './words.js';
 
 /** Each with the page in the menu that it belongs to. @type {Record<string, [(address: Address, again: () => void) => Page, string]>} */
 const pages = {
+  overview: [overviewPage, 'overview'],
+  search: [searchPage, ''],
+  reports: [reportPage, 'reports'],
+  import: [importsPage, 'import'],
   stocks: [stocksPage, 'stocks'],
   stock: [stockPage, 'stocks'],
   orders: [ordersPage, 'orders'],
@@ -56,7 +67,10 @@ const main = byId('main');
 const search = /** @type {HTMLInputElement} */ (byId('search').querySelector('input'));
 const trouble = el('p', { class: 'trouble bad', role: 'status', hidden: true });
 const refresher = new Refresher(
-  async (signal) => page?.refresh(signal),
+  async (signal) => {
+    await loadWarehouses(undefined, signal);
+    await page?.refresh(signal);
+  },
   (error) => {
     trouble.hidden = error === null;
     fill(trouble, error && `This page may be out of date: ${error.message}. Retrying…`);
@@ -93,10 +107,10 @@ async function openByNumber({ path, query }) {
 
 async function open() {
   const address = parse(location.hash);
-  const name = address?.path[0] || 'stocks';
-  const [make, menu] = (address && pages[name]) ?? [];
+  const name = address?.path[0] || 'overview';
+  const [make, menu] = Object.hasOwn(pages, name) ? pages[name] : [];
   if (!address || !make) {
-    location.replace('#/stocks');
+    location.replace('#/overview');
     return;
   }
   if (/\D/.test(address.query.get('warehouse') ?? '')) {
@@ -115,10 +129,10 @@ async function open() {
   }
   document.title = `${page.title} · Holdfast`;
   fill(main, trouble, page.node);
-  byId('pages').querySelectorAll('a').forEach((link) => set(link, { 'aria-current': link.hash === `#/${menu}` && 'page' }));
+  markPage(menu ?? '');
   scrollTo(0, places.get(place) ?? 0);
   if (document.activeElement !== search) {
-    search.value = address.query.get('sku') ?? '';
+    search.value = address.query.get('q') ?? '';
     main.querySelector('h1')?.focus({ preventScroll: true });
   }
 }
@@ -126,29 +140,27 @@ async function open() {
 /* ---- the search, on every page ---- */
 
 function onSearch() {
-  if (here?.path[0] === 'stocks') {
-    ask(here, 'sku', search.value);
+  if (here?.path[0] === 'search' && parse(location.hash)?.path[0] === 'search') {
+    ask(here, 'q', search.value);
     again();
   } else {
-    location.hash = href(['stocks'], { sku: search.value });
+    location.hash = href(['search'], { q: search.value });
   }
 }
 
-/** A whole SKU, perhaps from a scanner, opens its page; else the first row is at hand. @param {Event} event */
+/** An exact match, perhaps from a scanner, opens its page. Otherwise the first result gets the focus. @param {Event} event */
 async function onSearched(event) {
   event.preventDefault();
-  const sku = search.value;
-  /** @type {import('./messages.d.ts').Stock | undefined} */
-  let stock;
-  if (sku !== '') {
-    const answer = await read('SumStock', { skus: [sku] }).catch(() => null); // the list says what is wrong
-    stock = /** @type {import('./messages.d.ts').SumStockResponse | null} */ (answer)?.sums[0].places[0]?.stock;
+  const text = search.value;
+  const target = await exactMatch(text).catch(() => undefined); // the search page reports the failure
+  if (text !== search.value) {
+    return;
   }
-  if (stock) {
-    location.hash = stockHref(sku, stock.warehouse);
+  if (target) {
+    location.hash = target;
     search.select();
-  } else {
-    /** @type {HTMLElement | null} */ (main.querySelector('tbody a, .empty a'))?.focus();
+  } else if (document.activeElement === search) {
+    /** @type {HTMLElement | null} */ (main.querySelector('tbody a'))?.focus();
   }
 }
 
@@ -160,21 +172,40 @@ function onNews(news) {
     noteLeader(health.status);
   }
   showHealth();
+  void countApprovals();
   if (page !== undefined && (news.began || !health.live || page.heeds?.(news))) {
     refresher.soon();
   }
 }
 
+/** This tab has changed the ledger, so nothing that it has cached is current. */
+function onChanged() {
+  expireItems();
+  expireReports();
+  expireWarehouses();
+  void countApprovals(0);
+  again();
+}
+
 /* ---- begin ---- */
 
 history.scrollRestoration = 'manual';
-addEventListener('hashchange', open);
 search.addEventListener('input', onSearch);
 byId('search').addEventListener('submit', onSearched);
+document.querySelector('.skip')?.addEventListener('click', (event) => {
+  event.preventDefault(); // its #main is no page
+  main.querySelector('h1')?.focus();
+});
 byId('help').addEventListener('click', showKeys);
 showUser(byId('logout'));
 listenToKeys();
-void open();
+listenToMenu();
+whenChanged(onChanged);
 follow(onNews);
 setInterval(() => countDown(ledgerNow()), 1000);
-unanswered().forEach((command) => offerAgain(command, again));
+unanswered().forEach(offerAgain);
+// Pages are built with the warehouses' names. If they cannot be read, the first refresh tries again and reports it.
+void Promise.allSettled([loadWarehouses()]).then(() => {
+  addEventListener('hashchange', open);
+  return open();
+});

@@ -1,5 +1,5 @@
-// What a page is, and what most of them have.
-import { el } from './dom.js';
+// What a page is, and the parts that most pages are made of.
+import { el } from "./dom.js";
 
 /** @typedef {import('./dom.js').Child} Child */
 /** @typedef {import('./feed.js').News} News */
@@ -7,23 +7,49 @@ import { el } from './dom.js';
 /**
  * @typedef {object} Page
  * @property {string} title plain text
- * @property {Node} node what stands in <main>; its h1 gets the focus
- * @property {(signal: AbortSignal) => Promise<void>} refresh reads what it shows, and shows it: when it is opened, and whenever that has changed
- * @property {(news: News) => boolean} [heeds] whether to refresh for these changes; else only when something may have been missed
+ * @property {Node} node the content of <main>; its h1 gets the focus
+ * @property {(signal: AbortSignal) => Promise<void>} refresh reads and shows the page's data
+ * @property {(news: News) => boolean} [heeds] whether these changes need a refresh; default: only missed changes do
  */
 
-/** A part of a page. @param {Child} title @param {Child[]} tools beside the title @param {Child[]} content */
+/** A card with a title. @param {Child} title @param {Child[]} tools beside the title @param {Child[]} content */
 export function section(title, tools, ...content) {
-  return el('section', {}, el('header', {}, el('h2', {}, title), tools), content);
+  return el("section", { class: "card" }, el("header", {}, el("h2", {}, title), tools), content);
 }
 
-/** What there is to say of something; what is empty is left out. @param {[string, Child][]} all */
+/** A card with a row of filters. @param {Child[]} tools @param {Child[]} content */
+export function panel(tools, ...content) {
+  return el("div", { class: "card" }, tools.length > 0 && el("div", { class: "toolbar" }, tools), content);
+}
+
+/** Labelled values. Empty ones are left out. @param {[string, Child][]} all */
 export function facts(all) {
-  const said = all.filter(([, value]) => value);
-  return el('dl', { class: 'facts' }, said.map(([what, value]) => el('div', {}, el('dt', {}, what), el('dd', {}, value))));
+  const items = all.filter(([, value]) => value);
+  return el(
+    "dl",
+    { class: "facts" },
+    items.map(([label, value]) => el("div", {}, el("dt", {}, label), el("dd", {}, value))),
+  );
 }
 
 /** @param {Child | Child[]} title @param {Child[]} tools */
 export function heading(title, ...tools) {
-  return el('header', { class: 'page' }, el('h1', { tabindex: -1 }, title), ...tools);
+  return el("header", { class: "page" }, el("h1", { tabindex: -1 }, title), el("div", { class: "tools" }, tools));
+}
+
+/** @param {string} label @param {string} key its keyboard shortcut, or empty @param {() => unknown} onclick */
+export function action(label, key, onclick) {
+  return el("button", { type: "button", "aria-keyshortcuts": key || undefined, onclick }, label);
+}
+
+/** The main action of a page. @param {string} label @param {string} key @param {() => unknown} onclick */
+export function primaryAction(label, key, onclick) {
+  const button = action(label, key, onclick);
+  button.className = "first";
+  return button;
+}
+
+/** A status label. @param {string} text @param {'' | 'good' | 'warn' | 'bad'} [look] */
+export function mark(text, look = "") {
+  return el("span", { class: `mark ${look}` }, text);
 }

@@ -13,10 +13,15 @@ async function logOut() {
   location.assign('/login');
 }
 
+/** The user who is logged in; empty without access control. */
+export function userName() {
+  const cookie = document.cookie.split('; ').find((each) => each.startsWith('holdfast-user='));
+  return decodeURIComponent(cookie?.split('=')[1] ?? '');
+}
+
 /** Names the user at the head of the page, beside the way out. @param {HTMLElement} button */
 export function showUser(button) {
-  const cookie = document.cookie.split('; ').find((each) => each.startsWith('holdfast-user='));
-  const name = decodeURIComponent(cookie?.split('=')[1] ?? '');
+  const name = userName();
   button.hidden = name === '';
   fill(button, `Log out ${name}`);
   button.addEventListener('click', () => void logOut());

@@ -1,9 +1,10 @@
-// Tables of rows that change while somebody looks at them: what stays the same is left as it is, with its focus and its selection; a number
-// that has changed is marked for a moment.
-import { save, sheet } from './csv.js';
-import { el, fill } from './dom.js';
-import { warn } from './notices.js';
-import { number, time } from './words.js';
+// A table that sorts, filters and exports its rows. Rows are updated in place, so that focus and selection survive a
+// refresh, and a number that has changed is highlighted for a moment.
+import { save, sheet } from "./csv.js";
+import { el, fill, set } from "./dom.js";
+import { loadItems } from "./items.js";
+import { warn } from "./notices.js";
+import { number, time } from "./words.js";
 
 /** @typedef {import('./dom.js').Child} Child */
 /** @typedef {import('./csv.js').Value} Value */
@@ -12,39 +13,55 @@ import { number, time } from './words.js';
  * @template Row
  * @typedef {object} Column
  * @property {string} head
- * @property {(row: Row) => Value} value what the CSV has, and by which a change is seen
- * @property {(row: Row) => Child} [show] else the value
- * @property {string} [csv] its CSV header, if not derived from head. CSV headers must not change.
- * @property {boolean} [csvLast] in the CSV it follows the columns that were there before it
- * @property {'number' | 'time'} [kind]
- * @property {boolean | 'long'} [main] on a narrow screen it stays in the first line of a row, where a long one has what the others leave; the
- *   rest follows below, with its heads
- * @property {boolean} [quiet] nothing stands for none, and where no row has any, there is no such column
- * @property {Value} [usual] there is no such column where all rows have this
- * @property {boolean} [joined] it belongs to the column before, and is hidden with it
- * @property {(row: Row) => boolean} [still] it stands there for completeness
+ * @property {(row: Row) => Value} value the content of the CSV cell
+ * @property {(row: Row) => Value} [text] what is sorted, filtered and watched for changes; default: the value
+ * @property {(row: Row) => Child} [show] default: the text
+ * @property {(row: Row) => string[]} [skus] the SKUs whose names the cell needs
+ * @property {string | null} [csv] its CSV header, if not derived from head; null: not exported. Headers must not change.
+ * @property {boolean} [csvOnly] it is exported, but not shown
+ * @property {boolean} [csvLast] in the CSV it follows the columns that were released before it
+ * @property {'number' | 'time' | 'actions'} [kind]
+ * @property {boolean | 'long'} [main] on a narrow screen it stays in the first line of the row; a long one fills that line
+ * @property {boolean} [whole] on a narrow screen it has a line of its own, without its head
+ * @property {boolean} [quiet] empty values and 0 are blank, and the column is hidden if all cells are
+ * @property {Value} [usual] the column is hidden if all rows have this value
+ * @property {boolean} [joined] it is hidden together with the column before it
+ * @property {(row: Row) => boolean} [still] the cell is dimmed
  */
 
-/** @param {Value} value */
-const isEmpty = (value) => value === undefined || value === '' || value === 0;
+/** Rows that are rendered at first, and added by "Show more". */
+const ROWS_AT_ONCE = 200;
+const collator = new Intl.Collator("en", { numeric: true });
 
-/** A warehouse's number is a name. Most shops have one, and no use for the column. @type {Column<{warehouse: number}>} */
-export const warehouseColumn = {
-  head: 'Warehouse',
-  kind: 'number',
-  usual: 1,
-  value: (row) => row.warehouse,
-  show: (row) => String(row.warehouse),
-};
+/** @param {Value} value */
+const isEmpty = (value) => value === undefined || value === "" || value === 0;
+
+/** @template Row @param {Column<Row>} column @param {Row} row */
+const textOf = (column, row) => (column.text ?? column.value)(row);
+
+/** Blank cells come last in both directions. @param {Value} a @param {Value} b @param {number} direction 1 or -1 */
+function compare(a, b, direction) {
+  const blanks = Number(a === undefined || a === "") - Number(b === undefined || b === "");
+  const order = typeof a === "number" && typeof b === "number" ? a - b : collator.compare(String(a), String(b));
+  return blanks || direction * order;
+}
 
 /** @template Row */
 export class Table {
-  /** @type {Row[]} */
+  /** All rows, in their original order. @type {Row[]} */
   rows = [];
-  /** What the file is to have: a list has more than the page that is shown. @type {() => Promise<Row[]>} */
+  /** The rows to export. A paginated list has more than those of this page. @type {() => Promise<Row[]>} */
   everything = async () => this.rows;
-  /** @type {Map<string, {line: HTMLTableRowElement, values: Value[]}>} */
+  /** Called when the user has changed the order or the filter. */
+  onArranged = () => {
+    void this.show(this.rows);
+  };
+  /** @type {Map<string, {line: HTMLTableRowElement, texts: Value[]}>} */
   #lines = new Map();
+  /** @type {Column<Row> | null} */
+  #sortedBy = null;
+  #direction = 1;
+  #limit = ROWS_AT_ONCE;
 
   /**
    * @param {string} title
@@ -55,64 +72,148 @@ export class Table {
   constructor(title, columns, key, whenEmpty) {
     this.columns = columns;
     this.key = key;
-    this.heads = columns.map((column) => el('th', { scope: 'col', role: 'columnheader', ...this.#look(column) }, column.head));
-    this.body = el('tbody', { role: 'rowgroup' });
-    this.empty = el('p', { class: 'empty', hidden: true }, whenEmpty);
+    this.heads = columns.map((column) => this.#head(column));
+    this.body = el("tbody", { role: "rowgroup", onclick: (event) => this.#follow(event) });
+    this.empty = el("p", { class: "empty", hidden: true }, whenEmpty);
+    this.noMatch = el("p", { class: "empty", hidden: true }, "No rows match the filter.");
+    this.more = el("button", { type: "button", class: "more", hidden: true, onclick: () => this.#showMore() });
     this.table = el(
-      'table',
-      { role: 'table', 'aria-label': title, hidden: true },
-      el('thead', { role: 'rowgroup' }, el('tr', { role: 'row' }, this.heads)),
+      "table",
+      { role: "table", "aria-label": title, hidden: true },
+      el("thead", { role: "rowgroup" }, el("tr", { role: "row" }, this.heads)),
       this.body,
     );
-    this.body.addEventListener('click', (event) => this.#follow(event));
-    this.node = el('div', { class: 'table' }, this.table, this.empty);
-    this.saver = el('button', { type: 'button', class: 'quiet', onclick: () => this.#save(title) }, 'CSV');
-    this.saver.title = 'Export all pages of this table as CSV';
+    this.node = el("div", { class: "table" }, this.table, this.empty, this.noMatch, this.more);
+    this.finder = el("input", {
+      type: "search",
+      class: "finder",
+      placeholder: "Filter",
+      "aria-label": `Filter ${title}`,
+      oninput: () => this.#rearrange(),
+    });
+    this.saver = el(
+      "button",
+      { type: "button", title: "Export all pages of this table", onclick: () => this.#save(title) },
+      "Export CSV",
+    );
+  }
+
+  get isArranged() {
+    return this.#sortedBy !== null || this.finder.value.trim() !== "";
   }
 
   /** @param {Column<Row>} column */
   #look(column) {
-    return { class: [column.kind, column.main ? 'main' : 'below', column.main === 'long' && 'long'].filter(Boolean).join(' ') };
+    const classes = [
+      column.kind,
+      column.main ? "main" : "below",
+      column.main === "long" && "long",
+      column.whole && "whole",
+    ];
+    return { class: classes.filter(Boolean).join(" ") };
   }
 
-  /** A click anywhere on a row is one on its link. @param {MouseEvent} event */
+  /** @param {Column<Row>} column */
+  #head(column) {
+    const content =
+      column.kind === "actions"
+        ? el("span", { class: "unseen" }, column.head)
+        : el("button", { type: "button", class: "sort", onclick: () => this.#sort(column) }, column.head);
+    return el("th", { scope: "col", role: "columnheader", ...this.#look(column) }, content);
+  }
+
+  /** Cycles through ascending, descending and the original order. @param {Column<Row>} column */
+  #sort(column) {
+    const isSecond = this.#sortedBy === column && this.#direction === 1;
+    this.#sortedBy = this.#sortedBy === column && !isSecond ? null : column;
+    this.#direction = isSecond ? -1 : 1;
+    this.heads.forEach((head, i) =>
+      set(head, { "aria-sort": this.columns[i] === this.#sortedBy && (isSecond ? "descending" : "ascending") }),
+    );
+    this.#rearrange();
+  }
+
+  #rearrange() {
+    this.#limit = ROWS_AT_ONCE;
+    this.onArranged();
+  }
+
+  #showMore() {
+    this.#limit += ROWS_AT_ONCE;
+    this.#render();
+  }
+
+  /** The rows that match every word of the filter, in the chosen order. @param {Row[]} rows */
+  #arrange(rows) {
+    const words = this.finder.value.toLowerCase().split(/\s+/).filter(Boolean);
+    const searched = this.columns.filter((column) => column.kind === undefined);
+    /** @param {Row} row */
+    const matches = (row) => {
+      const text = searched.map((column) => String(textOf(column, row) ?? "").toLowerCase()).join(" ");
+      return words.every((word) => text.includes(word));
+    };
+    const found = words.length > 0 ? rows.filter(matches) : rows;
+    const column = this.#sortedBy;
+    if (column === null) {
+      return found;
+    }
+    return found
+      .map((row) => {
+        const text = textOf(column, row);
+        return { row, key: column.kind === "time" && typeof text === "string" ? Date.parse(text) : text };
+      })
+      .sort((a, b) => compare(a.key, b.key, this.#direction))
+      .map(({ row }) => row);
+  }
+
+  /** A click anywhere on a row follows its first link. @param {MouseEvent} event */
   #follow(event) {
     const target = /** @type {Element} */ (event.target);
-    if (!target.closest('a, button, input') && getSelection()?.isCollapsed) {
-      target.closest('tr')?.querySelector('a')?.click();
+    if (!target.closest("a, button, input, .actions") && getSelection()?.isCollapsed) {
+      target.closest("tr")?.querySelector("a")?.click();
     }
+  }
+
+  /** @param {Row[]} rows */
+  #loadNames(rows) {
+    return loadItems(this.columns.flatMap(({ skus }) => (skus ? rows.flatMap(skus) : [])));
   }
 
   /** @param {string} title */
   async #save(title) {
     this.saver.disabled = true;
     try {
-      const columns = [...this.columns.filter((column) => !column.csvLast), ...this.columns.filter((column) => column.csvLast)];
-      const rows = (await this.everything()).map((row) => columns.map((column) => column.value(row)));
-      const heads = columns.map((column) => (column.csv ?? column.head).toLowerCase().replaceAll(' ', '_'));
-      save(`${title.toLowerCase().replace(/[^\p{L}\p{N}]+/gu, '-')}.csv`, sheet(heads, rows));
+      const exported = this.columns.filter((column) => column.csv !== null);
+      const columns = [...exported.filter((column) => !column.csvLast), ...exported.filter((column) => column.csvLast)];
+      const all = await this.everything();
+      await this.#loadNames(this.isArranged ? all : []);
+      const rows = this.#arrange(all).map((row) => columns.map((column) => column.value(row)));
+      const heads = columns.map((column) => (column.csv ?? column.head).toLowerCase().replaceAll(" ", "_"));
+      save(`${title.toLowerCase().replace(/[^\p{L}\p{N}]+/gu, "-")}.csv`, sheet(heads, rows));
     } catch (error) {
       warn(`Export failed: ${/** @type {Error} */ (error).message}.`);
     }
-    fill(this.saver, 'CSV');
+    fill(this.saver, "Export CSV");
     this.saver.disabled = this.rows.length === 0;
   }
 
-  /** @param {Column<Row>} column @param {Row} row @param {Value} value @returns {Child} */
-  #content(column, row, value) {
-    if (column.quiet && isEmpty(value)) {
-      return '';
+  /** @param {Column<Row>} column @param {Row} row @param {Value} text @returns {Child} */
+  #content(column, row, text) {
+    if (column.quiet && isEmpty(text)) {
+      return "";
     }
     if (column.show) {
       return column.show(row);
     }
-    return column.kind === 'time' ? time(value) : column.kind === 'number' ? number(value ?? '') : value;
+    return column.kind === "time" ? time(text) : column.kind === "number" ? number(text ?? "") : text;
   }
 
   /** @param {Row} row */
   #makeLine(row) {
-    const cells = this.columns.map((column) => el('td', { role: 'cell', 'data-head': column.head, ...this.#look(column) }));
-    const made = { line: el('tr', { role: 'row' }, cells), values: /** @type {Value[]} */ ([]) };
+    const cells = this.columns.map((column) =>
+      el("td", { role: "cell", "data-head": column.head, ...this.#look(column) }),
+    );
+    const made = { line: el("tr", { role: "row" }, cells), texts: /** @type {Value[]} */ ([]) };
     this.#lines.set(this.key(row), made);
     return made;
   }
@@ -120,27 +221,27 @@ export class Table {
   /** @param {Row} row */
   #line(row) {
     const known = this.#lines.get(this.key(row));
-    const { line, values } = known ?? this.#makeLine(row);
+    const { line, texts } = known ?? this.#makeLine(row);
     this.columns.forEach((column, i) => {
-      const value = column.value(row);
-      if (known === undefined || value !== values[i]) {
+      const text = textOf(column, row);
+      if (known === undefined || text !== texts[i]) {
         const cell = line.cells[i];
-        fill(cell, this.#content(column, row, value));
-        cell.classList.toggle('still', column.still?.(row) ?? false);
-        cell.classList.remove('changed');
-        if (known !== undefined && column.kind === 'number' && values[i] !== undefined) {
-          void cell.offsetWidth; // else the mark does not begin anew
-          cell.classList.add('changed');
+        fill(cell, this.#content(column, row, text));
+        cell.classList.toggle("still", column.still?.(row) ?? false);
+        cell.classList.remove("changed");
+        if (known !== undefined && column.kind === "number" && texts[i] !== undefined) {
+          void cell.offsetWidth; // restarts the animation
+          cell.classList.add("changed");
         }
-        values[i] = value;
+        texts[i] = text;
       }
     });
     return line;
   }
 
-  /** @param {Row[]} rows */
-  show(rows) {
-    this.rows = rows;
+  #render() {
+    const arranged = this.#arrange(this.rows);
+    const rows = arranged.slice(0, this.#limit);
     const lines = rows.map((row) => this.#line(row));
     const keys = new Set(rows.map(this.key));
     for (const [key, { line }] of this.#lines) {
@@ -149,7 +250,7 @@ export class Table {
         this.#lines.delete(key);
       }
     }
-    // Only what stands elsewhere is moved: an element that is moved loses the focus.
+    // An element that is moved loses the focus, so only misplaced rows are moved.
     lines.forEach((line, i) => {
       if (this.body.rows[i] !== line) {
         this.body.insertBefore(line, this.body.rows[i] ?? null);
@@ -157,12 +258,26 @@ export class Table {
     });
     let hidden = false;
     this.columns.forEach((column, i) => {
-      hidden = column.joined ? hidden : rows.every((row) => (column.quiet ? isEmpty(column.value(row)) : column.value(row) === column.usual));
+      /** @param {Row} row */
+      const isDull = (row) => (column.quiet ? isEmpty(textOf(column, row)) : column.value(row) === column.usual);
+      hidden = column.joined ? hidden : (column.csvOnly ?? this.rows.every(isDull));
       this.heads[i].hidden = hidden;
       lines.forEach((line) => (line.cells[i].hidden = hidden));
     });
     this.table.hidden = rows.length === 0;
-    this.empty.hidden = rows.length > 0;
-    this.saver.disabled = rows.length === 0;
+    this.empty.hidden = this.rows.length > 0;
+    this.noMatch.hidden = rows.length > 0 || this.rows.length === 0;
+    this.more.hidden = rows.length === arranged.length;
+    fill(this.more, `Show more (${number(arranged.length - rows.length)} left)`);
+    this.saver.disabled = this.rows.length === 0;
+  }
+
+  /** Shows these rows, once the names of their SKUs are known. @param {Row[]} rows */
+  async show(rows) {
+    this.rows = rows;
+    await this.#loadNames(rows);
+    if (this.rows === rows) {
+      this.#render();
+    }
   }
 }

@@ -1,31 +1,62 @@
-// A warehouse as people type it: its number, or its registered name. The rules are those of the holdfast command.
-import { read } from "./calls.js";
-import { el } from "./dom.js";
-import { field, Slip } from "./fields.js";
+// The registered warehouses, cached so that any page can show a name in place of a number. Typed names follow the rules
+// of the holdfast command.
+import { readAll } from "./paging.js";
+import { Slip } from "./forms/fields.js";
 
 /** @typedef {import('./messages.d.ts').Warehouse} Warehouse */
 
 const MAX_NUMBER = 4294967295;
 const MAX_LISTED = 10;
+const MAX_CACHED = 10000;
+const MAX_AGE_MS = 10000;
 
-/** @returns {Promise<Warehouse[]>} all that have a name */
-async function namedWarehouses() {
-  /** @type {Warehouse[]} */
-  const all = [];
-  let pageToken = "";
-  do {
-    /** @type {import('./messages.d.ts').ListWarehousesResponse} */
-    const page = await read("ListWarehouses", { pageSize: 1000, pageToken });
-    all.push(...page.warehouses);
-    pageToken = page.nextPageToken;
-  } while (pageToken !== "");
-  return all.filter(({ name }) => name !== "");
+/** @type {Map<number, Warehouse>} */
+let known = new Map();
+/** Names that several warehouses share. @type {Set<string>} */
+let shared = new Set();
+let loadedAt = -Infinity;
+
+/** Reads the warehouses, unless the cache is recent enough. @param {number} [maxAgeMs] @param {AbortSignal} [signal] */
+export async function loadWarehouses(maxAgeMs = MAX_AGE_MS, signal) {
+  if (performance.now() - loadedAt < maxAgeMs) {
+    return;
+  }
+  /** @type {{rows: Warehouse[]}} */
+  const { rows } = await readAll("ListWarehouses", "warehouses", {}, MAX_CACHED, signal);
+  const names = rows.map(({ name }) => name).sort();
+  known = new Map(rows.map((each) => [each.warehouse, each]));
+  shared = new Set(names.filter((name, i) => name === names[i + 1]));
+  loadedAt = performance.now();
 }
 
-/** @param {Warehouse[]} warehouses */
-function listOf(warehouses) {
-  const shown = warehouses.slice(0, MAX_LISTED).map(({ warehouse, name }) => `${name} (${warehouse})`);
-  return shown.join(", ") + (warehouses.length > MAX_LISTED ? ", …" : "");
+export function expireWarehouses() {
+  loadedAt = -Infinity;
+}
+
+export function warehouses() {
+  return [...known.values()];
+}
+
+/** "Hamburg", or "Warehouse 3" if it has no name. @param {number} warehouse */
+export function warehouseName(warehouse) {
+  const name = known.get(warehouse)?.name;
+  return !name ? `Warehouse ${warehouse}` : shared.has(name) ? `${name} (${warehouse})` : name;
+}
+
+/** A shop with a single, unnamed warehouse does not need to hear of it. @param {number} warehouse */
+export function isImplied(warehouse) {
+  return warehouse === 1 && known.size === 0;
+}
+
+/** " in Hamburg" @param {number} warehouse */
+export function inWarehouse(warehouse) {
+  return isImplied(warehouse) ? "" : ` in ${warehouseName(warehouse)}`;
+}
+
+/** @param {Warehouse[]} some */
+function listOf(some) {
+  const shown = some.slice(0, MAX_LISTED).map(({ warehouse, name }) => `${name} (${warehouse})`);
+  return shown.join(", ") + (some.length > MAX_LISTED ? ", …" : "");
 }
 
 /** An exact match wins over one that ignores case. Throws a Slip unless there is exactly one. @param {string} text */
@@ -36,7 +67,8 @@ export async function warehouseNumber(text) {
     }
     return Number(text);
   }
-  const all = await namedWarehouses();
+  await loadWarehouses(0);
+  const all = warehouses().filter(({ name }) => name !== "");
   const exact = all.filter(({ name }) => name === text);
   const found = exact.length > 0 ? exact : all.filter(({ name }) => name.toLowerCase() === text.toLowerCase());
   if (found.length > 1) {
@@ -48,13 +80,4 @@ export async function warehouseNumber(text) {
     );
   }
   return found[0].warehouse;
-}
-
-/** A field for warehouseNumber, which suggests the names. @param {string} label @param {string} name */
-export function warehouseField(label, name) {
-  const choices = el("datalist", { id: `${name}-choices` });
-  namedWarehouses()
-    .then((all) => choices.append(...all.map((each) => el("option", { value: each.name }, String(each.warehouse)))))
-    .catch(() => undefined); // only suggestions: warehouseNumber reports the problem
-  return field(label, name, { list: choices.id, value: 1, required: true }, choices);
 }

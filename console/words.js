@@ -9,6 +9,16 @@ export function number(value) {
   return digits.replace(/^-/, '\u2212').replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
+/** 1,234.5 @param {number} value @param {number} [digits] after the point */
+export function decimal(value, digits = 1) {
+  return value.toLocaleString('en', { minimumFractionDigits: digits, maximumFractionDigits: digits }).replace('-', '\u2212');
+}
+
+/** 12.5% @param {number} share from 0 to 1 */
+export function percent(share) {
+  return `${decimal(100 * share)}%`;
+}
+
 /** +5, −3, and nothing for 0. @param {Int} value */
 export function change(value) {
   return Number(value) === 0 ? '' : Number(value) > 0 ? `+${number(value)}` : number(value);
@@ -87,6 +97,11 @@ function zone(date) {
 export function timeText(when) {
   const date = new Date(when);
   return day(date) === day(new Date()) ? clock(date) : `${day(date)} ${clock(date)}`;
+}
+
+/** The date alone, in the viewer's zone. @param {number | string} when */
+export function dayText(when) {
+  return day(new Date(when));
 }
 
 /** All that is known of it, for who wants it exactly. @param {number | string} when */

@@ -143,6 +143,9 @@ unsigned ledger_command_since(const struct ledger_command *command, ledger_field
     }
     unsigned since = command->kind == LEDGER_BATCH ? batch_since(&command->commands)
                                                    : choices_since(command, fields);
+    if (command->kind == LEDGER_SET_USER && since < ledger_grants_since(&command->grants)) {
+        since = ledger_grants_since(&command->grants);
+    }
     if (command->authenticated && since < LEDGER_VERSION_REQUEST_OWNERS) {
         since = LEDGER_VERSION_REQUEST_OWNERS;
     }

@@ -74,14 +74,18 @@ struct ledger *ledger_open(struct ledger_store store, struct error *error)
     return ledger_open_knowing(store, LEDGER_VERSION, error);
 }
 
-struct ledger *ledger_open_knowing(struct ledger_store store, uint16_t version_known,
-                                   struct error *error)
+static struct ledger *new_ledger(struct ledger_store store, uint16_t version_known)
 {
     struct ledger *ledger = memory_zalloc(sizeof *ledger);
     ledger->store = store;
     ledger->version_known = version_known;
     ledger->entry_lines = LIMIT_ENTRY_LINES;
-    ledger_load_due(ledger);
+    return ledger;
+}
+
+/* Closes the ledger and returns NULL on failure. */
+static struct ledger *load_ledger(struct ledger *ledger, struct error *error)
+{
     ledger_load_to_cover(ledger);
     if (!load_clock(ledger, error) || !load_digest(ledger, error) ||
         !ledger_load_settings(ledger, error) || !ledger_load_users(ledger, error) ||
@@ -92,6 +96,25 @@ struct ledger *ledger_open_knowing(struct ledger_store store, uint16_t version_k
         return NULL;
     }
     return ledger;
+}
+
+struct ledger *ledger_open_knowing(struct ledger_store store, uint16_t version_known,
+                                   struct error *error)
+{
+    struct ledger *ledger = new_ledger(store, version_known);
+    ledger_load_due(ledger);
+    return load_ledger(ledger, error);
+}
+
+struct ledger *ledger_reopen(const struct ledger *given_up, struct error *error)
+{
+    assert(given_up->gave_up);
+    struct ledger *ledger = new_ledger(given_up->store, given_up->version_known);
+    ledger->entry_lines = given_up->entry_lines;
+    ledger->first_expiry_hold_ms = given_up->first_before_try.expiry_hold_ms;
+    ledger->first_purge_ms = given_up->first_before_try.purge_ms;
+    ledger->first_confirmed_ms = given_up->first_before_try.confirmed_ms;
+    return load_ledger(ledger, error);
 }
 
 void ledger_close(struct ledger *ledger)
@@ -126,6 +149,9 @@ void ledger_close(struct ledger *ledger)
     buffer_free(&ledger->changes);
     buffer_free(&ledger->due);
     buffer_free(&ledger->to_cover);
+    key_cache_free(&ledger->disabled_keys);
+    key_cache_free(&ledger->pending_keys);
+    buffer_free(&ledger->cached_import.value);
     order_lines_free(&ledger->query_lines);
     transfer_lines_free(&ledger->query_transfer_lines);
     free(ledger->places.items);
@@ -366,6 +392,9 @@ bool ledger_try(struct ledger *ledger, uint64_t index, struct bytes entry, uint3
 {
     ledger->touched_most = most;
     ledger->gave_up = false;
+    ledger->first_before_try.expiry_hold_ms = ledger->first_expiry_hold_ms;
+    ledger->first_before_try.purge_ms = ledger->first_purge_ms;
+    ledger->first_before_try.confirmed_ms = ledger->first_confirmed_ms;
     bool applied = ledger_apply(ledger, index, entry, visit, context, error);
     ledger->touched_most = 0;
     *gave_up = ledger->gave_up;

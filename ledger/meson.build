@@ -9,10 +9,12 @@ ledger_sources = files(
   'verdict.c',
   'audit/audit.c',
   'audit/audit_adjustments.c',
+  'audit/audit_balances.c',
   'audit/audit_counts.c',
   'audit/audit_imports.c',
   'audit/audit_orders.c',
   'audit/audit_stocks.c',
+  'audit/audit_summaries.c',
   'audit/audit_users.c',
   'commands/admin/old_changes.c',
   'commands/admin/register_node.c',
@@ -79,11 +81,19 @@ ledger_sources = files(
   'records/history_record.c',
   'records/import_record.c',
   'records/key.c',
+  'records/key_cache.c',
   'records/record.c',
   'records/stock_record.c',
   'records/store_access.c',
+  'records/timeline_record.c',
   'records/transfer_record.c',
-  'records/user_record.c')
+  'records/user_record.c',
+  'reports/abc.c',
+  'reports/forecast.c',
+  'reports/ranking.c',
+  'reports/report.c',
+  'reports/scan_counts.c',
+  'reports/scan_levels.c')
 ledger_lib = static_library('ledger', ledger_sources, ledger_command_list,
-  include_directories: 'include', dependencies: base_dep)
+  include_directories: 'include', dependencies: [base_dep, math])
 ledger_dep = declare_dependency(link_with: ledger_lib, sources: ledger_command_list, include_directories: 'include', dependencies: base_dep)

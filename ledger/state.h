@@ -14,6 +14,7 @@
 #include "ledger/ledger.h"
 #include "ledger/results.h"
 #include "ledger/settings.h"
+#include "records/key_cache.h"
 #include "slots.h"
 
 /* The META record "history". */
@@ -56,9 +57,23 @@ struct ledger {
      * entries; within one a lower bound, if the flag is set. */
     int64_t first_confirmed_ms;
     bool first_confirmed_changed;
+    /* Those three times when ledger_try began, for ledger_reopen. */
+    struct {
+        int64_t expiry_hold_ms;
+        int64_t purge_ms;
+        int64_t confirmed_ms;
+    } first_before_try;
     /* Is there a warehouse that takes no new holds? Exact: set when one is put and when the ledger
      * is opened, so that an order asks for none where there is none. */
     bool has_disabled_warehouse;
+    struct key_cache disabled_keys;
+    struct key_cache pending_keys; /* may include those of adjustments that have ended */
+    /* The import record that was read last, because each row of an import needs it. */
+    struct {
+        int64_t tag; /* 0: none */
+        bool found;
+        struct buffer value;
+    } cached_import;
     /* Is there a stock that has units for those who wait? Exact between entries. If earlier ones
      * have left some, where their rows begin; else empty. And the keys of those that have got
      * units by this entry, each with its length. */
@@ -68,6 +83,8 @@ struct ledger {
 
     /* Whose the last history rows are: too few for a record (changes.c). */
     struct buffer changes;
+    uint32_t changes_loaded;     /* how many of them are from before the ledger was opened */
+    struct hash128 changes_hash; /* the sum of the hashes of the others */
 
     /* What is gone of the history (trim_history.c). */
     struct trimmed_record trimmed;
@@ -99,6 +116,8 @@ struct ledger {
         struct buffer changes;
         uint32_t changes_count;
         uint64_t changes_index;
+        uint32_t changes_loaded;
+        struct hash128 changes_hash;
         bool has_disabled_warehouse;
         struct ledger_settings settings;
         struct ledger_request_floor request_floor;

@@ -8,6 +8,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "build.h"
 #include "config/config_check.h"
@@ -17,6 +18,7 @@
 #include "daemon/option_holds.h"
 #include "daemon/process.h"
 #include "daemon/service_manager.h"
+#include "ephemeral.h"
 #include "join/enrollment.h"
 #include "join/waiting.h"
 #include "node.h"
@@ -112,6 +114,12 @@ int main(int argc, char **argv)
 {
     struct node_options options;
     struct error error = {0};
+    bool is_ephemeral = argc > 1 && strcmp(argv[1], EPHEMERAL_FLAG) == 0;
+    if (is_ephemeral) {
+        ephemeral_begin();
+        argc--; /* the flag takes the place of the program's name */
+        argv++;
+    }
     switch (options_read(&options, argc, argv, &error)) {
     case OPTIONS_HELP:
         options_print_help();
@@ -185,6 +193,9 @@ int main(int argc, char **argv)
         log_fatal("start", error.text);
     }
     service_manager_tell(SERVICE_READY);
+    if (is_ephemeral) {
+        ephemeral_announce(&daemon->node);
+    }
     uv_run(&loop, UV_RUN_DEFAULT);
     int status = uv_loop_close(&loop);
     free(daemon);

@@ -5,6 +5,7 @@ node_sources = files(
   'answer_first.c',
   'build.c',
   'bulk_sender.c',
+  'ephemeral.c',
   'log_writer.c',
   'node.c',
   'peers.c',
@@ -32,6 +33,7 @@ node_sources = files(
   'config/option_members.c',
   'config/option_table.c',
   'config/options.c',
+  'config/recovery_options.c',
   'config/reload.c',
   'config/shared_options.c',
   'join/enrollment.c',
@@ -45,14 +47,20 @@ node_sources = files(
   'query/query_history.c',
   'query/query_items.c',
   'query/query_lists.c',
+  'query/query_report.c',
   'query/query_settings.c',
   'query/query_sums.c',
   'query/query_users.c',
+  'query/view_breaks.c',
   'query/view_query.c',
   'recovery/backup_copy.c',
   'recovery/new_cluster.c',
   'recovery/recovery.c',
   'recovery/restore.c',
+  'recovery/restore_progress.c',
+  'recovery/restore_source.c',
+  'recovery/restored_users.c',
+  'recovery/standby_contact.c',
   'requests/admission.c',
   'requests/call_limits.c',
   'requests/cluster_guard.c',
@@ -74,6 +82,7 @@ node_sources = files(
   'services/cluster_change.c',
   'services/cluster_service.c',
   'services/ledger_service.c',
+  'services/log_service.c',
   'services/member_view.c',
   'services/pages.c',
   'services/reflection_service.c',
@@ -85,6 +94,7 @@ node_sources = files(
   'telemetry/call_trace_spans.c',
   'telemetry/hot_skus.c',
   'telemetry/metrics.c',
+  'telemetry/stock_census.c',
   'watch/watch_batch.c',
   'watch/watch_feed.c',
   'watch/watch_filter.c',
@@ -96,8 +106,8 @@ node_method_list = custom_target('method_list', output: 'method_list.h',
 generated += node_method_list
 node_lib = static_library('node', node_sources, node_method_list, console_files,
   include_directories: '.',
-  dependencies: [node_core_dep, base_dep, daemon_dep, proto_dep, ledger_dep, storage_dep, raft_dep, raft_transport_dep, rpc_server_dep, rpc_json_dep, trace_dep, api_dep, tls_dep, tls_token_dep, jwt_dep, uv])
+  dependencies: [node_core_dep, archive_dep, base_dep, daemon_dep, proto_dep, ledger_dep, storage_dep, raft_dep, raft_transport_dep, rpc_server_dep, rpc_json_dep, trace_dep, api_dep, tls_dep, tls_token_dep, jwt_dep, uv])
 node_dep = declare_dependency(link_with: node_lib, sources: node_method_list, include_directories: '.',
-  dependencies: [node_core_dep, base_dep, daemon_dep, proto_dep, ledger_dep, storage_dep, raft_dep, raft_transport_dep, rpc_server_dep, rpc_json_dep, trace_dep, api_dep, tls_dep, tls_token_dep, jwt_dep, uv, threads])
+  dependencies: [node_core_dep, archive_dep, base_dep, daemon_dep, proto_dep, ledger_dep, storage_dep, raft_dep, raft_transport_dep, rpc_server_dep, rpc_json_dep, trace_dep, api_dep, tls_dep, tls_token_dep, jwt_dep, uv, threads])
 node_main = files('main.c')
 holdfastd = executable('holdfastd', node_main, dependencies: node_dep, install: true)

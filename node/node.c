@@ -27,6 +27,7 @@
 #include "join/rejection.h"
 #include "requests/call_limits.h"
 #include "requests/json_needs.h"
+#include "services/member_view.h"
 #include "storage/state_db.h"
 
 #define DRAIN_MS 10000
@@ -35,9 +36,9 @@
 /* Threads of the pool: one for each work that may be there at once, for an entry must not wait
  * behind an audit. The core has an entry, an audit, a snapshot, a backup, a fetch, a look at the
  * disk, LIMIT_CHECKPOINT_READERS and LIMIT_VIEW_READS; rpc has LIMIT_POOL_WORKS; the scrubber and
- * Verify have a disk scan each; an entry has LIMIT_PREFETCH_PARTS. Names are looked up by those
- * that are free. */
-#define POOL_THREADS "20"
+ * Verify have a disk scan each; ReadLog has one read; an entry has LIMIT_PREFETCH_PARTS. Names are
+ * looked up by those that are free. */
+#define POOL_THREADS "21"
 
 static uint64_t monotonic_ms(void)
 {
@@ -424,6 +425,9 @@ static void on_upkeep(uv_timer_t *timer)
     snapshot_service_log(&node->reported.snapshots, &node->core);
     scrubber_upkeep(&node->scrubber, node->options->scrub_interval_ms,
                     node->options->scrub_rate_bytes);
+    if (cluster_is_remote(&node->peers)) {
+        standby_contact_upkeep(&node->contact, &node->core);
+    }
     watch_service_upkeep(&node->watches);
     hot_skus_upkeep(admission_hot_skus(node->ledger.admission), monotonic_ms());
     certificates_look(&node->certificates, monotonic_ms());
@@ -472,10 +476,11 @@ static void connect_parts(struct node *node)
     node->verify.requests = requests;
     node->backup =
         (struct backup_service){.requests = requests, .bucket = &node->bulk_sender.bucket};
+    node->log_reads = (struct log_service){.requests = requests, .guard = &node->guard};
     node->reflection = reflection_open(api_descriptors[0].content);
-    node->service = service_new(&(struct service_contexts){requests, &node->ledger, &node->watches,
-                                                           &node->cluster, &node->verify,
-                                                           &node->backup, node->reflection});
+    node->service = service_new(&(struct service_contexts){
+        requests, &node->ledger, &node->watches, &node->cluster, &node->verify, &node->backup,
+        node->reflection, &node->log_reads});
     node->ledger = (struct ledger_service){
         requests, &node->service, admission_new(),
         call_limits_new(&node->peers, &node->service, node->loop), &node->traces};
@@ -484,6 +489,7 @@ static void connect_parts(struct node *node)
         .peers = &node->peers,
         .ledger = &node->ledger,
         .verify = &node->verify,
+        .backup = &node->backup,
         .scrubber = &node->scrubber,
         .call_times =
             call_times_new(node->service.methods, node->service.method_count, LEDGER_VERDICTS),

@@ -15,10 +15,12 @@
 #include "answer_first.h"
 #include "bulk_sender.h"
 #include "log_writer.h"
+#include "recovery/standby_contact.h"
 #include "requests/cluster_guard.h"
 #include "scrub/scrubber.h"
 #include "services/backup_service.h"
 #include "services/handlers.h"
+#include "services/log_service.h"
 #include "services/pages.h"
 #include "services/service.h"
 #include "services/snapshot_service.h"
@@ -38,6 +40,7 @@ struct node {
     struct answer_first answer_first;
     struct stock_prefetch prefetch;
     struct scrubber scrubber;
+    struct standby_contact contact;
     struct certificates certificates;
     struct peers peers;
     struct bulk_sender bulk_sender;
@@ -53,6 +56,7 @@ struct node {
     struct cluster_service cluster;
     struct verify_service verify;
     struct backup_service backup;
+    struct log_service log_reads;
     struct reflection *reflection;
     struct metrics metrics;
     struct call_traces traces;

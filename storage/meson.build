@@ -31,6 +31,7 @@ storage_sources = [storage_log_sources, files(
   'state/overlay.c',
   'state/overlay_order.c',
   'state/pace.c', 'state/prefetch.c',
+  'state/read_ahead.c',
   'state/recent.c',
   'state/state_db.c',
   'state/state_db_interface.c',

@@ -29,7 +29,7 @@ not_sanitized = not sanitized ? [] : [
 # These have the same cases in both builds, and bound no time or memory that sanitizers would stretch. ./dev test --full runs them only
 # with sanitizers.
 sanitizers_suffice = [
-  'access', 'backup', 'bad_input', 'digest', 'discovery', 'disk_faults', 'files', 'gateway_queues', 'history', 'membership', 'metrics', 'startup',
+  'access', 'archive', 'archive_s3', 'backup', 'bad_input', 'digest', 'discovery', 'disk_faults', 'files', 'gateway_queues', 'history', 'membership', 'metrics', 'startup',
   'texts', 'watch',
 ]
 foreach name : sanitizers_suffice
@@ -43,6 +43,7 @@ test_support = include_directories('lib')
 subdir('unit/support/base')
 subdir('unit/support/tls')
 subdir('unit/support/trace')
+subdir('unit/archive')
 subdir('unit/ledger')
 subdir('unit/storage')
 subdir('unit/raft')
@@ -58,6 +59,7 @@ subdir('shelf')
 subdir('unit/jepsen')
 subdir('sim')
 subdir('integration')
+subdir('reports')
 subdir('clients')
 subdir('gateway')
 subdir('interop')
@@ -68,6 +70,7 @@ subdir('endurance')
 if not sanitized
   subdir('link')
   subdir('manual')
+  subdir('packages')
   subdir('tools')
 
   test('at-leisure', python,

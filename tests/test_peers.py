@@ -16,7 +16,7 @@ case $1 in
 --version) echo "holdfast 1" ;;
 playground) echo $$ >"$TMPDIR/../playground.pid"; echo "ready: here"; exec /bin/sleep 1000 ;;
 bench) [ ! -e "$0.hangs" ] || exec /bin/sleep 1000
-    echo '{"ops_per_s": 3000, "p50_ms": 0.5, "p99_ms": 2}' ;;
+    echo '{"ops_per_s": 3000, "p50_ms": 0.5, "p99_ms": 2, "errors": 0, "seconds": 1}' ;;
 esac
 """
 REDIS_SERVER = """#!/bin/sh
@@ -60,7 +60,7 @@ class Peers(unittest.TestCase):
             path.chmod(0o755)
 
     def start(self, *arguments):
-        command = [sys.executable, RUN, "--build", self.directory / "build", "--seconds", "1", *arguments]
+        command = [sys.executable, RUN, "--build", self.directory / "build", "--seconds", "1", "--loads", "orders", *arguments]
         environment = os.environ | {"PATH": str(self.programs), "TMPDIR": str(self.temporary), "PYTHONDONTWRITEBYTECODE": "1"}
         return subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, env=environment)
 
@@ -80,8 +80,8 @@ class Peers(unittest.TestCase):
         self.assertIn("round 2", output)
         medians = output.split("medians")[1]
         one, many = medians.index("one caller, one order a call"), medians.index("7 callers, one order a call")
-        self.assertRegex(medians[one:many], r"Redis .* 2,000 +1\.25 +3\.00 +Holdfast is 2\.50 times as fast")
-        self.assertRegex(medians[many:], r"Redis .* 2,000 +1\.25 +3\.00 +Holdfast is 1\.50 times as fast")
+        self.assertRegex(medians[one:many], r"Redis .* 2,000 +1\.25 +3\.00 +\d* +Holdfast is 2\.50 times as fast")
+        self.assertRegex(medians[many:], r"Redis .* 2,000 +1\.25 +3\.00 +\d* +Holdfast is 1\.50 times as fast")
         self.assert_nothing_left()
 
     def test_refused_orders_are_no_figure(self):
@@ -106,7 +106,7 @@ class Peers(unittest.TestCase):
             self.assert_nothing_left()
 
     def test_misuse(self):
-        for arguments in (["--only", "mongodb"], ["--rounds", "0"], ["--clients", "1000"]):
+        for arguments in (["--only", "mongodb"], ["--rounds", "0"], ["--clients", "1000"], ["--loads", "medium"], ["--retention", "0"]):
             self.assertEqual(self.run_to_end(*arguments)[0], 2)
         self.assertEqual(list(self.temporary.iterdir()), [])
 

@@ -326,6 +326,7 @@ def main() -> int:
         "options": lambda: daemon_options(build),
         "node metrics": lambda: metrics("node", "rpc", "support"),
         "gateway metrics": lambda: metrics("gateway"),
+        "archiver metrics": lambda: metrics("cluster/commands/archive"),
         "limits": limits,
     }
     stale = []

@@ -9,3 +9,8 @@ executable('etcd_load', 'etcd_load.c', '../../cluster/load/histogram.c', etcd_pr
   link_with: etcd_proto_lib,
   include_directories: '../../cluster',
   dependencies: [rpc_dep, protobuf_c, uv, math])
+
+holdfastd_short_retention = executable('holdfastd-short-retention', node_main, 'short_retention.c',
+  include_directories: '../../ledger',
+  link_args: '-Wl,--wrap=ledger_load_settings',
+  dependencies: node_dep)

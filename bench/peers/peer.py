@@ -24,6 +24,26 @@ class Form(enum.Enum):
 
 
 @dataclasses.dataclass(frozen=True)
+class Checkout:
+    """A Reserve of three random SKUs under a random UUID, followed by Deduct (80%), Release (10%) or expiry (10%). Every change of a stock
+    level adds a history row."""
+
+    skus: int
+    clients: int
+    seconds: int
+    ttl_seconds: int
+    retention_seconds: int = 0  # of orders and history; 0: forever
+
+    @property
+    def warm_up_seconds(self) -> int:
+        """After this time, holds expire and orders are purged as fast as they are created."""
+        return max(self.ttl_seconds, self.retention_seconds)
+
+    def __str__(self) -> str:
+        return f"checkout, {self.skus:,} SKUs" + (", purging" if self.retention_seconds else "")
+
+
+@dataclasses.dataclass(frozen=True)
 class Load:
     form: Form
     clients: int
@@ -38,6 +58,7 @@ class Figures:
     per_second: float  # orders, or reads
     p50_ms: float  # of a call
     p99_ms: float
+    cpu_us: float = 0  # processor time per order, of the servers and the load generator together; 0: not measured
 
 
 class Peer(abc.ABC):
@@ -61,3 +82,7 @@ class Peer(abc.ABC):
     @abc.abstractmethod
     def bear(self, load: Load) -> dict[str, Figures]:
         """By name, for it may have more than one answer to a form of load; empty if it has no equal."""
+
+    def check_out(self, place: Workplace, load: Checkout) -> dict[str, Figures]:
+        """Starts its servers with this catalogue, warms them up, and measures. Empty if it has no equal."""
+        return {}

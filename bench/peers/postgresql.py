@@ -1,10 +1,13 @@
-"""PostgreSQL: one server that syncs each commit before it answers. A reserve is a function; the load comes from pgbench."""
+"""PostgreSQL: one server that syncs each commit before it answers. A reserve is a function; the load comes from pgbench.
+
+A checkout is the functions of checkout.sql, called over a pool's few connections, while one more connection expires holds and purges.
+"""
 
 import os
 import pathlib
 import signal
 
-from peer import BATCH_CALLERS, BATCH_ORDERS, SKUS, Figures, Form, Load, Peer
+from peer import BATCH_CALLERS, BATCH_ORDERS, SKUS, Checkout, Figures, Form, Load, Peer
 from workplace import Workplace
 
 POOLED = 16  # connections of a pool, as many callers stand behind one: few processors do more with fewer
@@ -42,10 +45,25 @@ select reserve(:id::bigint + number, sku, 1) from
     Form.READS: f"\\set sku random(1, {SKUS})\nselect on_hand - reserved from stock where sku = :sku;\n",
 }
 
+CHECKOUT_SCHEMA = pathlib.Path(__file__).with_name("checkout.sql")
+CHECKOUT = """
+\\set a random(1, {skus})
+\\set b random(1, {skus})
+\\set c random(1, {skus})
+\\set fate random(0, 99)
+select reserve(gen_random_uuid(), array['bench-' || lpad(:a, 7, '0'), 'bench-' || lpad(:b, 7, '0'), 'bench-' || lpad(:c, 7, '0')],
+    array[1, 1, 1], '{ttl_seconds} s') as id \\gset
+\\if :fate < 80
+select close_order(:id, 'deducted');
+\\elif :fate < 90
+select close_order(:id, 'released');
+\\endif
+"""
+
 
 class PostgreSQL(Peer):
     name = "PostgreSQL"
-    setup = "one server; fsync and synchronous_commit on, shared_buffers 512 MB, max_wal_size 4 GB"
+    setup = "one server; fsync and synchronous_commit on, shared_buffers 2 GB, max_wal_size 4 GB"
     install = "apt-get install postgresql"
 
     def __init__(self) -> None:
@@ -54,7 +72,7 @@ class PostgreSQL(Peer):
         self.programs = [str(versions[-1] / name) if versions else name for name in ("postgres", "initdb", "psql", "pgbench")]
         self._postgres, self._initdb, self._psql, self._pgbench = self.programs
 
-    def open(self, place: Workplace, clients: int) -> None:
+    def _start(self, place: Workplace, clients: int) -> None:
         self._place = place
         self._loads = 0
         self._server = ["-h", "127.0.0.1", "-p", place.port, "-U", "postgres"]
@@ -67,19 +85,27 @@ class PostgreSQL(Peer):
         place.run(["setpriv", *privileges, self._initdb, "-D", data, "-U", "postgres", "--auth", "trust", "--encoding", "UTF8"])
         settings = {
             "listen_addresses": "127.0.0.1", "port": place.port, "unix_socket_directories": "", "max_connections": clients + 10,
-            "shared_buffers": "512MB", "max_wal_size": "4GB", "fsync": "on", "synchronous_commit": "on",
+            "shared_buffers": "2GB", "max_wal_size": "4GB", "fsync": "on", "synchronous_commit": "on",
         }  # fmt: skip
         words = [word for name, value in settings.items() for word in ("-c", f"{name}={value}")]
         place.serve([self._postgres, "-D", data, *words], signal.SIGQUIT, privileges)
         place.wait_until(lambda: "ready to accept connections" in (place.directory / "server-1.log").read_text())
-        place.run([self._psql, *self._server, "-v", "ON_ERROR_STOP=1", "-q", "postgres"], SCHEMA)
+        self._sql = [self._psql, *self._server, "-X", "-v", "ON_ERROR_STOP=1", "-q", "-d", "postgres"]
+
+    def open(self, place: Workplace, clients: int) -> None:
+        self._start(place, clients)
+        place.run(self._sql, SCHEMA)
 
     def _benchmark(self, form: Form, clients: int, seconds: int) -> Figures:
+        return self._run_script(SCRIPTS[form], BATCH_ORDERS if form is Form.BATCHES else 1, clients, seconds)
+
+    def _run_script(self, text: str, orders: int, clients: int, seconds: int) -> Figures:
+        """Each run of the script places so many orders."""
         self._loads += 1
         script = self._place.directory / "script.sql"
-        script.write_text(SCRIPTS[form])
+        script.write_text(text)
         log = self._place.directory / f"load-{self._loads}"
-        self._place.run([
+        _, cpu = self._place.measure([
             self._pgbench, *self._server, "--no-vacuum", "--protocol", "prepared", "--file", script, "--client", clients,
             "--jobs", min(clients, 2), "--time", seconds + WARM_UP_SECONDS, "--define", f"load={self._loads}", "--define", "order=0",
             "--log", "--log-prefix", log, "postgres",
@@ -89,8 +115,7 @@ class PostgreSQL(Peer):
         ended = [(int(call[4]) + int(call[5]) / 1e6, int(call[2]) / 1e3) for call in calls]
         begin = max(ended)[0] - seconds
         took = sorted(took_ms for at, took_ms in ended if at > begin)
-        orders = BATCH_ORDERS if form is Form.BATCHES else 1
-        return Figures(len(took) * orders / seconds, took[len(took) // 2], took[len(took) * 99 // 100])
+        return Figures(len(took) * orders / seconds, took[len(took) // 2], took[len(took) * 99 // 100], cpu * 1e6 / (len(calls) * orders))
 
     def bear(self, load: Load) -> dict[str, Figures]:
         if load.form is Form.ONE:
@@ -102,3 +127,17 @@ class PostgreSQL(Peer):
             # Without the time that a caller waits for a connection.
             figures[f"{self.name}, pool of {POOLED}"] = self._benchmark(load.form, POOLED, load.seconds)
         return figures
+
+    def check_out(self, place: Workplace, load: Checkout) -> dict[str, Figures]:
+        self._start(place, load.clients)
+        place.run([*self._sql, "-v", f"skus={load.skus}", "-f", CHECKOUT_SCHEMA])
+        if load.retention_seconds:
+            place.run([*self._sql, "-c", "create index on history (at)"])
+        place.serve([*self._sql, "-c", f"call sweep('{load.retention_seconds} s')"])
+        script = CHECKOUT.format(skus=load.skus, ttl_seconds=load.ttl_seconds)
+        connections = min(load.clients, POOLED)
+        self._run_script(script, 1, connections, load.warm_up_seconds)
+        place.run([*self._sql, "-c", "analyze orders, history"])  # as autovacuum would within a minute
+        figures = self._run_script(script, 1, connections, load.seconds)
+        place.check_running()
+        return {self.name: figures}

@@ -1,8 +1,13 @@
-"""Redis: one server that syncs its log before it answers. A reserve is a script; the load comes from redis-benchmark."""
+"""Redis: one server that syncs its log before it answers. A reserve is a script; the load comes from redis-benchmark.
+
+A checkout is the functions of go_load/checkout.lua, called by go_load: redis-benchmark cannot send two calls for the same order.
+"""
 
 import csv
+import pathlib
 
-from peer import BATCH_CALLERS, BATCH_ORDERS, SKUS, Figures, Form, Load, Peer
+from generator import run_generator
+from peer import BATCH_CALLERS, BATCH_ORDERS, SKUS, Checkout, Figures, Form, Load, Peer
 from workplace import Workplace
 
 # KEYS: the stock, the order. ARGV: how many.
@@ -18,6 +23,12 @@ return redis.call('DECRBY', KEYS[1], wanted)
 # redis-benchmark puts a number of twelve digits below SKUS here, each time another one.
 NUMBER = "__rand_int__"
 STOCK_UNITS = 10**12
+SET_CATALOGUE = f"""
+for sku = 1, tonumber(ARGV[1]) do
+    redis.call('HSET', string.format('stock:bench-%07d', sku), 'on_hand', '{STOCK_UNITS}', 'available', '{STOCK_UNITS}')
+end
+return 'done'
+"""
 
 
 class Redis(Peer):
@@ -26,12 +37,18 @@ class Redis(Peer):
     install = "apt-get install redis-server"
     programs = ["redis-server", "redis-benchmark", "redis-cli"]
 
-    def open(self, place: Workplace, clients: int) -> None:
+    def __init__(self, go_load: pathlib.Path | None) -> None:
+        self._go_load = go_load
+
+    def _start(self, place: Workplace) -> None:
         self._place = place
         self._runs = 0
         options = {"bind": "127.0.0.1", "port": place.port, "dir": place.directory, "appendonly": "yes", "appendfsync": "always", "save": ""}
         place.serve(["redis-server", *(word for name, value in options.items() for word in (f"--{name}", value))])
         place.wait_until(lambda: "Ready to accept connections" in (place.directory / "server-1.log").read_text())
+
+    def open(self, place: Workplace, clients: int) -> None:
+        self._start(place)
         self._script = place.run(["redis-cli", "-p", place.port, "SCRIPT", "LOAD", RESERVE]).strip()
         stocks = "".join(f"SET stock:{number:012} {STOCK_UNITS}\n" for number in range(SKUS))
         place.run(["redis-cli", "-p", place.port, "--pipe"], stocks)
@@ -44,9 +61,9 @@ class Redis(Peer):
         order = f"order:{self._runs}-" + 4 * NUMBER
         command = ["GET", stock] if reads else ["EVALSHA", self._script, "2", stock, order, "1"]
         port = self._place.port
-        printed = self._place.run(["redis-benchmark", "-h", "127.0.0.1", "-p", port, "-r", SKUS, "--csv", "-n", calls, *options, *command])
+        printed, cpu = self._place.measure(["redis-benchmark", "-h", "127.0.0.1", "-p", port, "-r", SKUS, "--csv", "-n", calls, *options, *command])
         row = next(csv.DictReader(line for line in printed.splitlines() if line.startswith('"')))
-        return Figures(float(row["rps"]), float(row["p50_latency_ms"]), float(row["p99_latency_ms"]))
+        return Figures(float(row["rps"]), float(row["p50_latency_ms"]), float(row["p99_latency_ms"]), cpu * 1e6 / calls)
 
     def bear(self, load: Load) -> dict[str, Figures]:
         stock = "stock:" + ("0" * 12 if load.form is Form.HOT else NUMBER)
@@ -59,3 +76,13 @@ class Redis(Peer):
         speed = self._benchmark(options, stock, reads, few).per_second
         speed = self._benchmark(options, stock, reads, max(few, int(speed / 2))).per_second
         return {self.name: self._benchmark(options, stock, reads, int(speed * load.seconds))}
+
+    def check_out(self, place: Workplace, load: Checkout) -> dict[str, Figures]:
+        if self._go_load is None:
+            return {}
+        self._start(place)
+        place.run(["redis-cli", "-e", "-p", place.port, "EVAL", SET_CATALOGUE, 0, load.skus])
+        command = [self._go_load, "--redis", f"127.0.0.1:{place.port}", "--clients", load.clients, "--skus", load.skus]
+        command += ["--ttl", f"{load.ttl_seconds}s", "--retention", f"{load.retention_seconds}s"]
+        run_generator(place, command, load.warm_up_seconds)
+        return {self.name: run_generator(place, command, load.seconds)}

@@ -52,6 +52,19 @@ def free_ports(first: int) -> int:
     raise Failure(f"there are no {PORTS} free ports in a row from {first} on")
 
 
+def family_cpu_seconds(parents: set[int]) -> float:
+    """The processor time of these processes and their descendants, including those that have ended."""
+    stats = {}
+    for path in pathlib.Path("/proc").glob("[0-9]*/stat"):
+        with contextlib.suppress(OSError):  # it has ended meanwhile
+            stats[int(path.parent.name)] = path.read_bytes().rpartition(b")")[2].split()
+    family, found = set(), parents & set(stats)
+    while found:
+        family |= found
+        found = {pid for pid, fields in stats.items() if int(fields[1]) in found}
+    return sum(int(ticks) for pid in family for ticks in stats[pid][11:15]) / os.sysconf("SC_CLK_TCK")
+
+
 class Workplace:
     def __init__(self, directory: pathlib.Path, first_port: int) -> None:
         self.directory = directory
@@ -94,6 +107,21 @@ class Workplace:
             told = "\n".join((result.stderr.strip() or result.stdout.strip()).splitlines()[-TOLD_LINES:])
             raise Failure(f"{pathlib.Path(words[0]).name} ended with {result.returncode}: {told}")
         return result.stdout
+
+    def measure(self, command: Sequence[object]) -> tuple[str, float]:
+        """What a load generator has printed, and the processor seconds that it and the servers have used meanwhile."""
+        before = self._cpu_seconds()
+        printed = self.run(command)
+        return printed, self._cpu_seconds() - before
+
+    def _cpu_seconds(self) -> float:
+        times = os.times()
+        return times.children_user + times.children_system + family_cpu_seconds({process.pid for process, _, _ in self._servers})
+
+    def check_running(self) -> None:
+        for process, _, log in self._servers:
+            if process.poll() is not None:
+                raise Failure(f"a server ended during the load; its last output:\n{log.read_text(errors='replace')[-1000:]}")
 
     def close(self) -> None:
         with undisturbed():

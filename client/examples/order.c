@@ -18,16 +18,13 @@
 static hf_verdict create_stock(hf_client *client, const char *sku)
 {
     /* Omitted fields are zero, which selects the default. */
-    hf_command command = {
-        .kind = HF_SET_STOCK,
-        .sku = sku,
-        .quantity = 100,
-        .has_expected_version = true, /* compare and set */
-        .expected_version = 0,        /* 0: only if the stock level does not exist */
-        .reason = "EXAMPLE",
-    };
+    hf_request request = HF_REQUEST(HF_SET_STOCK);
+    request.command.sku = sku;
+    request.command.has_expected_version = true; /* compare and set */
+    request.command.expected_version = 0;        /* 0: only if the stock level does not exist */
+    request.command.reason = "EXAMPLE";
     /* The last two arguments are the call options and the result. Both may be NULL. */
-    hf_verdict verdict = hf_call(client, &command, NULL, NULL);
+    hf_verdict verdict = hf_set_on_hand(client, &request, 100, NULL, NULL);
     /* The return value is the verdict. An existing stock level is fine here. */
     return verdict == HF_ALREADY_EXISTS ? HF_OK : verdict;
 }

@@ -43,6 +43,9 @@ type call struct {
 	deadline time.Time
 	attempt  time.Duration // how long one may take
 
+	isBatchable bool
+	encoded     []byte // the request, for a batch
+
 	attempts int
 	inDoubt  bool          // one of them may have been executed
 	told     time.Duration // the last one's node wants a pause of so long
@@ -59,9 +62,10 @@ func (c *connection) Invoke(ctx context.Context, method string, request, reply a
 		call.request = request.(proto.Message) // its copy has lost the mistake, and would be taken
 		return call.end(ErrInvalid)
 	}
-	if call.cause = checkRequest(call.request); call.cause != nil {
+	if call.encoded, call.cause = encode(call.request); call.cause != nil {
 		return call.end(ErrInvalid)
 	}
+	call.isBatchable = c.batcher != nil && isBatchable(ctx, call.request, options)
 	for {
 		if kind := call.client.interruption(ctx); kind != "" {
 			return call.end(kind)
@@ -118,13 +122,13 @@ func checkLines(request proto.Message) error {
 	return nil
 }
 
-// checkRequest finds what can't be sent. gRPC would tell it only when an attempt has begun, as it tells of one that a node may be executing.
-func checkRequest(request proto.Message) error {
+// encode also finds what can't be sent. gRPC would tell it only when an attempt has begun, as it tells of one that a node may be executing.
+func encode(request proto.Message) ([]byte, error) {
 	encoded, err := proto.Marshal(request)
 	if err == nil && len(encoded) > mostRequestBytes {
-		return fmt.Errorf("the request has %d bytes; the maximum is %d; split it into smaller requests", len(encoded), mostRequestBytes)
+		return nil, fmt.Errorf("the request has %d bytes; the maximum is %d; split it into smaller requests", len(encoded), mostRequestBytes)
 	}
-	return err
+	return encoded, err
 }
 
 func newCall(ctx context.Context, client *Client, method string, request proto.Message) *call {
@@ -153,6 +157,7 @@ func (call *call) doubt() {
 	if !call.isRead && !call.inDoubt {
 		call.inDoubt = true
 		sayResent(call.request)
+		call.encoded, _ = proto.Marshal(call.request) // it was encoded before, so this cannot fail
 	}
 }
 
@@ -173,17 +178,25 @@ func (call *call) end(kind Kind) error {
 	return failure
 }
 
+// outcome is the end of one attempt.
+type outcome struct {
+	result  result
+	refusal Kind          // with `refused`, the kind of error
+	pause   time.Duration // requested by an overloaded node
+	where   string        // the node's address; empty if no node was chosen
+	err     error
+}
+
 // try makes one attempt. With `refused` comes the kind of error that it is.
 func (call *call) try(ctx context.Context, reply any, options []grpc.CallOption) (result, Kind) {
 	client := call.client
-	began := time.Now()
-	until := began.Add(call.attempt)
+	until := time.Now().Add(call.attempt)
 	if until.After(call.deadline) {
 		until = call.deadline
 	}
 	attempt, cancel := context.WithDeadline(ctx, until)
 	defer cancel()
-	attempt, err := client.authorized(attempt)
+	token, err := client.tokenFor(attempt)
 	if err != nil {
 		call.where, call.cause = "", err
 		if ctx.Err() != nil { // the source was interrupted
@@ -191,23 +204,47 @@ func (call *call) try(ctx context.Context, reply any, options []grpc.CallOption)
 		}
 		return refused, ErrDenied
 	}
-	node, attempt := client.beginAttempt(attempt, call.isSpread, began)
-	if node == nil {
-		return refused, ErrClosed
+	var ended outcome
+	if client.isUnlimited.Load() && call.isBatchable && len(call.encoded) < maxBatchBytes {
+		ended = client.batcher.attempt(attempt, call, token, reply, options)
+	} else {
+		ended = call.send(attempt, token, reply, options)
 	}
-	call.attempts++
+	call.told = ended.pause
+	if ended.where != "" {
+		call.attempts++
+		call.keepWords(ended.result, ended.where, ended.err)
+	}
+	return ended.result, ended.refusal
+}
+
+// send makes an attempt in a request of its own.
+func (call *call) send(ctx context.Context, token string, reply any, options []grpc.CallOption) outcome {
+	began := time.Now()
+	node, ctx := call.client.beginAttempt(withToken(ctx, token), call.isSpread, began)
+	if node == nil {
+		return outcome{result: refused, refusal: ErrClosed}
+	}
+	check := func() error { return checkReply(call.request, reply) }
+	return call.client.invoke(ctx, node, began, call.method, call.request, reply, check, options)
+}
+
+// invoke sends a request to the node that beginAttempt chose, validates the reply with check, and ends the attempt.
+func (client *Client) invoke(ctx context.Context, node *endpoint, began time.Time, method string, request, reply any,
+	check func() error, options []grpc.CallOption) outcome {
 	var header, trailer metadata.MD
 	var from peer.Peer
 	own := []grpc.CallOption{grpc.Header(&header), grpc.Trailer(&trailer), grpc.Peer(&from)}
-	err = node.conn.Invoke(attempt, call.method, call.request, reply, append(own, options...)...)
+	err := node.conn.Invoke(ctx, method, request, reply, append(own, options...)...)
 	if err == nil {
-		err = checkReply(call.request, reply)
+		err = check()
 	}
 	last, refusal := classify(statusCode(err), evidence{isMarked: isNodesOwn(err, trailer), isSent: from.Addr != nil})
-	call.told = toldPause(last, trailer)
-	call.keepWords(last, node.address, err)
+	if isLimited := len(header[metadataLimited])+len(trailer[metadataLimited]) > 0; isLimited || last == answered {
+		client.isUnlimited.Store(!isLimited)
+	}
 	client.endAttempt(node, last, began, ctx.Err() == context.Canceled, reportOf(header, trailer))
-	return last, refusal
+	return outcome{result: last, refusal: refusal, pause: toldPause(last, trailer), where: node.address, err: err}
 }
 
 // keepWords is for the error, should this attempt be the last. One that has only run out of time says less than the one before.
@@ -243,19 +280,32 @@ var errNoReply = errors.New("invalid reply: it has no verdict")
 
 // checkReply: the ledger never leaves a verdict out, so an empty reply must not read as success.
 func checkReply(request proto.Message, reply any) error {
-	if executed, ok := reply.(*holdfastv1.ExecuteResponse); ok {
-		if len(executed.Results) != len(request.(*holdfastv1.ExecuteRequest).Commands) {
-			return errors.New("invalid reply: the number of results differs from the number of commands")
-		}
-		for _, each := range executed.Results {
-			if each.Verdict == holdfastv1.Verdict_VERDICT_UNSPECIFIED {
-				return errNoReply
-			}
-		}
+	if batch, ok := request.(*holdfastv1.ExecuteRequest); ok {
+		return checkResults(reply, len(batch.Commands))
 	}
 	judged, ok := reply.(interface{ GetVerdict() holdfastv1.Verdict })
 	if ok && judged.GetVerdict() == holdfastv1.Verdict_VERDICT_UNSPECIFIED {
 		return errNoReply
+	}
+	return nil
+}
+
+// checkResults validates the reply to an Execute or a BatchGetStock with count elements.
+func checkResults(reply any, count int) error {
+	if stocks, ok := reply.(*holdfastv1.BatchGetStockResponse); ok {
+		return checkEach(stocks.Stocks, count)
+	}
+	return checkEach(reply.(*holdfastv1.ExecuteResponse).Results, count)
+}
+
+func checkEach[R interface{ GetVerdict() holdfastv1.Verdict }](results []R, count int) error {
+	if len(results) != count {
+		return fmt.Errorf("invalid reply: it has %d results instead of %d", len(results), count)
+	}
+	for _, each := range results {
+		if each.GetVerdict() == holdfastv1.Verdict_VERDICT_UNSPECIFIED {
+			return errNoReply
+		}
 	}
 	return nil
 }
@@ -326,4 +376,11 @@ func (client *Client) endAttempt(node *endpoint, last result, began time.Time, w
 	} else {
 		client.endpoints.hasAnswered(node)
 	}
+}
+
+// timedOut records that an attempt in a batch ran out of time, so that its retry goes to another node.
+func (client *Client) timedOut(node *endpoint, began time.Time) {
+	client.lock.Lock()
+	defer client.lock.Unlock()
+	client.endpoints.hasFailed(node, began, time.Now())
 }

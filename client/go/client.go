@@ -5,8 +5,8 @@
 //	…
 //	result, err := client.Reserve(ctx, &holdfastv1.ReserveRequest{OrderId: "order-1", Lines: []*holdfastv1.Line{{Sku: "TEAPOT", Quantity: 2}}})
 //
-// Client has every method of the Ledger service (package holdfastv1). Refusals are returned in result.Verdict. Errors
-// have the type *Error.
+// Client has every method of the Ledger service (package holdfastv1). Refusals are returned in result.Verdict, and Check
+// turns them into errors. All other errors have the type *Error. Package holdfasttest starts a node for a test.
 package holdfast
 
 //go:generate ./generate
@@ -16,7 +16,9 @@ import (
 	"crypto/tls"
 	"fmt"
 	"math/rand"
+	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -39,23 +41,35 @@ type Options struct {
 	TLS *tls.Config
 	// The source of the authentication token, or nil for none. See Token and TokenFile.
 	Token TokenSource
-	// Additional gRPC options, such as interceptors that trace each attempt.
+	// Additional gRPC options, such as interceptors or a stats handler that trace each attempt. They may depend on each
+	// call's context, so a client with any DialOptions does not batch calls.
 	DialOptions []grpc.DialOption
 	// DisableLeaderHints restricts the client to the addresses given to Open; followers forward its commands. By
 	// default the client calls the leader directly, after it has verified in the background that the address in a
 	// follower's hint is reachable and leads to that leader.
 	DisableLeaderHints bool
+	// DisableBatching sends each call in a request of its own. By default, when two requests are in flight, further
+	// commands and GetStock calls wait up to 2 ms and are sent together.
+	DisableBatching bool
+	// Dialer opens the connections to nodes, for example through a tunnel. Default: TCP.
+	Dialer func(ctx context.Context, address string) (net.Conn, error)
 }
 
 // Client calls the ledger. It is safe for concurrent use, so one Client can serve a whole process.
 //
 // A call returns no later than its context ends. A stream from Watch resumes on another node after a failure.
+//
+// In a test, &Client{LedgerClient: mock} is a Client whose methods all call the mock.
 type Client struct {
 	holdfastv1.LedgerClient
 
 	timeout time.Duration
 	token   TokenSource
 	closing chan struct{} // closed by Close
+
+	batcher *batcher // nil if batching is off
+	// The last reply showed no rate limit. Nodes count a batch differently from its calls, so batching requires this.
+	isUnlimited atomic.Bool
 
 	lock      sync.Mutex // of all that follows
 	isClosed  bool
@@ -78,6 +92,9 @@ func Open(addresses string, options Options) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("holdfast: %w", err)
 	}
+	if !options.DisableBatching && len(options.DialOptions) == 0 {
+		client.batcher = &batcher{client: client, wait: maxBatchWait, queues: map[queueKey]*queue{}}
+	}
 	table.ignoresHints = options.DisableLeaderHints
 	client.endpoints = table
 	client.LedgerClient = holdfastv1.NewLedgerClient((*connection)(client))
@@ -88,7 +105,7 @@ func Open(addresses string, options Options) (*Client, error) {
 func (client *Client) Close() {
 	client.lock.Lock()
 	defer client.lock.Unlock()
-	if !client.isClosed {
+	if !client.isClosed && client.closing != nil { // a Client around a mock has nothing to close
 		client.isClosed = true
 		close(client.closing)
 		client.endpoints.close()
@@ -114,6 +131,9 @@ func (options *Options) dial(address string) (*grpc.ClientConn, error) {
 			Backoff:           backoff.Config{BaseDelay: 50 * time.Millisecond, Multiplier: 2, Jitter: 0.2, MaxDelay: time.Second},
 			MinConnectTimeout: 3 * time.Second,
 		}),
+	}
+	if options.Dialer != nil {
+		own = append(own, grpc.WithContextDialer(options.Dialer))
 	}
 	// passthrough: a name is looked up anew for each connection, for a node may come back under another address.
 	return grpc.NewClient("passthrough:///"+address, append(own, options.DialOptions...)...)

@@ -250,7 +250,7 @@ func TestManyAtOnce(t *testing.T) {
 			return &holdfastv1.CommandResult{Verdict: holdfastv1.Verdict_OK}, leaderIs(ctx, "c:1")
 		}
 	}
-	client := nodes.open(t, "a:1,b:1", Options{Timeout: time.Minute})
+	client := nodes.open(t, "a:1,b:1", Options{Timeout: time.Minute, DisableBatching: true})
 	var all sync.WaitGroup
 	for i := 0; i < 50; i++ {
 		all.Add(1)

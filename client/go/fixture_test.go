@@ -75,12 +75,12 @@ func newClusterWith(t *testing.T, options []grpc.ServerOption, addresses ...stri
 // open returns a client for which an address that is no node's is a machine that refuses connections.
 func (nodes cluster) open(t *testing.T, addresses string, options Options) *Client {
 	t.Helper()
-	options.DialOptions = append(options.DialOptions, grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
+	options.Dialer = func(ctx context.Context, address string) (net.Conn, error) {
 		if each, ok := nodes[address]; ok {
 			return each.listener.DialContext(ctx)
 		}
 		return nil, &net.OpError{Op: "dial", Err: net.UnknownNetworkError("nobody is there")}
-	}))
+	}
 	client, err := Open(addresses, options)
 	if err != nil {
 		t.Fatal(err)

@@ -31,20 +31,33 @@ func TokenFile(path string) TokenSource {
 	}
 }
 
-// authorized adds the token to what an attempt says. The errors are statuses, as a node's would be.
-func (client *Client) authorized(ctx context.Context) (context.Context, error) {
+// tokenFor returns the token for an attempt, or "" if the client has none. The errors are statuses, as a node's would be.
+func (client *Client) tokenFor(ctx context.Context) (string, error) {
 	if client.token == nil {
-		return ctx, nil
+		return "", nil
 	}
 	token, err := client.token(ctx)
 	if err != nil {
-		return nil, status.Errorf(codes.Unauthenticated, "cannot get the token: %v", err)
+		return "", status.Errorf(codes.Unauthenticated, "cannot get the token: %v", err)
 	}
 	isWrong := func(letter rune) bool { return letter <= ' ' || letter > '~' }
 	if token == "" || strings.IndexFunc(token, isWrong) >= 0 {
-		return nil, status.Error(codes.Unauthenticated, "the token is empty, or contains white space or invalid characters")
+		return "", status.Error(codes.Unauthenticated, "the token is empty, or contains white space or invalid characters")
 	}
-	return metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+token), nil
+	return token, nil
+}
+
+func withToken(ctx context.Context, token string) context.Context {
+	if token == "" {
+		return ctx
+	}
+	return metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+token)
+}
+
+// authorized adds the client's token to the outgoing metadata.
+func (client *Client) authorized(ctx context.Context) (context.Context, error) {
+	token, err := client.tokenFor(ctx)
+	return withToken(ctx, token), err
 }
 
 // TLSFiles builds Options.TLS from PEM files: the trusted CAs ("" for the system's), and a client certificate and key

@@ -4,6 +4,8 @@
  *
  * A reply that is none: a backup without a name or files, a part without bytes.
  */
+#include <stdlib.h>
+
 #include "background.h"
 #include "codec/decode_parts.h"
 #include "holdfast/v1/cluster.pb-c.h"
@@ -25,14 +27,20 @@ static bool encode(struct request *request, const char *backup_id, const Protobu
 
 /* ---- beginning ---- */
 
-static void fill_backup(hf_backup *backup, struct arena *arena,
+static void fill_backup(hf_incremental_backup *whole, struct arena *arena,
                         const Holdfast__V1__BeginBackupResponse *reply)
 {
+    hf_backup *backup = &whole->backup;
+    hf_file_identity *identities = arena_zalloc_array(arena, reply->n_files, sizeof(*identities));
     hf_backup_file *files = arena_zalloc_array(arena, reply->n_files, sizeof(*files));
     for (size_t i = 0; i < reply->n_files; i++) {
         files[i] =
             (hf_backup_file){decode_text(arena, reply->files[i]->name), reply->files[i]->size};
+        if (reply->files[i]->identity.len == sizeof identities[i].bytes) {
+            memcpy(identities[i].bytes, reply->files[i]->identity.data, sizeof identities[i].bytes);
+        }
     }
+    whole->identities = identities;
     backup->backup_id = decode_text(arena, reply->backup_id);
     backup->node_id = reply->node_id;
     backup->cluster_id = decode_text(arena, reply->cluster_id);
@@ -57,7 +65,7 @@ static hf_verdict decode_backup(void *object, struct bytes reply, uint32_t attem
         backup->verdict = HF_OK;
         backup->message = hf_verdict_text(HF_OK);
         backup->attempts = attempts;
-        fill_backup(backup, object_arena(object), message);
+        fill_backup(object, object_arena(object), message);
     }
     arena_free(&scratch.arena);
     return good ? HF_OK : HF_VERDICT_UNSPECIFIED;
@@ -72,17 +80,30 @@ static void fail_backup(void *object, const struct reply_failure *failure)
 }
 
 /* Another one that nobody reads is removed by its node. */
-static const struct reply_shape REPLY_BACKUP = {sizeof(hf_backup), true, decode_backup, fail_backup,
-                                                .says_resent = false};
+static const struct reply_shape REPLY_BACKUP = {sizeof(hf_incremental_backup), true, decode_backup,
+                                                fail_backup, .says_resent = false};
 
-hf_verdict hf_begin_backup(hf_client *client, const char *endpoint, const hf_call_options *options,
-                           hf_backup **out)
+/* An hf_incremental_backup begins with an hf_backup, so `out` may point to either. */
+static hf_verdict begin(hf_client *client, const char *endpoint, const hf_call_options *options,
+                        void *out)
 {
     struct request request;
     if (request_begin(&request, client, REQUEST_WAITS, &REPLY_BACKUP, ROOM_BYTES)) {
         request_ask_only(&request, endpoint);
     }
     return request_wait(&request, METHOD_PATH(begin_backup), options, out);
+}
+
+hf_verdict hf_begin_backup(hf_client *client, const char *endpoint, const hf_call_options *options,
+                           hf_backup **out)
+{
+    return begin(client, endpoint, options, (void *)out);
+}
+
+hf_verdict hf_begin_incremental_backup(hf_client *client, const char *endpoint,
+                                       const hf_call_options *options, hf_incremental_backup **out)
+{
+    return begin(client, endpoint, options, (void *)out);
 }
 
 /* ---- bytes ---- */
@@ -187,6 +208,43 @@ hf_verdict hf_finish_backup(hf_client *client, const char *endpoint, const char 
                             const hf_call_options *options, hf_backup_part **out)
 {
     return finish(client, endpoint, backup_id, false, options, out);
+}
+
+static bool encode_skipped(struct request *request, const char *backup_id,
+                           const hf_skipped_file *skipped, size_t count)
+{
+    if (count > LIMIT_CHECKPOINT_FILES || (count > 0 && skipped == NULL)) {
+        return error_set(&request->error, "skipped is NULL or has more than %d files",
+                         LIMIT_CHECKPOINT_FILES);
+    }
+    Holdfast__V1__FinishBackupRequest message = HOLDFAST__V1__FINISH_BACKUP_REQUEST__INIT;
+    Holdfast__V1__SkippedFile *files = memory_alloc((count + 1) * sizeof *files);
+    message.backup_id = (char *)backup_id;
+    message.n_skipped = count;
+    message.skipped = memory_alloc((count + 1) * sizeof *message.skipped);
+    for (size_t i = 0; i < count; i++) {
+        holdfast__v1__skipped_file__init(&files[i]);
+        files[i].file = skipped[i].file;
+        files[i].checksum = skipped[i].checksum;
+        message.skipped[i] = &files[i];
+    }
+    bool encoded = encode(request, backup_id, &message.base);
+    free((void *)message.skipped);
+    free(files);
+    return encoded;
+}
+
+hf_verdict hf_finish_incremental_backup(hf_client *client, const char *endpoint,
+                                        const char *backup_id, const hf_skipped_file *skipped,
+                                        size_t skipped_count, const hf_call_options *options,
+                                        hf_backup_part **out)
+{
+    struct request request;
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_END, ROOM_BYTES)) {
+        request_check(&request, encode_skipped(&request, backup_id, skipped, skipped_count));
+        request_ask_only(&request, endpoint);
+    }
+    return request_wait(&request, METHOD_PATH(finish_backup), options, out);
 }
 
 hf_verdict hf_abandon_backup(hf_client *client, const char *endpoint, const char *backup_id,

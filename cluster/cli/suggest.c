@@ -80,7 +80,7 @@ static const struct command_option *option_before(const struct command_syntax *s
 
 static bool names_a_file(const char *value_name)
 {
-    static const char *const names[] = {"FILE", "[FILE", "DIR", "PROGRAM"};
+    static const char *const names[] = {"FILE", "[FILE", "DIR", "DEST", "PROGRAM"};
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         if (strncmp(value_name, names[i], strlen(names[i])) == 0) {
             return true;
@@ -134,8 +134,11 @@ int suggest(int argc, char **argv)
     const struct subcommand *entry = argc > 1 ? verbs_find(argc - 1, argv, &words) : NULL;
     if (entry != NULL && !helps) {
         struct cursor cursor = {argc - words, argv + words};
+        if (cursor.argc == 1 && verbs_have_noun(entry->name)) { /* "archive", and "archive list" */
+            offer_verbs(argc - 1, argv, argv[argc - 1]);
+        }
         subcommand_describe(entry, offer_arguments, &cursor);
-    } else if (argc > 0 && entry == NULL) {
+    } else if (argc > 0 && (entry == NULL || (argc == 2 && verbs_have_noun(entry->name)))) {
         offer_verbs(argc - 1, argv, argv[argc - 1]);
         if (argc == 1 && !helps) {
             offer(argv[0], "help", "Show help for a command");

@@ -53,6 +53,13 @@
     X(NULL, transfer_receive) \
     X(NULL, transfer_cancel) \
     X(NULL, transfer_list) \
+    X("Reports", report_best_sellers) \
+    X(NULL, report_turnover) \
+    X(NULL, report_abc) \
+    X(NULL, report_reorder) \
+    X(NULL, report_accuracy) \
+    X(NULL, report_rates) \
+    X(NULL, report_value) \
     X("Bulk data and change feed", batch) \
     X(NULL, watch) \
     X(NULL, import) \
@@ -70,6 +77,9 @@
     X(NULL, user_token_add) \
     X(NULL, user_token_remove) \
     X("Cluster administration", backup) \
+    X(NULL, archive) \
+    X(NULL, archive_list) \
+    X(NULL, archive_check) \
     X(NULL, cluster_prepare) \
     X(NULL, cluster_init) \
     X(NULL, cluster_status) \
@@ -134,15 +144,19 @@ static int words_of(const char *name, int argc, char *const *argv)
     return 0;
 }
 
+/* The longest name wins: "archive list" over "archive". */
 const struct subcommand *verbs_find(int argc, char *const *argv, int *words)
 {
+    const struct subcommand *found = NULL;
+    *words = 0;
     for (const struct verb_entry *entry = verbs; entry->subcommand != NULL; entry++) {
-        *words = words_of(entry->subcommand->name, argc, argv);
-        if (*words != 0) {
-            return entry->subcommand;
+        int count = words_of(entry->subcommand->name, argc, argv);
+        if (count > *words) {
+            found = entry->subcommand;
+            *words = count;
         }
     }
-    return NULL;
+    return found;
 }
 
 /* The nearest of one noun's verbs. */

@@ -122,6 +122,17 @@ void sheet_uint(struct sheet *sheet, uint64_t value)
     end_cell(sheet);
 }
 
+void sheet_number(struct sheet *sheet, const char *digits)
+{
+    begin_cell(sheet);
+    if (sheet->as_json) {
+        json_put_digits(&sheet->json, digits);
+    } else {
+        buffer_append_bytes(&sheet->line, bytes_of_string(digits));
+    }
+    end_cell(sheet);
+}
+
 void sheet_none(struct sheet *sheet)
 {
     (sheet->as_json ? begin_row : begin_cell)(sheet);

@@ -32,6 +32,8 @@ void sheet_begin(struct sheet *sheet, FILE *out, bool as_json, const char *const
 void sheet_text(struct sheet *sheet, const char *text);
 void sheet_int(struct sheet *sheet, int64_t value);
 void sheet_uint(struct sheet *sheet, uint64_t value);
+/* A number that is already formatted, such as 12.50. */
+void sheet_number(struct sheet *sheet, const char *digits);
 /* An empty cell, and no member of JSON. */
 void sheet_none(struct sheet *sheet);
 /* 2026-11-20T07:35:00.125Z; 0: as sheet_none. */

@@ -6,6 +6,9 @@
  * of them in one Execute), or, for --reads percent of the calls, the same number of stock reads.
  * Callers live in callbacks on the library's thread, so a thousand of them cost no thread.
  *
+ * With --workload checkout, a Reserve has three lines and a random UUID, and a second call then
+ * deducts or releases most orders. The two calls count as one operation.
+ *
  * With --rate calls have their turns: a caller that is early waits for the main thread.
  *
  * Latency is per call, from hf_submit to its callback, or from its turn: a call that has to wait
@@ -35,6 +38,15 @@
 #define SKU_BYTES       32
 #define ORDER_ID_BYTES  64
 
+/* The remaining checkouts are abandoned, and their holds expire. */
+#define CHECKOUT_LINES             3
+#define CHECKOUT_PAID_PERCENT      80
+#define CHECKOUT_CANCELLED_PERCENT 10
+#define CHECKOUT_TTL_MS            20000
+
+enum workload { WORKLOAD_RESERVE, WORKLOAD_CHECKOUT };
+static const char *const workload_names[] = {"reserve", "checkout", NULL};
+
 struct bench {
     struct verb *verb;
     int64_t batch;
@@ -45,9 +57,11 @@ struct bench {
     int64_t rate; /* commands a second; 0: as fast as it goes */
     int64_t reads_percent;
     bool reads_stale;
+    bool keeps_stock;
+    int64_t ttl_ms; /* 0: the workload's default */
+    int workload;
     int distribution_kind;
     struct distribution distribution;
-    char (*skus)[SKU_BYTES];
     uint64_t stocks_index; /* when all of them were set */
     uint64_t run_id;       /* makes the order ids of two runs differ */
     uint64_t start_ns;
@@ -74,9 +88,11 @@ struct caller {
     uint64_t begin_ns; /* of the call under way: sent, or its turn */
     struct caller *next_waiting;
     hf_command *commands; /* batch of each */
-    hf_line *lines;
+    hf_command *endings;  /* the Deducts and Releases of checkouts */
     hf_stock_key *keys;
     char (*order_ids)[ORDER_ID_BYTES];
+    hf_line *lines; /* order_lines() for each command, as are the SKUs */
+    char (*skus)[SKU_BYTES];
 };
 
 /* ---- the way of a caller ---- */
@@ -93,7 +109,19 @@ static void count_error(struct bench *bench, hf_verdict verdict, const char *mes
     bench->errors += count;
 }
 
-static void on_reserves_done(void *user, hf_results *results)
+/* Ends the caller. If `rc` is negative, so many commands could not be submitted. */
+static void caller_end(struct caller *caller, int rc, uint64_t count)
+{
+    struct bench *bench = caller->bench;
+    pthread_mutex_lock(&bench->completion.lock);
+    if (rc < 0) {
+        count_error(bench, (hf_verdict)rc, hf_last_error(), count);
+    }
+    completion_leave(&bench->completion);
+    pthread_mutex_unlock(&bench->completion.lock);
+}
+
+static void on_commands_done(void *user, hf_results *results)
 {
     struct caller *caller = user;
     struct bench *bench = caller->bench;
@@ -111,6 +139,42 @@ static void on_reserves_done(void *user, hf_results *results)
     pthread_mutex_unlock(&bench->completion.lock);
     hf_free(results);
     caller_advance(caller);
+}
+
+/* Deducts, releases or abandons each order that was reserved. */
+static void on_checkouts_reserved(void *user, hf_results *results)
+{
+    struct caller *caller = user;
+    struct bench *bench = caller->bench;
+    size_t count = 0;
+    pthread_mutex_lock(&bench->completion.lock);
+    for (size_t i = 0; i < results->count; i++) {
+        uint64_t fate = random_below(&caller->random, 100);
+        if (results->items[i].verdict != HF_OK) {
+            count_error(bench, results->items[i].verdict, results->items[i].message, 1);
+        } else if (fate < CHECKOUT_PAID_PERCENT) {
+            caller->endings[count++] = (hf_command){
+                .kind = HF_DEDUCT, .order_id = caller->order_ids[i], .reacquire = true};
+        } else if (fate < CHECKOUT_PAID_PERCENT + CHECKOUT_CANCELLED_PERCENT) {
+            caller->endings[count++] =
+                (hf_command){.kind = HF_RELEASE, .order_id = caller->order_ids[i]};
+        } else {
+            bench->acknowledged++;
+        }
+    }
+    if (count == 0) {
+        histogram_record(&bench->latency, clock_now_ns() - caller->begin_ns);
+    }
+    pthread_mutex_unlock(&bench->completion.lock);
+    hf_free(results);
+    if (count == 0) {
+        caller_advance(caller);
+        return;
+    }
+    int rc = hf_submit(bench->verb->client, caller->endings, count, NULL, on_commands_done, caller);
+    if (rc < 0) {
+        caller_end(caller, rc, count);
+    }
 }
 
 static void on_reads_done(void *user, hf_stock_list *list)
@@ -135,18 +199,37 @@ static void on_reads_done(void *user, hf_stock_list *list)
     caller_advance(caller);
 }
 
-static const char *draw_sku(struct caller *caller)
+static size_t order_lines(const struct bench *bench)
 {
-    struct bench *bench = caller->bench;
-    return bench->skus[distribution_draw(&bench->distribution, &caller->random)];
+    return bench->workload == WORKLOAD_CHECKOUT ? CHECKOUT_LINES : 1;
+}
+
+static void name_sku(char sku[SKU_BYTES], size_t rank)
+{
+    snprintf(sku, SKU_BYTES, "bench-%07zu", rank + 1);
+}
+
+static void draw_skus(struct caller *caller, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        name_sku(caller->skus[i], distribution_draw(&caller->bench->distribution, &caller->random));
+    }
+}
+
+/* A version 4 UUID. */
+static void draw_uuid(char id[ORDER_ID_BYTES], struct random *random)
+{
+    uint64_t high = random_next(random);
+    uint64_t low = random_next(random);
+    snprintf(id, ORDER_ID_BYTES, "%08x-%04x-4%03x-%04x-%012" PRIx64, (unsigned)(high >> 32),
+             (unsigned)(high >> 16 & 0xffff), (unsigned)(high & 0xfff),
+             (unsigned)(0x8000 | low >> 50), low & UINT64_C(0xffffffffffff));
 }
 
 static int submit_reads(struct caller *caller)
 {
     size_t count = (size_t)caller->bench->batch;
-    for (size_t i = 0; i < count; i++) {
-        caller->keys[i].sku = draw_sku(caller);
-    }
+    draw_skus(caller, count);
     const hf_call_options stale = {.consistency = HF_STALE,
                                    .min_log_index = caller->bench->stocks_index};
     return hf_submit_get_stocks(caller->bench->verb->client, caller->keys, count,
@@ -155,14 +238,21 @@ static int submit_reads(struct caller *caller)
 
 static int submit_reserves(struct caller *caller)
 {
-    size_t count = (size_t)caller->bench->batch;
+    struct bench *bench = caller->bench;
+    size_t count = (size_t)bench->batch;
+    bool is_checkout = bench->workload == WORKLOAD_CHECKOUT;
+    draw_skus(caller, count * order_lines(bench));
     for (size_t i = 0; i < count; i++) {
-        caller->lines[i].sku = draw_sku(caller);
-        snprintf(caller->order_ids[i], ORDER_ID_BYTES, "bench-%016" PRIx64 "-%" PRIu32 "-%" PRIu64,
-                 caller->bench->run_id, caller->number, caller->next_order++);
+        if (is_checkout) {
+            draw_uuid(caller->order_ids[i], &caller->random);
+        } else {
+            snprintf(caller->order_ids[i], ORDER_ID_BYTES,
+                     "bench-%016" PRIx64 "-%" PRIu32 "-%" PRIu64, bench->run_id, caller->number,
+                     caller->next_order++);
+        }
     }
-    return hf_submit(caller->bench->verb->client, caller->commands, count, NULL, on_reserves_done,
-                     caller);
+    return hf_submit(bench->verb->client, caller->commands, count, NULL,
+                     is_checkout ? on_checkouts_reserved : on_commands_done, caller);
 }
 
 /* The call, or the end. The lock must not be held. */
@@ -176,12 +266,7 @@ static void caller_send(struct caller *caller)
         rc = reads ? submit_reads(caller) : submit_reserves(caller);
     }
     if (over || rc < 0) {
-        pthread_mutex_lock(&bench->completion.lock);
-        if (rc < 0) {
-            count_error(bench, (hf_verdict)rc, hf_last_error(), (uint64_t)bench->batch);
-        }
-        completion_leave(&bench->completion);
-        pthread_mutex_unlock(&bench->completion.lock);
+        caller_end(caller, rc, (uint64_t)bench->batch);
     }
 }
 
@@ -239,9 +324,11 @@ static uint64_t send_waiting(struct bench *bench)
 static bool set_stocks_call(struct bench *bench, size_t first, size_t count)
 {
     hf_command *commands = memory_zalloc(count * sizeof *commands);
+    char(*skus)[SKU_BYTES] = memory_alloc(count * sizeof *skus);
     for (size_t i = 0; i < count; i++) {
+        name_sku(skus[i], first + i);
         commands[i].kind = HF_SET_STOCK;
-        commands[i].sku = bench->skus[first + i];
+        commands[i].sku = skus[i];
         commands[i].quantity = STOCK_UNITS;
     }
     hf_results *results;
@@ -256,16 +343,13 @@ static bool set_stocks_call(struct bench *bench, size_t first, size_t count)
     bench->stocks_index = verdict == HF_OK ? results->items[count - 1].log_index : 0;
     hf_free(results);
     free(commands);
+    free(skus);
     return verdict == HF_OK;
 }
 
 static bool set_stocks(struct bench *bench)
 {
     size_t total = (size_t)bench->sku_count;
-    bench->skus = memory_alloc(total * sizeof *bench->skus);
-    for (size_t i = 0; i < total; i++) {
-        snprintf(bench->skus[i], SKU_BYTES, "bench-%07zu", i + 1);
-    }
     for (size_t first = 0; first < total; first += STOCKS_PER_CALL) {
         size_t left = total - first;
         progress_show(first, total, readable_words(total, "stock level set", "stock levels set"));
@@ -279,22 +363,30 @@ static bool set_stocks(struct bench *bench)
 static void caller_init(struct caller *caller, struct bench *bench, size_t number)
 {
     size_t batch = (size_t)bench->batch;
+    size_t lines = order_lines(bench);
+    int64_t default_ttl_ms = bench->workload == WORKLOAD_CHECKOUT ? CHECKOUT_TTL_MS : 0;
     *caller = (struct caller){
         .bench = bench,
         .number = (uint32_t)number,
         .random = {bench->run_id + number},
         .commands = memory_zalloc(batch * sizeof *caller->commands),
-        .lines = memory_zalloc(batch * sizeof *caller->lines),
+        .endings = memory_zalloc(batch * sizeof *caller->endings),
         .keys = memory_zalloc(batch * sizeof *caller->keys),
         .order_ids = memory_zalloc(batch * sizeof *caller->order_ids),
+        .lines = memory_zalloc(batch * lines * sizeof *caller->lines),
+        .skus = memory_zalloc(batch * lines * sizeof *caller->skus),
     };
+    for (size_t i = 0; i < batch * lines; i++) {
+        caller->lines[i] = (hf_line){.sku = caller->skus[i], .quantity = 1};
+    }
     for (size_t i = 0; i < batch; i++) {
-        caller->lines[i].quantity = 1;
+        caller->keys[i].sku = caller->skus[i];
         caller->commands[i] = (hf_command){
             .kind = HF_RESERVE,
             .order_id = caller->order_ids[i],
-            .lines = &caller->lines[i],
-            .line_count = 1,
+            .lines = &caller->lines[i * lines],
+            .line_count = lines,
+            .ttl_ms = bench->ttl_ms != 0 ? bench->ttl_ms : default_ttl_ms,
         };
     }
 }
@@ -302,7 +394,9 @@ static void caller_init(struct caller *caller, struct bench *bench, size_t numbe
 static void caller_free(struct caller *caller)
 {
     free(caller->commands);
+    free(caller->endings);
     free(caller->lines);
+    free(caller->skus);
     free(caller->keys);
     free(caller->order_ids);
 }
@@ -371,7 +465,7 @@ static void run(struct bench *bench)
         verb_fail(verb, EXIT_CODE_USAGE, "cannot generate a run id: %s", strerror(errno));
         return;
     }
-    if (!verb_connect(verb) || !set_stocks(bench)) {
+    if (!verb_connect(verb) || (!bench->keeps_stock && !set_stocks(bench))) {
         return;
     }
     distribution_make(&bench->distribution, (enum distribution_kind)bench->distribution_kind,
@@ -412,19 +506,24 @@ static void run_bench(struct verb *verb)
     } else {
         run(&bench);
     }
-    verb_disconnect(verb); /* ends the library's thread before what it uses is freed */
-    free(bench.skus);
+    verb_disconnect(verb);
 }
 
 const struct subcommand bench_subcommand = {
     .name = "bench",
     .title = "Measure throughput and latency",
-    .summary = "Measure throughput and latency by reserving one unit per command. Sets the "
-               "stock of the SKUs bench-0000001, ... and leaves its orders to expire.",
-    .details = "--inflight sets the number of concurrent calls per client, and --batch the "
+    .summary = "Measure throughput and latency by placing orders. Sets the stock of the SKUs "
+               "bench-0000001, ... and leaves its orders in the ledger.",
+    .details = "The reserve workload reserves one unit per order. The checkout workload reserves "
+               "three SKUs under a random UUID, and then deducts 80% of the orders, releases 10% "
+               "and lets 10% expire. A whole checkout counts as one operation.\n\n"
+               "--inflight sets the number of concurrent calls per client, and --batch the "
                "number of commands per call. A refused command counts as an error.",
-    .examples = "holdfast bench --clients 16 --duration 30s\n",
+    .examples = "holdfast bench --clients 16 --duration 30s\n"
+                "holdfast bench --workload checkout --skus 2000000 --duration 1m\n",
     .options = OPTIONS(
+        CHOICE_OPTION("workload", &bench.workload, "W", workload_names,
+                      "Kind of order: reserve or checkout"),
         NUMBER_OPTION("batch", &bench.batch, "B", 1, LIMIT_BATCH_COMMANDS, "Commands per call"),
         NUMBER_OPTION("clients", &bench.clients, "C", 1, LIMIT_LOAD_CALLERS,
                       "Number of independent clients"),
@@ -432,12 +531,15 @@ const struct subcommand bench_subcommand = {
                       "Concurrent calls per client"),
         NUMBER_OPTION("skus", &bench.sku_count, "N", 1, LIMIT_LOAD_SKUS,
                       "Number of SKUs to order from"),
+        FLAG_OPTION("keep-stock", &bench.keeps_stock, "Use the stock that an earlier run has set"),
+        DURATION_OPTION("ttl", &bench.ttl_ms, 1000, INT64_C(86400000) * LIMIT_TTL_DAYS,
+                        "Duration of each hold (default: 20s for a checkout, else default_ttl)"),
         CHOICE_OPTION("distribution", &bench.distribution_kind, "D", distribution_names,
                       "SKU distribution: uniform, zipf (exponent 0.99) or hot (one SKU)"),
         DURATION_OPTION("duration", &bench.duration_ms, 100, INT64_C(24) * 3600 * 1000,
                         "Length of the run, such as 30s or 5m"),
         NUMBER_OPTION("rate", &bench.rate, "R", 0, LIMIT_LOAD_RATE,
-                      "Commands per second; 0 means unlimited"),
+                      "Operations per second; 0 means unlimited"),
         NUMBER_OPTION("reads", &bench.reads_percent, "PCT", 0, 100,
                       "Percentage of calls that read a stock level"),
         FLAG_OPTION("stale", &bench.reads_stale, "Use stale reads, spread over all nodes")),

@@ -117,6 +117,12 @@ void json_put_decimal(struct json *json, double value, int digits)
     buffer_printf(json->out, "%.*f", digits, value);
 }
 
+void json_put_digits(struct json *json, const char *digits)
+{
+    begin_value(json);
+    buffer_append_bytes(json->out, bytes_of_string(digits));
+}
+
 void json_field_text(struct json *json, const char *key, const char *text)
 {
     json_key(json, key);

@@ -33,6 +33,7 @@ void json_put_bool(struct json *json, bool value);
 void json_put_null(struct json *json);
 void json_put_string(struct json *json, const char *text); /* NULL reads as "" */
 void json_put_decimal(struct json *json, double value, int digits);
+void json_put_digits(struct json *json, const char *digits); /* a formatted number */
 void json_put_timestamp(struct json *json, int64_t time_ms); /* as json_field_time */
 void json_put_duration(struct json *json, int64_t ms);       /* "0.151s" */
 

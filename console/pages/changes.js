@@ -1,8 +1,8 @@
 // What happens, as it happens; and what has happened before, page by page.
 import { el, fill } from '../dom.js';
 import { historyTable } from '../history.js';
-import { List } from '../list.js';
-import { heading } from '../page.js';
+import { List, MAX_ARRANGED_ROWS } from '../list.js';
+import { heading, panel } from '../page.js';
 import { name, nameText, number } from '../words.js';
 
 /** @typedef {import('../messages.d.ts').HistoryRow} HistoryRow */
@@ -13,18 +13,18 @@ const SHOWN_MOST = 200;
 /** @param {HistoryRow} row */
 const keyOf = (row) => `${row.logIndex}.${row.sub}`;
 
-/** Each once, the newest first. @param {HistoryRow[]} rows */
-function merge(rows) {
+/** Each once, the newest first. @param {HistoryRow[]} rows @param {number} [most] */
+function merge(rows, most = SHOWN_MOST) {
   const each = new Map(rows.map((row) => [keyOf(row), row]));
-  return [...each.values()].sort((a, b) => Number(b.logIndex) - Number(a.logIndex) || b.sub - a.sub).slice(0, SHOWN_MOST);
+  return [...each.values()].sort((a, b) => Number(b.logIndex) - Number(a.logIndex) || b.sub - a.sub).slice(0, most);
 }
 
-/** Of everything, or of one stock. @param {import('../address.js').Address} address @returns {import('../page.js').Page} */
-export function changesPage(address) {
+/** Of everything, or of one stock. @param {import('../address.js').Address} address @param {() => void} again @returns {import('../page.js').Page} */
+export function changesPage(address, again) {
   const sku = address.query.get('sku') ?? '';
   const warehouse = Number(address.query.get('warehouse') ?? 0);
   const table = historyTable('Changes', sku ? ['SKU', 'Warehouse'] : []);
-  const list = new List(address, table);
+  const list = new List(address, table, again);
   let isHeld = false;
   /** What has come since. @type {HistoryRow[]} */
   let waiting = [];
@@ -34,35 +34,34 @@ export function changesPage(address) {
     isHeld = !isHeld;
     const rows = waiting;
     waiting = [];
-    take(rows);
+    void take(rows);
   }
 
   /** @param {HistoryRow[]} rows that follow those that are shown */
-  function take(rows) {
+  async function take(rows) {
     if (isHeld) {
       waiting = merge([...waiting, ...rows]);
-    } else {
-      table.show(merge([...rows, ...table.rows]));
     }
+    await table.show(merge(isHeld ? table.rows : [...rows, ...table.rows], table.isArranged ? MAX_ARRANGED_ROWS : SHOWN_MOST));
     const since = waiting.length === SHOWN_MOST ? `${SHOWN_MOST} or more` : number(waiting.length);
     fill(hold, !isHeld ? 'Pause' : waiting.length > 0 ? `Resume (${since} new)` : 'Resume');
   }
 
   return {
     title: sku ? `Changes to ${nameText(sku)}` : 'Changes',
-    node: el('div', {}, heading(sku ? ['Changes to ', name(sku)] : 'Changes', hold, table.saver), list.node),
+    node: el('div', {}, heading(sku ? ['Changes to ', name(sku)] : 'Changes', hold, table.saver), panel([table.finder], list.node)),
     async refresh(signal) {
       const asked = sku ? { sku, warehouse: warehouse || 1 } : { allSkus: true, warehouse };
       const rows = await list.read('ListHistory', 'rows', { ...asked, newestFirst: true }, signal);
       const read = new Set(rows.map(keyOf));
       if (!isHeld && !table.rows.some((row) => read.has(keyOf(row)))) {
-        table.show([]); // there are others in between, which nobody has read
+        table.rows = []; // there are others in between, which nobody has read
       }
-      take(rows);
+      await take(rows);
     },
     heeds({ rows, left }) {
-      if (list.isAtBeginning && left === 0) {
-        take(rows.filter((row) => (!sku || row.sku === sku) && (!warehouse || row.warehouse === warehouse)));
+      if (list.isAtBeginning && left === 0 && rows.length > 0) {
+        void take(rows.filter((row) => (!sku || row.sku === sku) && (!warehouse || row.warehouse === warehouse)));
       }
       return list.isAtBeginning && left > 0;
     },

@@ -1,106 +1,199 @@
-// Stocktakings: how far they are, and what was found.
-import { href, stockHref } from '../address.js';
-import { read } from '../calls.js';
-import { el, fill } from '../dom.js';
-import { choice, Filter } from '../filter.js';
-import { List } from '../list.js';
-import { facts, heading, section } from '../page.js';
-import { Table, warehouseColumn } from '../table.js';
-import { change, name, nameText, number, time, word } from '../words.js';
+// Counts: the list, and one count with its entry form and its differences.
+import { href } from "../address.js";
+import { read } from "../calls.js";
+import { actorColumn, itemColumn, warehouseColumn } from "../columns.js";
+import { el, fill } from "../dom.js";
+import { choice, filterForm } from "../filter.js";
+import { Slip } from "../forms/fields.js";
+import { LineEditor } from "../forms/lines.js";
+import { itemLabel } from "../items.js";
+import { List } from "../list.js";
+import { ledgerNow } from "../live.js";
+import { action, facts, heading, mark, panel, primaryAction, section } from "../page.js";
+import { Table } from "../table.js";
+import { cancelCount, openCount, postCount, submitCount } from "../tasks/counts.js";
+import { warehouseName } from "../warehouse_names.js";
+import { change, counted, name, nameText, number, time, word } from "../words.js";
 
+/** @typedef {import('../address.js').Address} Address */
 /** @typedef {import('../messages.d.ts').Count} Count */
 /** @typedef {import('../messages.d.ts').CountedLine} CountedLine */
 
 /** @param {Count} count */
-const stateMark = ({ state }) => el('span', { class: `mark ${state === 'OPEN' ? 'good' : ''}` }, word(state));
+const stateMark = ({ state }) => mark(word(state), state === "OPEN" ? "good" : "");
 
 /** @type {import('../table.js').Column<Count>[]} */
 const columns = [
   {
-    head: 'Count',
-    main: 'long',
+    head: "Count",
+    main: "long",
     value: (count) => count.countId,
-    show: (count) => el('a', { href: href(['count', count.countId]) }, name(count.countId)),
+    show: (count) => el("a", { href: href(["count", count.countId]) }, name(count.countId)),
   },
   warehouseColumn,
-  { head: 'Status', csv: 'State', main: true, value: (count) => word(count.state), show: stateMark },
-  { head: 'SKUs', kind: 'number', value: (count) => (count.whole ? 'all' : count.totals?.lines), show: (count) => (count.whole ? 'all' : number(count.totals?.lines ?? 0)) },
-  { head: 'Counted', kind: 'number', value: (count) => count.totals?.counted },
-  { head: 'Posted', kind: 'number', value: (count) => count.totals?.posted },
-  { head: 'Opened', kind: 'time', value: (count) => count.openedAt },
-  { head: 'Reason', quiet: true, value: (count) => count.reason },
-  { head: 'Actor', csv: 'Who', quiet: true, value: (count) => count.actor, show: (count) => name(count.actor) },
+  { head: "Status", csv: "State", main: true, value: (count) => word(count.state), show: stateMark },
+  { head: "SKUs", kind: "number", value: (count) => (count.whole ? "all" : count.totals?.lines) },
+  { head: "Counted", kind: "number", value: (count) => count.totals?.counted },
+  { head: "Posted", kind: "number", value: (count) => count.totals?.posted },
+  { head: "Opened", kind: "time", value: (count) => count.openedAt },
+  { head: "Reason", quiet: true, value: (count) => count.reason },
+  actorColumn,
 ];
 
-/** @param {import('../address.js').Address} address @returns {import('../page.js').Page} */
-export function countsPage(address) {
-  const table = new Table('Counts', columns, (count) => count.countId, 'No counts in the last 90 days.');
-  const list = new List(address, table);
+/** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
+export function countsPage(address, again) {
+  const table = new Table("Counts", columns, (count) => count.countId, "No counts in the last 90 days.");
+  const list = new List(address, table, again);
   return {
-    title: 'Counts',
-    node: el('div', {}, heading('Counts', table.saver), list.node),
-    refresh: (signal) => list.show('ListCounts', 'counts', {}, signal),
+    title: "Counts",
+    node: el(
+      "div",
+      {},
+      heading("Counts", table.saver, primaryAction("Open count", "n", openCount)),
+      panel([table.finder], list.node),
+    ),
+    refresh: (signal) => list.show("ListCounts", "counts", {}, signal),
   };
 }
 
-/** @param {CountedLine} line */
-function notes(line) {
-  return line.posted ? 'posted' : line.stale ? 'recount needed: stock changed after counting' : '';
+/** The entry form of an open count. Its lines are stored in the browser until they are submitted. @param {Count} count */
+function entryForm({ countId, warehouse, openedAt }) {
+  const storageKey = `holdfast.count ${openedAt} ${countId}`;
+  const submit = primaryAction("Submit", "", () => submitCount(countId, editor));
+  const editor = new LineEditor({
+    entries: JSON.parse(localStorage.getItem(storageKey) ?? "[]"),
+    now: ledgerNow,
+    async check(sku) {
+      /** @type {import('../messages.d.ts').GetStockResponse} */
+      const { stock } = await read("GetStock", { sku, warehouse });
+      if (stock === undefined) {
+        throw new Slip(
+          `${nameText(sku)} is not stocked in ${warehouseName(warehouse)}. Add it there with Set, and scan it again.`,
+        );
+      }
+    },
+    onChange() {
+      const { entries } = editor;
+      fill(submit, entries.length > 0 ? `Submit ${counted(entries.length, "SKU")}` : "Submit");
+      if (entries.length > 0) {
+        localStorage.setItem(storageKey, JSON.stringify(entries));
+      } else {
+        localStorage.removeItem(storageKey);
+      }
+    },
+  });
+  editor.scanner.toggleAttribute("data-takes-keys");
+  const advice = el(
+    "p",
+    { class: "note" },
+    "Each scan counts one unit. To enter a total, edit the quantity. Include reserved and damaged units.",
+  );
+  return { editor, node: section("Enter quantities", [submit], advice, editor.node) };
 }
 
-/** @type {import('../table.js').Column<CountedLine>[]} */
-const lineColumns = [
-  { head: 'SKU', main: 'long', value: (line) => line.sku },
-  { head: 'Expected', kind: 'number', value: (line) => (line.countedAt ? line.expected : undefined) },
-  { head: 'Counted', kind: 'number', main: true, value: (line) => (line.countedAt ? line.counted : undefined) },
-  { head: 'Difference', kind: 'number', main: true, value: (line) => line.difference, show: (line) => change(line.difference) },
-  { head: 'On hand now', kind: 'number', value: (line) => line.onHand },
-  { head: 'Status', csv: 'State', quiet: true, value: notes },
-  { head: 'Counted at', csv: 'When', kind: 'time', value: (line) => line.countedAt },
-  { head: 'Actor', csv: 'Who', quiet: true, value: (line) => line.actor, show: (line) => name(line.actor) },
-];
-
-/** @param {import('../address.js').Address} address @param {() => void} again @returns {import('../page.js').Page} */
-export function countPage(address, again) {
-  const countId = address.path[1] ?? '';
-  /** @type {Count | undefined} */
-  let count;
-  const head = el('div', { class: 'numbers' });
-  const [sku, ...others] = lineColumns;
+/** @param {Count} count @param {LineEditor | undefined} editor @param {() => boolean} isOpen @returns {import('../table.js').Column<CountedLine>[]} */
+function lineColumns({ warehouse }, editor, isOpen) {
   /** @param {CountedLine} line */
-  const link = (line) => el('a', { href: stockHref(line.sku, count?.warehouse ?? 1) }, name(line.sku));
-  const lines = new Table(`Count ${nameText(countId)}`, [{ ...sku, show: link }, ...others], (line) => line.sku, 'No lines found.');
-  const list = new List(address, lines);
-  const filter = new Filter(address, again, [
-    choice(address, 'which', 'Filter lines', [
-      ['', 'Counted'],
-      ['DIFFERENT', 'Discrepancies'],
-      ['TO_COUNT', 'To count'],
-    ]),
+  const note = (line) => (line.posted ? "posted" : line.stale ? "recount needed: stock changed after counting" : "");
+  /** @param {CountedLine} line */
+  const step = (line) => (!isOpen() || line.posted ? "" : line.countedAt ? "Recount" : "Count");
+  return [
+    { ...itemColumn, show: (line) => itemLabel(line.sku, warehouse) },
+    { head: "Expected", kind: "number", value: (line) => (line.countedAt ? line.expected : undefined) },
+    { head: "Counted", kind: "number", main: true, value: (line) => (line.countedAt ? line.counted : undefined) },
+    {
+      head: "Difference",
+      kind: "number",
+      main: true,
+      value: (line) => line.difference,
+      show: ({ difference }) => difference !== 0 && mark(change(difference), difference < 0 ? "bad" : "warn"),
+    },
+    { head: "On hand now", kind: "number", value: (line) => line.onHand },
+    { head: "Status", csv: "State", quiet: true, value: note },
+    { head: "Counted at", csv: "When", kind: "time", value: (line) => line.countedAt },
+    actorColumn,
+    {
+      head: "Enter",
+      csv: null,
+      kind: "actions",
+      quiet: true,
+      value: step,
+      show: (line) => action(step(line), "", () => editor?.edit(line.sku)),
+    },
+  ];
+}
+
+/** @param {Count} count */
+function factsOf(count) {
+  const { lines = 0, counted: done = 0, posted = 0 } = count.totals ?? {};
+  return facts([
+    ["Status", stateMark(count)],
+    ["Warehouse", warehouseName(count.warehouse)],
+    ["Counted", count.whole ? number(done) : `${number(done)} of ${number(lines)}`],
+    ["Posted", posted > 0 && number(posted)],
+    ["Opened", time(count.openedAt)],
+    ["Closed", time(count.closedAt)],
+    ["Opened by", count.actor],
+    ["Reason", count.reason],
+  ]);
+}
+
+/** The parts of the page that need the count's warehouse. @param {Count} count @param {Address} address @param {() => void} again */
+function countParts(count, address, again) {
+  const entry = count.state === "OPEN" ? entryForm(count) : undefined;
+  const table = new Table(
+    `Count ${nameText(count.countId)}`,
+    lineColumns(count, entry?.editor, () => entry?.node.hidden === false),
+    (line) => line.sku,
+    "No lines found.",
+  );
+  const list = new List(address, table, again);
+  const which = choice(address, "which", "Filter lines", [
+    ["", "Counted"],
+    ["DIFFERENT", "Differences"],
+    ["TO_COUNT", "To count"],
   ]);
   return {
+    entry: entry?.node,
+    list,
+    lines: panel([filterForm(address, again, [which]), table.finder, table.saver], list.node),
+  };
+}
+
+/** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
+export function countPage(address, again) {
+  const countId = address.path[1] ?? "";
+  const head = el("div", { class: "numbers card" });
+  const body = el("div");
+  const buttons = [
+    action("Cancel count", "", () => cancelCount(countId)),
+    action("Review and post", "", () => postCount(countId)),
+  ];
+  /** @type {ReturnType<typeof countParts> | undefined} */
+  let parts;
+  buttons.forEach((button) => (button.hidden = true));
+  return {
     title: `Count ${nameText(countId)}`,
-    node: el('div', {}, heading(['Count ', name(countId)]), head, section('Lines', [filter.node, lines.saver], list.node)),
+    node: el("div", {}, heading(["Count ", name(countId)], ...buttons), head, body),
     async refresh(signal) {
-      const which = address.query.get('which') ?? 'COUNTED';
-      ({ count } = /** @type {import('../messages.d.ts').GetCountResponse} */ (await read('GetCount', { countId }, signal)));
-      fill(
-        head,
-        count
-          ? facts([
-              ['Status', stateMark(count)],
-              ['Warehouse', count.warehouse],
-              ['Counted', number(count.totals?.counted ?? 0)],
-              ['Posted', number(count.totals?.posted ?? 0)],
-              ['Opened', time(count.openedAt)],
-              ['Closed', time(count.closedAt)],
-              ['Opened by', count.actor],
-              ['Reason', count.reason],
-            ])
-          : el('p', { class: 'empty' }, 'Count not found. It may have been purged.'),
+      /** @type {import('../messages.d.ts').GetCountResponse} */
+      const { count } = await read("GetCount", { countId }, signal);
+      fill(head, count ? factsOf(count) : el("p", {}, "Count not found. It may have been purged."));
+      buttons.forEach((button) => (button.hidden = count?.state !== "OPEN"));
+      if (count && parts === undefined) {
+        parts = countParts(count, address, again);
+        fill(body, parts.entry, parts.lines);
+      }
+      if (parts?.entry) {
+        parts.entry.hidden = count?.state !== "OPEN";
+      }
+      await parts?.list.show(
+        "ListCountLines",
+        "lines",
+        { countId, which: address.query.get("which") ?? "COUNTED" },
+        signal,
       );
-      await list.show('ListCountLines', 'lines', { countId, which }, signal);
     },
-    heeds: ({ rows, left }) => left > 0 || rows.some((row) => row.orderId === countId),
+    heeds: () => !buttons[0].hidden, // other people's submissions write no history
   };
 }

@@ -2,7 +2,7 @@
 import { status as ask } from '../calls.js';
 import { el, fill } from '../dom.js';
 import { leads, noteLeader } from '../leadership.js';
-import { facts, heading, section } from '../page.js';
+import { facts, heading, panel, section } from '../page.js';
 import { Table } from '../table.js';
 import { change, number, size, span, time, word } from '../words.js';
 
@@ -78,7 +78,7 @@ const columns = [
 ];
 
 /** What should not be overlooked. @param {Status} status @returns {[string, string][]} how it looks, and the words */
-function troublesOf(status) {
+export function troublesOf(status) {
   /** @type {[string, string | false][]} */
   const troubles = [
     ['bad', Number(status.removedIndex) !== 0 && 'This node was removed from the cluster. Open the console of a current member.'],
@@ -139,12 +139,12 @@ export function nodesPage() {
   const seen = el('ol', { class: 'plain' });
   return {
     title: 'Nodes',
-    node: el('div', {}, heading('Nodes', table.saver), head, table.node, section('This node', [], told), section('Leader history (as seen by this browser)', [], seen)),
+    node: el('div', {}, heading('Nodes', table.saver), head, panel([], table.node), section('This node', [], told), section('Leader history (as seen by this browser)', [], seen)),
     async refresh(signal) {
       const status = await ask(signal);
       noteLeader(status);
       fill(head, leaderText(status), troublesOf(status).map(([look, words]) => el('p', { class: `trouble ${look}` }, words)));
-      table.show(status.members.map((member) => ({ member, status })));
+      await table.show(status.members.map((member) => ({ member, status })));
       fill(told, factsOf(status));
       fill(
         seen,

@@ -1,12 +1,12 @@
 // One order: what it has, and what has happened to it.
-import { stockHref } from '../address.js';
 import { read } from '../calls.js';
-import { askForRelease } from '../commands.js';
+import { itemColumn, warehouseColumn } from '../columns.js';
 import { el, fill } from '../dom.js';
 import { historyTable } from '../history.js';
-import { readRows } from '../list.js';
-import { facts, heading, section } from '../page.js';
-import { Table, warehouseColumn } from '../table.js';
+import { action, facts, heading, section } from '../page.js';
+import { readAll } from '../paging.js';
+import { Table } from '../table.js';
+import * as tasks from '../tasks/orders.js';
 import { left, name, nameText, time } from '../words.js';
 import { stateMark } from './orders.js';
 
@@ -17,12 +17,7 @@ const HISTORY_ROWS = 1000;
 
 /** @type {import('../table.js').Column<OrderLine>[]} */
 const columns = [
-  {
-    head: 'SKU',
-    main: 'long',
-    value: (line) => line.sku,
-    show: (line) => el('a', { href: stockHref(line.sku, line.warehouse) }, name(line.sku)),
-  },
+  itemColumn,
   warehouseColumn,
   { head: 'Ordered', kind: 'number', main: true, value: (line) => line.reserved },
   { head: 'Reserved', csv: 'Holds', kind: 'number', main: true, value: (line) => line.open - line.backordered },
@@ -47,15 +42,27 @@ function factsOf(order) {
   ]);
 }
 
-/** @param {import('../address.js').Address} address @param {() => void} again @returns {import('../page.js').Page} */
-export function orderPage(address, again) {
+/** The label, shortcut and task of each button, and when it is offered. @type {[string, string, (order: Order) => void, (order: Order) => boolean][]} */
+const actions = [
+  ['Confirm', 'c', tasks.confirmOrder, tasks.canConfirm],
+  ['Extend', 'e', tasks.extendOrder, (order) => order.state === 'ACTIVE' && !order.confirmedAt],
+  ['Ship', 's', tasks.shipOrder, (order) => tasks.shippableLines(order).length > 0],
+  ['Take return', 't', tasks.returnOrder, (order) => tasks.returnableLines(order).length > 0],
+  ['Release', 'r', tasks.releaseOrder, (order) => tasks.heldLines(order).length > 0],
+  ['Cancel order', 'x', tasks.cancelOrder, (order) => tasks.heldLines(order).length + tasks.returnableLines(order).length > 0],
+];
+
+/** @param {import('../address.js').Address} address @returns {import('../page.js').Page} */
+export function orderPage(address) {
   const orderId = address.path[1] ?? '';
   /** @type {Order | undefined} */
   let order;
-  const head = el('div', { class: 'numbers' });
+  const head = el('div', { class: 'numbers card' });
   const lines = new Table(`Lines of order ${nameText(orderId)}`, columns, (line) => `${line.warehouse} ${line.sku}`, 'This order has no lines.');
-  const history = historyTable(`History of order ${nameText(orderId)}`, ['Order']);
-  const release = el('button', { type: 'button', 'aria-keyshortcuts': 'r', onclick: () => order && askForRelease(order, again) }, 'Release');
+  const history = historyTable(`History of order ${nameText(orderId)}`, ['Reference']);
+  const buttons = actions.map(([label, key, task]) => action(label, key, () => order && task(order)));
+  const offer = () => buttons.forEach((button, i) => (button.hidden = !order || !actions[i][3](order)));
+  offer();
   const content = el('div', {}, head, section('Lines', [lines.saver], lines.node), section('History', [history.saver], history.node));
   const missing = el('p', { class: 'empty', hidden: true }, 'Order not found. Closed orders are purged after their retention period.');
 
@@ -63,21 +70,21 @@ export function orderPage(address, again) {
   async function refresh(signal) {
     /** @type {import('../messages.d.ts').GetOrderResponse} */
     const response = await read('GetOrder', { orderId }, signal);
+    await lines.show(response.order?.lines ?? []);
     order = response.order;
     content.hidden = order === undefined;
     missing.hidden = order !== undefined;
-    release.disabled = !order?.lines.some((line) => line.open > 0);
+    offer();
     if (order) {
-      const { rows } = await readRows('ListHistory', 'rows', { orderId, newestFirst: true }, HISTORY_ROWS, '', signal);
       fill(head, factsOf(order));
-      lines.show(order.lines);
-      history.show(rows);
+      const { rows } = await readAll('ListHistory', 'rows', { orderId, newestFirst: true }, HISTORY_ROWS, signal);
+      await history.show(rows);
     }
   }
 
   return {
     title: `Order ${nameText(orderId)}`,
-    node: el('div', {}, heading(['Order ', name(orderId)], release), missing, content),
+    node: el('div', {}, heading(['Order ', name(orderId)], ...buttons), missing, content),
     refresh,
     heeds: ({ rows, left: others }) => others > 0 || rows.some((row) => row.orderId === orderId),
   };

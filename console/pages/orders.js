@@ -1,10 +1,11 @@
 // Orders: the open ones, those whose hold ends next first; or others.
 import { href } from '../address.js';
+import { actorColumn } from '../columns.js';
 import { el } from '../dom.js';
-import { field, textOf } from '../fields.js';
-import { choice, Filter } from '../filter.js';
+import { choice, filterForm } from '../filter.js';
+import { itemLabel, itemName } from '../items.js';
 import { List } from '../list.js';
-import { heading } from '../page.js';
+import { heading, panel } from '../page.js';
 import { Table } from '../table.js';
 import { left, name, nameText, number, word } from '../words.js';
 
@@ -52,16 +53,33 @@ export function orderColumns(key) {
       show: (order) => (order.state !== 'ACTIVE' ? '' : order.confirmedAt ? 'never (confirmed)' : left(order.expiresAt)),
     },
     { head: 'Created', csv: 'Made', kind: 'time', value: (order) => order.createdAt },
-    { head: 'Actor', csv: 'Who', quiet: true, value: (order) => order.actor, show: (order) => name(order.actor) },
+    actorColumn,
   ];
 }
 
-/** "TEAPOT ×2, CUP ×6 and 3 more" @param {Order} order */
-function linesText({ lines }) {
-  const shown = lines.slice(0, LINES_SHOWN).map((line) => `${nameText(line.sku)} ×${number(line.reserved)}`);
+/** "TEAPOT ×2, CUP ×6 and 3 more" @param {Order} order @param {(sku: string) => string} label */
+function linesText({ lines }, label) {
+  const shown = lines.slice(0, LINES_SHOWN).map((line) => `${label(line.sku)} ×${number(line.reserved)}`);
   const more = lines.length - shown.length;
   return `${shown.join(', ')}${more > 0 ? ` and ${number(more)} more` : ''}`;
 }
+
+/** @type {import('../table.js').Column<Order>} */
+export const itemsColumn = {
+  head: 'Items',
+  whole: true,
+  csv: 'What',
+  skus: ({ lines }) => lines.slice(0, LINES_SHOWN).map(({ sku }) => sku),
+  value: (order) => linesText(order, nameText),
+  text: (order) => linesText(order, (sku) => `${nameText(sku)} ${itemName(sku)}`.trim()),
+  show: ({ lines }) =>
+    el(
+      'ul',
+      { class: 'plain' },
+      lines.slice(0, LINES_SHOWN).map((line) => el('li', {}, `${number(line.reserved)} × `, itemLabel(line.sku))),
+      lines.length > LINES_SHOWN && el('li', { class: 'still' }, `and ${number(lines.length - LINES_SHOWN)} more`),
+    ),
+};
 
 /** All, or those with one stock. @param {import('../address.js').Address} address @param {() => void} again @returns {import('../page.js').Page} */
 export function ordersPage(address, again) {
@@ -70,12 +88,12 @@ export function ordersPage(address, again) {
   const [id, ...others] = orderColumns(sku ? { sku, warehouse } : undefined);
   const table = new Table(
     'Orders',
-    [id, { head: 'Status', csv: 'State', usual: 'active', value: stateText, show: stateMark }, { head: 'Items', csv: 'What', value: linesText }, ...others],
+    [id, { head: 'Status', csv: 'State', usual: 'active', value: stateText, show: stateMark }, itemsColumn, ...others],
     (order) => order.orderId,
     'No orders found.',
   );
-  const list = new List(address, table);
-  const filter = new Filter(address, again, [
+  const list = new List(address, table, again);
+  const filter = filterForm(address, again, [
     choice(address, 'state', 'Filter orders', [
       ['', 'Open'],
       ['confirmed', 'Confirmed'],
@@ -86,21 +104,10 @@ export function ordersPage(address, again) {
       ['any', 'All'],
     ]),
   ]);
-  const finder = el(
-    'form',
-    {
-      class: 'find',
-      onsubmit: (/** @type {Event} */ event) => {
-        event.preventDefault();
-        location.hash = href(['order', textOf(new FormData(finder), 'order')]);
-      },
-    },
-    field('Order id', 'order', { type: 'search', required: true, 'aria-keyshortcuts': 'o' }),
-  );
 
   return {
     title: sku ? `Orders with ${nameText(sku)}` : 'Orders',
-    node: el('div', {}, heading(sku ? ['Orders with ', name(sku)] : 'Orders', filter.node, finder, table.saver), list.node),
+    node: el('div', {}, heading(sku ? ['Orders with ', name(sku)] : 'Orders', table.saver), panel([filter, table.finder], list.node)),
     refresh(signal) {
       const state = address.query.get('state') ?? 'ACTIVE';
       const which = state === 'confirmed' ? { confirmedOnly: true } : { state: state === 'any' ? 'STATE_UNSPECIFIED' : state };

@@ -1,7 +1,7 @@
 // The numbers that the ledger goes by. To change settings, use `holdfast settings`.
 import { read } from '../calls.js';
 import { el, fill } from '../dom.js';
-import { heading } from '../page.js';
+import { heading, panel } from '../page.js';
 import { Table } from '../table.js';
 import { number, span, time, word } from '../words.js';
 
@@ -22,7 +22,7 @@ function rangeText(setting) {
 
 /** @type {import('../table.js').Column<Setting>[]} */
 const columns = [
-  { head: 'Setting', main: 'long', value: (setting) => setting.name, show: (setting) => word(setting.name) },
+  { head: 'Setting', main: 'long', value: (setting) => setting.name, text: (setting) => word(setting.name) },
   {
     head: 'Value',
     kind: 'number',
@@ -41,11 +41,11 @@ export function settingsPage() {
   const changed = el('p');
   return {
     title: 'Settings',
-    node: el('div', {}, heading('Settings', table.saver), table.node, changed),
+    node: el('div', {}, heading('Settings', table.saver), panel([table.finder], table.node), changed),
     async refresh(signal) {
       /** @type {import('../messages.d.ts').GetSettingsResponse} */
       const { settings, changedAt, actor } = await read('GetSettings', {}, signal);
-      table.show(settings);
+      await table.show(settings);
       fill(changed, 'To change settings, use ', el('code', {}, 'holdfast settings'), '. ', changedAt && ['Last changed ', time(changedAt), actor && ` by ${actor}`, '.'].flat());
     },
   };

@@ -1,17 +1,23 @@
 // One SKU: how many there are, where, who holds them, and how it came to be so.
 import { href, stockHref } from '../address.js';
-import { read } from '../calls.js';
-import { askForAdjust, askForPolicy, askForSet } from '../commands.js';
+import { read, unlessDenied } from '../calls.js';
 import { el, fill } from '../dom.js';
 import { Graph } from '../graph.js';
 import { historyTable } from '../history.js';
-import { facts, heading, section } from '../page.js';
+import { hasItems, readItems } from '../items.js';
+import { action, facts, heading, section } from '../page.js';
 import { drawPast } from '../past.js';
 import { Table } from '../table.js';
+import { editItem } from '../tasks/catalog.js';
+import { editPolicy } from '../tasks/policies.js';
+import { adjustStock, markStock, setStock } from '../tasks/stock.js';
+import { expectDelivery, moveStock } from '../tasks/transfers.js';
+import { inWarehouse, isImplied, warehouseName } from '../warehouse_names.js';
 import { counted, name, nameText, number, time } from '../words.js';
 import { linesWith, orderColumns } from './orders.js';
 import { marks, stockNumbers } from './stocks.js';
 
+/** @typedef {import('../messages.d.ts').Item} Item */
 /** @typedef {import('../messages.d.ts').Order} Order */
 /** @typedef {import('../messages.d.ts').Stock} Stock */
 /** @typedef {{sku: string, warehouse: number}} Key */
@@ -40,11 +46,12 @@ function sum(stock) {
   );
 }
 
-/** @param {Stock} stock */
-function factsOf(stock) {
+/** @param {Stock} stock @param {Item | undefined} item */
+function factsOf(stock, item) {
   return facts([
+    ['Barcode', item?.barcode],
     ['Confirmed (part of reserved)', stock.confirmed > 0 && number(stock.confirmed)],
-    ['Incoming', stock.incoming > 0 && el('a', { href: href(['transfers']) }, number(stock.incoming))],
+    ['Incoming', stock.incoming > 0 && el('a', { href: href(['transfers'], { sku: stock.sku, warehouse: stock.warehouse }) }, number(stock.incoming))],
     ['Low-stock threshold', stock.lowStockThreshold > 0 && number(stock.lowStockThreshold)],
     ['Backorder limit', stock.backorderLimit > 0 && number(stock.backorderLimit)],
     ['Last counted', time(stock.countedAt)],
@@ -54,7 +61,21 @@ function factsOf(stock) {
 
 /* ---- the places ---- */
 
-/** @param {import('../messages.d.ts').StockSum} sum @returns {Stock[]} each warehouse, and all together where there are several */
+/** @typedef {Pick<import('../messages.d.ts').StockSum, 'onHand' | 'reserved' | 'available' | 'incoming'> & {places: {stock?: Stock}[]}} Sum */
+
+/** The SKU in all warehouses, or in this one if the user's role is limited to it. @param {Key} key @param {AbortSignal} signal @returns {Promise<Sum>} */
+async function sumOf(key, signal) {
+  /** @type {import('../messages.d.ts').SumStockResponse | undefined} */
+  const all = await unlessDenied(read('SumStock', { skus: [key.sku] }, signal));
+  if (all) {
+    return all.sums[0];
+  }
+  /** @type {import('../messages.d.ts').GetStockResponse} */
+  const { stock } = await read('GetStock', key, signal);
+  return { onHand: 0, reserved: 0, available: 0, incoming: 0, ...stock, places: stock ? [{ stock }] : [] };
+}
+
+/** @param {Sum} sum @returns {Stock[]} each warehouse, and all together where there are several */
 function placesOf({ places, onHand, reserved, available, incoming }) {
   const stocks = places.flatMap(({ stock }) => stock ?? []);
   /** @param {'confirmed' | 'damaged' | 'inspection'} part */
@@ -65,12 +86,13 @@ function placesOf({ places, onHand, reserved, available, incoming }) {
 }
 
 /** @param {Key} key */
-function placesTable({ sku, warehouse }) {
+function placesTable(key) {
+  const { sku } = key;
   /** @param {Stock} place */
-  const link = (place) => el('a', { href: stockHref(sku, place.warehouse), 'aria-current': place.warehouse === warehouse && 'true' }, String(place.warehouse));
+  const link = (place) => el('a', { href: stockHref(sku, place.warehouse), 'aria-current': place.warehouse === key.warehouse && 'true' }, warehouseName(place.warehouse));
   return new Table(
     `${nameText(sku)} by warehouse`,
-    [{ head: 'Warehouse', main: 'long', value: (place) => place.warehouse || 'all', show: (place) => (place.warehouse ? link(place) : 'all') }, ...stockNumbers],
+    [{ head: 'Warehouse', main: 'long', value: (place) => place.warehouse || 'all', text: (place) => (place.warehouse ? warehouseName(place.warehouse) : 'Total'), show: (place) => (place.warehouse ? link(place) : 'Total') }, ...stockNumbers],
     (place) => String(place.warehouse),
     '',
   );
@@ -103,10 +125,13 @@ async function holdersOf(stock, signal) {
 /** @param {import('../address.js').Address} address @param {() => void} again @returns {import('../page.js').Page} */
 export function stockPage(address, again) {
   const sku = address.path[1] ?? '';
-  const key = { sku, warehouse: Number(address.query.get('warehouse') ?? 1) };
+  const asked = Number(address.query.get('warehouse') ?? 0);
+  const key = { sku, warehouse: asked || 1 };
   /** @type {Stock | undefined} */
   let stock;
-  const head = el('div', { class: 'numbers' });
+  /** @type {Item | undefined} */
+  let item;
+  const head = el('div', { class: 'numbers card' });
   const graph = new Graph();
   const days = el(
     'select',
@@ -114,33 +139,48 @@ export function stockPage(address, again) {
     [1, 7, 30, 90].map((count) => el('option', { value: count, selected: count === 7 }, counted(count, 'day'))),
   );
   const places = placesTable(key);
-  const where = el('small', {}, ` warehouse ${key.warehouse}`);
+  const byWarehouse = section('By warehouse', [], places.node);
+  const subtitle = el('small');
   const orders = new Table(`Open orders with ${nameText(sku)}`, orderColumns(key), (/** @type {Order} */ order) => order.orderId, 'No open orders.');
   const history = historyTable(`History of ${nameText(sku)}`, ['SKU', 'Warehouse']);
-  const holders = section('Open orders', [el('a', { href: href(['orders'], key) }, 'View all'), orders.saver], orders.node);
-  const past = section('History', [days, el('a', { href: href(['changes'], key) }, 'View all'), history.saver], graph.node, history.node);
-  const adjust = el('button', { type: 'button', 'aria-keyshortcuts': 'a', onclick: () => askForAdjust(key, again) }, 'Adjust');
-  const set = el('button', { type: 'button', 'aria-keyshortcuts': 's', onclick: () => askForSet(key, stock, again) }, 'Set');
-  const policy = el('button', { type: 'button', 'aria-keyshortcuts': 'p', onclick: () => stock && askForPolicy(stock, again) }, 'Policy');
+  const [allOrders, allChanges] = [el('a', {}, 'View all'), el('a', {}, 'View all')];
+  const holders = section('Open orders', [allOrders, orders.saver], orders.node);
+  const past = section('History', [days, allChanges, history.saver], graph.node, history.node);
+  const set = action('Set', 's', () => setStock(key, stock));
+  const ifStocked = [
+    action('Adjust', 'a', () => stock && adjustStock(stock)),
+    action('Move', 'm', () => moveStock(key)),
+    action('Expect delivery', 'd', () => expectDelivery(key)),
+    action('Condition', 'c', () => markStock(key)),
+    action('Policy', 'p', () => stock && editPolicy(stock)),
+  ];
+  const edit = action('Edit item', 'e', () => editItem(sku, item));
+  [set, ...ifStocked, edit, byWarehouse].forEach((each) => (each.hidden = true));
 
   /** @param {AbortSignal} signal */
   async function refresh(signal) {
-    /** @type {Promise<import('../messages.d.ts').SumStockResponse>} */
-    const sums = read('SumStock', { skus: [sku] }, signal);
+    const total = await sumOf(key, signal);
+    key.warehouse = asked || (total.places[0]?.stock?.warehouse ?? 1);
+    allOrders.href = href(['orders'], key);
+    allChanges.href = href(['changes'], key);
     /** @type {Promise<import('../messages.d.ts').ListHistoryResponse>} */
     const latest = read('ListHistory', { ...key, newestFirst: true, pageSize: ROWS }, signal);
-    const [all, { rows }] = await Promise.all([sums, latest]);
-    const [total] = all.sums;
+    const [{ rows }, items] = await Promise.all([latest, readItems([sku])]);
+    await places.show(placesOf(total));
     stock = total.places.find((place) => place.stock?.warehouse === key.warehouse)?.stock;
-    places.show(placesOf(total));
-    places.node.hidden = total.places.length < (stock ? 2 : 1);
-    where.hidden = places.node.hidden && key.warehouse === 1;
-    holders.hidden = past.hidden = adjust.disabled = policy.disabled = stock === undefined;
-    fill(head, stock ? [sum(stock), marks(stock), factsOf(stock)].flat() : el('p', {}, `This SKU is not stocked in warehouse ${key.warehouse}. Use Set to add it.`));
+    item = items.get(sku);
+    byWarehouse.hidden = total.places.length < (stock ? 2 : 1);
+    const where = !(byWarehouse.hidden && isImplied(key.warehouse)) && warehouseName(key.warehouse);
+    fill(subtitle, [item?.name, where].filter(Boolean).join(' · '));
+    [...ifStocked, holders, past].forEach((each) => (each.hidden = stock === undefined));
+    set.hidden = false;
+    edit.hidden = !hasItems();
+    fill(head, stock ? [sum(stock), el('div', {}, marks(stock)), factsOf(stock, item)] : el('p', {}, `This SKU is not stocked${inWarehouse(key.warehouse)}. Use Set to add it.`));
     if (stock) {
-      history.show(rows);
-      const [held] = await Promise.all([holdersOf(stock, signal), drawPast(graph, stock, Number(days.value), signal)]);
-      orders.show(held);
+      await history.show(rows);
+      const [held] = await Promise.all([unlessDenied(holdersOf(stock, signal)), drawPast(graph, stock, Number(days.value), signal)]);
+      fill(orders.empty, held ? 'No open orders.' : 'Not available with your role.');
+      await orders.show(held ?? []);
     }
   }
 
@@ -149,9 +189,9 @@ export function stockPage(address, again) {
     node: el(
       'div',
       {},
-      heading([name(sku), where], adjust, set, policy),
+      heading([name(sku), ' ', subtitle], set, ...ifStocked, edit),
       head,
-      places.node,
+      byWarehouse,
       holders,
       past,
     ),

@@ -1,12 +1,20 @@
 // Stocks: all of them, those that begin like this, those that want somebody's attention.
 import { href, stockHref } from '../address.js';
-import { askForStock } from '../commands.js';
+import { warehouseColumn } from '../columns.js';
 import { el, fill } from '../dom.js';
-import { choice, Filter, warehouseChoice } from '../filter.js';
-import { List, readRows } from '../list.js';
-import { heading } from '../page.js';
-import { Table, warehouseColumn } from '../table.js';
-import { name, number } from '../words.js';
+import { choice, filterForm, warehouseChoice } from '../filter.js';
+import { Slip } from '../forms/fields.js';
+import { itemName } from '../items.js';
+import { List, MAX_ARRANGED_ROWS } from '../list.js';
+import { action, heading, panel, primaryAction } from '../page.js';
+import { readAll } from '../paging.js';
+import { Selection } from '../selection.js';
+import { Table } from '../table.js';
+import { keyText } from '../tasks/levels.js';
+import { editPolicies } from '../tasks/policies.js';
+import { addSku } from '../tasks/stock.js';
+import { moveStock } from '../tasks/transfers.js';
+import { counted, name, number } from '../words.js';
 
 /** @typedef {import('../address.js').Address} Address */
 /** @typedef {import('../messages.d.ts').Stock} Stock */
@@ -55,9 +63,11 @@ const columns = [
   {
     head: 'SKU',
     main: 'long',
+    skus: (stock) => [stock.sku],
     value: (stock) => stock.sku,
     show: (stock) => el('a', { href: stockHref(stock.sku, stock.warehouse) }, name(stock.sku)),
   },
+  { head: 'Name', csv: null, whole: true, quiet: true, value: (stock) => itemName(stock.sku), show: (stock) => el('bdi', {}, itemName(stock.sku)) },
   warehouseColumn,
   ...stockNumbers,
 ];
@@ -65,18 +75,47 @@ const columns = [
 /** SKUs are told apart by their case, and people type them in lower case. @param {string} sku @param {AbortSignal} signal */
 async function inOtherCase(sku, signal) {
   for (const other of [sku.toUpperCase(), sku.toLowerCase()]) {
-    if (other !== sku && (await readRows('ListStock', 'stocks', { skuPrefix: other }, 1, '', signal)).rows.length > 0) {
+    if (other !== sku && (await readAll('ListStock', 'stocks', { skuPrefix: other }, 1, signal)).rows.length > 0) {
       return other;
     }
   }
   return '';
 }
 
+/** @param {Address} address */
+function requestOf({ query }) {
+  return {
+    skuPrefix: query.get('sku') ?? '',
+    warehouse: Number(query.get('warehouse') ?? 0),
+    lowStockOnly: query.get('show') === 'low',
+    overcommittedOnly: query.get('show') === 'overcommitted',
+    retiredToo: query.get('show') === 'retired',
+  };
+}
+
+/** Edits the selected stock levels, or all that the filters match. @param {Address} address @param {Stock[]} selected */
+function editPoliciesOf(address, selected) {
+  if (selected.length > 0) {
+    editPolicies(`For the ${counted(selected.length, 'selected stock level')}.`, async () => selected);
+    return;
+  }
+  editPolicies('For all stock levels that match the filters, on all pages. To edit fewer, select their rows first.', async () => {
+    const { rows, next } = await readAll('ListStock', 'stocks', requestOf(address), MAX_ARRANGED_ROWS + 1);
+    if (next !== '' || rows.length > MAX_ARRANGED_ROWS) {
+      throw new Slip(`More than ${number(MAX_ARRANGED_ROWS)} stock levels match. Narrow the filters, or use holdfast import.`);
+    }
+    return rows;
+  });
+}
+
 /** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
 export function stocksPage(address, again) {
-  const table = new Table('Inventory', columns, (stock) => `${stock.warehouse} ${stock.sku}`, 'No matching SKUs.');
-  const list = new List(address, table);
-  const filter = new Filter(address, again, [
+  /** @type {Selection<Stock>} */
+  const selection = new Selection((stock) => keyText(stock), (count) => fill(policies, count > 0 ? `Edit ${counted(count, 'policy', 'policies')}` : 'Edit policies'));
+  const table = new Table('Inventory', [selection.column, ...columns], keyText, 'No matching SKUs.');
+  const list = new List(address, table, again);
+  const prefix = { name: 'sku', type: 'search', class: 'finder', value: address.query.get('sku'), maxlength: 255, autocapitalize: 'off' };
+  const filter = filterForm(address, again, [
     choice(address, 'show', 'Filter inventory', [
       ['', 'All'],
       ['low', 'Low stock'],
@@ -84,24 +123,20 @@ export function stocksPage(address, again) {
       ['retired', 'Include retired'],
     ]),
     warehouseChoice(address),
+    el('input', { ...prefix, placeholder: 'SKU starts with', 'aria-label': 'SKU starts with', 'aria-keyshortcuts': 'f' }),
   ]);
-  const create = el('button', { type: 'button', 'aria-keyshortcuts': 'n', onclick: () => askForStock(again) }, 'Add SKU');
+  const policies = action('Edit policies', 'p', () => editPoliciesOf(address, selection.rows));
+  const tools = [table.saver, policies, action('Move stock', 'm', () => moveStock()), primaryAction('Add SKU', 'n', addSku)];
   return {
     title: 'Inventory',
-    node: el('div', {}, heading('Inventory', filter.node, create, table.saver), list.node),
+    node: el('div', {}, heading('Inventory', ...tools), panel([filter], list.node)),
     async refresh(signal) {
-      const { query } = address;
-      const asked = {
-        skuPrefix: query.get('sku') ?? '',
-        warehouse: Number(query.get('warehouse') ?? 0),
-        lowStockOnly: query.get('show') === 'low',
-        overcommittedOnly: query.get('show') === 'overcommitted',
-        retiredToo: query.get('show') === 'retired',
-      };
+      const asked = requestOf(address);
       await list.show('ListStock', 'stocks', asked, signal);
+      selection.keep(table.rows);
       const other = table.rows.length === 0 && asked.skuPrefix !== '' && (await inOtherCase(asked.skuPrefix, signal));
       const isAsked = Object.values(asked).some(Boolean);
-      fill(table.empty, isAsked ? 'No matching SKUs.' : 'No inventory yet. Select Add SKU, or run holdfast import.', other && [' Did you mean ', el('a', { href: href(['stocks'], { sku: other }) }, name(other)), '?']);
+      fill(table.empty, isAsked ? 'No matching SKUs.' : 'No inventory yet. Add a SKU, or import a sheet.', other && [' Did you mean ', el('a', { href: href(['stocks'], { sku: other }) }, name(other)), '?']);
     },
     heeds: () => true,
   };

@@ -1,53 +1,154 @@
-// What is on its way: between warehouses, and from outside.
-import { href, stockHref } from '../address.js';
-import { CallError, read } from '../calls.js';
-import { el, fill } from '../dom.js';
-import { List } from '../list.js';
-import { health } from '../live.js';
-import { facts, heading, section } from '../page.js';
-import { Table } from '../table.js';
-import { name, nameText, number, time } from '../words.js';
+// Deliveries from suppliers and transfers between warehouses: the list, and one of them.
+import { href } from "../address.js";
+import { CallError, read } from "../calls.js";
+import { actorColumn, itemColumn } from "../columns.js";
+import { el, fill } from "../dom.js";
+import { choice, filterForm } from "../filter.js";
+import { List } from "../list.js";
+import { health, ledgerNow } from "../live.js";
+import { action, facts, heading, mark, panel, primaryAction, section } from "../page.js";
+import { readAll } from "../paging.js";
+import { Table } from "../table.js";
+import { cancelTransfer, expectDelivery, moveStock, receiveTransfer } from "../tasks/transfers.js";
+import { warehouseName } from "../warehouse_names.js";
+import { dayText, name, nameText, number, time } from "../words.js";
 
-/** @typedef {import('../messages.d.ts').Line} Line */
+/** @typedef {import('../address.js').Address} Address */
 /** @typedef {import('../messages.d.ts').TransferOnItsWay} Transfer */
+/** @typedef {import('../messages.d.ts').TransferProgress} Progress */
+/** @template Row @typedef {import('../table.js').Column<Row>} Column */
+
+/** Lists have no lines, so the search for a SKU reads each transfer. */
+const MAX_SEARCHED = 1000;
 
 /** @param {Transfer} transfer */
-const from = (transfer) => (transfer.fromOutside ? 'outside' : 'warehouses');
+const sourceText = (transfer) => (transfer.fromOutside ? "Supplier" : "Warehouse");
 
-/** @type {import('../table.js').Column<Transfer>[]} */
-const columns = [
-  {
-    head: 'Transfer',
-    main: 'long',
+/** @param {Progress | undefined} progress */
+const inTransit = (progress) => progress && progress.shipped - progress.received - progress.lost - progress.cancelled;
+
+/** @param {Transfer} transfer @returns {[string, '' | 'good' | 'warn']} */
+function stateOf({ closedAt, expectedAt, total }) {
+  if (closedAt) {
+    return ["closed", ""];
+  }
+  if (Date.parse(expectedAt ?? "") < ledgerNow()) {
+    return ["overdue", "warn"];
+  }
+  return [total?.received ? "partly received" : "in transit", "good"];
+}
+
+/** @type {Record<string, Column<Transfer>>} */
+export const transferColumns = {
+  id: {
+    head: "Reference",
+    csv: "Transfer",
+    main: "long",
     value: (transfer) => transfer.transferId,
-    show: (transfer) => el('a', { href: href(['transfer', transfer.transferId]) }, name(transfer.transferId)),
+    show: (transfer) => el("a", { href: href(["transfer", transfer.transferId]) }, name(transfer.transferId)),
   },
-  { head: 'From', value: from },
-  { head: 'To', main: true, value: (transfer) => transfer.toWarehouse },
-  { head: 'Expected', kind: 'time', main: true, value: (transfer) => transfer.expectedAt },
-  { head: 'Lines', kind: 'number', value: (transfer) => transfer.lineCount },
-  { head: 'Sent', kind: 'time', value: (transfer) => transfer.createdAt },
-  { head: 'Reason', quiet: true, value: (transfer) => transfer.reason },
-  { head: 'Actor', csv: 'Who', quiet: true, value: (transfer) => transfer.actor, show: (transfer) => name(transfer.actor) },
-];
+  from: { head: "From", value: (transfer) => (transfer.fromOutside ? "outside" : "warehouses"), text: sourceText },
+  to: {
+    head: "To",
+    value: (transfer) => transfer.toWarehouse,
+    text: (transfer) => warehouseName(transfer.toWarehouse),
+  },
+  state: {
+    head: "Status",
+    csv: null,
+    main: true,
+    value: (transfer) => stateOf(transfer)[0],
+    show: (transfer) => mark(...stateOf(transfer)),
+  },
+  expected: {
+    head: "Expected",
+    kind: "time",
+    value: (transfer) => transfer.expectedAt,
+    show: ({ expectedAt }) => expectedAt && time(expectedAt, dayText(expectedAt)),
+  },
+  lines: {
+    head: "Lines",
+    kind: "number",
+    value: (transfer) => transfer.lineCount,
+    still: (transfer) => transfer.lineCount === 0,
+  },
+  units: {
+    head: "Units in transit",
+    csv: null,
+    kind: "number",
+    quiet: true,
+    value: (transfer) => inTransit(transfer.total),
+  },
+  created: { head: "Created", csv: "Sent", kind: "time", value: (transfer) => transfer.createdAt },
+  reason: { head: "Reason", quiet: true, value: (transfer) => transfer.reason },
+  actor: actorColumn,
+};
 
-/** @param {import('../address.js').Address} address @returns {import('../page.js').Page} */
-export function transfersPage(address) {
-  const table = new Table('Transfers', columns, (transfer) => transfer.transferId, 'No transfers in transit.');
-  const list = new List(address, table);
+/** The transfers that bring a SKU to a warehouse; 0: to any. @param {string} sku @param {number} warehouse @param {AbortSignal} signal */
+async function transfersOf(sku, warehouse, signal) {
+  /** @type {{rows: Transfer[], next: string}} */
+  const { rows, next } = await readAll("ListTransfers", "transfers", {}, MAX_SEARCHED, signal);
+  const found = [];
+  for (const { transferId } of rows.filter(({ toWarehouse }) => !warehouse || toWarehouse === warehouse)) {
+    /** @type {import('../messages.d.ts').GetTransferResponse} */
+    const { transfer } = await read("GetTransfer", { transferId }, signal);
+    if (transfer?.lines.some((line) => line.sku === sku)) {
+      found.push(transfer);
+    }
+  }
+  return { found, isPartial: next !== "" };
+}
+
+/** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
+export function transfersPage(address, again) {
+  const sku = address.query.get("sku") ?? "";
+  const table = new Table(
+    "Transfers",
+    Object.values(transferColumns),
+    (transfer) => transfer.transferId,
+    "No deliveries or transfers found.",
+  );
+  const list = new List(address, table, again);
+  const states = choice(address, "state", "Filter transfers", [
+    ["", "In transit"],
+    ["closed", "Closed"],
+  ]);
+  const partial = el(
+    "p",
+    { class: "caution", hidden: true },
+    `Only the first ${number(MAX_SEARCHED)} transfers were searched.`,
+  );
+  const tools = [
+    table.saver,
+    action("Move stock", "m", () => moveStock()),
+    primaryAction("Expect delivery", "n", () => expectDelivery()),
+  ];
   return {
-    title: 'Transfers',
-    node: el('div', {}, heading('Transfers', table.saver), list.node),
-    refresh: (signal) => list.show('ListTransfers', 'transfers', {}, signal),
-    heeds: ({ rows, left }) => left > 0 || rows.some((row) => row.op.startsWith('TRANSFER') || row.op === 'LOST' || row.op === 'CREATE'),
+    title: sku ? `Transfers of ${nameText(sku)}` : "Transfers",
+    node: el(
+      "div",
+      {},
+      heading(sku ? ["Transfers of ", name(sku)] : "Transfers", ...tools),
+      panel([!sku && filterForm(address, again, [states]), table.finder], list.node, partial),
+    ),
+    async refresh(signal) {
+      if (sku) {
+        const { found, isPartial } = await transfersOf(sku, Number(address.query.get("warehouse") ?? 0), signal);
+        partial.hidden = !isPartial;
+        await table.show(found);
+      } else {
+        await list.show("ListTransfers", "transfers", { closed: address.query.get("state") === "closed" }, signal);
+      }
+    },
+    heeds: () => !sku, // an expected delivery writes no history
   };
 }
 
-/** Below ledger version 4 none are kept, and the request is refused. @param {string} transferId @param {AbortSignal} signal */
-async function closedTransfer(transferId, signal) {
+/** Below ledger version 4, closed transfers are not kept and the request is refused. @param {string} transferId @param {AbortSignal} [signal] */
+export async function closedTransfer(transferId, signal) {
   try {
     /** @type {import('../messages.d.ts').GetTransferResponse} */
-    const { transfer } = await read('GetTransfer', { transferId, closed: true }, signal);
+    const { transfer } = await read("GetTransfer", { transferId, closed: true }, signal);
     return transfer;
   } catch (error) {
     if (error instanceof CallError && (health.status?.ledgerVersion ?? 0) < 4) {
@@ -59,49 +160,93 @@ async function closedTransfer(transferId, signal) {
 
 /** @param {Transfer} transfer */
 function outcomeOf({ total }) {
-  return total ? `: ${number(total.shipped)} shipped, ${number(total.received)} received, ${number(total.lost)} lost, ${number(total.cancelled)} cancelled.` : '.';
+  return total
+    ? `: ${number(total.shipped)} shipped, ${number(total.received)} received, ${number(total.lost)} lost, ${number(total.cancelled)} cancelled.`
+    : ".";
 }
 
-/** @param {import('../address.js').Address} address @returns {import('../page.js').Page} */
+/** `warehouse` is the destination, to which the SKU links. @typedef {Progress & {source: number}} LineRow */
+
+/** @type {Column<LineRow>[]} */
+const lineColumns = [
+  itemColumn,
+  {
+    head: "From",
+    csv: "From warehouse",
+    value: (line) => line.source || "outside",
+    text: (line) => (line.source ? warehouseName(line.source) : "Supplier"),
+  },
+  { head: "Shipped", csvLast: true, kind: "number", value: (line) => line.shipped },
+  { head: "Received", csvLast: true, kind: "number", value: (line) => line.received },
+  { head: "Lost", csvLast: true, kind: "number", quiet: true, value: (line) => line.lost },
+  { head: "Cancelled", csvLast: true, kind: "number", quiet: true, value: (line) => line.cancelled },
+  { head: "In transit", csv: "On its way", kind: "number", main: true, value: inTransit },
+];
+
+/** Before ledger version 4, a transfer has only the lines that are in transit. @param {Transfer} transfer @returns {LineRow[]} */
+function lineRows({ progress, lines, toWarehouse }) {
+  const all =
+    progress.length > 0
+      ? progress
+      : lines.map((line) => ({ ...line, shipped: line.quantity, received: 0, lost: 0, cancelled: 0 }));
+  return all.map((line) => ({ ...line, source: line.warehouse, warehouse: toWarehouse }));
+}
+
+/** @param {Transfer} transfer */
+function factsOf(transfer) {
+  return facts([
+    ["Status", mark(...stateOf(transfer))],
+    ["From", sourceText(transfer)],
+    ["To", warehouseName(transfer.toWarehouse)],
+    ["Expected", time(transfer.expectedAt)],
+    ["Created", time(transfer.createdAt)],
+    ["Created by", transfer.actor],
+    ["Reason", transfer.reason],
+  ]);
+}
+
+/** @param {Address} address @returns {import('../page.js').Page} */
 export function transferPage(address) {
-  const transferId = address.path[1] ?? '';
-  const head = el('div', { class: 'numbers' });
+  const transferId = address.path[1] ?? "";
+  /** @type {Transfer | undefined} */
+  let open;
+  const head = el("div", { class: "numbers card" });
   const lines = new Table(
     `Lines of transfer ${nameText(transferId)}`,
-    [
-      {
-        head: 'SKU',
-        main: 'long',
-        value: (/** @type {Line} */ line) => line.sku,
-        show: (/** @type {Line} */ line) => el('a', { href: stockHref(line.sku, line.warehouse) }, name(line.sku)),
-      },
-      { head: 'From warehouse', value: (line) => line.warehouse || 'outside' },
-      { head: 'In transit', csv: 'On its way', kind: 'number', main: true, value: (line) => line.quantity },
-    ],
-    (line) => `${line.warehouse} ${line.sku}`,
-    'Nothing is in transit for this transfer. It may have been received or cancelled.',
+    lineColumns,
+    (line) => `${line.source} ${line.sku}`,
+    "No lines.",
   );
+  const buttons = [
+    action("Cancel the rest", "x", () => open && cancelTransfer(open)),
+    primaryAction("Receive", "r", () => open && receiveTransfer(open)),
+  ];
+  buttons.forEach((button) => (button.hidden = true));
   return {
     title: `Transfer ${nameText(transferId)}`,
-    node: el('div', {}, heading(['Transfer ', name(transferId)]), head, section('Lines', [lines.saver], lines.node)),
+    node: el(
+      "div",
+      {},
+      heading(["Transfer ", name(transferId)], ...buttons),
+      head,
+      section("Lines", [lines.saver], lines.node),
+    ),
     async refresh(signal) {
       /** @type {import('../messages.d.ts').GetTransferResponse} */
-      const { transfer } = await read('GetTransfer', { transferId }, signal);
+      const { transfer } = await read("GetTransfer", { transferId }, signal);
       const closed = await closedTransfer(transferId, signal);
+      const shown = transfer ?? closed;
+      await lines.show(shown ? lineRows(shown) : []);
+      open = transfer;
+      buttons.forEach((button) => (button.hidden = open === undefined));
+      const closing = open ? "This id was also used by an earlier transfer, closed " : "Closed ";
       fill(
         head,
-        closed && el('p', { class: transfer && 'caution' }, transfer ? 'This id was also used by an earlier transfer, closed ' : 'Closed ', time(closed.closedAt), outcomeOf(closed)),
-        transfer &&
-          facts([
-            ['From', from(transfer)],
-            ['To warehouse', transfer.toWarehouse],
-            ['Expected', time(transfer.expectedAt)],
-            ['Sent', time(transfer.createdAt)],
-            ['Created by', transfer.actor],
-            ['Reason', transfer.reason],
-          ]),
+        shown
+          ? factsOf(shown)
+          : el("p", {}, "Transfer not found. Closed transfers are purged after the order retention period."),
+        closed && el("p", { class: open && "caution" }, closing, time(closed.closedAt), outcomeOf(closed)),
       );
-      lines.show(transfer?.lines ?? []);
     },
     heeds: ({ rows, left }) => left > 0 || rows.some((row) => row.orderId === transferId),
   };

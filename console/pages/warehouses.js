@@ -2,9 +2,11 @@
 import { href } from '../address.js';
 import { read } from '../calls.js';
 import { el, fill } from '../dom.js';
-import { heading } from '../page.js';
+import { action, heading, mark, panel, primaryAction } from '../page.js';
 import { Table } from '../table.js';
-import { counted } from '../words.js';
+import { editWarehouse } from '../tasks/catalog.js';
+import { loadWarehouses, warehouseName, warehouses } from '../warehouse_names.js';
+import { counted, name } from '../words.js';
 
 /** @typedef {import('../messages.d.ts').Stock} Stock */
 /** @typedef {import('../messages.d.ts').Warehouse} Warehouse */
@@ -18,10 +20,12 @@ const columns = [
     head: 'Warehouse',
     main: 'long',
     value: (row) => row.warehouse,
-    show: (row) => el('a', { href: href(['stocks'], { warehouse: row.warehouse }) }, `${row.warehouse} ${row.name ?? ''}`),
+    text: (row) => warehouseName(row.warehouse),
+    show: (row) => el('a', { href: href(['stocks'], { warehouse: row.warehouse }) }, name(warehouseName(row.warehouse))),
   },
+  { head: 'Number', csv: null, value: (row) => row.warehouse },
   { head: 'Kind', quiet: true, value: (row) => row.kind },
-  { head: 'Accepts orders', csv: 'New orders', value: (row) => (row.enabled === false ? 'no' : 'yes') },
+  { head: 'Accepts orders', csv: 'New orders', value: (row) => (row.enabled === false ? 'no' : 'yes'), show: (row) => (row.enabled === false ? mark('no', 'warn') : mark('yes', 'good')) },
   { head: 'SKUs', kind: 'number', quiet: true, value: (row) => row.stocks },
   { head: 'On hand', kind: 'number', quiet: true, value: (row) => row.onHand },
   { head: 'Reserved', kind: 'number', quiet: true, value: (row) => row.reserved },
@@ -29,6 +33,7 @@ const columns = [
   { head: 'Low or sold out', kind: 'number', quiet: true, value: (row) => row.low },
   { head: 'Contact', quiet: true, value: (row) => row.contact },
   { head: 'Address', quiet: true, value: (row) => row.address },
+  { head: 'Edit', csv: null, kind: 'actions', main: true, value: (row) => String(row.lastIndex), show: (row) => action('Edit', '', () => editWarehouse(row)) },
 ];
 
 /** @param {Map<number, Sum>} sums @param {Stock[]} stocks */
@@ -49,16 +54,14 @@ export function warehousesPage() {
   const table = new Table('Warehouses', columns, (row) => String(row.warehouse), 'No named warehouses. Select Calculate totals to list all warehouses with stock.');
   /** @type {Map<number, Sum>} */
   let sums = new Map();
-  /** @type {Warehouse[]} */
-  let known = [];
   const told = el('p', { role: 'status' });
   const adder = el('button', { type: 'button', onclick: () => addUp() }, 'Calculate totals');
 
   function show() {
     /** @type {Map<number, Row>} */
     const rows = new Map([...sums].map(([warehouse, sum]) => [warehouse, { warehouse, ...sum }]));
-    known.forEach((each) => rows.set(each.warehouse, { ...rows.get(each.warehouse), ...each }));
-    table.show([...rows.values()].sort((a, b) => a.warehouse - b.warehouse));
+    warehouses().forEach((each) => rows.set(each.warehouse, { ...rows.get(each.warehouse), ...each }));
+    return table.show([...rows.values()].sort((a, b) => a.warehouse - b.warehouse));
   }
 
   /** Reads all stocks: that takes a while where there are many, and so somebody has to ask for it. */
@@ -78,7 +81,7 @@ export function warehousesPage() {
         fill(told, `Totals include ${counted(count, 'stock level')}${pageToken ? ' so far' : ''}.`);
       } while (pageToken !== '' && table.node.isConnected);
       sums = found;
-      show();
+      await show();
     } catch (error) {
       fill(told, `Could not load all stock levels: ${/** @type {Error} */ (error).message}.`);
     }
@@ -87,12 +90,10 @@ export function warehousesPage() {
 
   return {
     title: 'Warehouses',
-    node: el('div', {}, heading('Warehouses', adder, table.saver), told, table.node),
+    node: el('div', {}, heading('Warehouses', table.saver, adder, primaryAction('Add warehouse', 'n', () => editWarehouse())), panel([table.finder], table.node), told),
     async refresh(signal) {
-      /** @type {import('../messages.d.ts').ListWarehousesResponse} */
-      const { warehouses } = await read('ListWarehouses', { pageSize: 1000 }, signal);
-      known = warehouses;
-      show();
+      await loadWarehouses(0, signal);
+      await show();
     },
   };
 }

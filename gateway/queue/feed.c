@@ -13,8 +13,8 @@
  *
  * If the broker is lost, the old position is redelivered to some gateway, which repeats all that
  * was not confirmed. If the cluster does not answer, the feed waits. If the position is lost, or
- * the changes after it are no longer kept, the feed reports a gap and continues with the oldest
- * change that is kept.
+ * the changes after it are no longer kept, or the ledger was restored, the feed reports a gap and
+ * continues with the oldest change that is kept.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -149,13 +149,19 @@ static bool read_to_end(struct feed *feed, uint64_t *number, struct error *error
     return true;
 }
 
-/* Consumers of the feed may have to reconcile, so this goes to the log and the metrics. */
-static void report_gap(struct feed *feed, const char *why)
+/* Consumers of the feed may have to reconcile, so this goes to them, the log and the metrics.
+ * The notice is confirmed before the position is replaced, so a crash repeats it. */
+static bool report_gap(struct feed *feed, const char *why, struct error *error)
 {
+    const struct queue_options *options = feed->worker->options;
     log_error("changes are missing", LOG_TEXT("position", feed->position), LOG_TEXT("message", why),
               LOG_TEXT("next", "publishing continues from the oldest retained change"));
     worker_gap(feed->worker);
     feed->is_after_gap = true;
+    news_of_gap(&feed->news, why, options->cloud_events);
+    const struct broker_post post = news_post(&feed->news, options->exchange);
+    return broker_publish(feed->broker, &post, error) &&
+           worker_confirm(feed->worker, feed->broker, NULL, error);
 }
 
 /* The queue has no real position: this is the first start, or the position was lost. */
@@ -175,12 +181,13 @@ static bool replace_missing_position(struct feed *feed, struct error *error)
         return false;
     }
     if (has_published) {
-        report_gap(feed, "the broker has lost the change feed position that was stored when "
-                         "earlier changes were published");
-    } else {
-        log_info("no stored position", LOG_TEXT("queue", feed->use.queue),
-                 LOG_TEXT("message", "only changes made from now on are published"));
+        return report_gap(feed,
+                          "the broker has lost the change feed position that was stored when "
+                          "earlier changes were published",
+                          error);
     }
+    log_info("no stored position", LOG_TEXT("queue", feed->use.queue),
+             LOG_TEXT("message", "only changes made from now on are published"));
     return true;
 }
 
@@ -244,8 +251,7 @@ static bool open_watch(struct feed *feed, struct error *error)
     hf_watch_close(feed->watch);
     feed->watch = hf_watch_open(feed->worker->client, &options);
     if (feed->watch == NULL && !feed->is_after_gap) {
-        report_gap(feed, hf_last_error());
-        return open_watch(feed, error);
+        return report_gap(feed, hf_last_error(), error) && open_watch(feed, error);
     }
     return feed->watch != NULL ||
            error_set(error, "cannot read the change feed: %s", hf_last_error());
@@ -274,11 +280,10 @@ static bool begin_anew(struct feed *feed, const hf_event *event, struct error *e
 {
     bool is_useless = event->verdict == HF_OUT_OF_RANGE || event->verdict == HF_INVALID_ARGUMENT;
     if (is_useless) {
-        report_gap(feed, event->message);
-    } else {
-        log_warning("changes can't be read", LOG_TEXT("message", event->message));
-        worker_pause(feed->worker, BROKER_PAUSE_MAX_MS);
+        return report_gap(feed, event->message, error) && open_watch(feed, error);
     }
+    log_warning("changes can't be read", LOG_TEXT("message", event->message));
+    worker_pause(feed->worker, BROKER_PAUSE_MAX_MS);
     return open_watch(feed, error);
 }
 

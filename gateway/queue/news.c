@@ -227,6 +227,28 @@ static void news_of_warehouse(struct news *news, const hf_event *event, bool clo
     write_body(news, subject, change->time_ms, data, cloud_events);
 }
 
+/* It has the keys of every change too. Consumers that skip old log indexes ignore it. */
+void news_of_gap(struct news *news, const char *reason, bool cloud_events)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    const int64_t now_ms = (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+    char id[32];
+    json_t *data = json_pack("{s:s, s:i, s:s, s:i, s:i, s:i, s:i, s:i, s:i}", "sku", "",
+                             "warehouse", 0, "op", "GAP", "on_hand_change", 0, "on_hand_after", 0,
+                             "reserved_change", 0, "reserved_after", 0, "log_index", 0, "sub", 0);
+    /* The reason may quote an invalid position, which need not be UTF-8. */
+    json_t *message = json_string(reason);
+    json_object_set_new(data, "message",
+                        message != NULL ? message : json_string("invalid position"));
+    snprintf(id, sizeof id, "gap-%lld", (long long)now_ms);
+    news->stream = BROKER_CHANGES;
+    news->type = "ChangeFeedGap";
+    set_text(&news->key, "feed.GAP");
+    set_text(&news->id, id);
+    write_body(news, "feed", now_ms, data, cloud_events);
+}
+
 bool news_is_change(const hf_event *event)
 {
     const hf_v1_watch_event *whole = hf_event_message(event);

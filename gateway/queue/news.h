@@ -28,6 +28,8 @@ bool news_of_result(struct news *news, const struct event *event, const hf_resul
 /* A change of a stock level or a warehouse. */
 bool news_is_change(const hf_event *event);
 void news_of_change(struct news *news, const hf_event *event, bool cloud_events);
+/* Tells consumers that changes are missing, or were lost in a restore, so that they reload. */
+void news_of_gap(struct news *news, const char *reason, bool cloud_events);
 
 /* `exchange` and the news must outlive the post. */
 struct broker_post news_post(const struct news *news, const char *exchange);

@@ -16,6 +16,8 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
+#include "base/limits.h"
+#include "base/machine_memory.h"
 #include "nodes_internal.h"
 
 #define WORDS_MOST 128
@@ -112,6 +114,11 @@ static void environment_of(const struct nodes *nodes, const struct node *node, s
         words_add(words, memory_strdup("FAKETIME_DONT_FAKE_MONOTONIC=1"));
         words_add(words, memory_strdup("NO_FAKE_STAT=1"));
     }
+    /* The nodes share this machine, and larger write buffers would be flushed less often during a
+     * run. An earlier release would refuse the flag. */
+    uint64_t memory = machine_default_memory(nodes->founders);
+    memory = memory < FULL_BUFFERS_MEMORY_BYTES ? memory : FULL_BUFFERS_MEMORY_BYTES;
+    words_add(words, nodes_format("HOLDFAST_MEMORY=%uMiB", (unsigned)(memory >> 20)));
     if (nodes->planted != NULL) {
         words_add(words, nodes_format("HOLDFAST_PLANTED=%s", nodes->planted));
     }

@@ -2,13 +2,13 @@
  * audit.c - proof: reads every record of a store and checks every invariant that ledger.h names,
  * trusting nothing - neither keys nor sums nor the ledger's own code paths.
  *
- * How: stocks first, into an array sorted as their keys are. Orders add their open units to it.
- * History comes in the same order as stocks, each stock's rows oldest first, and must lead from
- * nothing to what the stock is now; where the first rows have ended by age, from wherever the first
- * one begins that is left. The log's order of changes must name the same rows: keys are
- * summed up on both sides, from the first that is named. Rows of expiry and purge are counted and
- * looked up from the records' side: if every record has its row and there are as many rows as
- * records, there is no other row. The digest is summed over everything that was read.
+ * Each kind is read once, in key order. Stock levels and history have the same order and are read
+ * side by side: each level's rows, oldest first, must lead from nothing to what it is now, or from
+ * the first row that is left if older ones were purged. The log's order of changes must name the
+ * same rows: keys are summed up on both sides, from the first that is named. Orders, transfers and
+ * the rows of expiry and purge are compared by audit_balances.c. If every record has its row and
+ * there are as many rows as records, there is no other row. The digest is summed over everything
+ * that was read.
  *
  * Every violation is counted, the first hundred are put into words. What can fail: only the store.
  */
@@ -24,7 +24,7 @@
 #include "records/store_access.h"
 
 /* Records are handled a page at a time, since a visitor must not call the store. */
-enum { PAGE_RECORDS = 256, PAGE_BYTES = 1 << 20 };
+enum { PAGE_RECORDS = 4096, PAGE_BYTES = 1 << 20 };
 
 void audit_violation(struct audit_run *run, const char *format, ...)
 {
@@ -75,46 +75,109 @@ static void add_to_digest(struct audit_run *run, enum ledger_kind kind, struct b
         hash128_add(run->audit->recomputed_digest, hash128_of_pair(buffer_bytes(full), value));
 }
 
-static bool check_page(struct audit_run *run, enum ledger_kind kind, const struct page *page,
-                       audit_record *check, struct buffer *next_key, struct error *error)
+struct cursor {
+    enum ledger_kind kind;
+    struct page page;
+    struct reader rest; /* of the page */
+    struct buffer next_key;
+    bool has_record;
+    struct bytes key;
+    struct bytes value;
+};
+
+static struct cursor cursor_of(enum ledger_kind kind)
 {
-    struct reader in = reader_of(buffer_bytes(&page->records));
-    for (uint32_t i = 0; i < page->count; i++) {
-        struct bytes key = read_bytes32(&in);
-        struct bytes value = read_bytes32(&in);
-        add_to_digest(run, kind, key, value);
-        if (!check(run, key, value, error)) {
-            return false;
-        }
-        if (i + 1 == page->count) {
-            buffer_clear(next_key);
-            buffer_append_bytes(next_key, key);
-            write_u8(next_key, 0); /* the least key after this one */
-        }
+    return (struct cursor){.kind = kind, .page.full = true};
+}
+
+static void cursor_free(struct cursor *cursor)
+{
+    buffer_free(&cursor->page.records);
+    buffer_free(&cursor->next_key);
+}
+
+static bool read_page(struct audit_run *run, struct cursor *cursor, struct error *error)
+{
+    if (run->stop != NULL && atomic_load(run->stop)) {
+        return error_set(error, "the audit was cancelled");
+    }
+    if (cursor->has_record) {
+        buffer_clear(&cursor->next_key);
+        buffer_append_bytes(&cursor->next_key, cursor->key);
+        write_u8(&cursor->next_key, 0); /* the least key after this one */
+    }
+    buffer_clear(&cursor->page.records);
+    cursor->page.count = 0;
+    cursor->page.full = false;
+    bool read =
+        run->store.ops->scan(run->store.store, cursor->kind, buffer_bytes(&cursor->next_key),
+                             bytes_of(NULL, 0), page_visit, &cursor->page, error);
+    cursor->rest = reader_of(buffer_bytes(&cursor->page.records));
+    return read;
+}
+
+/* Moves to the first record, or to the next one. */
+static bool advance(struct audit_run *run, struct cursor *cursor, struct error *error)
+{
+    if (cursor->page.count == 0 && cursor->page.full && !read_page(run, cursor, error)) {
+        return false;
+    }
+    cursor->has_record = cursor->page.count > 0;
+    if (cursor->has_record) {
+        cursor->page.count--;
+        cursor->key = read_bytes32(&cursor->rest);
+        cursor->value = read_bytes32(&cursor->rest);
     }
     return true;
+}
+
+static bool check_and_advance(struct audit_run *run, struct cursor *cursor, audit_record *check,
+                              struct error *error)
+{
+    add_to_digest(run, cursor->kind, cursor->key, cursor->value);
+    return check(run, cursor->key, cursor->value, error) && advance(run, cursor, error);
 }
 
 static bool check_kind(struct audit_run *run, enum ledger_kind kind, audit_record *check,
                        struct error *error)
 {
-    struct page page = {0};
-    struct buffer next_key = {0};
+    struct cursor cursor = cursor_of(kind);
+    bool read = advance(run, &cursor, error);
+    while (read && cursor.has_record) {
+        read = check_and_advance(run, &cursor, check, error);
+    }
+    cursor_free(&cursor);
+    return read;
+}
+
+static bool count_stocks(struct audit_run *run, struct error *error)
+{
+    struct cursor cursor = cursor_of(LEDGER_KIND_STOCK);
+    uint64_t count = 0;
     bool read;
-    do {
-        if (run->stop != NULL && atomic_load(run->stop)) {
-            read = error_set(error, "the audit was cancelled");
-            break;
-        }
-        buffer_clear(&page.records);
-        page.count = 0;
-        page.full = false;
-        read = run->store.ops->scan(run->store.store, kind, buffer_bytes(&next_key),
-                                    bytes_of(NULL, 0), page_visit, &page, error) &&
-               check_page(run, kind, &page, check, &next_key, error);
-    } while (read && page.full);
-    buffer_free(&page.records);
-    buffer_free(&next_key);
+    while ((read = advance(run, &cursor, error)) && cursor.has_record) {
+        count++;
+    }
+    audit_expect_levels(run, count);
+    cursor_free(&cursor);
+    return read;
+}
+
+/* A stock level's key is a prefix of those of its rows, so it comes just before them. */
+static bool check_stocks_and_history(struct audit_run *run, struct error *error)
+{
+    struct cursor stocks = cursor_of(LEDGER_KIND_STOCK);
+    struct cursor history = cursor_of(LEDGER_KIND_HISTORY);
+    bool read = advance(run, &stocks, error) && advance(run, &history, error);
+    while (read && (stocks.has_record || history.has_record)) {
+        bool is_stock_next = stocks.has_record &&
+                             (!history.has_record || bytes_compare(stocks.key, history.key) < 0);
+        read = is_stock_next ? check_and_advance(run, &stocks, audit_stock, error)
+                             : check_and_advance(run, &history, audit_history, error);
+    }
+    audit_end_stock(run);
+    cursor_free(&stocks);
+    cursor_free(&history);
     return read;
 }
 
@@ -129,7 +192,8 @@ bool audit_row(struct audit_run *run, const struct ledger_key *row, const char *
     }
     if (result == STORE_ABSENT) {
         audit_violation(run, "%s of %.*s is missing", what, (int)id.len, (const char *)id.data);
-    } else if (!bytes_equal(value, bytes_of(ledger_row_mark, sizeof ledger_row_mark))) {
+    } else if (!bytes_equal(value, bytes_of(ledger_row_mark, sizeof ledger_row_mark)) &&
+               !audit_is_order_summary(run, bytes_of(row->data, row->len), value)) {
         audit_violation(run, "%s of %.*s has an invalid value", what, (int)id.len,
                         (const char *)id.data);
     }
@@ -242,8 +306,8 @@ static bool count_expiry(struct audit_run *run, struct bytes key, struct bytes v
                          struct error *error)
 {
     (void)key;
-    (void)value;
     (void)error;
+    audit_due_row_found(run, value);
     run->rows_of_expiry++;
     return true;
 }
@@ -251,18 +315,17 @@ static bool count_expiry(struct audit_run *run, struct bytes key, struct bytes v
 static bool count_purge(struct audit_run *run, struct bytes key, struct bytes value,
                         struct error *error)
 {
-    (void)key;
-    (void)value;
-    (void)error;
+    audit_due_row_found(run, value);
     run->rows_of_purge++;
-    return true;
+    return audit_order_summary(run, key, value, error);
 }
 
 static void check_sums(struct audit_run *run)
 {
     const struct ledger_audit *audit = run->audit;
-    audit_totals(run);
+    audit_balances(run);
     audit_user_sums(run);
+    audit_summary_sums(run);
     if (run->rows_of_expiry != run->records_to_expire) {
         audit_violation(run, "%" PRIu64 " expiry rows for %" PRIu64 " orders with open lines",
                         run->rows_of_expiry, run->records_to_expire);
@@ -308,6 +371,63 @@ static void check_sums(struct audit_run *run)
     }
 }
 
+static bool check_records(struct audit_run *run, struct error *error)
+{
+    return check_kind(run, LEDGER_KIND_META, audit_meta, error) && count_stocks(run, error) &&
+           check_kind(run, LEDGER_KIND_CHANGES, audit_changes, error) &&
+           check_stocks_and_history(run, error) &&
+           check_kind(run, LEDGER_KIND_ORDER, audit_order, error) &&
+           check_kind(run, LEDGER_KIND_REQUEST, audit_request, error) &&
+           check_kind(run, LEDGER_KIND_NODE, check_node, error) &&
+           check_kind(run, LEDGER_KIND_TRANSFER, audit_transfer, error) &&
+           check_kind(run, LEDGER_KIND_CLOSED_TRANSFER, audit_closed_transfer, error) &&
+           check_kind(run, LEDGER_KIND_ARRIVALS, audit_arrivals, error) &&
+           check_kind(run, LEDGER_KIND_COUNT, audit_count, error) &&
+           check_kind(run, LEDGER_KIND_ADJUSTMENT, audit_adjustment, error) &&
+           check_kind(run, LEDGER_KIND_PENDING, audit_pending, error) &&
+           check_kind(run, LEDGER_KIND_IMPORT, audit_import, error) &&
+           check_kind(run, LEDGER_KIND_BACKORDER, audit_backorder, error) &&
+           check_kind(run, LEDGER_KIND_TO_COVER, audit_backorder, error) &&
+           check_kind(run, LEDGER_KIND_ITEM, check_item, error) &&
+           check_kind(run, LEDGER_KIND_ITEM_INDEX, check_item_row, error) &&
+           check_kind(run, LEDGER_KIND_USER, audit_user, error) &&
+           check_kind(run, LEDGER_KIND_TOKEN, audit_token, error) &&
+           check_kind(run, LEDGER_KIND_WAREHOUSE, check_warehouse, error) &&
+           check_kind(run, LEDGER_KIND_DISABLED, count_disabled, error) &&
+           check_kind(run, LEDGER_KIND_EXPIRY, count_expiry, error) &&
+           check_kind(run, LEDGER_KIND_PURGE, count_purge, error);
+}
+
+/* `suspects` are the buckets to examine, and afterwards those that a further run should. */
+static bool run_once(struct ledger_store store, const atomic_bool *stop,
+                     bool suspects[AUDIT_BUCKETS], bool *has_suspects, struct ledger_audit *audit,
+                     struct error *error)
+{
+    struct audit_run run = {.store = store,
+                            .audit = audit,
+                            .stop = stop,
+                            .balances = memory_zalloc(AUDIT_BUCKETS * sizeof *run.balances),
+                            .suspects = suspects,
+                            .named_from = {UINT64_MAX, UINT32_MAX},
+                            .cut_ms = -1};
+    *audit = (struct ledger_audit){0};
+    bool read = check_records(&run, error);
+    if (read) {
+        check_sums(&run);
+    }
+    *has_suspects = read && audit_select_suspects(&run, suspects);
+    free(run.balances);
+    free(run.filter);
+    free(run.levels);
+    buffer_free(&run.keys);
+    buffer_free(&run.total_key);
+    buffer_free(&run.full_key);
+    order_lines_free(&run.order_lines);
+    failed_lines_free(&run.failed_lines);
+    transfer_lines_free(&run.transfer_lines);
+    return read;
+}
+
 bool ledger_audit_run(struct ledger_store store, struct ledger_audit *audit, struct error *error)
 {
     return ledger_audit_run_until(store, NULL, audit, error);
@@ -316,44 +436,8 @@ bool ledger_audit_run(struct ledger_store store, struct ledger_audit *audit, str
 bool ledger_audit_run_until(struct ledger_store store, const atomic_bool *stop,
                             struct ledger_audit *audit, struct error *error)
 {
-    struct audit_run run = {.store = store,
-                            .audit = audit,
-                            .stop = stop,
-                            .named_from = {UINT64_MAX, UINT32_MAX},
-                            .cut_ms = -1};
-    *audit = (struct ledger_audit){0};
-    bool read = check_kind(&run, LEDGER_KIND_META, audit_meta, error) &&
-                check_kind(&run, LEDGER_KIND_STOCK, audit_stock, error) &&
-                check_kind(&run, LEDGER_KIND_ORDER, audit_order, error) &&
-                check_kind(&run, LEDGER_KIND_CHANGES, audit_changes, error) &&
-                check_kind(&run, LEDGER_KIND_HISTORY, audit_history, error) &&
-                check_kind(&run, LEDGER_KIND_REQUEST, audit_request, error) &&
-                check_kind(&run, LEDGER_KIND_NODE, check_node, error) &&
-                check_kind(&run, LEDGER_KIND_TRANSFER, audit_transfer, error) &&
-                check_kind(&run, LEDGER_KIND_CLOSED_TRANSFER, audit_closed_transfer, error) &&
-                check_kind(&run, LEDGER_KIND_ARRIVALS, audit_arrivals, error) &&
-                check_kind(&run, LEDGER_KIND_COUNT, audit_count, error) &&
-                check_kind(&run, LEDGER_KIND_ADJUSTMENT, audit_adjustment, error) &&
-                check_kind(&run, LEDGER_KIND_PENDING, audit_pending, error) &&
-                check_kind(&run, LEDGER_KIND_IMPORT, audit_import, error) &&
-                check_kind(&run, LEDGER_KIND_BACKORDER, audit_backorder, error) &&
-                check_kind(&run, LEDGER_KIND_TO_COVER, audit_backorder, error) &&
-                check_kind(&run, LEDGER_KIND_ITEM, check_item, error) &&
-                check_kind(&run, LEDGER_KIND_ITEM_INDEX, check_item_row, error) &&
-                check_kind(&run, LEDGER_KIND_USER, audit_user, error) &&
-                check_kind(&run, LEDGER_KIND_TOKEN, audit_token, error) &&
-                check_kind(&run, LEDGER_KIND_WAREHOUSE, check_warehouse, error) &&
-                check_kind(&run, LEDGER_KIND_DISABLED, count_disabled, error) &&
-                check_kind(&run, LEDGER_KIND_EXPIRY, count_expiry, error) &&
-                check_kind(&run, LEDGER_KIND_PURGE, count_purge, error);
-    if (read) {
-        check_sums(&run);
-    }
-    free(run.totals);
-    buffer_free(&run.keys);
-    buffer_free(&run.full_key);
-    order_lines_free(&run.order_lines);
-    failed_lines_free(&run.failed_lines);
-    transfer_lines_free(&run.transfer_lines);
-    return read;
+    bool suspects[AUDIT_BUCKETS] = {false};
+    bool has_suspects;
+    return run_once(store, stop, suspects, &has_suspects, audit, error) &&
+           (!has_suspects || run_once(store, stop, suspects, &has_suspects, audit, error));
 }

@@ -57,7 +57,7 @@ bool audit_adjustment(struct audit_run *run, struct bytes key, struct bytes valu
     ledger_key_purge(&row, adjustment.purge_ms, LEDGER_KIND_ADJUSTMENT, key);
     struct bytes name = bytes_of(id, (size_t)length);
     run->records_to_purge++;
-    if (!audit_row(run, &row, "the purge row", name, error)) {
+    if (!audit_due_row(run, &row, "the purge row", name, error)) {
         return false;
     }
     if (adjustment.is_superseded) {

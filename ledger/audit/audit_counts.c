@@ -25,9 +25,7 @@ static bool check_line(void *context, struct bytes key, struct bytes value)
     if (!ledger_key_read_count_line(key, &sku) || !count_line_decode(value, &line, &why)) {
         return true; /* audit_count tells */
     }
-    struct ledger_key stock;
-    ledger_key_stock(&stock, sku, count->warehouse);
-    if (audit_total(check->run, ledger_key_bytes(&stock)) == NULL) {
+    if (!audit_refer_to_level(check->run, sku, count->warehouse, (struct level_units){0})) {
         audit_violation(check->run, "count %.*s: the stock level of %.*s is missing", (int)id.len,
                         (const char *)id.data, (int)sku.len, (const char *)sku.data);
     }
@@ -102,5 +100,5 @@ bool audit_count(struct audit_run *run, struct bytes key, struct bytes value, st
     ledger_key_purge(&row, count.purge_ms, LEDGER_KIND_COUNT, key);
     run->records_to_purge++;
     return check_lines(run, key, &count, error) &&
-           audit_row(run, &row, "the purge row of count", key, error);
+           audit_due_row(run, &row, "the purge row of count", key, error);
 }

@@ -9,7 +9,6 @@
 static void check_level(struct audit_run *run, struct bytes key, struct bytes value)
 {
     struct imported_level level;
-    struct ledger_key stock;
     struct error why;
     struct bytes sku;
     uint32_t warehouse;
@@ -19,8 +18,7 @@ static void check_level(struct audit_run *run, struct bytes key, struct bytes va
     } else if (!imported_level_decode(value, &level, &why)) {
         audit_violation(run, "import %" PRIx64 ": %s", (uint64_t)tag, why.text);
     } else if (tag != run->import_tag ||
-               audit_total(run, ledger_key_bytes(ledger_key_stock(&stock, sku, warehouse))) ==
-                   NULL) {
+               !audit_refer_to_level(run, sku, warehouse, (struct level_units){0})) {
         audit_violation(
             run, "import %" PRIx64 " of %.*s@%" PRIu32 ": the import or the stock level is missing",
             (uint64_t)tag, (int)sku.len, (const char *)sku.data, warehouse);
@@ -45,5 +43,5 @@ bool audit_import(struct audit_run *run, struct bytes key, struct bytes value, s
     }
     run->records_to_purge++;
     ledger_key_purge(&row, import.purge_ms, LEDGER_KIND_IMPORT, key);
-    return audit_row(run, &row, "the purge row of", BYTES_LITERAL("an import"), error);
+    return audit_due_row(run, &row, "the purge row of", BYTES_LITERAL("an import"), error);
 }

@@ -31,18 +31,20 @@ static bool check_waiting(struct audit_run *run, struct bytes id, const struct o
             run, "order %.*s has a backorder for %.*s but is not in the backorder queue",
             (int)id.len, (const char *)id.data, (int)line->sku.len, (const char *)line->sku.data);
     }
-    struct ledger_key stock_key;
-    ledger_key_stock(&stock_key, line->sku, line->warehouse);
-    const struct stock_total *total = audit_total(run, ledger_key_bytes(&stock_key));
+    struct stock_record stock;
+    struct error why;
+    ledger_key_stock(&key, line->sku, line->warehouse);
+    result = run->store.ops->get(run->store.store, LEDGER_KIND_STOCK, ledger_key_bytes(&key),
+                                 &value, error);
     const struct ledger_position place = {line->waits_index, line->waits_sub};
-    if (total != NULL &&
-        ledger_position_is_before(
-            place, (struct ledger_position){total->stock.waits_index, total->stock.waits_sub})) {
+    if (result == STORE_FOUND && stock_record_decode(value, &stock, &why) &&
+        ledger_position_is_before(place,
+                                  (struct ledger_position){stock.waits_index, stock.waits_sub})) {
         audit_violation(run, "order %.*s has a backorder for %.*s before the start of the queue",
                         (int)id.len, (const char *)id.data, (int)line->sku.len,
                         (const char *)line->sku.data);
     }
-    return true;
+    return result != STORE_ERROR;
 }
 
 static bool check_waiting_lines(struct audit_run *run, struct bytes id,
@@ -67,16 +69,13 @@ static int64_t check_order_lines(struct audit_run *run, struct bytes id,
             audit_violation(run, "order %.*s: line %" PRIu32 " is out of order", (int)id.len,
                             (const char *)id.data, i + 1);
         }
-        struct ledger_key key;
-        ledger_key_stock(&key, line->sku, line->warehouse);
-        struct stock_total *total = audit_total(run, ledger_key_bytes(&key));
-        if (total == NULL) {
+        uint64_t held = (uint64_t)order_line_held(line);
+        const struct level_units units = {.held = held,
+                                          .confirmed = order->confirmed_ms != 0 ? held : 0,
+                                          .waiting = (uint64_t)line->backordered};
+        if (!audit_refer_to_level(run, line->sku, line->warehouse, units)) {
             audit_violation(run, "order %.*s: line %" PRIu32 " refers to a missing stock level",
                             (int)id.len, (const char *)id.data, i + 1);
-        } else {
-            total->held += (uint64_t)order_line_held(line);
-            total->held_confirmed += order->confirmed_ms != 0 ? (uint64_t)order_line_held(line) : 0;
-            total->waiting += (uint64_t)line->backordered;
         }
         open_lines += order_line_open(line) > 0;
     }
@@ -166,13 +165,14 @@ bool audit_order(struct audit_run *run, struct bytes id, struct bytes value, str
         struct ledger_key row;
         ledger_key_expiry(&row, order.expires_hold_ms, id);
         run->records_to_expire++;
-        return audit_row(run, &row, "the expiry row of order", id, error) &&
+        return audit_due_row(run, &row, "the expiry row of order", id, error) &&
                check_waiting_lines(run, id, &order, error);
     }
     struct ledger_key row;
     ledger_key_purge(&row, order.purge_ms, LEDGER_KIND_ORDER, id);
+    audit_closed_order(run, &row, value);
     run->records_to_purge++;
-    return audit_row(run, &row, "the purge row of order", id, error);
+    return audit_due_row(run, &row, "the purge row of order", id, error);
 }
 
 /* Each place is looked up from its order, and each row from its stock: so they are counted. */
@@ -209,19 +209,15 @@ bool audit_transfer(struct audit_run *run, struct bytes id, struct bytes value, 
     }
     for (uint32_t i = 0; i < transfer.line_count; i++) {
         const struct transfer_line *line = &transfer.lines[i];
-        struct ledger_key key;
-        ledger_key_stock(&key, line->sku, transfer.to_warehouse);
-        struct stock_total *total = audit_total(run, ledger_key_bytes(&key));
+        const struct level_units units = {.incoming = (uint64_t)line->quantity};
         if (i > 0 &&
             stock_compare(line[-1].sku, line[-1].warehouse, line->sku, line->warehouse) >= 0) {
             audit_violation(run, "transfer %.*s: line %" PRIu32 " is out of order", (int)id.len,
                             (const char *)id.data, i + 1);
         }
-        if (total == NULL) {
+        if (!audit_refer_to_level(run, line->sku, transfer.to_warehouse, units)) {
             audit_violation(run, "transfer %.*s: line %" PRIu32 " refers to a missing stock level",
                             (int)id.len, (const char *)id.data, i + 1);
-        } else {
-            total->incoming += (uint64_t)line->quantity;
         }
         struct ledger_key arrivals;
         ledger_key_arrivals(&arrivals, line->sku, transfer.to_warehouse, transfer.expected_ms);
@@ -250,7 +246,7 @@ bool audit_closed_transfer(struct audit_run *run, struct bytes id, struct bytes 
     }
     run->records_to_purge++;
     ledger_key_purge(&row, transfer.purge_ms, LEDGER_KIND_CLOSED_TRANSFER, id);
-    return audit_row(run, &row, "the purge row", id, error);
+    return audit_due_row(run, &row, "the purge row", id, error);
 }
 
 bool audit_arrivals(struct audit_run *run, struct bytes key, struct bytes value,
@@ -309,5 +305,5 @@ bool audit_request(struct audit_run *run, struct bytes id, struct bytes value, s
     struct ledger_key row;
     ledger_key_purge(&row, request.purge_ms, LEDGER_KIND_REQUEST, id);
     run->records_to_purge++;
-    return audit_row(run, &row, "the purge row of request", id, error);
+    return audit_due_row(run, &row, "the purge row of request", id, error);
 }

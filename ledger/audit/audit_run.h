@@ -15,14 +15,29 @@ struct alarm {
     bool is_known; /* has not ended by age */
 };
 
-struct stock_total {
+enum {
+    AUDIT_BUCKETS = 4096,
+    AUDIT_SUSPECT_LEVELS = 50000, /* about so many at most are compared one by one */
+};
+
+/* The units of a stock level that orders and transfers account for. */
+struct level_units {
+    uint64_t held;      /* by open lines of orders */
+    uint64_t confirmed; /* of those, by confirmed orders */
+    uint64_t waiting;   /* units that they wait for */
+    uint64_t incoming;  /* by transfers */
+};
+
+struct suspect_level {
     size_t key_at; /* in audit_run.keys */
     size_t key_len;
+    struct level_units stated; /* by the stock level */
+    struct level_units summed;
+};
+
+/* The stock level whose history is being read. */
+struct stock_total {
     struct stock_record stock;
-    uint64_t held;           /* by open lines of orders */
-    uint64_t held_confirmed; /* of those, by confirmed orders */
-    uint64_t waiting;        /* units that they wait for */
-    uint64_t incoming;       /* by transfers */
     /* what the history says, row by row */
     int64_t on_hand;
     int64_t reserved;
@@ -43,14 +58,29 @@ struct stock_total {
     int64_t inspection;
 };
 
+/* Each sum is that of the summaries and their records with opposite signs: 0 if they match. */
+struct audit_summaries {
+    struct hash128 rows;
+    struct hash128 orders;
+    struct ledger_position rows_from; /* the history rows that have a summary */
+    struct ledger_position rows_end;
+    int64_t last_ms;
+};
+
 struct audit_run {
     struct ledger_store store;
     struct ledger_audit *audit;
     const atomic_bool *stop; /* NULL: nobody will */
-    struct stock_total *totals;
-    uint32_t total_count;
-    uint32_t total_capacity;
-    uint32_t history_at; /* the total that the last history row belonged to */
+    struct stock_total total;
+    struct buffer total_key; /* empty: there is no such stock level */
+    /* audit_balances.c */
+    uint64_t *balances;   /* AUDIT_BUCKETS of them */
+    const bool *suspects; /* for each balance: an earlier run did not end it at 0 */
+    uint64_t *filter;     /* of the stock levels' keys */
+    uint64_t filter_words;
+    struct suspect_level *levels; /* in key order */
+    uint32_t level_count;
+    uint32_t level_capacity;
     struct buffer keys;
     struct buffer full_key; /* kind and key of the record at hand */
     struct order_lines order_lines;
@@ -65,6 +95,7 @@ struct audit_run {
     struct ledger_position named_from; /* the first row that the order of changes names, and */
     struct hash128 rows_named;         /* sums over the keys of rows, from there on */
     struct hash128 rows_found;
+    struct audit_summaries summaries;
     uint64_t units_shipped;   /* sums over units and the times at which they are expected: as */
     uint64_t units_expected;  /* transfers say, and as the stocks' arrivals do */
     uint64_t count_lines;     /* records, and */
@@ -95,10 +126,41 @@ void audit_violation(struct audit_run *run, const char *format, ...)
 bool audit_row(struct audit_run *run, const struct ledger_key *row, const char *what,
                struct bytes id, struct error *error);
 bool audit_is_id(struct bytes id);
-/* Of the stock with this key; NULL: there is none. */
-struct stock_total *audit_total(struct audit_run *run, struct bytes key);
 
-/* One record each, in the order of ledger_audit_run_until. They are false only if the store has
+/* ---- audit_summaries.c ---- */
+
+/* Each is called with the record at hand: a record of the change feed, then a history row. */
+void audit_change_summary(struct audit_run *run, struct bytes record);
+void audit_summarized_row(struct audit_run *run, struct ledger_position at, struct bytes value);
+/* A closed order, then a purge row. */
+void audit_closed_order(struct audit_run *run, const struct ledger_key *row, struct bytes value);
+bool audit_order_summary(struct audit_run *run, struct bytes key, struct bytes value,
+                         struct error *error);
+/* True if this value is a summary, and the row may have one. The key begins with its kind. */
+bool audit_is_order_summary(const struct audit_run *run, struct bytes row_key, struct bytes value);
+void audit_summary_sums(struct audit_run *run);
+
+/* ---- audit_balances.c ---- */
+
+/* Like audit_row, for the expiry and purge rows, which are too many to look up. */
+bool audit_due_row(struct audit_run *run, const struct ledger_key *row, const char *what,
+                   struct bytes id, struct error *error);
+/* The record at hand is such a row. */
+void audit_due_row_found(struct audit_run *run, struct bytes value);
+/* First the number of stock levels, then each of them in key order, then the references. */
+void audit_expect_levels(struct audit_run *run, uint64_t count);
+void audit_level_found(struct audit_run *run, struct bytes key, const struct stock_record *stock);
+/* Returns false if the stock level does not exist. */
+bool audit_refer_to_level(struct audit_run *run, struct bytes sku, uint32_t warehouse,
+                          struct level_units units);
+/* Once all records are read: reports what does not balance. */
+void audit_balances(struct audit_run *run);
+/* Chooses what a second run examines. Returns false if everything balances. */
+bool audit_select_suspects(const struct audit_run *run, bool suspects[AUDIT_BUCKETS]);
+
+/* ---- the records ---- */
+
+/* One record each, in the order of check_records. They are false only if the store has
  * failed. */
 typedef bool audit_record(struct audit_run *run, struct bytes key, struct bytes value,
                           struct error *error);
@@ -119,7 +181,7 @@ audit_record audit_user;
 audit_record audit_token;
 /* Once all are read. */
 void audit_user_sums(struct audit_run *run);
-/* Do orders, transfers and history come to what the stocks say? Once all are read. */
-void audit_totals(struct audit_run *run);
+/* Compares the last stock level with its history, all of which has been read. */
+void audit_end_stock(struct audit_run *run);
 
 #endif

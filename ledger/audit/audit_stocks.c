@@ -40,6 +40,7 @@ bool audit_changes(struct audit_run *run, struct bytes key, struct bytes value, 
     (void)error;
     struct ledger_position at;
     struct ledger_position last = add_changes(run, value);
+    audit_change_summary(run, value);
     if (!ledger_key_read_changes(key, &at.index, &at.sub) || at.index != last.index ||
         at.sub != last.sub) {
         audit_violation(run, "the changes up to index %" PRIu64 " are stored under the wrong key",
@@ -105,8 +106,10 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
     struct error why;
     struct bytes sku;
     uint32_t warehouse;
-    struct stock_total total = {.key_at = run->keys.len, .key_len = key.len};
-    struct stock_record *stock = &total.stock;
+    struct stock_total *total = &run->total;
+    struct stock_record *stock = &total->stock;
+    audit_end_stock(run);
+    *total = (struct stock_total){0};
     run->audit->stocks++;
     if (!ledger_key_read_stock(key, &sku, &warehouse)) {
         audit_violation(run, "invalid stock level key (%zu bytes)", key.len);
@@ -136,13 +139,11 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
                         ", after the last applied index",
                         (int)sku.len, (const char *)sku.data, warehouse, stock->last_index);
     }
-    total.is_cut = stock->created_ms <= run->cut_ms;
-    total.low.is_known = !total.is_cut;
-    total.short_of_units.is_known = !total.is_cut;
-    buffer_append_bytes(&run->keys, key);
-    run->totals =
-        array_grow(run->totals, &run->total_capacity, run->total_count + 1, sizeof *run->totals);
-    run->totals[run->total_count++] = total;
+    total->is_cut = stock->created_ms <= run->cut_ms;
+    total->low.is_known = !total->is_cut;
+    total->short_of_units.is_known = !total->is_cut;
+    buffer_append_bytes(&run->total_key, key);
+    audit_level_found(run, key, stock);
     if (!stock_is_to_cover(stock)) {
         return true;
     }
@@ -150,30 +151,6 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
     ledger_key_to_cover(&row, sku, warehouse);
     run->waiting_lines++;
     return audit_row(run, &row, "the backorder allocation marker", sku, error);
-}
-
-static struct bytes total_key(const struct audit_run *run, const struct stock_total *total)
-{
-    return bytes_of(run->keys.data + total->key_at, total->key_len);
-}
-
-struct stock_total *audit_total(struct audit_run *run, struct bytes key)
-{
-    uint32_t low = 0;
-    uint32_t high = run->total_count;
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        int order = bytes_compare(total_key(run, &run->totals[middle]), key);
-        if (order == 0) {
-            return &run->totals[middle];
-        }
-        if (order < 0) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return NULL;
 }
 
 /* ---- history ---- */
@@ -350,6 +327,7 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
         return true;
     }
     struct ledger_position at = {index, sub};
+    audit_summarized_row(run, at, value);
     bool has_place = run->clock.ledger_version >= 2 &&
                      (!ledger_position_is_before(at, run->old_end) ||
                       bytes_compare(key, ledger_key_bytes(&run->old_from)) < 0);
@@ -370,103 +348,76 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
         return true;
     }
     run->audit->history_rows++;
-    /* The stock's key is what stands before index and sub. Rows come in the order of stocks. */
-    struct bytes stock_key = bytes_of(key.data, key.len - 12);
-    while (run->history_at < run->total_count &&
-           bytes_compare(total_key(run, &run->totals[run->history_at]), stock_key) < 0) {
-        run->history_at++;
-    }
-    if (run->history_at == run->total_count ||
-        !bytes_equal(total_key(run, &run->totals[run->history_at]), stock_key)) {
+    /* The stock level's key is what stands before index and sub. */
+    if (!bytes_equal(buffer_bytes(&run->total_key), bytes_of(key.data, key.len - 12))) {
         audit_violation(run, "history of %.*s@%" PRIu32 ": the stock level is missing",
                         (int)sku.len, (const char *)sku.data, warehouse);
         return true;
     }
-    check_history_row(run, &run->totals[run->history_at], sku, warehouse, index, &row);
-    check_dated(run, &run->totals[run->history_at], sku, warehouse, at, &row);
+    check_history_row(run, &run->total, sku, warehouse, index, &row);
+    check_dated(run, &run->total, sku, warehouse, at, &row);
     return true;
 }
 
-/* ---- sums ---- */
+/* ---- the end of a stock level's history ---- */
 
-void audit_totals(struct audit_run *run)
+static void check_end(struct audit_run *run, const struct stock_total *total, struct bytes sku,
+                      uint32_t warehouse)
 {
-    for (uint32_t i = 0; i < run->total_count; i++) {
-        const struct stock_total *total = &run->totals[i];
-        const struct stock_record *stock = &total->stock;
-        struct bytes key = total_key(run, total);
-        struct bytes sku;
-        uint32_t warehouse;
-        ledger_key_read_stock(key, &sku, &warehouse);
-        if ((uint64_t)stock->reserved != total->held) {
-            audit_violation(
-                run, "stock %.*s@%" PRIu32 ": reserved %" PRId64 ", orders hold %" PRIu64,
-                (int)sku.len, (const char *)sku.data, warehouse, stock->reserved, total->held);
-        }
-        if ((uint64_t)stock->confirmed != total->held_confirmed) {
-            audit_violation(run,
-                            "stock %.*s@%" PRIu32 ": confirmed %" PRId64
-                            ", confirmed orders hold %" PRIu64,
-                            (int)sku.len, (const char *)sku.data, warehouse, stock->confirmed,
-                            total->held_confirmed);
-        }
-        if ((uint64_t)stock->backordered != total->waiting) {
-            audit_violation(
-                run, "stock %.*s@%" PRIu32 ": backordered %" PRId64 ", backorders total %" PRIu64,
-                (int)sku.len, (const char *)sku.data, warehouse, stock->backordered,
-                total->waiting);
-        }
-        if ((uint64_t)stock->incoming != total->incoming) {
-            audit_violation(
-                run, "stock %.*s@%" PRIu32 ": incoming %" PRId64 ", transfers total %" PRIu64,
-                (int)sku.len, (const char *)sku.data, warehouse, stock->incoming, total->incoming);
-        }
-        check_last_dated(run, total, sku, warehouse);
-        if (total->is_cut && !total->begun) {
-            continue; /* nothing is left that could tell */
-        }
-        if (stock->on_hand != total->on_hand || stock->reserved != total->reserved) {
-            audit_violation(run,
-                            "stock %.*s@%" PRIu32 ": on_hand %" PRId64 ", reserved %" PRId64
-                            ", its history ends at %" PRId64 ", %" PRId64,
-                            (int)sku.len, (const char *)sku.data, warehouse, stock->on_hand,
-                            stock->reserved, total->on_hand, total->reserved);
-        }
-        if (stock->backordered != total->backordered) {
-            audit_violation(run,
-                            "stock %.*s@%" PRIu32 ": backordered %" PRId64
-                            ", its history ends at %" PRId64,
-                            (int)sku.len, (const char *)sku.data, warehouse, stock->backordered,
-                            total->backordered);
-        }
-        if (total->has_available &&
-            (stock_available_if_enabled(stock) != total->available ||
-             stock->damaged != total->damaged || stock->inspection != total->inspection)) {
-            audit_violation(run,
-                            "stock %.*s@%" PRIu32
-                            ": the available or marked units differ from its last history row",
-                            (int)sku.len, (const char *)sku.data, warehouse);
-        }
-        if (total->low.is_known && stock_is_low(stock) != total->low.is_on) {
-            audit_violation(run,
-                            "stock %.*s@%" PRIu32
-                            ": the stock level is%s low, which contradicts its last alert",
-                            (int)sku.len, (const char *)sku.data, warehouse,
-                            total->low.is_on ? " not" : "");
-        }
-        if (total->short_of_units.is_known &&
-            (stock_overcommitted(stock) > 0) != total->short_of_units.is_on) {
-            audit_violation(
-                run,
-                "stock %.*s@%" PRIu32
-                ": the stock level is%s overcommitted, which contradicts its last alert",
-                (int)sku.len, (const char *)sku.data, warehouse,
-                total->short_of_units.is_on ? " not" : "");
-        }
-        if (total->is_cut ? stock->version < total->version : stock->version != total->version) {
-            audit_violation(
-                run, "stock %.*s@%" PRIu32 ": version %" PRIu64 ", its history implies %" PRIu64,
-                (int)sku.len, (const char *)sku.data, warehouse, stock->version, total->version);
-        }
+    const struct stock_record *stock = &total->stock;
+    check_last_dated(run, total, sku, warehouse);
+    if (total->is_cut && !total->begun) {
+        return; /* nothing is left that could tell */
     }
+    if (stock->on_hand != total->on_hand || stock->reserved != total->reserved) {
+        audit_violation(run,
+                        "stock %.*s@%" PRIu32 ": on_hand %" PRId64 ", reserved %" PRId64
+                        ", its history ends at %" PRId64 ", %" PRId64,
+                        (int)sku.len, (const char *)sku.data, warehouse, stock->on_hand,
+                        stock->reserved, total->on_hand, total->reserved);
+    }
+    if (stock->backordered != total->backordered) {
+        audit_violation(
+            run, "stock %.*s@%" PRIu32 ": backordered %" PRId64 ", its history ends at %" PRId64,
+            (int)sku.len, (const char *)sku.data, warehouse, stock->backordered,
+            total->backordered);
+    }
+    if (total->has_available &&
+        (stock_available_if_enabled(stock) != total->available ||
+         stock->damaged != total->damaged || stock->inspection != total->inspection)) {
+        audit_violation(run,
+                        "stock %.*s@%" PRIu32
+                        ": the available or marked units differ from its last history row",
+                        (int)sku.len, (const char *)sku.data, warehouse);
+    }
+    if (total->low.is_known && stock_is_low(stock) != total->low.is_on) {
+        audit_violation(
+            run,
+            "stock %.*s@%" PRIu32 ": the stock level is%s low, which contradicts its last alert",
+            (int)sku.len, (const char *)sku.data, warehouse, total->low.is_on ? " not" : "");
+    }
+    if (total->short_of_units.is_known &&
+        (stock_overcommitted(stock) > 0) != total->short_of_units.is_on) {
+        audit_violation(run,
+                        "stock %.*s@%" PRIu32
+                        ": the stock level is%s overcommitted, which contradicts its last alert",
+                        (int)sku.len, (const char *)sku.data, warehouse,
+                        total->short_of_units.is_on ? " not" : "");
+    }
+    if (total->is_cut ? stock->version < total->version : stock->version != total->version) {
+        audit_violation(
+            run, "stock %.*s@%" PRIu32 ": version %" PRIu64 ", its history implies %" PRIu64,
+            (int)sku.len, (const char *)sku.data, warehouse, stock->version, total->version);
+    }
+}
+
+void audit_end_stock(struct audit_run *run)
+{
+    struct bytes sku;
+    uint32_t warehouse;
+    if (run->total_key.len != 0 &&
+        ledger_key_read_stock(buffer_bytes(&run->total_key), &sku, &warehouse)) {
+        check_end(run, &run->total, sku, warehouse);
+    }
+    buffer_clear(&run->total_key);
 }

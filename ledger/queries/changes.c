@@ -9,6 +9,10 @@
  * enough changes for a record they stand in the clock's, which every entry writes anyway: a record
  * for each entry would cost a Reserve 10 % (docs/internals/decisions.md, 17).
  *
+ * A record that is stored at ledger version 4 ends with a summary: length 0, index 0, the sum of
+ * its rows' hashes (2 x u64), and the time of its last row (i64). Purging then reads no row; each
+ * would be a random read of the oldest files.
+ *
  * Invariant, from ledger version 2 on: each history row is named once, those of version 1 when
  * their turn has come (old_changes.c). The oldest ones end by age, their names with them
  * (trim_history.c). What can fail: the store; a row that is named and not there.
@@ -18,6 +22,7 @@
 #include <assert.h>
 #include <inttypes.h>
 
+#include "records/record_parts.h"
 #include "records/store_access.h"
 
 /* ---- writing ---- */
@@ -47,19 +52,55 @@ static void write_name(struct buffer *changes, const struct ledger_position *at,
     changes->len = (size_t)(end - changes->data);
 }
 
+struct hash128 ledger_hash_change(struct ledger *ledger, const struct change *change)
+{
+    struct ledger_key key;
+    struct bytes row;
+    ledger_key_history(&key, change->sku, change->warehouse, change->at.index, change->at.sub);
+    if (!ledger_get(ledger, &key, &row)) {
+        ledger_inconsistent(ledger, "change %" PRIu32 " at index %" PRIu64 " has no history row",
+                            change->at.sub, change->at.index);
+        return (struct hash128){0};
+    }
+    return ledger_record_hash(&key, row);
+}
+
+/* The rows from before the ledger was opened, fewer than LEAST_CHANGES_PER_RECORD, are read again:
+ * the clock's record has their names, but not their hashes. */
+static void write_summary(struct ledger *ledger)
+{
+    struct hash128 sum = ledger->changes_hash;
+    struct change_reader reader = change_reader_of(buffer_bytes(&ledger->changes));
+    struct change change;
+    for (uint32_t i = 0; i < ledger->changes_loaded && ledger_read_change(&reader, &change); i++) {
+        sum = hash128_add(sum, ledger_hash_change(ledger, &change));
+    }
+    write_u8(&ledger->changes, 0);
+    write_u64(&ledger->changes, 0);
+    write_u64(&ledger->changes, sum.low);
+    write_u64(&ledger->changes, sum.high);
+    write_i64(&ledger->changes, ledger_now_ms(ledger));
+}
+
 static void store_changes(struct ledger *ledger)
 {
     struct ledger_key key;
+    if (ledger->clock.ledger_version >= LEDGER_VERSION_SHELF) {
+        write_summary(ledger);
+    }
     ledger_key_changes(&key, ledger->index, ledger->sub - 1);
     ledger_put(ledger, &key, NULL, buffer_bytes(&ledger->changes), NULL);
     buffer_clear(&ledger->changes);
     ledger->changes_count = 0;
+    ledger->changes_loaded = 0;
+    ledger->changes_hash = (struct hash128){0};
     if (ledger->awaits_changes) {
         ledger->history_due_ms = 0;
     }
 }
 
-void ledger_note_change(struct ledger *ledger, struct bytes sku, uint32_t warehouse)
+void ledger_note_change(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
+                        struct hash128 row_hash)
 {
     uint32_t sub = ledger->sub++;
     if (ledger->clock.ledger_version < 2) {
@@ -69,6 +110,7 @@ void ledger_note_change(struct ledger *ledger, struct bytes sku, uint32_t wareho
     const struct ledger_position at = {ledger->index, sub};
     write_name(&ledger->changes, is_first ? &at : NULL, sku, warehouse);
     ledger->changes_index = ledger->index;
+    ledger->changes_hash = hash128_add(ledger->changes_hash, row_hash);
     ledger->changes_count++;
     if (ledger->changes_count >= LIMIT_CHANGES_PER_RECORD) {
         store_changes(ledger);
@@ -94,6 +136,17 @@ void ledger_place_change(struct ledger *ledger, const struct change *change)
 
 /* ---- reading ---- */
 
+/* It follows at least one change, and ends the record. */
+static void read_summary(struct change_reader *reader)
+{
+    struct reader *in = &reader->in;
+    reader->summary.rows_hash.low = read_u64(in);
+    reader->summary.rows_hash.high = read_u64(in);
+    reader->summary.last_ms = read_time(in);
+    in->failed = in->failed || reader->next.index == 0 || reader_left(in) != 0;
+    reader->has_summary = !in->failed;
+}
+
 bool ledger_read_change(struct change_reader *reader, struct change *change)
 {
     struct reader *in = &reader->in;
@@ -102,7 +155,12 @@ bool ledger_read_change(struct change_reader *reader, struct change *change)
     }
     uint8_t len = read_u8(in);
     if (len == 0) {
-        reader->next.index = read_u64(in);
+        uint64_t index = read_u64(in);
+        if (index == 0) {
+            read_summary(reader);
+            return false;
+        }
+        reader->next.index = index;
         reader->next.sub = read_u32(in);
         len = read_u8(in);
     }
@@ -124,7 +182,8 @@ bool ledger_load_changes(struct ledger *ledger, struct bytes changes, struct err
     while (ledger_read_change(&reader, &change)) {
         ledger->changes_count++;
     }
-    return reader_finished(&reader.in) ||
+    ledger->changes_loaded = ledger->changes_count;
+    return (reader_finished(&reader.in) && !reader.has_summary) ||
            ledger_contradiction(error, "the last changes are damaged");
 }
 

@@ -196,8 +196,15 @@ static bool refuse_cursor(struct error *error)
                         "invalid page token for this list; omit it to start from the first page");
 }
 
+/* A new scan costs about as much as passing so many records. */
+enum { LEVELS_BEFORE_SEEK = 100 };
+
 struct stock_list {
     struct bytes prefix;
+    uint32_t warehouse; /* 0: all */
+    uint32_t passed;    /* levels in a row, in rising warehouses, that are not wanted */
+    uint32_t last_warehouse;
+    struct ledger_key seek; /* where the next scan begins; empty: there is none */
     struct buffer disabled; /* the keys of the disabled warehouses, in order */
     ledger_stock_visit visit;
     void *context;
@@ -218,6 +225,27 @@ static bool collect_key(void *context, struct bytes key, struct bytes value)
 static int compare_warehouse_keys(const void *a, const void *b)
 {
     return memcmp(a, b, WAREHOUSE_KEY_BYTES);
+}
+
+/* Whether to leave this scan for one that begins at the SKU's wanted level, or after the SKU. */
+static bool seeks(struct stock_list *list, struct bytes sku, uint32_t warehouse)
+{
+    if (list->warehouse == 0) {
+        return false;
+    }
+    bool continues = warehouse > list->last_warehouse && warehouse != list->warehouse;
+    list->passed = continues ? list->passed + 1 : 0;
+    list->last_warehouse = warehouse;
+    if (list->passed < LEVELS_BEFORE_SEEK) {
+        return false;
+    }
+    if (warehouse < list->warehouse) {
+        ledger_key_stock(&list->seek, sku, list->warehouse);
+    } else {
+        ledger_key_sku_end(&list->seek, LEDGER_KIND_STOCK, sku);
+    }
+    list->passed = 0;
+    return true;
 }
 
 static bool list_stock_visit(void *context, struct bytes key, struct bytes value)
@@ -242,13 +270,22 @@ static bool list_stock_visit(void *context, struct bytes key, struct bytes value
                              list->disabled.len / WAREHOUSE_KEY_BYTES, WAREHOUSE_KEY_BYTES,
                              compare_warehouse_keys) != NULL;
     return list->visit(list->context, sku, warehouse, &stock,
-                       make_cursor(&list->cursor, STOCK_CURSOR, key));
+                       make_cursor(&list->cursor, STOCK_CURSOR, key)) &&
+           !seeks(list, sku, warehouse);
 }
 
 bool ledger_list_stock(struct ledger *ledger, struct bytes prefix, struct bytes cursor,
                        ledger_stock_visit visit, void *context, struct error *error)
 {
-    struct stock_list list = {.prefix = prefix, .visit = visit, .context = context, .error = error};
+    return ledger_list_warehouse_stock(ledger, prefix, 0, cursor, visit, context, error);
+}
+
+bool ledger_list_warehouse_stock(struct ledger *ledger, struct bytes prefix, uint32_t wanted,
+                                 struct bytes cursor, ledger_stock_visit visit, void *context,
+                                 struct error *error)
+{
+    struct stock_list list = {
+        .prefix = prefix, .warehouse = wanted, .visit = visit, .context = context, .error = error};
     struct cursor from = {0};
     struct bytes from_key = prefix;
     if (cursor.len != 0) {
@@ -266,6 +303,12 @@ bool ledger_list_stock(struct ledger *ledger, struct bytes prefix, struct bytes 
         ledger_scan(ledger, LEDGER_KIND_DISABLED, none, none, collect_key, &list.disabled);
     }
     ledger_scan(ledger, LEDGER_KIND_STOCK, from_key, none, list_stock_visit, &list);
+    while (list.seek.len != 0) {
+        const struct ledger_key seek = list.seek;
+        list.seek.len = 0;
+        ledger_scan(ledger, LEDGER_KIND_STOCK, ledger_key_bytes(&seek), none, list_stock_visit,
+                    &list);
+    }
     buffer_free(&list.disabled);
     return ledger_take_error(ledger, error) && !list.failed;
 }

@@ -93,6 +93,8 @@ void ledger_begin_undo(struct ledger *ledger)
     buffer_append_bytes(&ledger->before.changes, buffer_bytes(&ledger->changes));
     ledger->before.changes_count = ledger->changes_count;
     ledger->before.changes_index = ledger->changes_index;
+    ledger->before.changes_loaded = ledger->changes_loaded;
+    ledger->before.changes_hash = ledger->changes_hash;
     ledger->before.has_disabled_warehouse = ledger->has_disabled_warehouse;
     ledger->before.settings = ledger->settings;
     ledger->before.request_floor = ledger->request_floor;
@@ -105,6 +107,17 @@ void ledger_forget_undo(struct ledger *ledger)
     ledger->keeps_undo = false;
 }
 
+static void invalidate_cache(struct ledger *ledger, enum ledger_kind kind)
+{
+    if (kind == LEDGER_KIND_DISABLED) {
+        key_cache_invalidate(&ledger->disabled_keys);
+    } else if (kind == LEDGER_KIND_PENDING) {
+        key_cache_invalidate(&ledger->pending_keys);
+    } else if (kind == LEDGER_KIND_IMPORT) {
+        ledger->cached_import.tag = 0;
+    }
+}
+
 static void put_back(struct ledger *ledger, struct bytes note)
 {
     const struct ledger_store *store = &ledger->store;
@@ -115,6 +128,7 @@ static void put_back(struct ledger *ledger, struct bytes note)
     assert(!in.failed && key.data != NULL && key.len > 0); /* our own note */
     enum ledger_kind kind = (enum ledger_kind)key.data[0];
     key = bytes_of(key.data + 1, key.len - 1);
+    invalidate_cache(ledger, kind);
     if (found) {
         store->ops->put(store->store, kind, key, value, &ledger->error);
     } else {
@@ -137,6 +151,8 @@ void ledger_undo(struct ledger *ledger)
     buffer_append_bytes(&ledger->changes, buffer_bytes(&ledger->before.changes));
     ledger->changes_count = ledger->before.changes_count;
     ledger->changes_index = ledger->before.changes_index;
+    ledger->changes_loaded = ledger->before.changes_loaded;
+    ledger->changes_hash = ledger->before.changes_hash;
     ledger->has_disabled_warehouse = ledger->before.has_disabled_warehouse;
     ledger->settings = ledger->before.settings;
     ledger->request_floor = ledger->before.request_floor;
@@ -206,12 +222,18 @@ void ledger_remove_row(struct ledger *ledger, const struct ledger_key *key)
 void ledger_schedule_purge(struct ledger *ledger, enum ledger_kind kind, struct bytes id,
                            int64_t when_ms)
 {
+    ledger_schedule_purge_with(ledger, kind, id, when_ms, row_mark());
+}
+
+void ledger_schedule_purge_with(struct ledger *ledger, enum ledger_kind kind, struct bytes id,
+                                int64_t when_ms, struct bytes value)
+{
     struct ledger_key key;
     ledger_key_purge(&key, when_ms, kind, id);
     if (when_ms < ledger->first_purge_ms) {
         ledger->first_purge_ms = when_ms;
     }
-    ledger_put_row(ledger, &key);
+    ledger_put(ledger, &key, NULL, value, NULL);
 }
 
 /* The digest cannot count itself, so it bypasses ledger_put. */

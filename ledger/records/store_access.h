@@ -30,6 +30,9 @@ void ledger_remove_row(struct ledger *ledger, const struct ledger_key *key);
 /* Has a record purged at a ledger time (due.c). */
 void ledger_schedule_purge(struct ledger *ledger, enum ledger_kind kind, struct bytes id,
                            int64_t when_ms);
+/* The same, with a value for the purge row (purge_row.h). */
+void ledger_schedule_purge_with(struct ledger *ledger, enum ledger_kind kind, struct bytes id,
+                                int64_t when_ms, struct bytes value);
 /* The reused buffer for encoding a record, emptied. */
 struct buffer *ledger_value(struct ledger *ledger);
 

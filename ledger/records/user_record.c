@@ -21,13 +21,14 @@
 
 bool ledger_grant_check(const struct ledger_grant *grant, struct error *error)
 {
-    if (grant->role < LEDGER_ROLE_READ || grant->role > LEDGER_ROLE_ADMIN) {
-        return error_set(error, "role is %d: it must be READ, SELL, STOCK or ADMIN",
+    if (grant->role < LEDGER_ROLE_READ || grant->role > LEDGER_ROLE_BACKUP) {
+        return error_set(error, "role is %d: it must be READ, SELL, STOCK, BACKUP or ADMIN",
                          (int)grant->role);
     }
-    if (grant->role == LEDGER_ROLE_ADMIN && (grant->warehouse != 0 || grant->sku_prefix.len != 0)) {
-        return error_set(error,
-                         "the ADMIN role cannot be restricted; omit sku_prefix and warehouse");
+    if ((grant->role == LEDGER_ROLE_ADMIN || grant->role == LEDGER_ROLE_BACKUP) &&
+        (grant->warehouse != 0 || grant->sku_prefix.len != 0)) {
+        return error_set(error, "the %s role cannot be restricted; omit sku_prefix and warehouse",
+                         grant->role == LEDGER_ROLE_ADMIN ? "ADMIN" : "BACKUP");
     }
     return ledger_text_check("sku_prefix", grant->sku_prefix, error);
 }
@@ -54,6 +55,17 @@ bool ledger_grants_read(const struct ledger_grants *grants, struct ledger_grant 
         each[i] = read_grant(&in);
     }
     return grants->count <= LIMIT_GRANTS && reader_finished(&in);
+}
+
+unsigned ledger_grants_since(const struct ledger_grants *grants)
+{
+    struct reader in = reader_of(grants->encoded);
+    for (uint32_t i = 0; i < grants->count; i++) {
+        if (read_grant(&in).role == LEDGER_ROLE_BACKUP) {
+            return LEDGER_VERSION_BACKUP_ROLE;
+        }
+    }
+    return 0;
 }
 
 bool ledger_grants_check(const struct ledger_grants *grants, struct error *error)

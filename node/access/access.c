@@ -480,9 +480,9 @@ void access_note_outcome(struct access *access, const struct rpc_call_outcome *o
                          enum ledger_verdict verdict)
 {
     const struct service_method *method = &access->service->about[outcome->method];
-    if (!access_is_on(access) || method->need != NEED_ADMIN || !access_is_act(method->path) ||
-        access_is_undecided(access, outcome->call) || outcome->status == RPC_PERMISSION_DENIED ||
-        outcome->status == RPC_UNAUTHENTICATED) {
+    if (!access_is_on(access) || (method->need != NEED_ADMIN && method->need != NEED_BACKUP) ||
+        !access_is_act(method->path) || access_is_undecided(access, outcome->call) ||
+        outcome->status == RPC_PERMISSION_DENIED || outcome->status == RPC_UNAUTHENTICATED) {
         return;
     }
     note_act(access, outcome->call, method->path,

@@ -17,18 +17,24 @@ struct caller *caller_new(struct bytes name)
     return caller;
 }
 
-/* Who sells or keeps stocks may look at them, too, and an admin may do everything. */
+/* Who sells or keeps stocks may look at them, too, and an admin may do everything. The backup role
+ * includes no other. */
 static unsigned needs_of(enum access_need role)
 {
-    unsigned all = BIT(NEED_READ) | BIT(NEED_SELL) | BIT(NEED_STOCK) | BIT(NEED_ADMIN);
-    return (role == NEED_ADMIN ? all : BIT(role) | BIT(NEED_READ)) | BIT(NEED_ANY);
+    unsigned all =
+        BIT(NEED_READ) | BIT(NEED_SELL) | BIT(NEED_STOCK) | BIT(NEED_ADMIN) | BIT(NEED_BACKUP);
+    if (role == NEED_BACKUP) {
+        return BIT(NEED_BACKUP) | BIT(NEED_STATUS);
+    }
+    return (role == NEED_ADMIN ? all : BIT(role) | BIT(NEED_READ)) | BIT(NEED_ANY) |
+           BIT(NEED_STATUS);
 }
 
 void caller_grant(struct caller *caller, enum access_need role, struct bytes sku_prefix,
                   uint32_t warehouse)
 {
     bool is_whole = sku_prefix.len == 0 && warehouse == 0;
-    if (role == NEED_ADMIN && !is_whole) {
+    if ((role == NEED_ADMIN || role == NEED_BACKUP) && !is_whole) {
         return; /* there is no part of a cluster that could be meant */
     }
     struct caller_grant grant = {
@@ -83,10 +89,11 @@ bool caller_may_touch(const struct caller *caller, enum access_need need, struct
 
 static const char *role_of(const struct caller_grant *grant)
 {
-    return access_need_name((grant->needs & BIT(NEED_ADMIN)) != 0   ? NEED_ADMIN
-                            : (grant->needs & BIT(NEED_STOCK)) != 0 ? NEED_STOCK
-                            : (grant->needs & BIT(NEED_SELL)) != 0  ? NEED_SELL
-                                                                    : NEED_READ);
+    return access_need_name((grant->needs & BIT(NEED_ADMIN)) != 0    ? NEED_ADMIN
+                            : (grant->needs & BIT(NEED_BACKUP)) != 0 ? NEED_BACKUP
+                            : (grant->needs & BIT(NEED_STOCK)) != 0  ? NEED_STOCK
+                            : (grant->needs & BIT(NEED_SELL)) != 0   ? NEED_SELL
+                                                                     : NEED_READ);
 }
 
 void caller_describe(const struct caller *caller, struct buffer *out)

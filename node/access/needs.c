@@ -41,9 +41,10 @@ enum access_need access_need_of(const char *path)
 
 bool access_is_act(const char *path)
 {
-    bool is_part =
-        strcmp(path, CLUSTER "ReadBackup") == 0; /* one of thousands: BeginBackup was told */
-    return access_need_of(path) == NEED_ADMIN && !is_part;
+    /* These come by the thousand. The backup that they belong to has been logged. */
+    bool is_part = strcmp(path, CLUSTER "ReadBackup") == 0 || strcmp(path, CLUSTER "ReadLog") == 0;
+    enum access_need need = access_need_of(path);
+    return (need == NEED_ADMIN || need == NEED_BACKUP) && !is_part;
 }
 
 const char *access_need_name(enum access_need need)
@@ -51,6 +52,7 @@ const char *access_need_name(enum access_need need)
     static const char *const names[NEED_COUNT] = {
         [NEED_UNSAID] = "nothing", [NEED_READ] = "read",   [NEED_SELL] = "sell",
         [NEED_STOCK] = "stock",    [NEED_ADMIN] = "admin", [NEED_ANY] = "read",
+        [NEED_BACKUP] = "backup",  [NEED_STATUS] = "read",
     };
     return names[need];
 }

@@ -14,12 +14,14 @@ enum access_need {
     NEED_STOCK,  /* set, count and move stocks */
     NEED_ADMIN,  /* settings, users, the cluster */
     NEED_ANY,    /* Execute: what each of its commands needs */
+    NEED_BACKUP, /* take backups and read the log */
+    NEED_STATUS, /* see the members: every role may */
     NEED_COUNT
 };
 
 /* By the method's path: "/holdfast.v1.Ledger/Reserve". */
 enum access_need access_need_of(const char *path);
-/* Is a call of it an act of an admin, to be told in the audit log? */
+/* Is a call of it an act of an admin, or a backup, to be told in the audit log? */
 bool access_is_act(const char *path);
 /* "sell", as a role is called that has it. */
 const char *access_need_name(enum access_need need);

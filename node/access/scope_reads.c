@@ -120,6 +120,16 @@ static enum scope_answer see_item(const struct asked *asked)
     return see_anywhere(asked, text_of(asked, "sku"));
 }
 
+static enum scope_answer see_each_item(const struct asked *asked)
+{
+    const Holdfast__V1__BatchGetItemsRequest *request = asked->request;
+    enum scope_answer answer = SCOPE_WITHIN;
+    for (size_t i = 0; i < request->n_skus && answer == SCOPE_WITHIN; i++) {
+        answer = see_anywhere(asked, request->skus[i]);
+    }
+    return answer;
+}
+
 /* The page token of a search holds a key of the index, which may belong to any SKU. */
 static enum scope_answer see_items(const struct asked *asked)
 {

@@ -31,6 +31,8 @@ static enum access_need role_of(enum ledger_role role)
         return NEED_STOCK;
     case LEDGER_ROLE_ADMIN:
         return NEED_ADMIN;
+    case LEDGER_ROLE_BACKUP:
+        return NEED_BACKUP;
     }
     return NEED_UNSAID;
 }

@@ -8,8 +8,7 @@
 #include "option_table.h"
 #include "options.h"
 
-static bool take_switch(const struct told *told, enum option_name option, bool *is_on,
-                        struct error *error)
+bool options_take_switch(const struct told *told, int option, bool *is_on, struct error *error)
 {
     const char *value = told->value[option];
     *is_on = value != NULL && strcasecmp(value, "on") == 0;
@@ -19,8 +18,8 @@ static bool take_switch(const struct told *told, enum option_name option, bool *
 
 bool options_take_access(struct node_options *options, const struct told *told, struct error *error)
 {
-    if (!take_switch(told, OPTION_ACCESS, &options->access, error) ||
-        !take_switch(told, OPTION_JWT_ANY_AUDIENCE, &options->jwt_any_audience, error)) {
+    if (!options_take_switch(told, OPTION_ACCESS, &options->access, error) ||
+        !options_take_switch(told, OPTION_JWT_ANY_AUDIENCE, &options->jwt_any_audience, error)) {
         return false;
     }
     options->admin_token = told_copy(told, OPTION_ADMIN_TOKEN);

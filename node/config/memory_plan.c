@@ -10,6 +10,10 @@
 #define FIXED_RESERVE_BYTES  (UINT64_C(64) << 20)
 #define MIN_PEER_QUEUE_BYTES (LIMIT_APPEND_TURN_BYTES + LIMIT_PEER_FRAME_BYTES)
 
+_Static_assert(DISK_RESERVE_BYTES >=
+                   LOG_SEGMENT_BYTES + STATE_WRITE_BUFFERS * MAX_WRITE_BUFFER_BYTES,
+               "the reserve must hold the largest write buffers");
+
 struct memory_plan memory_plan_of(uint64_t bytes)
 {
     assert(bytes >= MIN_MEMORY_BYTES && bytes <= MAX_MEMORY_BYTES);
@@ -22,6 +26,11 @@ struct memory_plan memory_plan_of(uint64_t bytes)
     if (bytes > full) {
         caches -= 2 * (id_filter - LIMIT_ID_FILTER_BYTES);
     }
+    /* Larger write buffers make larger files, which compaction rewrites less often. They grow at
+     * the block cache's expense, because the page cache can stand in for that. */
+    size_t write_buffer = STATE_WRITE_BUFFER_BYTES * (bytes >> 20) / (full >> 20);
+    write_buffer = write_buffer < MAX_WRITE_BUFFER_BYTES ? write_buffer : MAX_WRITE_BUFFER_BYTES;
+    size_t growth = bytes > full ? write_buffer - STATE_WRITE_BUFFER_BYTES : 0;
     return (struct memory_plan){
         .calls = LIMIT_CALL_BYTES * scale / full,
         .waiting_commands = LIMIT_WAITING_BYTES * scale / full,
@@ -29,9 +38,9 @@ struct memory_plan memory_plan_of(uint64_t bytes)
         .log_tail = LIMIT_LOG_TAIL_BYTES * scale / full,
         .log_unsynced = LIMIT_UNSYNCED_BYTES * scale / full,
         .peer_queue = peer_queue > MIN_PEER_QUEUE_BYTES ? peer_queue : MIN_PEER_QUEUE_BYTES,
-        .write_buffer = STATE_WRITE_BUFFER_BYTES * scale / full,
+        .write_buffer = write_buffer,
         .id_filter = id_filter,
         .stock_cache = caches / 3 * 2,
-        .block_cache = caches / 3,
+        .block_cache = caches / 3 - (STATE_WRITE_BUFFERS + 1) * growth,
     };
 }

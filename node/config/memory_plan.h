@@ -2,14 +2,18 @@
  * memory_plan.h - divides --memory among a node's buffers and caches (docs/operating/sizing.md).
  *
  * Buffers and queues get half, up to the sizes in base/limits.h, which they reach at
- * FULL_BUFFERS_MEMORY_BYTES: larger ones would only make requests wait longer. A reserve covers
- * what has no limit of its own. The caches get the rest. Nothing is allocated before it is needed.
+ * FULL_BUFFERS_MEMORY_BYTES: larger ones would only make requests wait longer. Only the write
+ * buffers go on growing, to MAX_WRITE_BUFFER_BYTES. A reserve covers what has no limit of its own.
+ * The caches get the rest. Nothing is allocated before it is needed.
  */
 #ifndef NODE_MEMORY_PLAN_H
 #define NODE_MEMORY_PLAN_H
 
 #include <stddef.h>
 #include <stdint.h>
+
+/* A node replays up to STATE_WRITE_BUFFERS of them after a crash. */
+#define MAX_WRITE_BUFFER_BYTES (64u << 20)
 
 /* In bytes. */
 struct memory_plan {

@@ -166,6 +166,11 @@ const struct option_row option_table[OPTION_COUNT] = {
          .value = "HEX",
          .help =
              "for a new data directory: id of the cluster to join after `holdfast cluster add`"},
+    [OPTION_REMOTE] = {.name = "remote",
+                       .value = "off|on",
+                       .default_words = "off",
+                       .help = "on: this standby is at another site; it serves no backups, and "
+                               "records up to which time it has every write"},
     [OPTION_FORCE_NEW_CLUSTER] =
         {.name = "force-new-cluster",
          .value = "NEWDIR",
@@ -178,9 +183,32 @@ const struct option_row option_table[OPTION_COUNT] = {
          .help = "confirm --force-new-cluster; HEX is the id of the old cluster"},
     [OPTION_RESTORE] =
         {.name = "restore",
-         .value = "BACKUP",
+         .value = "SOURCE",
          .kind = OPTION_PATH,
-         .help = "restore a backup into --data as the first node of a new cluster, then exit"},
+         .help =
+             "restore a backup or an archive (a directory or s3://BUCKET/PREFIX) into --data as "
+             "the first node of a new cluster, then exit"},
+    [OPTION_UNTIL] = {.name = "until",
+                      .value = "TIME|INDEX",
+                      .default_words = "the end of the archive",
+                      .help = "restore an archive up to and including this log index or time, such "
+                              "as 2026-11-20T07:35:00Z; a time without a zone is local"},
+    [OPTION_TIMELINE] = {.name = "timeline",
+                         .value = "HEX",
+                         .default_words = "the latest that contains --until",
+                         .help = "the archive's timeline to restore; see `holdfast archive list`"},
+    [OPTION_DROP_TOKENS] = {.name = "drop-tokens",
+                            .value = "off|on",
+                            .default_words = "off",
+                            .help = "on: revoke the tokens of all users in the restored ledger"},
+    [OPTION_ABOVE_INDEX] = {.name = "above-index",
+                            .value = "INDEX",
+                            .kind = OPTION_NUMBER,
+                            .high = LIMIT_QUANTITY,
+                            .default_words = "the highest index in the source",
+                            .help =
+                                "for --restore and --force-new-cluster: the highest log index "
+                                "that any earlier cluster reached; new indexes begin far above it"},
     [OPTION_CHECK_BACKUP] = {.name = "check-backup",
                              .value = "BACKUP",
                              .kind = OPTION_PATH,
@@ -246,7 +274,8 @@ const struct option_row option_table[OPTION_COUNT] = {
          .low = LEAST_LOG_BYTES,
          .high = MOST_LOG_BYTES,
          .initial = HELD_LOG_BYTES,
-         .help = "maximum log size to retain for a node that is receiving a snapshot",
+         .help =
+             "maximum log size to retain for an archiver or a node that is receiving a snapshot",
          .reloads = true},
     [OPTION_LOG_SEGMENT_BYTES] =
         {.name = "log-segment-bytes",

@@ -411,6 +411,10 @@ static bool take_all(struct node_options *options, struct told *told, struct err
     return take_number(told, OPTION_ID, &options->id, error) && take_data(options, told, error) &&
            take_cluster_id(told, OPTION_CLUSTER_ID, &options->cluster_id, error) &&
            take_recovery(options, told, error) && take_restore(options, told, error) &&
+           options_take_restore_point(options, told, error) &&
+           take_cluster_id(told, OPTION_TIMELINE, &options->timeline_id, error) &&
+           take_number(told, OPTION_ABOVE_INDEX, &options->above_index, error) &&
+           options_take_switch(told, OPTION_REMOTE, &options->remote, error) &&
            take_join(options, told, error) && take_timing(options, told, error) &&
            take_memory(options, told, error) &&
            take_number(told, OPTION_DISK_RESERVE, &options->disk_reserve_bytes, error) &&
@@ -502,13 +506,18 @@ void options_print_help(void)
         "usage: holdfastd --data DIR --join HOST:PORT,... --peer-address HOST:PORT [OPTION]...\n"
         "       holdfastd --id N --data DIR --initial-cluster ID=HOST:PORT,... [OPTION]...\n"
         "       holdfastd --id N --data DIR --cluster-id HEX --peer-address HOST:PORT [OPTION]...\n"
-        "       holdfastd --data DIR [OPTION]...\n\n"
+        "       holdfastd --data DIR [OPTION]...\n"
+        "       holdfastd --ephemeral [OPTION]...\n\n"
         "Use the first form in a permanent configuration: an empty node waits for `holdfast "
         "cluster init` or\n"
         "`holdfast cluster replace`. The second form bootstraps a cluster whenever its directory "
         "is empty.\n"
         "The third joins a cluster (see `holdfast cluster add`). The fourth restarts an existing "
-        "node.\n\n");
+        "node.\n"
+        "The fifth runs a throwaway node for tests: it prints its address, and removes its data "
+        "and exits\n"
+        "when its standard input ends.\n\n");
+    printf("  %-36s %s\n", "--ephemeral", "run a throwaway node; must be the first argument");
     option_list_print(&node_option_list);
     printf("Sizes and durations accept a unit: 64MiB, 500ms.\n"
            "The log has one JSON object per line. SIGTERM drains calls and exits with status 0.\n");

@@ -39,7 +39,13 @@ struct node_options {
     uint64_t cluster_id;     /* 0: not given */
     char *force_new_cluster; /* a directory to make, instead of running (recovery.h); NULL: run */
     uint64_t confirmed_cluster_id;
-    char *restore;      /* a backup to make `data` from, instead of running (restore.h) */
+    char *restore;        /* a backup to make `data` from, instead of running (restore.h) */
+    uint64_t until_index; /* 0: not given, as the next three */
+    int64_t until_ms;
+    uint64_t timeline_id;
+    uint64_t above_index;
+    bool drop_tokens;
+    bool remote;
     char *check_backup; /* one to check (backup_copy.h): then nothing else is set */
     enum tls_step tls;
     char *node_cert; /* NULL only if TLS is off, as the next two */
@@ -98,5 +104,13 @@ void options_print_help(void);
 bool options_take_access(struct node_options *options, const struct told *told,
                          struct error *error);
 void options_free_access(struct node_options *options);
+/* Reads an option whose value is off or on. */
+bool options_take_switch(const struct told *told, int option, bool *is_on, struct error *error);
+
+/* ---- recovery_options.c, for options.c ---- */
+
+/* Call it after `restore` and `force_new_cluster` are set. */
+bool options_take_restore_point(struct node_options *options, const struct told *told,
+                                struct error *error);
 
 #endif

@@ -82,6 +82,18 @@ static void learn_facts(struct applier *applier)
     };
 }
 
+/* Keeps the old one if the state cannot be read. */
+static bool learn_timeline(struct applier *applier, const struct state_store *state,
+                           struct error *error)
+{
+    struct ledger_timeline timeline;
+    if (!ledger_timeline_load(state->ops->records(state->state), &timeline, error)) {
+        return false;
+    }
+    applier->timeline = timeline;
+    return true;
+}
+
 static struct ledger *open_ledger(const struct applier *applier, const struct state_store *state,
                                   struct error *error)
 {
@@ -97,7 +109,8 @@ bool applier_open(struct applier *applier, uint16_t version_known, struct error 
 {
     applier->version_known = version_known;
     applier->ledger = open_ledger(applier, &applier->state, error);
-    if (applier->ledger == NULL || !learn_nodes(applier, error)) {
+    if (applier->ledger == NULL || !learn_timeline(applier, &applier->state, error) ||
+        !learn_nodes(applier, error)) {
         return false;
     }
     learn_facts(applier);
@@ -142,7 +155,8 @@ bool applier_replace(struct applier *applier, const struct state_store *state,
     assert(applier->entry == NULL);
     struct ledger *old_ledger = applier->ledger;
     applier->ledger = open_ledger(applier, state, error);
-    if (applier->ledger == NULL || !learn_nodes(applier, error)) {
+    if (applier->ledger == NULL || !learn_timeline(applier, state, error) ||
+        !learn_nodes(applier, error)) {
         ledger_close(applier->ledger);
         applier->ledger = old_ledger;
         return false;
@@ -275,7 +289,7 @@ static bool try_here(struct applier *applier, const struct entry *entry, bool *g
         return error_wrap(error, "cannot apply entry %" PRIu64, entry->index);
     }
     applier->state.ops->rollback(applier->state.state);
-    struct ledger *ledger = open_ledger(applier, &applier->state, error);
+    struct ledger *ledger = ledger_reopen(applier->ledger, error);
     *gave_up = ledger != NULL;
     if (ledger != NULL) {
         ledger_close(applier->ledger);

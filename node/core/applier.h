@@ -25,6 +25,7 @@
 
 #include "ledger/ledger.h"
 #include "ledger/results.h"
+#include "ledger/timeline.h"
 #include "pool_work.h"
 #include "raft/replica.h"
 #include "storage/state_store.h"
@@ -77,6 +78,7 @@ struct applier {
     /* Not to be touched while it is busy. */
     struct state_store state;
     struct ledger *ledger;
+    struct ledger_timeline timeline; /* as stored in the state */
     struct ledger_facts facts;
     struct applied_tally tally;
     struct registered_node *nodes; /* all whose incarnation is in the state */

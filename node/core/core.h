@@ -30,6 +30,7 @@
 #include "core/repair/repair.h"
 #include "core/snapshot/backups.h"
 #include "core/snapshot/fetching.h"
+#include "core/snapshot/log_holds.h"
 #include "core/snapshot/snapshots.h"
 #include "core/time/ledger_clock.h"
 #include "digests.h"
@@ -168,6 +169,7 @@ struct core {
     struct reads *reads;
     struct snapshots *snapshots;
     struct backups *backups;
+    struct log_holds log_holds;
     struct fetching *fetching;
     struct disk_watch *disk_watch;
     struct digests *digests;

@@ -29,6 +29,7 @@ node_core_sources = files(
   'snapshot/checkpoint_server.c',
   'snapshot/fetching.c',
   'snapshot/fetching_install.c',
+  'snapshot/log_holds.c',
   'snapshot/snapshots.c',
   'time/ledger_clock.c',
   'time/timekeeping.c',

@@ -157,19 +157,29 @@ bool query_check_batch_get_stock(const void *decoded, struct error *error)
     return check_keys(request->keys, request->n_keys, error);
 }
 
-bool query_check_sum_stock(const void *decoded, struct error *error)
+static bool check_skus(char *const *skus, size_t count, int maximum, struct error *error)
 {
-    const Holdfast__V1__SumStockRequest *request = decoded;
-    if (request->n_skus > LIMIT_SUMMED_SKUS) {
-        return error_set(error, "%zu skus: 1 to %d are allowed", request->n_skus,
-                         LIMIT_SUMMED_SKUS);
+    if (count > (size_t)maximum) {
+        return error_set(error, "%zu skus: 1 to %d are allowed", count, maximum);
     }
-    for (size_t i = 0; i < request->n_skus; i++) {
-        if (!check_id("sku", request->skus[i], error)) {
+    for (size_t i = 0; i < count; i++) {
+        if (!check_id("sku", skus[i], error)) {
             return error_wrap(error, "skus[%zu]", i);
         }
     }
     return true;
+}
+
+bool query_check_sum_stock(const void *decoded, struct error *error)
+{
+    const Holdfast__V1__SumStockRequest *request = decoded;
+    return check_skus(request->skus, request->n_skus, LIMIT_SUMMED_SKUS, error);
+}
+
+bool query_check_batch_get_items(const void *decoded, struct error *error)
+{
+    const Holdfast__V1__BatchGetItemsRequest *request = decoded;
+    return check_skus(request->skus, request->n_skus, LIMIT_PAGE_ROWS, error);
 }
 
 bool query_check_list_orders(const void *decoded, struct error *error)

@@ -1,5 +1,5 @@
 /*
- * query_items.c - GetItem and SearchItems.
+ * query_items.c - GetItem, BatchGetItems and SearchItems.
  */
 #include "ledger/item.h"
 #include "query_page.h"
@@ -28,6 +28,27 @@ bool query_run_get_item(struct query_run *run, const void *decoded)
     }
     response.verdict = found ? HOLDFAST__V1__VERDICT__OK : HOLDFAST__V1__VERDICT__SKU_NOT_FOUND;
     response.item = found ? reply_item(run->arena, sku, &item) : NULL;
+    response.log_index = run->applied_index;
+    response.age = run->age;
+    reply_pack(run->response, &response.base);
+    return true;
+}
+
+bool query_run_batch_get_items(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__BatchGetItemsRequest *request = decoded;
+    Holdfast__V1__BatchGetItemsResponse response = HOLDFAST__V1__BATCH_GET_ITEMS_RESPONSE__INIT;
+    for (size_t i = 0; i < request->n_skus; i++) {
+        struct bytes sku = bytes_of_string(request->skus[i]);
+        struct item_record item;
+        bool found;
+        if (!ledger_get_item(run->ledger, sku, &item, &found, run->error)) {
+            return false;
+        }
+        if (found) {
+            reply_pack_field(run->response, 1, &reply_item(run->arena, sku, &item)->base);
+        }
+    }
     response.log_index = run->applied_index;
     response.age = run->age;
     reply_pack(run->response, &response.base);

@@ -80,8 +80,8 @@ bool query_run_list_stock(struct query_run *run, const void *decoded)
     page.overcommitted_only = request->overcommitted_only;
     page.retired_too = request->retired_too;
     page.warehouse = request->warehouse;
-    if (!ledger_list_stock(run->ledger, bytes_of_string(request->sku_prefix), cursor, visit_stock,
-                           &page, run->error)) {
+    if (!ledger_list_warehouse_stock(run->ledger, bytes_of_string(request->sku_prefix),
+                                     page.warehouse, cursor, visit_stock, &page, run->error)) {
         return false;
     }
     Holdfast__V1__ListStockResponse response = HOLDFAST__V1__LIST_STOCK_RESPONSE__INIT;

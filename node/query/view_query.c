@@ -8,12 +8,10 @@
 #include "view_query.h"
 
 #include <stdlib.h>
-#include <time.h>
 
 #include "core/core.h"
 #include "rpc/server.h"
-
-#define LONGEST_BREAK_NS UINT64_C(100000000)
+#include "view_breaks.h"
 
 struct view_query {
     struct view_read read; /* first: what ends is this */
@@ -23,10 +21,10 @@ struct view_query {
     struct buffer reply;
     struct arena arena;
     struct arena replies;
+    int64_t ledger_now_ms;
     bool is_stale;
     uint64_t age_ms;
     bool is_cancelled;
-    uint64_t since_ns; /* it has worked */
 };
 
 static void view_query_free(struct view_query *running)
@@ -38,38 +36,17 @@ static void view_query_free(struct view_query *running)
     free(running);
 }
 
-static uint64_t now_ns(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (uint64_t)now.tv_sec * 1000000000 + (uint64_t)now.tv_nsec;
-}
-
-/* It rests as long as it has worked: where others want the processors, work takes longer, and so
- * does the rest. */
-static bool take_break(void *context)
-{
-    struct view_query *running = context;
-    uint64_t worked_ns = now_ns() - running->since_ns;
-    if (atomic_load(&running->read.stop)) {
-        return false;
-    }
-    uint64_t rest_ns = worked_ns < LONGEST_BREAK_NS ? worked_ns : LONGEST_BREAK_NS;
-    nanosleep(&(struct timespec){.tv_nsec = (long)rest_ns}, NULL);
-    running->since_ns = now_ns();
-    return true;
-}
-
 static bool run(struct view_read *read, struct ledger *ledger)
 {
     struct view_query *running = (struct view_query *)read;
-    const struct ledger_breaks breaks = {take_break, running};
-    running->since_ns = now_ns();
+    struct view_breaks pace;
+    view_breaks_begin(&pace, read);
     const struct query_state state = {
         .ledger = ledger,
         .applied_index = read->applied_index,
+        .now_ms = running->ledger_now_ms,
         .age_ms = running->is_stale ? &running->age_ms : NULL,
-        .breaks = &breaks,
+        .breaks = &pace.breaks,
     };
     return query_run(running->query, &running->arena, &running->replies, &state,
                      buffer_bytes(&running->request), &running->reply, &read->error) == QUERY_DONE;
@@ -111,6 +88,7 @@ void view_query_start(struct core *core, struct rpc_call *call, const struct que
     running->call = call;
     running->query = query;
     running->request = *request;
+    running->ledger_now_ms = core_ledger_now_ms(core);
     running->is_stale = age_ms != NULL;
     running->age_ms = age_ms != NULL ? *age_ms : 0;
     *request = (struct buffer){0};

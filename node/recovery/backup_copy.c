@@ -110,10 +110,11 @@ bool backup_read_all(const struct backup_copy *copy, backup_take take, void *con
 /* ---- the state ---- */
 
 static bool judge_view(const struct backup_copy *copy, const struct state_store_ops *ops,
-                       void *view, struct backup_findings *findings, struct error *error)
+                       void *view, uint64_t index, struct backup_findings *findings,
+                       struct error *error)
 {
     struct ledger_audit *audit = &findings->audit;
-    uint64_t index = ops->view_applied_index(view);
+    findings->index = ops->view_applied_index(view);
     struct ledger *ledger =
         ledger_open_knowing(ops->view_records(view), build_ledger_version_known(), error);
     if (ledger == NULL) {
@@ -131,16 +132,16 @@ static bool judge_view(const struct backup_copy *copy, const struct state_store_
                          " violations in total; run holdfast cluster verify)",
                          copy->description.node_id, audit->violations[0], audit->violation_count);
     }
-    return index == copy->description.index ||
-           error_set(error, "the state is at log index %" PRIu64 ", expected %" PRIu64, index,
-                     copy->description.index);
+    return findings->index == index ||
+           error_set(error, "the state is at log index %" PRIu64 ", expected %" PRIu64,
+                     findings->index, index);
 }
 
-bool backup_judge(const struct backup_copy *copy, struct state_store *state,
+bool backup_judge(const struct backup_copy *copy, struct state_store *state, uint64_t index,
                   struct backup_findings *findings, struct error *error)
 {
     void *view = state->ops->view_open(state->state);
-    bool good = judge_view(copy, state->ops, view, findings, error);
+    bool good = judge_view(copy, state->ops, view, index, findings, error);
     state->ops->view_close(view);
     return good;
 }
@@ -162,7 +163,7 @@ void backup_tell(const struct backup_copy *copy, const struct backup_findings *f
     const struct ledger_audit *audit = &findings->audit;
     printf("cluster_id      %016" PRIx64 "\n", description->cluster_id);
     printf("node_id         %" PRIu64 "\n", description->node_id);
-    printf("log_index       %" PRIu64 "\n", description->index);
+    printf("log_index       %" PRIu64 "\n", findings->index);
     tell_time("taken_at", description->taken_ms);
     printf("bytes           %" PRIu64 "\n", description->list.bytes);
     printf("ledger_version  %u\n", findings->ledger_version);
@@ -185,7 +186,7 @@ static bool judge_in_place(const struct backup_copy *copy, struct backup_finding
         return false;
     }
     struct state_store state = state_db_interface(db);
-    bool good = backup_judge(copy, &state, findings, error);
+    bool good = backup_judge(copy, &state, copy->description.index, findings, error);
     state_db_close(db, &ignored); /* nothing was written */
     return good;
 }

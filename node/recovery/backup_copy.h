@@ -31,12 +31,13 @@ bool backup_read_all(const struct backup_copy *copy, backup_take take, void *con
 
 /* What the state says, once all of it is read and found right. */
 struct backup_findings {
+    uint64_t index;
     unsigned ledger_version;
     int64_t ledger_time_ms;
     struct ledger_audit audit;
 };
-/* The copy's state, opened here or elsewhere. */
-bool backup_judge(const struct backup_copy *copy, struct state_store *state,
+/* The copy's state, opened here or elsewhere, which must be at this log index. */
+bool backup_judge(const struct backup_copy *copy, struct state_store *state, uint64_t index,
                   struct backup_findings *findings, struct error *error);
 
 /* `--check-backup`: says on stdout what the backup is, a line for each fact, "name value"; the last

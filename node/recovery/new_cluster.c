@@ -4,8 +4,11 @@
  */
 #include "new_cluster.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/random.h>
+#include <time.h>
 
 #include "raft/replica.h"
 
@@ -34,4 +37,37 @@ bool new_cluster_snapshot(uint64_t node_id, const char *address, struct snapshot
     memcpy(snapshot->configuration, configuration.data, configuration.len);
     buffer_free(&configuration);
     return true;
+}
+
+bool new_cluster_apply(struct ledger *ledger, const struct state_store *state, uint64_t index,
+                       unsigned type, struct bytes data, struct error *error)
+{
+    if (type == ENTRY_COMMAND && !ledger_apply(ledger, index, data, NULL, NULL, error)) {
+        return error_wrap(error, "cannot apply entry %" PRIu64, index);
+    }
+    return state->ops->commit(state->state, index, error);
+}
+
+bool new_cluster_start_timeline(const struct state_store *state, uint64_t highest_index,
+                                struct ledger_timeline *timeline, struct error *error)
+{
+    timeline->branch_index = state->ops->applied_index(state->state);
+    highest_index = highest_index > timeline->branch_index ? highest_index : timeline->branch_index;
+    /* Indexes must stay exact in JSON numbers, and fit the setting history_exported. */
+    if (highest_index > (uint64_t)LIMIT_QUANTITY - 2 * RESTORED_LOG_GAP) {
+        return error_set(error, "log index %" PRIu64 " is too high to start a timeline above it",
+                         highest_index);
+    }
+    timeline->start_index = highest_index + RESTORED_LOG_GAP;
+    return ledger_timeline_store(state->ops->records(state->state), timeline, error) &&
+           state->ops->commit(state->state, timeline->start_index, error);
+}
+
+const char *new_cluster_time_text(int64_t time_ms, char text[TIME_TEXT_BYTES])
+{
+    time_t seconds = (time_t)(time_ms / 1000);
+    struct tm parts;
+    size_t len = strftime(text, TIME_TEXT_BYTES, "%Y-%m-%dT%H:%M:%S", gmtime_r(&seconds, &parts));
+    snprintf(text + len, TIME_TEXT_BYTES - len, ".%03dZ", (int)(time_ms % 1000));
+    return text;
 }

@@ -6,8 +6,8 @@
  * manifest, log and state; the whole log counts as committed; the state is copied by a checkpoint
  * into the new directory, the rest of the log is applied to the copy, and the new manifest says:
  * another cluster, the same node and incarnation (the state has it registered), a snapshot at the
- * end of the log whose only member is this node. The log is empty: no entry 1 can tell whom it was
- * founded by, and who joins later gets the snapshot.
+ * start of the new timeline whose only member is this node. The log is empty: no entry 1 can tell
+ * whom it was founded by, and who joins later gets the snapshot.
  *
  * Possible failures: the old directory is in use, or damaged, or belongs to a node that joins and
  * has no log; the new one is there already; a disk. The old directory stays as it was, but for what
@@ -22,10 +22,12 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "build.h"
 #include "core/core.h"
 #include "core/membership/found.h"
 #include "daemon/log.h"
 #include "new_cluster.h"
+#include "standby_contact.h"
 #include "storage/state_db.h"
 
 #define READ_AT_ONCE       512
@@ -37,11 +39,12 @@ struct recovery {
     uint64_t last_index;
     uint64_t last_term;
     uint64_t term; /* the node's */
+    struct contact_record contact;
 
     struct data_directory *directory;
     struct state_store state;
     struct ledger *ledger;
-    uint64_t cluster_id;
+    struct ledger_timeline timeline;
 };
 
 static bool open_state(void *context, const char *path, struct state_store *state, bool *is_foreign,
@@ -86,9 +89,25 @@ static bool open_old(struct recovery *recovery, struct error *error)
     recovery->last_term =
         found->count > 0 ? found->entries[found->count - 1]->term : found->snapshot.term;
     recovery->term = data_directory_term(recovery->old.directory);
-    return recovery->last_index > 0 ||
-           error_set(error, "%s has no log: the node never received data from its cluster",
-                     recovery->options->data);
+    if (recovery->last_index == 0) {
+        return error_set(error, "%s has no log: the node never received data from its cluster",
+                         recovery->options->data);
+    }
+    return standby_contact_load(recovery->old.directory, &recovery->contact, error);
+}
+
+/* Only a remote standby has the record. It does not hold if the log has lost entries since. */
+static void describe_contact(const struct recovery *recovery)
+{
+    const struct contact_record *contact = &recovery->contact;
+    char time[TIME_TEXT_BYTES];
+    if (contact->time_ms == 0 || contact->index > recovery->last_index) {
+        return;
+    }
+    int64_t ago_ms = build_wall_ms() - contact->time_ms;
+    printf("  last heard from the leader at %s, %" PRId64 " s ago by this machine's clock\n"
+           "  it has every write that was acknowledged before that time\n",
+           new_cluster_time_text(contact->time_ms, time), ago_ms > 0 ? ago_ms / 1000 : 0);
 }
 
 static void describe(const struct recovery *recovery)
@@ -96,7 +115,11 @@ static void describe(const struct recovery *recovery)
     const struct core *old = &recovery->old;
     printf("node %" PRIu64 " of cluster %016" PRIx64 ", in %s\n"
            "  last log entry %" PRIu64 " of term %" PRIu64 ", applied index %" PRIu64
-           ", peer address %s\n\n"
+           ", peer address %s\n",
+           old->config.id, old->cluster_id, recovery->options->data, recovery->last_index,
+           recovery->last_term, core_applied_index(old), old->address);
+    describe_contact(recovery);
+    printf("\n"
            "If you FORCE A NEW CLUSTER from this node:\n"
            "  - writes that other nodes acknowledged after that entry ARE LOST, and cannot be "
            "identified\n"
@@ -105,9 +128,7 @@ static void describe(const struct recovery *recovery)
            "Compare the last entries of all surviving data directories. Use the one with the "
            "highest term,\n"
            "then the highest index. Make sure that no other node is running or restarts with its "
-           "old data.\n\n",
-           old->config.id, old->cluster_id, recovery->options->data, recovery->last_index,
-           recovery->last_term, core_applied_index(old), old->address);
+           "old data.\n\n");
     fflush(stdout); /* before whatever stderr says */
 }
 
@@ -146,7 +167,7 @@ static bool open_new(struct recovery *recovery, struct error *error)
     const struct data_directory_options options = {
         .files = &file_system_posix,
         .path = recovery->options->force_new_cluster,
-        .cluster_id = recovery->cluster_id,
+        .cluster_id = recovery->timeline.id,
         .node_id = recovery->old.config.id,
         .new_incarnation = data_directory_incarnation(recovery->old.directory),
     };
@@ -166,22 +187,6 @@ static bool open_new(struct recovery *recovery, struct error *error)
     return recovery->ledger != NULL;
 }
 
-static void ignore_result(void *context, uint32_t position, const struct ledger_result *result)
-{
-    (void)context;
-    (void)position;
-    (void)result; /* nobody waits for it any more */
-}
-
-static bool apply(struct recovery *recovery, const struct log_record *record, struct error *error)
-{
-    if (record->type == ENTRY_COMMAND &&
-        !ledger_apply(recovery->ledger, record->index, record->data, ignore_result, NULL, error)) {
-        return error_wrap(error, "cannot apply entry %" PRIu64, record->index);
-    }
-    return recovery->state.ops->commit(recovery->state.state, record->index, error);
-}
-
 static bool apply_log(struct recovery *recovery, struct error *error)
 {
     static struct log_record records[READ_AT_ONCE];
@@ -193,7 +198,8 @@ static bool apply_log(struct recovery *recovery, struct error *error)
                                       READ_AT_ONCE_BYTES, records, &memory, error);
         ok = count > 0;
         for (size_t i = 0; ok && i < count; i++) {
-            ok = apply(recovery, &records[i], error);
+            ok = new_cluster_apply(recovery->ledger, &recovery->state, records[i].index,
+                                   records[i].type, records[i].data, error);
             index = records[i].index;
         }
         buffer_free(&memory);
@@ -216,7 +222,8 @@ static bool close_state(struct recovery *recovery, struct error *error)
 
 static bool name_only_member(struct recovery *recovery, struct error *error)
 {
-    struct snapshot snapshot = {.index = recovery->last_index, .term = recovery->last_term};
+    struct snapshot snapshot = {.index = recovery->timeline.start_index,
+                                .term = recovery->last_term};
     /* The state's directory, by name, before the manifest says what it has reached. */
     return new_cluster_snapshot(recovery->old.config.id, recovery->old.address, &snapshot, error) &&
            file_system_posix.sync_directory(file_system_posix.context,
@@ -227,10 +234,13 @@ static bool name_only_member(struct recovery *recovery, struct error *error)
 
 static bool recover(struct recovery *recovery, struct error *error)
 {
+    recovery->timeline.predecessor_id = recovery->old.cluster_id;
     return is_vacant(recovery->options->force_new_cluster, error) &&
-           new_cluster_random(&recovery->cluster_id, error) && open_new(recovery, error) &&
-           apply_log(recovery, error) && close_state(recovery, error) &&
-           name_only_member(recovery, error);
+           new_cluster_random(&recovery->timeline.id, error) && open_new(recovery, error) &&
+           apply_log(recovery, error) &&
+           new_cluster_start_timeline(&recovery->state, recovery->options->above_index,
+                                      &recovery->timeline, error) &&
+           close_state(recovery, error) && name_only_member(recovery, error);
 }
 
 static void tell_done(const struct recovery *recovery)
@@ -238,10 +248,12 @@ static void tell_done(const struct recovery *recovery)
     printf(
         "done: cluster %016" PRIx64 " has one member, node %" PRIu64
         ", and all data up to entry %" PRIu64 ".\n"
+        "Its log continues after index %" PRIu64 ".\n"
         "start it:  holdfastd --data %s --client-address HOST:PORT\n"
         "Keep %s until you have verified the new cluster, but never start a node with it again.\n",
-        recovery->cluster_id, recovery->options->id, recovery->last_index,
-        recovery->options->force_new_cluster, recovery->options->data);
+        recovery->timeline.id, recovery->options->id, recovery->last_index,
+        recovery->timeline.start_index, recovery->options->force_new_cluster,
+        recovery->options->data);
 }
 
 enum recovery_end recovery_run(const struct node_options *options, struct error *error)

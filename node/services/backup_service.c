@@ -16,6 +16,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "build.h"
 #include "daemon/log.h"
 #include "holdfast/v1/cluster.pb-c.h"
 #include "member_view.h"
@@ -66,6 +67,9 @@ static void reply_begun(const struct backup_call *begin)
         holdfast__v1__backup_file__init(&files[i]);
         files[i].name = list->files[i].name;
         files[i].size = list->files[i].size;
+        struct bytes identity = backups_identity(backups, i);
+        files[i].identity =
+            (ProtobufCBinaryData){identity.len, (uint8_t *)(uintptr_t)identity.data};
         pointers[i] = &files[i];
     }
     snprintf(name_text, sizeof name_text, "%016" PRIx64 "%016" PRIx64, name.high, name.low);
@@ -126,6 +130,11 @@ void backup_service_begin(void *context, struct rpc_call *call, struct bytes mes
     struct backup_service *service = context;
     if (requests_decode(service->requests, call, &holdfast__v1__begin_backup_request__descriptor,
                         message) == NULL) {
+        return;
+    }
+    if (cluster_is_remote(service->requests->peers)) {
+        rpc_call_fail(call, RPC_FAILED_PRECONDITION,
+                      "this node is a remote standby and serves no backups; use another node");
         return;
     }
     struct backup_call *begin = memory_zalloc(sizeof *begin);
@@ -227,6 +236,21 @@ void backup_service_read(void *context, struct rpc_call *call, struct bytes mess
 
 /* ---- FinishBackup ---- */
 
+static bool skip_files(struct backups *backups, const Holdfast__V1__FinishBackupRequest *request,
+                       struct error *why)
+{
+    struct hash128 name = name_of(request->backup_id);
+    for (size_t i = 0; i < request->n_skipped; i++) {
+        if (!backups_may_skip(backups, name, request->skipped[i]->file, why)) {
+            return false;
+        }
+    }
+    for (size_t i = 0; i < request->n_skipped; i++) {
+        backups_skip(backups, request->skipped[i]->file, request->skipped[i]->checksum);
+    }
+    return true;
+}
+
 void backup_service_finish(void *context, struct rpc_call *call, struct bytes message)
 {
     struct backup_service *service = context;
@@ -243,11 +267,13 @@ void backup_service_finish(void *context, struct rpc_call *call, struct bytes me
         requests_reply(call, &response.base);
         return;
     }
-    if (!backups_finish(service->requests->core->backups, name_of(request->backup_id), &description,
+    if (!skip_files(service->requests->core->backups, request, &why) ||
+        !backups_finish(service->requests->core->backups, name_of(request->backup_id), &description,
                         &why)) {
         refuse(call, &why);
         return;
     }
+    service->finished_ms = build_wall_ms();
     response.description =
         (ProtobufCBinaryData){description.len, (uint8_t *)(uintptr_t)description.data};
     requests_reply(call, &response.base);

@@ -13,6 +13,7 @@ struct backup_service {
     struct token_bucket *bucket; /* shared with the snapshots for other nodes */
     uv_timer_t timer;
     struct backup_part *waiting; /* NULL: none */
+    int64_t finished_ms;         /* Unix time of the last complete backup; 0: none */
 };
 
 void backup_service_begin(void *context, struct rpc_call *call, struct bytes message);

@@ -63,6 +63,12 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     Holdfast__V1__StatusResponse response = HOLDFAST__V1__STATUS_RESPONSE__INIT;
     response.cluster_id = cluster_id_text(cluster_id, peers->core->cluster_id);
     response.predecessor_cluster_id = (char *)(uintptr_t)service->guard->predecessor;
+    const struct ledger_timeline *timeline = &peers->core->applier.timeline;
+    if (timeline->id == peers->core->cluster_id) {
+        response.branch_index = timeline->branch_index;
+        response.timeline_start_index = timeline->start_index;
+    }
+    response.remote = cluster_is_remote(peers);
     response.node_id = peers->options->id;
     response.version = (char *)(uintptr_t)HOLDFAST_VERSION;
     response.state = (Holdfast__V1__StatusResponse__State)status.state;

@@ -33,4 +33,7 @@ char *digest_text(char text[DIGEST_TEXT_BYTES], struct hash128 digest);
 /* 16 hexadecimal digits. */
 char *cluster_id_text(char text[CLUSTER_ID_TEXT_BYTES], uint64_t id);
 
+/* This node runs with --remote and is not a voter. After a failover, the option has no effect. */
+bool cluster_is_remote(const struct peers *peers);
+
 #endif

@@ -14,6 +14,7 @@
 #include "handlers.h"
 #include "holdfast/v1/cluster.pb-c.h"
 #include "holdfast/v1/ledger.pb-c.h"
+#include "log_service.h"
 #include "watch/watch.h"
 #include "wire_fields.h"
 
@@ -36,6 +37,7 @@ static void describe_cluster(const char *name, const struct service_contexts *co
         {"BeginBackup", backup_service_begin, contexts->backup, false},
         {"ReadBackup", backup_service_read, contexts->backup, false},
         {"FinishBackup", backup_service_finish, contexts->backup, false},
+        {"ReadLog", log_service_read, contexts->log, false},
         {"RaiseLedgerVersion", upgrade_service_raise, contexts->requests, false},
         {"GetEnrollment", enrollment_service_get, contexts->requests, true},
         {"PrepareEnrollment", enrollment_service_prepare, contexts->requests, false},

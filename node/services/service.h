@@ -39,6 +39,7 @@ struct service_contexts {
     struct verify_service *verify;
     struct backup_service *backup;
     struct reflection *reflection;
+    struct log_service *log;
 };
 
 struct service service_new(const struct service_contexts *contexts);

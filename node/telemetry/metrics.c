@@ -14,6 +14,7 @@
 #include "holdfast/v1/ledger.pb-c.h"
 #include "log_writer.h"
 #include "scrub/scrubber.h"
+#include "services/backup_service.h"
 #include "services/handlers.h"
 #include "services/member_view.h"
 #include "storage/state_db.h"
@@ -237,6 +238,10 @@ static void tell_state(const struct metrics *metrics, struct metrics_text *text)
     metric_gauge_ms(text, "holdfast_audit_timestamp_seconds",
                     "Unix time of the last state audit by this process; 0 if never.",
                     metrics->verify->audited_ms);
+    metric_gauge_ms(
+        text, "holdfast_backup_timestamp_seconds",
+        "Unix time of the last backup that was copied completely from this process; 0 if never.",
+        metrics->backup->finished_ms);
 }
 
 static void tell_by_damage_kind(const uint64_t counts[DAMAGE_KINDS], struct metrics_text *text)
@@ -380,6 +385,8 @@ void metrics_page(struct metrics *metrics, struct buffer *out)
     tell_state(metrics, &text);
     tell_damage(metrics, &text);
     tell_shop(metrics, &text);
+    stock_census_write(&metrics->census, &text);
+    stock_census_refresh(&metrics->census, metrics->peers->core);
     call_times_tell(metrics->call_times, verdict_name, &text);
     rpc_server_tell(metrics->server, &text);
     tell_queues(metrics, &text);

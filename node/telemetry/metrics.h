@@ -14,12 +14,14 @@
 #include "base/bytes.h"
 #include "base/durations.h"
 #include "rpc/call_times.h"
+#include "stock_census.h"
 
 struct metrics {
     /* The parts that the page reports on. */
     const struct peers *peers;
     const struct ledger_service *ledger;
     const struct verify_service *verify;
+    const struct backup_service *backup;
     const struct scrubber *scrubber;
     struct log_writer *log_writer;
     struct rpc_server *server;
@@ -30,6 +32,7 @@ struct metrics {
     struct durations turns; /* of the loop */
     uint64_t loop_cpu_ns;   /* at the end of the last iteration */
     bool is_serving;
+    struct stock_census census;
 };
 
 void metrics_page(struct metrics *metrics, struct buffer *out);

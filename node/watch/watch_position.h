@@ -8,7 +8,7 @@
  *                                    that follows it
  *
  * The cluster is part of it because a cluster that is made from a backup, or from what another one
- * has left, uses log indexes again. To clients all of it is opaque.
+ * has left, may lack changes that the reader has seen. To clients all of it is opaque.
  *
  * Ownership: `expiring` is a cursor of ledger_list_orders, in hexadecimal; of a position that was
  * read it views the text. Errors: false, and words for the client.

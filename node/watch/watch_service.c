@@ -57,6 +57,40 @@ static bool refuse_gone(const struct watch *watch)
                                       : "The changes after this position have been purged");
 }
 
+/* Even a position from before the branch is refused: its consumer has to learn of the restore. */
+static bool refuse_other_timeline(const struct watch *watch, struct watch_position from,
+                                  const struct ledger_position *oldest)
+{
+    const struct core *core = watch->requests->core;
+    const struct ledger_timeline *timeline = &core->applier.timeline;
+    const struct ledger_position first_lost = {timeline->branch_index + 1, 0};
+    bool is_predecessor =
+        timeline->id == core->cluster_id && timeline->predecessor_id == from.cluster_id;
+    struct buffer why = {0};
+    buffer_printf(&why,
+                  "The position belongs to cluster %016" PRIx64 ", but this is cluster %016" PRIx64,
+                  from.cluster_id, core->cluster_id);
+    if (is_predecessor) {
+        buffer_printf(&why, ", which was restored from it at log index %" PRIu64,
+                      timeline->branch_index);
+    } else {
+        buffer_printf(&why, ", for example after a restore");
+    }
+    bool has_lost_changes = ledger_position_is_before(first_lost, from.next) ||
+                            (from.next.index == first_lost.index && from.change_sent);
+    if (is_predecessor && !has_lost_changes && !ledger_position_is_before(from.next, *oldest)) {
+        buffer_printf(&why, ". No change before the position was lost. To continue, use position ");
+        from.cluster_id = core->cluster_id;
+        watch_position_write(&why, &from);
+        rpc_call_fail(watch->call, RPC_OUT_OF_RANGE, "%s", (const char *)why.data);
+    } else {
+        buffer_append(&why, "", 1);
+        refuse_position(watch, (const char *)why.data);
+    }
+    buffer_free(&why);
+    return false;
+}
+
 /* False: the call is answered. */
 static bool find_beginning(struct watch *watch, const struct ledger_position *oldest)
 {
@@ -76,11 +110,7 @@ static bool find_beginning(struct watch *watch, const struct ledger_position *ol
         return false;
     }
     if (from.cluster_id != core->cluster_id) {
-        snprintf(words, sizeof words,
-                 "The position belongs to cluster %016" PRIx64 ", but this is cluster %016" PRIx64
-                 ", for example after a restore",
-                 from.cluster_id, core->cluster_id);
-        return refuse_position(watch, words);
+        return refuse_other_timeline(watch, from, oldest);
     }
     if (ledger_position_is_before(end, from.next)) {
         snprintf(words, sizeof words,

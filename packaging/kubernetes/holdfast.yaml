@@ -1,11 +1,22 @@
-# A cluster of three nodes. Set the image (see packaging/container) and a storageClassName with fast disks, then:
+# Generated from the Helm chart by packaging/kubernetes/render.
 #
-#     kubectl apply -f packaging/kubernetes/holdfast.yaml
+# A cluster of three nodes, without TLS or access control. Set the image and a storageClassName with fast disks, then:
+#
+#     kubectl apply -f holdfast.yaml
 #     kubectl exec holdfast-0 -- holdfast cluster init     # once, when all pods are running; until then none is ready
 #
 # Clients connect to holdfast.NAMESPACE:7070. A pod that has lost its volume waits, and is not ready, until you run:
 #
 #     kubectl exec holdfast-0 -- holdfast cluster replace ID
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: holdfast
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: holdfast}
+---
 apiVersion: v1
 kind: Service
 metadata:
@@ -30,15 +41,6 @@ spec:
     - {name: clients, port: 7070}
     - {name: nodes, port: 7071}
 ---
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: holdfast
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app: holdfast}
----
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -55,11 +57,19 @@ spec:
       labels: {app: holdfast}
     spec:
       terminationGracePeriodSeconds: 60
-      securityContext: {runAsNonRoot: true, runAsUser: 7070, runAsGroup: 7070, fsGroup: 7070, seccompProfile: {type: RuntimeDefault}}
+      automountServiceAccountToken: false
+      enableServiceLinks: false # they would add variables that start with HOLDFAST_
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 7070
+        runAsGroup: 7070
+        fsGroup: 7070
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
-          whenUnsatisfiable: ScheduleAnyway # DoNotSchedule enforces it, but needs zone labels on the machines
+          whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {app: holdfast}
       affinity:
@@ -72,17 +82,18 @@ spec:
                   matchLabels: {app: holdfast}
       containers:
         - name: holdfastd
-          image: holdfast
+          image: holdfast:0.2.0
           imagePullPolicy: IfNotPresent
+          securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           command: [holdfastd]
           # Every advertised name is fully qualified. A client in another namespace would resolve a short one there.
           env:
             - {name: CLUSTER_DOMAIN, value: cluster.local}
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            - {name: NODES, value: 'holdfast-nodes.$(NAMESPACE).svc.$(CLUSTER_DOMAIN)'}
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            - {name: NODES, value: 'holdfast-nodes.$(NAMESPACE).svc.$(CLUSTER_DOMAIN)'}
             - {name: HOLDFAST_DATA, value: /var/lib/holdfast/data}
             - {name: HOLDFAST_CLIENT_ADDRESS, value: '0.0.0.0:7070'}
             - {name: HOLDFAST_PEER_ADDRESS, value: '0.0.0.0:7071'}
@@ -100,7 +111,7 @@ spec:
             - {name: clients, containerPort: 7070}
             - {name: nodes, containerPort: 7071}
           readinessProbe:
-            httpGet: {path: /health, port: clients} # with TLS: scheme: HTTPS
+            httpGet: {path: /health, port: clients, scheme: HTTP}
             periodSeconds: 2
           # A node does not listen until it has read its log. Allow ten minutes for that.
           startupProbe:
@@ -111,11 +122,7 @@ spec:
             tcpSocket: {port: clients}
             periodSeconds: 10
             failureThreshold: 6
-          # The node's memory budget is half of the limit, unless HOLDFAST_MEMORY is set. Request at least the budget.
-          resources:
-            requests: {cpu: '1', memory: 1Gi}
-            limits: {memory: 2Gi}
-          securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+          resources: {"limits":{"memory":"2Gi"},"requests":{"cpu":"1","memory":"1Gi"}}
           volumeMounts:
             - {name: data, mountPath: /var/lib/holdfast}
   volumeClaimTemplates:

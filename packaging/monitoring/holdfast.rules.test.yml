@@ -113,6 +113,32 @@ tests:
       - {expr: 'count(ALERTS{alertstate="firing"}) or vector(0)', eval_time: 25m, exp_samples: [{labels: "{}", value: 0}]}
       - {expr: 'count(ALERTS{alertstate="firing", alertname="HoldfastEvenVoters"})', eval_time: 35m, exp_samples: [{labels: "{}", value: 1}]}
 
+  - name: stock runs out and holds expire; a normal shop and a tiny one stay quiet
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_stock_levels{job="bad", instance="a", state="in_stock"}', values: "40x90"}
+      - {series: 'holdfast_stock_levels{job="bad", instance="a", state="low"}', values: "35x90"}
+      - {series: 'holdfast_stock_levels{job="bad", instance="a", state="sold_out"}', values: "25x90"}
+      - {series: 'holdfast_stock_units_total{job="bad", instance="a", kind="RESERVE"}', values: "0+10x90"}
+      - {series: 'holdfast_stock_units_total{job="bad", instance="a", kind="EXPIRE"}', values: "0+6x90"}
+      - {series: 'holdfast_stock_levels{job="normal", instance="a", state="in_stock"}', values: "70x90"}
+      - {series: 'holdfast_stock_levels{job="normal", instance="a", state="low"}', values: "20x90"}
+      - {series: 'holdfast_stock_levels{job="normal", instance="a", state="sold_out"}', values: "10x90"}
+      - {series: 'holdfast_stock_units_total{job="normal", instance="a", kind="RESERVE"}', values: "0+10x90"}
+      - {series: 'holdfast_stock_units_total{job="normal", instance="a", kind="EXPIRE"}', values: "0+4x90"}
+      - {series: 'holdfast_stock_levels{job="tiny", instance="a", state="in_stock"}', values: "1x90"}
+      - {series: 'holdfast_stock_levels{job="tiny", instance="a", state="low"}', values: "4x90"}
+      - {series: 'holdfast_stock_levels{job="tiny", instance="a", state="sold_out"}', values: "4x90"}
+      - {series: 'holdfast_stock_units_total{job="tiny", instance="a", kind="RESERVE"}', values: "0+1x90"}
+      - {series: 'holdfast_stock_units_total{job="tiny", instance="a", kind="EXPIRE"}', values: "0+1x90"}
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing", alertname=~"HoldfastMany.*|HoldfastHolds.*"})'
+        eval_time: 90m
+        exp_samples:
+          - {labels: '{alertname="HoldfastManySoldOut", job="bad"}', value: 1}
+          - {labels: '{alertname="HoldfastManyLow", job="bad"}', value: 1}
+          - {labels: '{alertname="HoldfastHoldsExpire", job="bad"}', value: 1}
+
   - name: everything else
     interval: 1m
     input_series:

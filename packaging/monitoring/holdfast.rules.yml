@@ -169,6 +169,37 @@ groups:
             A count or a forced SetStock reduced on_hand below the reserved quantity. List the SKUs with holdfast stock
             list --overcommitted, and their orders with holdfast order list --sku SKU.
 
+      # What is normal differs between shops: adjust the shares in the next three alerts.
+      - alert: HoldfastManySoldOut
+        expr: >-
+          max by (job) (holdfast_stock_levels{state="sold_out"} >= 10)
+          / max by (job) (sum without (state) (holdfast_stock_levels)) > 0.2
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the stock levels are sold out"
+          description: "List them with holdfast stock list --low. Check that deliveries and feeds are being booked."
+
+      - alert: HoldfastManyLow
+        expr: >-
+          max by (job) (holdfast_stock_levels{state="low"} >= 10)
+          / max by (job) (sum without (state) (holdfast_stock_levels)) > 0.3
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the stock levels are low"
+          description: "holdfast report reorder suggests what to order."
+
+      - alert: HoldfastHoldsExpire
+        expr: >-
+          max by (job) (increase(holdfast_stock_units_total{kind="EXPIRE"}[1h]) >= 100)
+          / max by (job) (increase(holdfast_stock_units_total{kind="RESERVE"}[1h])) > 0.5
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "most reserved units expire instead of being sold or released"
+          description: "Payments may be failing, or holds may be too short. holdfast report rates lists the SKUs."
+
       - alert: HoldfastHistoryWaits
         expr: holdfast_history_waits == 1
         for: 1h
@@ -268,3 +299,76 @@ groups:
           description: >-
             The events were not applied, so stock levels may differ from what their sender expects. They are in the
             queue holdfast.unreadable, each with the reason.
+
+      # ---- backups and the archive ----
+      - alert: HoldfastArchiverDown
+        expr: up{job="holdfast-archive"} == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "the archiver {{ $labels.instance }} is down"
+          description: "New writes are not archived. The nodes retain the log for it only up to held-log-bytes."
+
+      - alert: HoldfastArchiveLags
+        expr: holdfast_archive_lag_seconds > 60
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "the archive is {{ $value | humanizeDuration }} behind"
+          description: "A disaster now would lose that much. The log of {{ $labels.instance }} has the cause."
+
+      - alert: HoldfastArchiveGap
+        # An archiver that was down usually finds the gap before its first scrape.
+        expr: >-
+          increase(holdfast_archive_gaps_total[1h]) > 0
+          or (holdfast_archive_gaps_total > 0 unless holdfast_archive_gaps_total offset 1h)
+        labels: {severity: warning}
+        annotations:
+          summary: "the archive of {{ $labels.instance }} has a new gap"
+          description: "Times within the gap cannot be restored; holdfast archive list shows them. Later ones can."
+
+      - alert: HoldfastArchiveNotPruned
+        expr: increase(holdfast_archive_errors_total{task="prune"}[30m]) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot prune its archive"
+          description: "The archive may be damaged, and it keeps growing. Run holdfast archive check."
+
+      - alert: HoldfastBaseBackupOverdue
+        expr: >-
+          time() - (holdfast_archive_base_backup_timestamp_seconds > 0)
+          > 2 * holdfast_archive_base_backup_interval_seconds
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "the archive's latest base backup is {{ $value | humanizeDuration }} old"
+          description: "A restore has more log to replay. The log of {{ $labels.instance }} has the cause."
+
+      - alert: HoldfastArchiveCheckOverdue
+        expr: time() - holdfast_archive_check_timestamp_seconds > 7 * 86400
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: "the archive of {{ $labels.instance }} has not passed a check for over a week"
+          description: "Run holdfast archive check, and schedule it weekly."
+
+      - alert: HoldfastBackupOverdue
+        # A node forgets the time when it restarts. Silent until the first backup, and if there is an archive.
+        expr: >-
+          time() - (max by (job) (max_over_time(holdfast_backup_timestamp_seconds[30d])) > 0) > 2 * 86400
+          unless on () holdfast_archive_lag_seconds
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "the last backup is {{ $value | humanizeDuration }} old"
+          description: "Check the job that runs holdfast backup."
+
+      - alert: HoldfastVerifyOverdue
+        # Silent until the first verification.
+        expr: time() - (max by (job) (max_over_time(holdfast_audit_timestamp_seconds[30d])) > 0) > 8 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "the state was last verified {{ $value | humanizeDuration }} ago"
+          description: "Run holdfast cluster verify, and schedule it weekly."

@@ -25,3 +25,6 @@ scrape_configs:
     authorization: {credentials_file: prometheus.token}
     static_configs:
       - targets: [] # "10.0.0.1:7060", if there are gateways
+  - job_name: holdfast-archive
+    static_configs:
+      - targets: [ ] # "10.0.0.9:7075", the archiver's --metrics-address

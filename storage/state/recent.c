@@ -37,6 +37,7 @@ struct recent {
     atomic_bool is_urgent;
     struct recent_view newest;
     size_t added_bytes; /* by the last commit */
+    bool has_dropped;   /* the same */
 
     pthread_mutex_t mutex;
     pthread_cond_t work;    /* for the flusher */
@@ -97,6 +98,7 @@ static void drop_flushed(struct recent *recent)
     struct recent_view *newest = &recent->newest;
     while (newest->count > 1 && newest->tables[newest->count - 1]->is_flushed) {
         struct recent_table *table = newest->tables[--newest->count];
+        recent->has_dropped = true;
         if (table->views == 0) {
             use_up(recent, table);
         }
@@ -191,6 +193,7 @@ bool recent_commit(struct recent *recent, const struct overlay *changes, uint64_
     recent->added_bytes = overlay_bytes(table->changes) - bytes_before;
     table->applied_index = applied_index;
     newest->applied_index = applied_index;
+    recent->has_dropped = false;
     drop_flushed(recent);
     if (overlay_bytes(table->changes) >= recent->full_bytes) {
         while (newest->count == STATE_WRITE_BUFFERS && !recent->failed) {
@@ -214,6 +217,11 @@ bool recent_commit(struct recent *recent, const struct overlay *changes, uint64_
 size_t recent_added_bytes(const struct recent *recent)
 {
     return recent->added_bytes;
+}
+
+bool recent_has_dropped_table(const struct recent *recent)
+{
+    return recent->has_dropped;
 }
 
 /* ---- reading ---- */

@@ -34,6 +34,8 @@ bool recent_commit(struct recent *recent, const struct overlay *changes, uint64_
                    struct error *error);
 /* By how much the last commit has made its table grow. */
 size_t recent_added_bytes(const struct recent *recent);
+/* True if the last commit has dropped a table, whose changes are now only in the database. */
+bool recent_has_dropped_table(const struct recent *recent);
 
 /* ---- reading ---- */
 

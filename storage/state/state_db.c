@@ -148,6 +148,7 @@ static void free_db(struct state_db *db)
     }
     if (db->recent != NULL) {
         prefetch_free(db->prefetch);
+        read_ahead_free(db->reader.front.ahead);
         recent_free(db->recent);
         hot_records_free(db->hot);
     }
@@ -241,6 +242,7 @@ static bool begin_recent(struct state_db *db, size_t write_buffer_bytes,
     db->hot = hot_records_new(LEDGER_KIND_STOCK,
                               size_or(options->stock_cache_bytes, STATE_STOCK_CACHE_BYTES) / 2);
     db->prefetch = prefetch_new(db->db);
+    db->reader.front.ahead = read_ahead_new(db->db);
     db->reader.front.hot = db->hot;
     db->reader.front.recent = db->recent;
     db->reader.front.view = recent_newest(db->recent);
@@ -268,7 +270,7 @@ struct state_db *state_db_open(const struct state_db_options *options, struct er
     db->is_read_only = options->is_read_only;
     db->pending = overlay_new(STATE_OVERLAY_KEPT_BYTES);
     atomic_init(&db->views, 0);
-    db->options = state_options_new(options->node_id,
+    db->options = state_options_new(options->node_id, write_buffer_bytes,
                                     size_or(options->block_cache_bytes, STATE_BLOCK_CACHE_BYTES));
     db->merging = merging_new(db->options);
     char *words = NULL;
@@ -444,6 +446,9 @@ bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *
     }
     state_reader_release(&db->reader);
     db->failed = !recent_commit(db->recent, db->pending, applied_index, error);
+    if (recent_has_dropped_table(db->recent)) {
+        read_ahead_forget(db->reader.front.ahead);
+    }
     hot_records_commit(db->hot, db->pending);
     if (db->ids != NULL) {
         id_filter_turn(db->ids);

@@ -14,10 +14,10 @@
 #define BLOOM_BITS   10
 #define TABLE_FORMAT 5
 #define BLOCK_BYTES  (8u << 10)
-/* Files that overlap are merged into the first level when they are as large as it may be: some
- * twelve of them. */
-#define FIRST_LEVEL_BYTES      (40u << 20)
-#define FIRST_LEVEL_TURN_BYTES (24u << 20) /* and the node's part of this */
+/* Files that overlap are merged into the first level when they are as large as it may be: two to
+ * three write buffers, depending on the node. A buffer of checkouts makes a file of a fifth of its
+ * size, so that is ten to fifteen files. */
+#define FIRST_LEVEL_BUFFERS 2
 /* Or when they are many, for each costs a read another look. With fewer, RocksDB under load merges
  * them again and again into a first level that it never gets round to emptying. */
 #define YOUNG_FILES 16
@@ -55,7 +55,8 @@ static unsigned char is_asked_for(void *context, const char *key, size_t len)
 {
     (void)context;
     return len > 0 && (key[0] == LEDGER_KIND_ORDER || key[0] == LEDGER_KIND_REQUEST ||
-                       key[0] == LEDGER_KIND_STOCK || key[0] == LEDGER_KIND_HISTORY);
+                       key[0] == LEDGER_KIND_STOCK || key[0] == LEDGER_KIND_HISTORY ||
+                       key[0] == LEDGER_KIND_IMPORT);
 }
 
 static char *whole_key(void *context, const char *key, size_t len, size_t *whole)
@@ -78,7 +79,9 @@ static void nothing_to_free(void *context)
     (void)context;
 }
 
-/* RocksDB writes it down in each file, and asks no filter that was made by another rule. */
+/* RocksDB writes it down in each file, and asks no filter that was made by another rule. The name
+ * must change if a kind is added that a released program has stored; imports are newer than that.
+ */
 static const char *filter_rule_name(void *context)
 {
     (void)context;
@@ -119,15 +122,17 @@ static rocksdb_options_t *new_options_of_words(void)
     return options;
 }
 
-static void set_levels(rocksdb_options_t *options, uint64_t node_id)
+static void set_levels(rocksdb_options_t *options, uint64_t node_id, size_t write_buffer_bytes)
 {
+    size_t buffer = write_buffer_bytes > STATE_WRITE_BUFFER_BYTES ? write_buffer_bytes
+                                                                  : STATE_WRITE_BUFFER_BYTES;
     rocksdb_options_set_num_levels(options, LEVELS);
     rocksdb_options_set_level_compaction_dynamic_level_bytes(options, 1);
     rocksdb_options_set_level0_file_num_compaction_trigger(options, YOUNG_FILES);
     rocksdb_options_set_level0_slowdown_writes_trigger(options, STALLING_FILES);
     rocksdb_options_set_level0_stop_writes_trigger(options, STALLING_FILES);
-    rocksdb_options_set_max_bytes_for_level_base(
-        options, FIRST_LEVEL_BYTES + turn_part(FIRST_LEVEL_TURN_BYTES, node_id));
+    rocksdb_options_set_max_bytes_for_level_base(options, FIRST_LEVEL_BUFFERS * buffer +
+                                                              turn_part(buffer, node_id));
     rocksdb_options_set_max_bytes_for_level_multiplier(options, LEVEL_TIMES);
     rocksdb_options_compaction_readahead_size(options, READ_BYTES);
     /* All alike, or a file could not move to the next level as it is. It leaves a quarter to a half
@@ -135,7 +140,8 @@ static void set_levels(rocksdb_options_t *options, uint64_t node_id)
     rocksdb_options_set_compression(options, rocksdb_lz4_compression);
 }
 
-rocksdb_options_t *state_options_new(uint64_t node_id, size_t block_cache_bytes)
+rocksdb_options_t *state_options_new(uint64_t node_id, size_t write_buffer_bytes,
+                                     size_t block_cache_bytes)
 {
     rocksdb_options_t *options = new_options_of_words();
     rocksdb_options_set_create_if_missing(options, 1);
@@ -146,7 +152,7 @@ rocksdb_options_t *state_options_new(uint64_t node_id, size_t block_cache_bytes)
     rocksdb_options_set_bytes_per_sync(options, STATE_SYNC_BYTES);
     rocksdb_options_set_max_open_files(options, STATE_OPEN_FILES);
     rocksdb_options_set_table_cache_numshardbits(options, OPEN_FILE_PART_BITS);
-    set_levels(options, node_id);
+    set_levels(options, node_id, write_buffer_bytes);
 
     rocksdb_options_set_info_log_level(options, INFO_LOG_FATAL);
     rocksdb_options_set_keep_log_file_num(options, INFO_LOG_FILES);

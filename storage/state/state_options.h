@@ -8,6 +8,7 @@
 #include <stdint.h>
 
 /* `node_id`: turn.h. The caller's to destroy, once the database is closed. */
-rocksdb_options_t *state_options_new(uint64_t node_id, size_t block_cache_bytes);
+rocksdb_options_t *state_options_new(uint64_t node_id, size_t write_buffer_bytes,
+                                     size_t block_cache_bytes);
 
 #endif

@@ -135,22 +135,6 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
     return STORE_FOUND;
 }
 
-/* The key that an iterator stands at, without its kind byte. */
-static struct bytes iterator_key(const rocksdb_iterator_t *iterator)
-{
-    size_t len;
-    const char *data = rocksdb_iter_key(iterator, &len);
-    assert(len > 0);
-    return bytes_of(data + 1, len - 1);
-}
-
-static struct bytes iterator_value(const rocksdb_iterator_t *iterator)
-{
-    size_t len;
-    const char *data = rocksdb_iter_value(iterator, &len);
-    return bytes_of(data, len);
-}
-
 /* ---- scans ---- */
 
 /* Changes are fetched in pieces: as many at first as a scan that wants little takes. */
@@ -169,7 +153,8 @@ struct source {
 
 struct walk {
     const struct state_front *front;
-    rocksdb_iterator_t *iterator;
+    rocksdb_iterator_t *iterator; /* NULL: the files' records come from the cursor */
+    struct read_ahead_cursor cursor;
     bool back;
     bool has_change;
     struct overlay_record change; /* the next one */
@@ -256,9 +241,38 @@ static void begin_changes(struct walk *walk, const struct state_front *front,
     take_change(walk);
 }
 
-static void pass_record(const struct walk *walk)
+static bool has_file_record(const struct walk *walk)
 {
-    (walk->back ? rocksdb_iter_prev : rocksdb_iter_next)(walk->iterator);
+    return walk->iterator != NULL ? rocksdb_iter_valid(walk->iterator) : walk->cursor.is_valid;
+}
+
+/* Without its kind byte. */
+static struct bytes file_key(const struct walk *walk)
+{
+    struct bytes key = walk->cursor.key;
+    if (walk->iterator != NULL) {
+        key.data = (const uint8_t *)rocksdb_iter_key(walk->iterator, &key.len);
+    }
+    assert(key.len > 0);
+    return bytes_of(key.data + 1, key.len - 1);
+}
+
+static struct bytes file_value(const struct walk *walk)
+{
+    struct bytes value = walk->cursor.value;
+    if (walk->iterator != NULL) {
+        value.data = (const uint8_t *)rocksdb_iter_value(walk->iterator, &value.len);
+    }
+    return value;
+}
+
+static void pass_record(struct walk *walk)
+{
+    if (walk->iterator == NULL) {
+        read_ahead_next(&walk->cursor);
+    } else {
+        (walk->back ? rocksdb_iter_prev : rocksdb_iter_next)(walk->iterator);
+    }
 }
 
 /* < 0: the change comes first; 0: it replaces the record; > 0: the record comes first */
@@ -267,10 +281,10 @@ static int compare_next(const struct walk *walk)
     if (!walk->has_change) {
         return 1;
     }
-    if (!rocksdb_iter_valid(walk->iterator)) {
+    if (!has_file_record(walk)) {
         return -1;
     }
-    int order = bytes_compare(record_key(&walk->change), iterator_key(walk->iterator));
+    int order = bytes_compare(record_key(&walk->change), file_key(walk));
     return walk->back ? -order : order;
 }
 
@@ -278,10 +292,12 @@ static int compare_next(const struct walk *walk)
 static void merge(struct walk *walk, store_visit visit, void *context)
 {
     bool wanted = true;
-    while (wanted && (walk->has_change || rocksdb_iter_valid(walk->iterator))) {
+    while (wanted && (walk->has_change || has_file_record(walk))) {
         int order = compare_next(walk);
         if (order > 0) {
-            wanted = visit(context, iterator_key(walk->iterator), iterator_value(walk->iterator));
+            if (!visit(context, file_key(walk), file_value(walk))) {
+                return; /* the next record may lie behind many tombstones */
+            }
             pass_record(walk);
             continue;
         }
@@ -293,6 +309,41 @@ static void merge(struct walk *walk, store_visit visit, void *context)
         }
         take_change(walk);
     }
+}
+
+/* The range is in reader->key and reader->bound. Returns RocksDB's message after a failure. */
+static char *merge_with_iterator(const struct state_reader *reader, struct walk *walk,
+                                 store_visit visit, void *context)
+{
+    rocksdb_readoptions_t *options = reader->options;
+    rocksdb_readoptions_set_iterate_lower_bound(options, (char *)reader->key.data, reader->key.len);
+    rocksdb_readoptions_set_iterate_upper_bound(options, (char *)reader->bound.data,
+                                                reader->bound.len);
+    walk->cursor = (struct read_ahead_cursor){0};
+    walk->iterator = rocksdb_create_iterator(reader->db, options);
+    if (walk->back) {
+        rocksdb_iter_seek_to_last(walk->iterator); /* below the upper bound */
+    } else {
+        rocksdb_iter_seek(walk->iterator, (char *)reader->key.data, reader->key.len);
+    }
+    merge(walk, visit, context);
+    char *words = NULL;
+    rocksdb_iter_get_error(walk->iterator, &words);
+    rocksdb_iter_destroy(walk->iterator);
+    rocksdb_readoptions_set_iterate_lower_bound(options, NULL, 0);
+    rocksdb_readoptions_set_iterate_upper_bound(options, NULL, 0);
+    return words;
+}
+
+/* The same, from the records that were read ahead. */
+static char *merge_with_cursor(const struct state_reader *reader, struct walk *walk,
+                               store_visit visit, void *context)
+{
+    walk->iterator = NULL;
+    read_ahead_seek(reader->front.ahead, buffer_bytes(&reader->key), buffer_bytes(&reader->bound),
+                    &walk->cursor);
+    merge(walk, visit, context);
+    return walk->cursor.failure;
 }
 
 bool state_reader_scan(struct state_reader *reader, const struct state_range *range,
@@ -313,22 +364,9 @@ bool state_reader_scan(struct state_reader *reader, const struct state_range *ra
     state_reader_release(reader);
     struct walk walk;
     begin_changes(&walk, &reader->front, &own);
-
-    rocksdb_readoptions_t *options = reader->options;
-    rocksdb_readoptions_set_iterate_lower_bound(options, (char *)reader->key.data, reader->key.len);
-    rocksdb_readoptions_set_iterate_upper_bound(options, (char *)reader->bound.data,
-                                                reader->bound.len);
-    walk.iterator = rocksdb_create_iterator(reader->db, options);
-    if (range->back) {
-        rocksdb_iter_seek_to_last(walk.iterator); /* below the upper bound */
-    } else {
-        rocksdb_iter_seek(walk.iterator, (char *)reader->key.data, reader->key.len);
-    }
-    merge(&walk, visit, context);
-    char *words = NULL;
-    rocksdb_iter_get_error(walk.iterator, &words);
-    rocksdb_iter_destroy(walk.iterator);
-    rocksdb_readoptions_set_iterate_lower_bound(options, NULL, 0);
-    rocksdb_readoptions_set_iterate_upper_bound(options, NULL, 0);
+    bool reads_ahead =
+        reader->front.ahead != NULL && !range->back && read_ahead_has_kind(range->kind);
+    char *words = reads_ahead ? merge_with_cursor(reader, &walk, visit, context)
+                              : merge_with_iterator(reader, &walk, visit, context);
     return words == NULL || state_fail(error, reader->path, "read", words);
 }

@@ -15,6 +15,7 @@
 #include "hot_records.h"
 #include "id_filter.h"
 #include "ledger/store.h"
+#include "read_ahead.h"
 #include "recent.h"
 
 /* Changes that stand in front of the database; those that are NULL do not. */
@@ -24,6 +25,7 @@ struct state_front {
     struct recent *recent;
     const struct recent_view *view; /* of `recent` */
     const struct id_filter *ids;    /* of the files: asked last */
+    struct read_ahead *ahead;       /* stands in for the files in forward scans of its kinds */
 };
 
 struct state_reader {

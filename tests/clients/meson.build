@@ -3,6 +3,10 @@ libholdfast_driver = executable('libholdfast-driver', 'drivers/libholdfast.c',
   include_directories: '../../client/include',
   link_with: holdfast_shared,
   dependencies: [jansson, threads])
+checkout_example = executable('checkout', '../../client/examples/checkout.c',
+  include_directories: '../../client/include',
+  link_with: holdfast_shared,
+  dependencies: [jansson, dependency('libmicrohttpd', version: '>=0.9.71')])
 
 # They hold others' libraries, compilers and interpreters to the cases: sanitizers would see nothing of ours.
 if not sanitized
@@ -10,7 +14,7 @@ if not sanitized
     args: files('test_c.py'),
     suite: ['clients', 'integration'],
     env: integration_environment,
-    depends: [holdfastd, holdfast, integration_stubs, libholdfast_driver],
+    depends: [holdfastd, holdfastd_next, holdfast, integration_stubs, libholdfast_driver, checkout_example],
     timeout: 120)
   test('clients_wrong', python,
     args: files('test_wrong_client.py'),
@@ -22,24 +26,30 @@ if not sanitized
     args: files('test_go.py'),
     suite: ['clients', 'integration'],
     env: integration_environment,
-    depends: [holdfastd, holdfast, integration_stubs],
-    timeout: 300)
+    depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
+    timeout: 600)
   test('clients_node', python,
     args: files('test_node.py'),
     suite: ['clients', 'integration'],
     env: integration_environment,
-    depends: [holdfastd, holdfast, integration_stubs],
+    depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
+    timeout: 300)
+  test('medusa', python,
+    args: files('test_medusa.py'),
+    suite: ['clients', 'medusa'],
+    env: {'HOLDFASTD': holdfastd.full_path(), 'PYTHONDONTWRITEBYTECODE': '1'},
+    depends: holdfastd,
     timeout: 300)
   test('clients_java', python,
     args: files('test_java.py'),
     suite: ['clients', 'integration'],
     env: integration_environment,
-    depends: [holdfastd, holdfast, integration_stubs],
-    timeout: 300)
+    depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
+    timeout: 600)
   test('clients_python', python,
     args: files('test_python.py'),
     suite: ['clients', 'integration'],
     env: integration_environment,
-    depends: [holdfastd, holdfast, integration_stubs],
+    depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
     timeout: 300)
 endif

@@ -10,6 +10,7 @@ import sys
 import time
 import unittest
 
+import checkout
 import harness
 from cluster import Client, get_stock, set_stock
 from driver import USERS_ENVIRONMENT, Driver
@@ -50,6 +51,12 @@ def first_order(test, code):
 def fragments(readme):
     """The code blocks of a README that are marked for compilation."""
     return re.findall(r"^<!-- compiled by: .*? -->\n```\w+\n(.*?)^```", readme.read_text(), re.DOTALL | re.MULTILINE)
+
+
+def fixture_sample(page):
+    """The test that a page shows for its language's fixture."""
+    (code,) = re.findall(r"^<!-- run by: tests/clients/check_release.py -->\n```\w+\n(.*?)^```", page.read_text(), re.DOTALL | re.MULTILINE)
+    return code
 
 
 def ask(cluster, method, request):
@@ -145,8 +152,13 @@ def survive_the_leader(test, *command):
     test.assertEqual(driver.ask(close=True).outcome().outcome, "ok")
 
 
+def run_checkout(test, *command):
+    """Runs a language's example, the HTTP checkout service, through the cases of checkout.py."""
+    checkout.run(test, command)
+
+
 class OrderService:
-    """An example, which is killed and started again. Its journal has two lines for each step."""
+    """An example of release 71cdb36, which is killed and started again. Its journal has two lines for each step."""
 
     def __init__(self, test, command, endpoints):
         directory = WORK.new("service")

@@ -22,5 +22,10 @@ class Driver(harness.TestCase):
         programs.stay_in_the_cluster(self, DRIVER)
 
 
+class Example(harness.TestCase):
+    def test_checkout(self):
+        programs.run_checkout(self, DRIVER.with_name("checkout"))
+
+
 if __name__ == "__main__":
     harness.main()

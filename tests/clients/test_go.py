@@ -13,10 +13,12 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
 import harness  # first: it finds grpcio and the stubs  # noqa: E402
+import batching  # noqa: E402
 import programs  # noqa: E402
+import released  # noqa: E402
 import shelf_cases  # noqa: E402
 import skips  # noqa: E402
-from harness import SOURCES, WORK, seconds  # noqa: E402
+from harness import HOLDFASTD, SOURCES, WORK, seconds  # noqa: E402
 
 sys.path.insert(0, str(SOURCES / "tests" / "interop"))
 import tools  # noqa: E402
@@ -24,7 +26,7 @@ import tools  # noqa: E402
 PACKAGE = SOURCES / "client" / "go"
 README = (PACKAGE / "README.md").read_text()
 FLAGS = tools.GO_ENVIRONMENT["GOFLAGS"] + " -buildvcs=false -ldflags=-w"
-ENVIRONMENT = {**os.environ, **tools.GO_ENVIRONMENT, "GOFLAGS": f"{FLAGS} -mod=readonly", "GOPROXY": "off"}
+ENVIRONMENT = {**os.environ, **tools.GO_ENVIRONMENT, "GOFLAGS": f"{FLAGS} -mod=readonly", "GOPROXY": "off", "HOLDFASTD": str(HOLDFASTD)}
 
 
 def go(*arguments, directory=PACKAGE, **environment):
@@ -40,6 +42,11 @@ def setUpModule():
 class Package(harness.TestCase):
     def test_its_own_tests(self):
         skips.relay_go(go("test", "-v", "-vet=off", "-count=1", "-timeout", f"{seconds(60):.0f}s", "./..."))
+
+    def test_tracing(self):
+        module = pathlib.Path(__file__).resolve().with_name("go_tracing")
+        tools.go_modules(module)
+        skips.relay_go(go("test", "-v", "-vet=off", "-count=1", ".", directory=module))
 
     def test_style(self):
         go("vet", "./...")
@@ -72,6 +79,9 @@ class Driver(harness.TestCase):
     def test_shelf(self):
         shelf_cases.run(self, self.driver)
 
+    def test_batches_on_every_release(self):
+        batching.run(self, self.driver)
+
     def test_leader_is_killed(self):
         programs.survive_the_leader(self, self.driver)
 
@@ -87,7 +97,7 @@ class Program(harness.TestCase):
         cls.environment = publish(WORK.new("repositories"))
         cls.addClassCleanup(forget, "git.example.com")
 
-    def build(self, *sources):
+    def module(self, *sources):
         directory = WORK.new("program")
         needs = re.findall(r"^(require .*|replace .* => git\.example\.com/.*)$", README, re.MULTILINE)
         self.assertEqual(len(needs), 2, "the lines for go.mod in the README")
@@ -95,17 +105,22 @@ class Program(harness.TestCase):
         for name, text in sources:
             (directory / name).write_text(text)
         shutil.copy(PACKAGE / "go.sum", directory)  # what the checksum database would say, which nobody asks here
+        return directory
+
+    def build(self, *sources):
+        directory = self.module(*sources)
         go("build", "-mod=mod", "-o", "program", directory=directory, **self.environment)
         return directory / "program"
 
     def test_readme_fragments_compile(self):
-        retry, watch, secured = programs.fragments(PACKAGE / "README.md")
+        retry, listing, watch, secured = programs.fragments(PACKAGE / "README.md")
         code = f"""package main
-            import ("context"; "errors"; holdfast "holdfast/client/go"; "holdfast/client/go/holdfastv1")
+            import ("context"; "errors"; "fmt"; holdfast "holdfast/client/go"; "holdfast/client/go/holdfastv1")
             var ctx context.Context
             var position, addresses string
             func process(*holdfastv1.HistoryRow, string) {{}}
             func retry(client *holdfast.Client) (result *holdfastv1.CommandResult, err error) {{\n{retry}return }}
+            func list(client *holdfast.Client) error {{\n{listing}}}
             func watch(client *holdfast.Client) error {{\n{watch}}}
             func secured() error {{\n{secured}client.Close(); return err }}
             func main() {{}}"""
@@ -118,9 +133,22 @@ class Program(harness.TestCase):
         run = subprocess.run([self.build(("main.go", code))], capture_output=True, text=True, check=False)
         self.assertEqual((run.stdout, run.returncode), ("OK done\n", 0), run.stderr)
 
-    def test_order_service(self):
-        example = PACKAGE / "examples" / "orders"
-        programs.sell_orders(self, self.build(*((each.name, each.read_text()) for each in example.glob("*.go"))))
+    def test_fixture(self):
+        """The README's test, with holdfastd on the PATH."""
+        directory = self.module(("shop_test.go", programs.fixture_sample(PACKAGE / "README.md")))
+        path = f"{HOLDFASTD.parent}:{os.environ['PATH']}"
+        output = go("test", "-v", "-vet=off", "-count=1", directory=directory, **self.environment, HOLDFASTD="", PATH=path)
+        self.assertIn("--- PASS: TestTheLastTeapotIsSoldOnce", output)
+
+    def test_checkout(self):
+        programs.run_checkout(self, self.build(("main.go", (PACKAGE / "examples" / "checkout" / "main.go").read_text())))
+
+    def test_released_programs(self):
+        """The example and the README's program of release 71cdb36, unchanged, with today's package."""
+        package = released.find(released.SECOND).sources / "client" / "go"
+        (code,) = re.findall(r"^```go\n(package main\n.*?)^```", (package / "README.md").read_text(), re.DOTALL | re.MULTILINE)
+        self.assertTrue(self.build(("main.go", code)).exists())
+        programs.sell_orders(self, self.build(*((each.name, each.read_text()) for each in package.glob("examples/orders/*.go"))))
 
 
 def publish(directory):

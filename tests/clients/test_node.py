@@ -3,6 +3,7 @@
 the package as `npm pack` makes it. What it needs from npm's registry is fetched as tests/interop/tools.py says."""
 
 import json
+import os
 import pathlib
 import re
 import shutil
@@ -12,15 +13,18 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
 import harness  # first: it finds grpcio and the stubs  # noqa: E402
 import programs  # noqa: E402
+import released  # noqa: E402
 import shelf_cases  # noqa: E402
 import skips  # noqa: E402
-from harness import SOURCES, WORK, seconds  # noqa: E402
+from harness import HOLDFASTD, SOURCES, WORK, seconds  # noqa: E402
 
 sys.path.insert(0, str(SOURCES / "tests" / "interop"))
 import tools  # noqa: E402
 
 PACKAGE = SOURCES / "client" / "node"
 MADE = ("node_modules", "dist", "generated", "*.tgz")
+# What the example and the tracing test use. These releases support Node.js 18.
+OTHERS = ("express@5.1.0", "@opentelemetry/api@1.9.0", "@opentelemetry/sdk-trace-node@2.2.0", "@opentelemetry/instrumentation-grpc@0.208.0")
 
 checkout = None  # a copy of the sources, in which the package is built
 outside = None  # where a user has installed it
@@ -61,9 +65,24 @@ def program(name, *files):
     return directory
 
 
+def with_others(directory):
+    (directory / "node_modules").mkdir()
+    for module in tools.npm_with(*OTHERS).iterdir():
+        (directory / "node_modules" / module.name).symlink_to(module)
+    return directory
+
+
+def check_types(directory, *files):
+    tools_of = checkout / "node_modules"
+    options = ("--strict", "--noEmit", "--skipLibCheck", "--module", "node16", "--target", "es2022", "--lib", "es2022")
+    options += ("--types", "node", "--typeRoots", tools_of / "@types")
+    run(tools_of / ".bin" / "tsc", *options, *files, directory=directory)
+
+
 class Package(harness.TestCase):
     def test_its_own_tests(self):
-        output = run("npm", "test", "--", "--test-reporter=tap", directory=checkout, timeout=seconds(120))
+        environment = {**os.environ, "HOLDFASTD": str(HOLDFASTD)}
+        output = run("npm", "test", "--", "--test-reporter=tap", directory=checkout, timeout=seconds(120), env=environment)
         self.assertRegex(output, r"(?m)^# pass [1-9]")
         skips.relay_tap(output)
 
@@ -103,17 +122,36 @@ class Program(harness.TestCase):
         (directory / "order.mjs").write_text(code)
         self.assertEqual(run("node", "order.mjs", directory=directory, timeout=seconds(60)), "OK done\n")
         (directory / "order.mts").write_text(code)
-        retry, watch, secured = programs.fragments(PACKAGE / "README.md")
+        retry, pages, watch, secured = programs.fragments(PACKAGE / "README.md")
         (directory / "fragments.mts").write_text(f"""import {{ Client }} from "@holdfast/client";
             declare const request: ReserveRequest, position: string, handle: (change: object, position: string) => Promise<void>;
-            let result;\n{secured}{retry}{watch}""")
-        tools_of = checkout / "node_modules"
-        options = ("--strict", "--noEmit", "--skipLibCheck", "--module", "node16", "--target", "es2022", "--lib", "es2022")
-        options += ("--types", "node", "--typeRoots", tools_of / "@types")
-        run(tools_of / ".bin" / "tsc", *options, "order.mts", "fragments.mts", directory=directory)
+            let result;\n{secured}{retry}{pages}{watch}""")
+        (directory / "shop.test.mts").write_text(programs.fixture_sample(PACKAGE / "README.md"))
+        shutil.copy(pathlib.Path(__file__).with_name("node_types.mts"), directory)
+        check_types(directory, "order.mts", "fragments.mts", "shop.test.mts", "node_types.mts")
 
-    def test_order_service(self):
-        programs.sell_orders(self, "node", program("shop", PACKAGE / "examples" / "orders.mjs") / "orders.mjs")
+    def test_checkout(self):
+        directory = with_others(program("shop", PACKAGE / "examples" / "checkout.mjs"))
+        programs.run_checkout(self, "node", directory / "checkout.mjs")
+
+    def test_tracing(self):
+        directory = with_others(program("tracing", pathlib.Path(__file__).with_name("node_tracing.mjs")))
+        self.assertRegex(run("node", "node_tracing.mjs", directory=directory, timeout=seconds(60)), r"pass 2\b")
+
+    def test_fixture(self):
+        """The README's test. The node comes from a stand-in for the package @holdfast/server."""
+        directory = program("fixture")
+        (directory / "shop.test.mjs").write_text(programs.fixture_sample(PACKAGE / "README.md"))
+        server = directory / "node_modules" / "@holdfast" / "server"
+        server.mkdir(parents=True)
+        (server / "index.js").write_text(f"exports.program = (name) => '{HOLDFASTD.parent}/' + name;")
+        environment = {name: value for name, value in os.environ.items() if name != "HOLDFASTD"}
+        self.assertRegex(run("node", "shop.test.mjs", directory=directory, timeout=seconds(60), env=environment), r"pass 1\b")
+
+    def test_released_example(self):
+        """The example of release 71cdb36, unchanged, with today's package."""
+        example = released.find(released.SECOND).sources / "client" / "node" / "examples" / "orders.mjs"
+        programs.sell_orders(self, "node", program("released", example) / "orders.mjs")
 
 
 if __name__ == "__main__":

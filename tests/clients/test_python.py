@@ -13,10 +13,11 @@ CASES = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(CASES.parent / "integration"))
 import harness  # noqa: E402 - first: it finds grpcio and the stubs
 import programs  # noqa: E402
+import released  # noqa: E402
 import shelf_cases  # noqa: E402
 import skips  # noqa: E402
 from certificates import Certificates  # noqa: E402
-from harness import SOURCES, WORK, seconds  # noqa: E402
+from harness import HOLDFASTD, SOURCES, WORK, seconds  # noqa: E402
 
 sys.path.insert(0, str(SOURCES / "tests" / "interop"))
 import tools  # noqa: E402
@@ -25,7 +26,7 @@ PACKAGE = SOURCES / "client" / "python"
 DRIVER = CASES / "drivers" / "python_client.py"
 MADE = shutil.ignore_patterns("build", "dist", "*.egg-info")
 NEEDED = ["grpcio==1.86.1", "grpcio-tools==1.86.0", "setuptools>=64", "wheel", "types-protobuf", "types-grpcio", "mypy==2.5.0", "ruff==0.17.8"]
-NEEDED += ["opentelemetry-instrumentation-grpc==0.67b1"]
+NEEDED += ["opentelemetry-instrumentation-grpc==0.67b1", "opentelemetry-sdk==1.46.1", "pytest>=8", "flask>=3"]
 
 
 def run(*command, status=0, **options):
@@ -42,7 +43,7 @@ class PythonPackage(harness.TestCase):
         copy = shutil.copytree(PACKAGE, WORK.new("package") / "python", ignore=MADE)
         cls.environment = cls.install(copy)
         cls.with_package = ["env", f"PYTHONPATH={cls.environment['PYTHONPATH']}", cls.python]
-        cls.example = copy / "examples" / "order_service.py"
+        cls.example = copy / "examples" / "checkout.py"
 
     @classmethod
     def install(cls, source):
@@ -57,6 +58,22 @@ class PythonPackage(harness.TestCase):
         done = subprocess.run(command, env=self.environment, capture_output=True, text=True, timeout=seconds(300), check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         skips.relay_unittest(done.stderr)
+
+    def pytest(self, *files, **options):
+        output = run(self.python, "-m", "pytest", "--quiet", "-p", "no:cacheprovider", *files, **options)
+        self.assertRegex(output.splitlines()[-1], r"^\d+ passed(, \d+ warnings?)? in ")
+
+    def test_its_pytest_tests(self):
+        """Of the helpers, of tracing and of the example."""
+        files = ("tests/test_helpers.py", "tests/test_tracing.py", "examples/test_checkout.py")
+        self.pytest(*files, cwd=self.example.parents[1], env={**self.environment, "HOLDFASTD": str(HOLDFASTD)})
+
+    def run_fixture_sample(self, environment):
+        """The README's test, outside the checkout. The node comes from a stand-in for the wheel holdfast-server."""
+        directory = WORK.new("shop")
+        (directory / "test_shop.py").write_text(programs.fixture_sample(PACKAGE / "README.md"))
+        (directory / "holdfast_server.py").write_text(f"def program(name):\n    return '{HOLDFASTD.parent}/' + name\n")
+        self.pytest(cwd=directory, env={name: value for name, value in environment.items() if name != "HOLDFASTD"})
 
     def test_cases_with_threads(self):
         programs.hold_to_cases(self, *self.with_package, DRIVER)
@@ -84,10 +101,12 @@ class PythonPackage(harness.TestCase):
         place = pathlib.Path(self.environment["PYTHONPATH"])
         wrong = place / "wrong.py"
         wrong.write_text("import holdfast\nholdfast.Client().reserve(order='order')\nholdfast.Client().set_stock(sku=1, on_hand=1)\n")
+        wrong.write_text(wrong.read_text() + "holdfast.Client().deduct_all(lines=[])\nnext(holdfast.Client().list_stock_iter()).order_id\n")
         # mypy says nothing about an installed package unless it is named.
         mypy = [self.python, "-m", "mypy", "--config-file", PACKAGE / "pyproject.toml", "--cache-dir", os.devnull]
-        told = run(*mypy, place / "holdfast", self.example, wrong, status=1, cwd=place)
-        self.assertEqual(re.findall(r"^(\S+): error", told, re.MULTILINE), ["wrong.py:2", "wrong.py:3"], told)
+        released_example = released.find(released.SECOND).sources / "client/python/examples/order_service.py"
+        told = run(*mypy, place / "holdfast", self.example, released_example, wrong, status=1, cwd=place)
+        self.assertEqual(re.findall(r"^(\S+): error", told, re.MULTILINE), [f"wrong.py:{line}" for line in (2, 3, 4, 5)], told)
         run(self.python, "-m", "ruff", "check", "--no-cache", PACKAGE)
         run(self.python, "-m", "ruff", "format", "--no-cache", "--check", PACKAGE)
 
@@ -100,6 +119,7 @@ class PythonPackage(harness.TestCase):
         environment = self.install(f"git+file://{repository}#subdirectory=client/python")
         version = run(self.python, "-c", "import holdfast, importlib.metadata as m; print(m.version('holdfast'))", env=environment).strip()
         self.assertEqual(version, re.search(r"version: '([^']+)'", (SOURCES / "meson.build").read_text())[1])
+        self.run_fixture_sample(environment)
 
     def test_tls(self):
         """A node that asks for TLS and for a certificate gets both."""
@@ -112,8 +132,13 @@ class PythonPackage(harness.TestCase):
         files = [certificates.path(name) for name in ("ca.crt", "orders.crt", "orders.key")]
         self.assertIn("done", run(self.python, "-c", program, cluster.endpoints, *files, env=self.environment))
 
-    def test_order_service(self):
-        programs.sell_orders(self, *self.with_package, self.example)
+    def test_checkout(self):
+        programs.run_checkout(self, *self.with_package, self.example)
+
+    def test_released_programs(self):
+        """The example of release 71cdb36, unchanged, with today's package."""
+        package = released.find(released.SECOND).sources / "client" / "python"
+        programs.sell_orders(self, *self.with_package, package / "examples" / "order_service.py")
 
     def test_first_order(self):
         """The README's first program, as it stands there but for the addresses."""

@@ -26,7 +26,31 @@ OPTIONS = (
     "--disable-component-update",
     "--disable-background-networking",
 )
-KEYS = {"Enter": (13, "\r"), "Escape": (27, ""), "Tab": (9, "\t")}
+KEYS = {"Enter": (13, "\r"), "Escape": (27, ""), "Tab": (9, "\t"), "ArrowLeft": (37, ""), "ArrowUp": (38, ""), "ArrowDown": (40, "")}
+SHIFT = 8
+# Returns where to click on an element. The page may move before the click arrives, so a click that misses is swallowed.
+AIM = """(element) => {
+  element.scrollIntoView({block: 'center'});
+  const {x, y, width, height} = element.getClientRects()[0];
+  window.aiming?.abort();
+  const {signal} = (window.aiming = new AbortController());
+  const guard = (event) => {
+    if (!element.contains(event.target)) {
+      event.preventDefault();
+      event.stopImmediatePropagation();
+    } else if (event.type === 'click') {
+      window.aiming.abort();
+    }
+  };
+  ['mousedown', 'click'].forEach((type) => addEventListener(type, guard, {capture: true, signal}));
+  return [x + width / 2, y + height / 2];
+}"""
+
+
+def find(selector, text=""):
+    """A JavaScript expression for the first visible element that matches, and has this text."""
+    matches = f"(each) => each.checkVisibility() && each.textContent.includes({json.dumps(text)})"
+    return f"[...document.querySelectorAll({json.dumps(selector)})].find({matches})"
 
 
 class Browser:
@@ -106,7 +130,7 @@ class Browser:
         page.call("Runtime.enable")
         page.call("Log.enable")
         page.resize(width, height)
-        page.call("Emulation.setEmulatedMedia", features=[{"name": "prefers-color-scheme", "value": "dark" if dark else "light"}])
+        page.set_colours("dark" if dark else "light")
         page.go(url)
         return page
 
@@ -143,6 +167,11 @@ class Page:
     def resize(self, width, height):
         self.call("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=width < 600)
 
+    def set_colours(self, scheme):
+        """Without animations, so that colours are never measured halfway."""
+        features = {"prefers-color-scheme": scheme, "prefers-reduced-motion": "reduce"}
+        self.call("Emulation.setEmulatedMedia", features=[{"name": name, "value": value} for name, value in features.items()])
+
     def go(self, url):
         self.call("Page.navigate", url=url)
 
@@ -158,7 +187,7 @@ class Page:
         try:
             return self.run(expression)
         except AssertionError as error:
-            if "Inspected target navigated" not in str(error):
+            if not any(text in str(error) for text in ("Inspected target navigated", "context was destroyed", "Cannot find context")):
                 raise
             return None
 
@@ -172,6 +201,14 @@ class Page:
             time.sleep(0.02)
         return value
 
+    def wait_for(self, condition, what, timeout=60):
+        """Takes events until a Python function returns true."""
+        limit = time.monotonic() + timeout
+        while not condition():
+            if time.monotonic() > limit:
+                raise AssertionError(f"still not so: {what}")
+            self.browser._take(0.1)
+
     def text(self, selector="body"):
         return self.run(f"document.querySelector({json.dumps(selector)})?.innerText ?? ''")
 
@@ -180,25 +217,24 @@ class Page:
 
     def click(self, selector, text=""):
         """As a mouse does. Of several elements, that with this text."""
-        place = self.wait(
-            f"""(() => {{
-              const all = [...document.querySelectorAll({json.dumps(selector)})];
-              const element = all.find((each) => each.checkVisibility() && each.textContent.includes({json.dumps(text)}));
-              element.scrollIntoView({{block: 'center'}});
-              const {{x, y, width, height}} = element.getBoundingClientRect();
-              return [x + width / 2, y + height / 2];
-            }})()"""
-        )
-        for kind in ("mousePressed", "mouseReleased"):
-            self.call("Input.dispatchMouseEvent", type=kind, x=place[0], y=place[1], button="left", clickCount=1)
+        limit = time.monotonic() + 60
+        while True:
+            place = self.wait(f"({AIM})({find(selector, text)})")
+            for kind in ("mousePressed", "mouseReleased"):
+                self.call("Input.dispatchMouseEvent", type=kind, x=place[0], y=place[1], button="left", clickCount=1)
+            if not self._run_unless_navigating("window.aiming?.signal.aborted === false"):
+                return
+            if time.monotonic() > limit:
+                raise AssertionError(f"{selector} {text} is covered or disabled\n{self.text()}")
+            time.sleep(0.02)
 
     def write(self, text):
         """Where the focus is."""
         self.call("Input.insertText", text=text)
 
-    def press(self, key):
+    def press(self, key, modifiers=0):
         code, text = KEYS.get(key, (ord(key.upper()) if len(key) == 1 else 0, key))
-        self.call("Input.dispatchKeyEvent", type="keyDown", key=key, windowsVirtualKeyCode=code, text=text)
+        self.call("Input.dispatchKeyEvent", type="keyDown", key=key, windowsVirtualKeyCode=code, text=text, modifiers=modifiers)
         self.call("Input.dispatchKeyEvent", type="keyUp", key=key, windowsVirtualKeyCode=code)
 
     def screenshot(self, path, whole=False):

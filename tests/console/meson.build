@@ -1,20 +1,27 @@
-# The console in Chromium, against real nodes, and its type check. The first takes a minute, and so begins early.
+# The console in Chromium, against real nodes, and its type check. The first two take minutes, and so begin early.
 if 'console' not in not_sanitized
   test('console', python,
     args: files('test_console.py'),
     suite: 'integration',
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs],
-    timeout: 180,
+    timeout: 600,
     priority: 1)
 endif
 if 'console' not in not_sanitized
+  test('console-tasks', python,
+    args: files('test_tasks.py'),
+    suite: 'integration',
+    env: integration_environment,
+    depends: [holdfastd, holdfast, integration_stubs],
+    timeout: 1500,
+    priority: 1)
   test('console-login', python,
     args: files('test_login.py'),
     suite: 'integration',
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs],
-    timeout: 120)
+    timeout: 300)
 endif
 test('console-types', python,
   args: [files('check_types.py'), meson.project_source_root() / 'console', meson.project_build_root() / 'api'],

@@ -21,7 +21,7 @@ from texts import TEXTS, hidden_in
 if browser.PROGRAM is None:
     harness.skip_program("Chromium is missing: apt-get install chromium, or name it in HOLDFAST_CHROMIUM")
 
-PAGES = ("stocks", "orders", "changes", "transfers", "counts", "warehouses", "nodes", "settings", "approvals")
+PAGES = ("overview", "search", "import", "stocks", "orders", "changes", "transfers", "counts", "warehouses", "nodes", "settings", "approvals")
 # What people call their goods, and what a careless page would make of it.
 NAMES = (
     "<img src=x onerror=document.title='owned'>",
@@ -63,7 +63,7 @@ class Console(harness.TestCase):
     def on_hand(self, sku):
         return self.call("GetStock", get_stock(sku)).stock.on_hand
 
-    def open(self, path="", **options):
+    def open(self, path="#/stocks", **options):
         """A page that has read what it shows, and must not complain until the test ends."""
         page = self.browser.open(f"http://{self.node.client_address}/{path}", **options)
         self.addCleanup(page.close)
@@ -73,7 +73,7 @@ class Console(harness.TestCase):
 
     def open_stock(self, sku, **options):
         page = self.open(stock_address(sku), **options)
-        page.wait_text("Available")
+        page.wait_text("Available", ".sum")
         return page
 
 
@@ -146,13 +146,11 @@ class Pages(Console):
 
     def test_a_sku_is_found_in_the_other_case(self):
         self.set("CASE-1", 3)
-        page = self.open()
-        page.press("/")
+        page = self.open("#/stocks")
+        page.press("f")
         page.write("case-")
         page.wait_text("Did you mean CASE-?", "main")
-        page.press("Enter")
-        page.wait("document.activeElement.textContent === 'CASE-'")
-        page.press("Enter")
+        page.click("main .empty a", "CASE-")
         page.wait("document.querySelector('main tbody')?.textContent.includes('CASE-1')")
 
     def test_no_column_stands_without_the_one_that_explains_it(self):
@@ -169,14 +167,16 @@ class Pages(Console):
         page = self.open()
         page.press("/")
         page.write("keys-")
-        page.wait("document.querySelectorAll('main tbody tr').length === 2")
-        self.assertIn("#/stocks?sku=keys-", page.run("location.href"))
+        page.wait_text("Results for “keys-”", "main")
+        self.assertEqual(page.run("document.querySelectorAll('main tbody tr').length"), 2)
+        self.assertIn("#/search?q=keys-", page.run("location.href"))
         page.press("Enter")
         page.wait("document.activeElement.textContent === 'keys-1'")
         page.press("j")
         page.wait("document.activeElement.textContent === 'keys-2'")
         page.press("Enter")
         page.wait_text("keys-2", "h1")
+        page.wait_text("Adjust", "main header")
         page.press("?")
         page.wait_text("Adjust", "dialog")
         page.press("Escape")
@@ -208,13 +208,14 @@ class Changes(Console):
         page.wait_text("BY-NAME", "main")
         self.assertEqual(page.run("location.hash"), "#/stocks?warehouse=21")
         page.click("main button", "Add SKU")
-        page.write("NEW-BY-NAME")
+        self.fill(page, sku="NEW-BY-NAME", onHand=1, actor="Ann")
+        page.wait_text("Twin (23)", "dialog select")
+        page.run("document.querySelector('dialog [name=warehouse]').focus()")
+        page.press("A")  # for "Another warehouse"
         for name, problem in (("Twin", "matches several warehouses: Twin (22), Twin (23)"), ("North", "No warehouse is named"), ("North Hall", "")):
-            page.click("dialog [name=warehouse]")
-            page.run("document.querySelector('dialog [name=warehouse]').select()")
-            page.write(name)
+            self.fill(page, warehouseOther=name)
             page.click("dialog button", "Continue")
-            page.wait_text(problem or "NEW-BY-NAME in warehouse 21", "dialog[open]")
+            page.wait_text(problem or "NEW-BY-NAME in North Hall", "dialog[open]")
         page = self.open("#/stocks?warehouse=Nowhere")
         page.wait_text("No warehouse is named", "#notices")
 
@@ -334,7 +335,7 @@ class Changes(Console):
         self.set("held", 10)
         self.call("Reserve", reserve("held-1", ("held", 4)))
         page = self.open("#/order/held-1")
-        page.wait_text("Ordered")
+        page.wait_text("Release", "main header")
         page.press("r")
         self.fill(page, reason="NOT_PAID", actor="Ann")
         page.press("Enter")

@@ -8,7 +8,9 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integratio
 
 import browser
 import harness
+from cluster import history_of, ledger_pb2, set_stock
 from test_access import AccessCase
+from user import User
 
 if browser.PROGRAM is None:
     harness.skip_program("Chromium is missing: apt-get install chromium, or name it in HOLDFAST_CHROMIUM")
@@ -19,7 +21,7 @@ class Login(AccessCase):
         chromium = browser.Browser()
         self.addCleanup(chromium.close)
         page = chromium.open(f"http://{self.cluster.nodes[0].client_address}/")
-        page.wait_text("Log in", "h1")
+        page.wait("document.querySelector('#login') && document.readyState === 'complete'")
         self.assertEqual(page.run("document.querySelectorAll('nav').length"), 0)
         for token, outcome in (("wrong", "This token is invalid"), (self.admin, None)):
             page.click("input[name=token]")
@@ -34,6 +36,28 @@ class Login(AccessCase):
         page.wait_text("Log in", "h1")
         page.go(f"http://{self.cluster.nodes[0].client_address}/#/stocks")
         page.wait_text("Log in", "h1")
+
+    def test_the_keeper_of_one_warehouse_works_under_their_own_name(self):
+        node = self.cluster.leader()
+        self.set_user("kim", ledger_pb2.Grant(role=ledger_pb2.Grant.STOCK, warehouse=2))
+        node.stubs.ledger.SetStock(set_stock("TEAPOT", 0, warehouse=2), timeout=harness.seconds(10))
+        chromium = browser.Browser()
+        self.addCleanup(chromium.close)
+        user = User(chromium.open(f"http://{node.client_address}/"), has_pointer=True)
+        user.page.wait("document.querySelector('#login') && document.readyState === 'complete'")
+        user.type("input[name=token]", self.add_token("kim"))
+        user.page.press("Enter")
+        user.sees("Choose a warehouse that your role covers")
+        user.visit("#/overview?warehouse=2", "Sold out 1")
+        user.sees("Open deliveries View all Not available")
+        user.visit("#/stock/TEAPOT?warehouse=2", "Adjust")
+        user.press("Adjust")
+        user.fill(units=5, reason="FOUND")
+        self.assertNotIn("Your name", user.page.text("dialog"))
+        user.press("Continue", "dialog")
+        user.press("Add 5", "dialog")
+        user.sees("On hand 5")
+        self.assertEqual(history_of(node.stubs, "TEAPOT", 2)[-1].actor, "kim")
 
 
 if __name__ == "__main__":

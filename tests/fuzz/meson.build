@@ -61,7 +61,7 @@ if has_fuzzer and not sanitized
     'config': {
       'suite': 'node',
       'sources': files('memory_file.c', '../../support/daemon/config_file.c', '../../support/daemon/host_names.c', '../../support/daemon/log.c', '../../support/daemon/log_file.c', '../../support/daemon/option_list.c',
-        '../../support/daemon/log_options.c', '../../support/daemon/option_sources.c', '../../support/daemon/option_value.c', '../../support/daemon/trace_options.c', '../../node/config/access_options.c', '../../node/config/data_path.c', '../../node/config/memory_plan.c', '../../support/base/machine_memory.c', '../../node/config/option_members.c', '../../node/config/option_table.c', '../../node/config/options.c') + tls_sources + base_parsers,
+        '../../support/daemon/log_options.c', '../../support/daemon/option_sources.c', '../../support/daemon/option_value.c', '../../support/daemon/trace_options.c', '../../node/config/access_options.c', '../../node/config/data_path.c', '../../node/config/memory_plan.c', '../../support/base/machine_memory.c', '../../node/config/option_members.c', '../../node/config/option_table.c', '../../node/config/options.c', '../../node/config/recovery_options.c') + tls_sources + base_parsers,
       'generated': [],
       'libraries': ['-lssl', '-lcrypto', '-lisal', '-lm'],
       'seeds': base_dep,
@@ -95,7 +95,7 @@ if has_fuzzer and not sanitized
       'suite': 'node',
       'sources': files('../../node/requests/admission.c', '../../node/requests/command_reader.c', '../../node/requests/decode_arena.c', '../../node/telemetry/hot_skus.c', '../../node/requests/message_check.c', '../../node/query/page_token.c', '../../node/requests/proto_time.c',
         '../../node/query/query.c', '../../node/query/query_checks.c', '../../node/query/query_gets.c', '../../node/query/query_history.c', '../../node/query/query_items.c', '../../node/query/query_lists.c',
-        '../../node/query/query_settings.c', '../../node/query/query_sums.c', '../../node/query/query_users.c', '../../node/requests/reply.c', '../../node/requests/reply_users.c', '../../node/watch/watch_position.c', '../lib/memory_store.c') + ledger_sources + base_parsers,
+        '../../node/query/query_report.c', '../../node/query/query_settings.c', '../../node/query/query_sums.c', '../../node/query/query_users.c', '../../node/requests/reply.c', '../../node/requests/reply_users.c', '../../node/watch/watch_position.c', '../lib/memory_store.c') + ledger_sources + base_parsers,
       'generated': proto_sources,
       'libraries': ['-lprotobuf-c', '-lisal', '-lm'],
       'seeds': [declare_dependency(include_directories: '../../node', sources: node_method_list), rpc_json_dep, ledger_dep, proto_dep],

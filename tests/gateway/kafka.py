@@ -209,6 +209,8 @@ def routing_key(kind, data):
     """The key under which RabbitMQ would route a message of this type."""
     if kind == "StockChanged":
         return f"change.{data['op']}.{data['sku']}"
+    if kind == "ChangeFeedGap":
+        return "feed.GAP"
     return f"warehouse.{data['op']}.{data['warehouse']}" if kind == "WarehouseChanged" else kind
 
 

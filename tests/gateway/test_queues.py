@@ -82,12 +82,15 @@ class Changes(queue_cases.Changes):
     def test_a_position_that_is_none(self):
         """As after a restored backup: it says so, and goes on with what there is."""
         product = self.new_stock(3)
-        shop = self.open_shop("change.#")
+        shop = self.open_shop("change.#", "feed.GAP")
         shop.channel.queue_declare("holdfast.position", durable=True, arguments={"x-single-active-consumer": True})
         shop.send("holdfast.position", "0123456789abcdef.5.0", exchange="")
         gateway = self.start_gateway()
         [told] = gateway.log_events("changes are missing")
         self.assertIn("cluster", told["message"])
+        [(key, notice)] = shop.hear()  # before any change
+        self.assertEqual((key, notice["event"], notice["data"]["log_index"]), ("feed.GAP", "ChangeFeedGap", 0))
+        self.assertEqual(notice["data"]["message"], told["message"])
         while shop.hear()[0][0] != f"change.SET.{product}":
             pass
 

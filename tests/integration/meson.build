@@ -66,6 +66,7 @@ foreach each : [
     ['files', 120, 2],
     ['import', 120, 2],
     ['feeds', 120, 1],
+    ['ephemeral', 120, 1],
     ['feed_scale', 120, 1],
     ['against', 180, 1],
     ['membership_verbs', 120, 1],
@@ -82,6 +83,13 @@ foreach each : [
     ['health_watch', 90, 1],
     ['digest', 150, 1],
     ['backup', 180, 1],
+    ['timelines', 120, 1],
+    ['second_site', 180, 1],
+    ['restore', 240, 2],
+    ['drill', 300, 1],
+    ['drill_s3', 600, 1],
+    ['archive', 180, 2],
+    ['archive_s3', 300, 1],
     ['cluster_guard', 120, 1],
     ['history', 90, 1],
     ['availability', 90, 1],
@@ -90,6 +98,7 @@ foreach each : [
     ['cli_warehouses', 60, 1],
     ['cli_conditions', 60, 1],
     ['cli_items', 60, 1],
+    ['cli_reports', 120, 1],
     ['cli_users', 60, 1],
     ['cli_confirm', 60, 1],
     ['cli_orders', 60, 1],
@@ -131,7 +140,7 @@ foreach each : [
   foreach part : range(1, parts + 1)
     test(parts > 1 ? '@0@_@1@'.format(each[0], part) : each[0], python,
       args: [files('test_' + each[0] + '.py'), parts > 1 ? ['--part', '@0@/@1@'.format(part, parts)] : []],
-      suite: ['integration'] + (each[0].startswith('released_') ? ['full'] : []) + (each[0] in left_to_sanitizers ? ['left-to-sanitizers'] : []),
+      suite: ['integration'] + (each[0].startswith('released_') or each[0].endswith('_s3') ? ['full'] : []) + (each[0] in left_to_sanitizers ? ['left-to-sanitizers'] : []),
       env: integration_environment,
       depends: [against, recheck, holdfastd, holdfastd_next, holdfast, gateway, order_example, order_example_static, disk_faults, integration_stubs, spoil_state, watchers, crowd],
       timeout: each[1],
@@ -140,12 +149,22 @@ foreach each : [
   endforeach
 endforeach
 
+# Real peers, for a second each. Sanitizers would see nothing that other tests do not.
+if not sanitized
+  test('peers_checkout', python, args: files('test_peers_checkout.py'), suite: 'integration', env: integration_environment,
+    depends: [holdfastd, holdfastd_short_retention, holdfast, integration_stubs], timeout: 400)
+endif
+
 foreach name, script : faults_tests
   foreach part : [1, 2]
     test('@0@_@1@'.format(name, part), python, args: [script, holdfast_faults, '--part', '@0@/2'.format(part)], suite: 'cluster',
       env: integration_environment, depends: [holdfastd, holdfastd_next, holdfast, integration_stubs], timeout: 180)
   endforeach
 endforeach
+
+test('chain_size', python, suite: 'integration',
+  args: [files('../../bench/chain-size'), '--levels', '2000', '--orders', '200', '--settle', '0'],
+  env: integration_environment, depends: [holdfastd, holdfast, integration_stubs], timeout: 240)
 
 # Needs no node, so that it is quick to build while you work on the ledger.
 test('released_digests', python, args: files('test_released_digests.py'), suite: ['integration', 'full'],

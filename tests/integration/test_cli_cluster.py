@@ -1,15 +1,34 @@
 #!/usr/bin/python3
 """The holdfast command and the cluster: its status and settings, wrong usage, help, and what is said where nobody answers."""
 
+import collections
 import json
 import os
 import socket
 import subprocess
 import time
+import uuid
 
 import harness  # first: it finds grpcio and the stubs
 from command import REFUSED, UNKNOWN, UNREACHED, USAGE, ClusterCase, CommandCase
 from harness import HOLDFAST, seconds, slowed
+
+
+class Bench(ClusterCase):
+    def test_bench_checkout(self):
+        options = ["--workload", "checkout", "--clients", "4", "--skus", "7", "--batch", "100", "--duration", "1s", "--ttl", "1h"]
+        self.assertEqual(self.json_line("bench", *options, "--rate", "1")["errors"], 0)  # one call: 100 checkouts
+        self.holdfast("stock", "adjust", "bench-0000001", "5", "--reason", "RECEIVE")
+        self.assertEqual(self.json_line("bench", *options, "--rate", "400", "--keep-stock")["errors"], 0)  # 400 more
+        orders = self.json_lines("order", "list", "--state", "any")
+        self.assertEqual(len(orders), 500)
+        self.assertEqual({uuid.UUID(order["order_id"]).version for order in orders}, {4})
+        self.assertEqual({sum(line["reserved"] for line in order["lines"]) for order in orders}, {3})
+        states = collections.Counter(order["state"] for order in orders)
+        self.assertEqual(set(states), {"DEDUCTED", "RELEASED", "ACTIVE"})
+        self.assertTrue(340 < states["DEDUCTED"] < 460, states)  # 400, within 6.7 standard deviations
+        on_hand = sum(self.json_line("stock", "get", f"bench-{number:07}")["stock"]["on_hand"] for number in range(1, 8))
+        self.assertEqual(on_hand, 7 * 10**12 + 5 - 3 * states["DEDUCTED"])
 
 
 class Cluster(ClusterCase):

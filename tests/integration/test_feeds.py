@@ -54,6 +54,27 @@ class Feeds(FeedCase):
         self.assertEqual(self.summary(reordered, "--as-of", at), {"unchanged": 4, "import_id": first["import_id"]})
         self.assertEqual(self.levels()["MUG"], 4)
 
+    def test_a_large_list_is_applied_in_the_ledgers_order(self) -> None:
+        keys = [(f"s{number * 7 % 601}", warehouse) for warehouse in (10, 2) for number in range(601)]
+
+        def text(rows: list[tuple[str, int]], extra: int) -> str:
+            lines = (f"{sku},{warehouse},{int(sku[1:]) + warehouse + extra}\n" for sku, warehouse in rows)
+            return "sku,warehouse,on_hand\n" + "".join(lines)
+
+        self.load(text(keys, 0))
+        # Calls run side by side, so only the order within one is certain.
+        first_call = set(sorted(keys)[:200])
+        history = sorted(self.json_lines("export", "history"), key=lambda row: (row["log_index"], row["sub"]))
+        changes = [(row["sku"], row["warehouse"]) for row in history]
+        self.assertEqual([key for key in changes if key in first_call], sorted(first_call))
+        at = self.moment()
+        first = self.summary(text(keys, 1), "--as-of", at)
+        self.assertEqual(first["changed"], len(keys))
+        again = self.summary(text(keys[::-1], 1), "--as-of", at)
+        self.assertEqual(again, {"unchanged": len(keys), "import_id": first["import_id"]})
+        self.assertEqual(self.levels(), {f"{sku}@{warehouse}": int(sku[1:]) + warehouse + 1 for sku, warehouse in keys})
+        self.assertRegex(self.load(text(keys, 2), status=REFUSED), r"line 2: s0 in warehouse 10 already has 11 ")
+
     def test_a_feed_may_repeat_an_earlier_number(self) -> None:
         for on_hand in (5, 0, 5):
             self.assert_imports(text_of({"E": on_hand}), {"E": on_hand}, "--as-of", self.moment())

@@ -137,7 +137,7 @@ class Shipped(harness.TestCase):
     def test_rules_are_sound(self):
         output, status = promtool("check", "rules", str(MONITORING / "holdfast.rules.yml"))
         self.assertEqual(status, 0, output)
-        output, status = promtool("test", "rules", str(MONITORING / "holdfast.rules.test.yml"))
+        output, status = promtool("test", "rules", *map(str, sorted(MONITORING.glob("*.rules.test.yml"))))
         self.assertEqual(status, 0, output)
 
     def test_the_manual_has_advice_for_every_alert(self):

@@ -8,6 +8,8 @@ import subprocess
 
 import harness  # first: it finds grpcio and the stubs
 import released
+from recovery import GAP, RecoveryCase
+from recovery import run as run_program
 
 COMMANDS = """
 stock set A 10
@@ -76,6 +78,39 @@ class ReleasedConsumers(harness.TestCase):
     def test_generated_python_code(self) -> None:
         command = ("/usr/bin/python3", "-c", PYTHON_CONSUMER, self.cluster.endpoints)
         self.assertEqual(self.output_of(*command, PYTHONPATH=str(self.release.stubs)), "8\n")
+
+
+class AcrossTimelines(RecoveryCase):
+    def test_a_forced_cluster(self) -> None:
+        """The released node runs on the new timeline too, because it ignores the timeline's record."""
+        release = released.find(released.SECOND)
+        cluster = self.open_cluster(1, program=release.holdfastd)
+        (node,) = cluster.nodes
+        watch = (release.holdfast, "watch", "--endpoints", cluster.endpoints, "-o", "json", "--exit-after")
+        self.holdfast(cluster, "stock", "set", "A", 1)
+        position = json.loads(self.expect(run_program(*watch, 1, "--from-oldest")).stdout.splitlines()[-1])["position"]
+        old_id = node.status(5).cluster_id
+        self.assertEqual(node.terminate(), 0)
+        target = node.data.with_name("forced")
+        self.expect(
+            run_program(
+                harness.HOLDFASTD, "--data", node.data, "--force-new-cluster", target, "--confirm-data-loss", old_id
+            )
+        )
+        node.data, node.told = target, []
+
+        for count, node.program in enumerate((release.holdfastd, harness.HOLDFASTD), 2):
+            node.start()
+            cluster.wait_ready()
+            self.holdfast(cluster, "stock", "set", "A", count)
+            refused = run_program(*watch, 1, "--from", position)
+            self.assertNotEqual(refused.returncode, 0)
+            self.assertIn(old_id, refused.stderr)
+            lines = map(json.loads, self.expect(run_program(*watch, count, "--from-oldest")).stdout.splitlines())
+            indexes = [line["change"]["log_index"] for line in lines if "change" in line]
+            self.assertEqual([index > GAP for index in indexes], [False] + [True] * (count - 1))
+            cluster.check_sound()
+            self.assertEqual(node.terminate(), 0)
 
 
 if __name__ == "__main__":

@@ -69,7 +69,7 @@ class Units(harness.TestCase):
 
 class Image(harness.TestCase):
     def test_the_documented_variables_are_enough_for_a_node(self):
-        for text in (CONTAINERFILE, (SOURCES / "docs/operating/kubernetes.md").read_text()):
+        for text in (CONTAINERFILE, (SOURCES / "docs/operating/containers.md").read_text()):
             documented = dict(re.findall(r"-e (HOLDFAST_\w+)=(\S+)", text))
             environment = image_environment() | documented | {"HOLDFAST_DATA": str(WORK.new("volume") / "data")}
             done = run(HOLDFASTD, "--check-config", environment=environment)

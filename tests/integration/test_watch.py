@@ -403,7 +403,7 @@ class Nodes(harness.TestCase):
         cluster.wait_ready()
 
     def test_another_cluster_out_of_its_state(self):
-        """Its log indexes are used again: nobody may go on as if nothing had happened."""
+        """It may lack changes: nobody may go on as if nothing had happened."""
         cluster = self.open_cluster(1)
         (node,) = cluster.nodes
         for number in range(5):

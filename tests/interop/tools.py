@@ -83,7 +83,7 @@ def _run(*command, directory=None, **environment):
         raise RuntimeError(f"cannot install a test dependency: {shlex.join(command)}\n{done.stdout}{done.stderr}")
 
 
-def _cached(name, install):
+def cached(name, install):
     """Returns a directory of the cache, after `install(directory)` has filled it. An interrupted one starts again."""
     directory = PLACE / name.replace("/", "_")
     complete = directory / ".complete"
@@ -104,7 +104,7 @@ def go_program(name):
     """Returns the path of one of GO_PROGRAMS."""
     package, oldest = GO_PROGRAMS[name]
     _require_version(["go", "version"], oldest)
-    directory = _cached(package, lambda place: _run("go", "install", package, GOBIN=str(place), **GO_ENVIRONMENT))
+    directory = cached(package, lambda place: _run("go", "install", package, GOBIN=str(place), **GO_ENVIRONMENT))
     return directory / package.partition("@")[0].rpartition("/")[2]
 
 
@@ -131,7 +131,7 @@ def npm_packages(package):
             shutil.copy(package / name, place)
         _run("npm", "ci", "--prefer-offline", "--ignore-scripts", "--no-update-notifier", directory=place)
 
-    return _cached(f"npm-{_digest((package / 'package-lock.json').read_text())}", install) / "node_modules"
+    return cached(f"npm-{_digest((package / 'package-lock.json').read_text())}", install) / "node_modules"
 
 
 def npm_with(*packages):
@@ -144,19 +144,19 @@ def npm_with(*packages):
         options = ("--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund", "--no-update-notifier")
         _run("npm", "install", *options, *packages, directory=place)
 
-    return _cached(f"npm-{_digest(' '.join(packages))}", install) / "node_modules"
+    return cached(f"npm-{_digest(' '.join(packages))}", install) / "node_modules"
 
 
-def conda_program(name):
+def conda_program(name, package=None):
     """Returns the path of a program: from the PATH, or else from conda-forge."""
     if path := shutil.which(name):
         return pathlib.Path(path)
 
     def install(place):
         require("micromamba")
-        _run("micromamba", "create", "--yes", "--prefix", place / "prefix", "--channel", "conda-forge", name)
+        _run("micromamba", "create", "--yes", "--prefix", place / "prefix", "--channel", "conda-forge", package or name)
 
-    return _cached(f"conda-{name}", install) / "prefix" / "bin" / name
+    return cached(f"conda-{name}", install) / "prefix" / "bin" / name
 
 
 def python_package(name, version):
@@ -165,7 +165,7 @@ def python_package(name, version):
     def install(place):
         _run(python_with(), "-m", "pip", "install", "--quiet", "--no-deps", "--target", place, f"{name}=={version}")
 
-    sys.path.append(str(_cached(f"{name}-{version}", install)))
+    sys.path.append(str(cached(f"{name}-{version}", install)))
 
 
 def python_with(*requirements):
@@ -176,4 +176,4 @@ def python_with(*requirements):
         if requirements:
             _run(place / "bin" / "python", "-m", "pip", "install", "--quiet", *requirements)
 
-    return _cached(f"python-{_digest(' '.join([sys.version, *requirements]))}", install) / "bin" / "python"
+    return cached(f"python-{_digest(' '.join([sys.version, *requirements]))}", install) / "bin" / "python"

@@ -15,7 +15,8 @@ foreach each : [
     ['tls', tls_lib, [base_dep, openssl, threads]],
     ['tls-issue', tls_issue_lib, [base_dep, openssl]],
     ['tls-token', tls_token_lib, [base_dep, openssl]],
-    ['ledger', ledger_lib, [base_dep]],
+    ['archive', archive_lib, archive_libraries],
+    ['ledger', ledger_lib, [base_dep, math]],
     ['storage', storage_lib, [base_dep, rocksdb, lz4, threads]],
     ['raft', raft_lib, [base_dep, libraft]],
     ['raft-transport', raft_transport_lib, [raft_dep, tls_dep, uv, protobuf_c], [peer_proto_lib]],
@@ -27,7 +28,7 @@ foreach each : [
     ['trace', trace_lib, [base_dep, daemon_dep, rpc_dep, otlp_dep, uv]],
     ['api', api_lib, [base_dep, reflection_proto_dep]],
     ['client', client_lib, [base_dep, proto_dep, rpc_dep]],
-    ['cluster', cluster_lib, [base_dep, client_dep, tls_issue_dep, tls_token_dep, zlib, jansson, libzip, expat, threads, math]],
+    ['cluster', cluster_lib, [base_dep, archive_dep, client_dep, tls_issue_dep, tls_token_dep, zlib, jansson, libzip, expat, threads, math]],
     ['gateway', gateway_lib, [base_dep, daemon_dep, trace_dep, client_dep, rpc_server_dep, gateway_proto_dep, tls_token_dep, jansson, rabbitmq, rdkafka, zlib]],
     ['jepsen', jepsen_lib, [base_dep, threads, math]],
   ]

@@ -104,10 +104,9 @@ def main():
     blocks = pages.blocks(page.read_text())
     raise_loopback()
     shell, names = Shell(), {}
+    shell.run('export PATH="$PWD/build/cluster:$PWD/build/gateway:$PWD/build/node:$PATH"')
     if page != pages.SOURCES / "README.md":  # which tells the reader to do this
-        shell.run(
-            f'export HOLDFAST_ENDPOINTS={ENDPOINTS} PATH="$PWD/build/cluster:$PWD/build/gateway:$PWD/build/node:$PATH"'
-        )
+        shell.run(f"export HOLDFAST_ENDPOINTS={ENDPOINTS}")
     if not any(block.is_run and "holdfast playground" in block.text for block in blocks):
         shell.run("holdfast playground --dir playground &")
     for block in blocks:

@@ -156,11 +156,23 @@ static bool is_of_version_3(const struct ledger_command *command)
            command->has_read_only;
 }
 
+static bool grants_backup(const struct ledger_command *command)
+{
+    struct ledger_grant each[LIMIT_GRANTS];
+    bool found = false;
+    if (command->kind == LEDGER_SET_USER && ledger_grants_read(&command->grants, each)) {
+        for (uint32_t i = 0; i < command->grants.count; i++) {
+            found |= each[i].role == LEDGER_ROLE_BACKUP;
+        }
+    }
+    return found;
+}
+
 static bool is_of_version_4(const struct ledger_command *command)
 {
     return command->authenticated || command->kind == LEDGER_PUT_ITEM ||
            command->kind == LEDGER_CONFIRM || command->confirm || command->split_lines ||
-           conditions_are_used(command) || observations_are_used(command);
+           conditions_are_used(command) || observations_are_used(command) || grants_backup(command);
 }
 
 /* A batch is as new as its newest member. */

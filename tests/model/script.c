@@ -205,7 +205,7 @@ static void put_options(struct buffer *out, const struct ledger_command *command
 
 static void put_user(struct buffer *out, const struct ledger_command *command)
 {
-    static const char *const roles[] = {"?", "read", "sell", "stock", "admin"};
+    static const char *const roles[] = {"?", "read", "sell", "stock", "admin", "backup"};
     struct ledger_grant grants[LIMIT_GRANTS];
     struct ledger_limit limits[LIMIT_CALL_LIMITS];
     put_text(out, command->user);
@@ -215,7 +215,7 @@ static void put_user(struct buffer *out, const struct ledger_command *command)
     }
     bool good = ledger_grants_read(&command->grants, grants);
     for (uint32_t i = 0; good && i < command->grants.count; i++) {
-        buffer_printf(out, " grant=%s", roles[grants[i].role <= 4 ? grants[i].role : 0]);
+        buffer_printf(out, " grant=%s", roles[grants[i].role <= 5 ? grants[i].role : 0]);
         if (grants[i].sku_prefix.len != 0) {
             buffer_printf(out, ":");
             put_text(out, grants[i].sku_prefix);

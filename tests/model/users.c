@@ -24,8 +24,8 @@ static bool good_grants(const struct ledger_grants *grants)
     bool good = grants->count <= 16 && ledger_grants_read(grants, each);
     for (uint32_t i = 0; good && i < grants->count; i++) {
         bool everywhere = each[i].warehouse == 0 && each[i].sku_prefix.len == 0;
-        good = (int)each[i].role >= 1 && (int)each[i].role <= 4 &&
-               (everywhere || each[i].role != LEDGER_ROLE_ADMIN) && each[i].sku_prefix.len <= 255 &&
+        good = (int)each[i].role >= 1 && (int)each[i].role <= 5 &&
+               (everywhere || (int)each[i].role < 4) && each[i].sku_prefix.len <= 255 &&
                bytes_is_text(each[i].sku_prefix);
     }
     return good;

@@ -97,6 +97,10 @@ def eslint(files: Sequence[str]) -> bool:
     return run(tools / "node_modules/.bin/eslint", "--config", tools / "eslint.config.mjs", "--max-warnings=0", *files)
 
 
+def medusa_types(files: Sequence[str]) -> bool:
+    return run("/usr/bin/python3", "-B", "tests/clients/medusa_package.py")
+
+
 def go_vet(files: Sequence[str]) -> bool:
     return all([run("go", "vet", ".", cwd=package) for package in sorted({Path(file).parent for file in files})])
 

@@ -56,6 +56,10 @@ def new_source(file: File) -> bool:
     return new_file(file) and not file.path.startswith(("tests/", "client/python/"))
 
 
+def medusa_source(file: File) -> bool:
+    return file.path.startswith("integrations/medusa/src/")
+
+
 Selector = Callable[[File], bool]
 FORMATTERS: list[tuple[str, Selector, Callable[[Sequence[str], bool], bool]]] = [
     ("c", any_file, checks.clang_format),
@@ -70,6 +74,7 @@ LINTERS: list[tuple[str, Selector, Callable[[Sequence[str]], bool]]] = [
     ("python", new_file, checks.ruff),
     ("python", new_source, checks.mypy),
     ("javascript", new_file, checks.eslint),
+    ("javascript", medusa_source, checks.medusa_types),
     ("go", new_file, checks.go_vet),
     ("java", new_file, checks.checkstyle),
     ("c", new_unit, checks.clang_tidy),

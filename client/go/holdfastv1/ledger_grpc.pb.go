@@ -89,6 +89,7 @@ const (
 	Ledger_ListStock_FullMethodName              = "/holdfast.v1.Ledger/ListStock"
 	Ledger_ListWaitingAdjustments_FullMethodName = "/holdfast.v1.Ledger/ListWaitingAdjustments"
 	Ledger_GetItem_FullMethodName                = "/holdfast.v1.Ledger/GetItem"
+	Ledger_BatchGetItems_FullMethodName          = "/holdfast.v1.Ledger/BatchGetItems"
 	Ledger_SearchItems_FullMethodName            = "/holdfast.v1.Ledger/SearchItems"
 	Ledger_GetWarehouse_FullMethodName           = "/holdfast.v1.Ledger/GetWarehouse"
 	Ledger_ListWarehouses_FullMethodName         = "/holdfast.v1.Ledger/ListWarehouses"
@@ -105,6 +106,7 @@ const (
 	Ledger_ListHistory_FullMethodName            = "/holdfast.v1.Ledger/ListHistory"
 	Ledger_SumHistory_FullMethodName             = "/holdfast.v1.Ledger/SumHistory"
 	Ledger_ListPastStock_FullMethodName          = "/holdfast.v1.Ledger/ListPastStock"
+	Ledger_GetReport_FullMethodName              = "/holdfast.v1.Ledger/GetReport"
 	Ledger_Watch_FullMethodName                  = "/holdfast.v1.Ledger/Watch"
 )
 
@@ -197,6 +199,8 @@ type LedgerClient interface {
 	ListWaitingAdjustments(ctx context.Context, in *ListWaitingAdjustmentsRequest, opts ...grpc.CallOption) (*ListWaitingAdjustmentsResponse, error)
 	// Returns the name and barcode of a SKU. Requires ledger version 4.
 	GetItem(ctx context.Context, in *GetItemRequest, opts ...grpc.CallOption) (*GetItemResponse, error)
+	// Returns the names and barcodes of up to 1,000 SKUs. Requires ledger version 4.
+	BatchGetItems(ctx context.Context, in *BatchGetItemsRequest, opts ...grpc.CallOption) (*BatchGetItemsResponse, error)
 	// Finds items by name or barcode, or lists them. Requires ledger version 4.
 	SearchItems(ctx context.Context, in *SearchItemsRequest, opts ...grpc.CallOption) (*SearchItemsResponse, error)
 	// Returns a warehouse.
@@ -229,6 +233,8 @@ type LedgerClient interface {
 	SumHistory(ctx context.Context, in *SumHistoryRequest, opts ...grpc.CallOption) (*SumHistoryResponse, error)
 	// Returns stock levels as of a past time.
 	ListPastStock(ctx context.Context, in *ListPastStockRequest, opts ...grpc.CallOption) (*ListPastStockResponse, error)
+	// Computes a report on sales, turnover, reordering or counts. Each call reads the whole period and may take seconds.
+	GetReport(ctx context.Context, in *GetReportRequest, opts ...grpc.CallOption) (*GetReportResponse, error)
 	// Streams the change feed in log order. A client that resumes from its last position, on any node, receives each
 	// event once. Requires ledger version 2.
 	Watch(ctx context.Context, in *WatchRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[WatchEvent], error)
@@ -632,6 +638,16 @@ func (c *ledgerClient) GetItem(ctx context.Context, in *GetItemRequest, opts ...
 	return out, nil
 }
 
+func (c *ledgerClient) BatchGetItems(ctx context.Context, in *BatchGetItemsRequest, opts ...grpc.CallOption) (*BatchGetItemsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(BatchGetItemsResponse)
+	err := c.cc.Invoke(ctx, Ledger_BatchGetItems_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *ledgerClient) SearchItems(ctx context.Context, in *SearchItemsRequest, opts ...grpc.CallOption) (*SearchItemsResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(SearchItemsResponse)
@@ -792,6 +808,16 @@ func (c *ledgerClient) ListPastStock(ctx context.Context, in *ListPastStockReque
 	return out, nil
 }
 
+func (c *ledgerClient) GetReport(ctx context.Context, in *GetReportRequest, opts ...grpc.CallOption) (*GetReportResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(GetReportResponse)
+	err := c.cc.Invoke(ctx, Ledger_GetReport_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *ledgerClient) Watch(ctx context.Context, in *WatchRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[WatchEvent], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	stream, err := c.cc.NewStream(ctx, &Ledger_ServiceDesc.Streams[0], Ledger_Watch_FullMethodName, cOpts...)
@@ -900,6 +926,8 @@ type LedgerServer interface {
 	ListWaitingAdjustments(context.Context, *ListWaitingAdjustmentsRequest) (*ListWaitingAdjustmentsResponse, error)
 	// Returns the name and barcode of a SKU. Requires ledger version 4.
 	GetItem(context.Context, *GetItemRequest) (*GetItemResponse, error)
+	// Returns the names and barcodes of up to 1,000 SKUs. Requires ledger version 4.
+	BatchGetItems(context.Context, *BatchGetItemsRequest) (*BatchGetItemsResponse, error)
 	// Finds items by name or barcode, or lists them. Requires ledger version 4.
 	SearchItems(context.Context, *SearchItemsRequest) (*SearchItemsResponse, error)
 	// Returns a warehouse.
@@ -932,6 +960,8 @@ type LedgerServer interface {
 	SumHistory(context.Context, *SumHistoryRequest) (*SumHistoryResponse, error)
 	// Returns stock levels as of a past time.
 	ListPastStock(context.Context, *ListPastStockRequest) (*ListPastStockResponse, error)
+	// Computes a report on sales, turnover, reordering or counts. Each call reads the whole period and may take seconds.
+	GetReport(context.Context, *GetReportRequest) (*GetReportResponse, error)
 	// Streams the change feed in log order. A client that resumes from its last position, on any node, receives each
 	// event once. Requires ledger version 2.
 	Watch(*WatchRequest, grpc.ServerStreamingServer[WatchEvent]) error
@@ -1062,6 +1092,9 @@ func (UnimplementedLedgerServer) ListWaitingAdjustments(context.Context, *ListWa
 func (UnimplementedLedgerServer) GetItem(context.Context, *GetItemRequest) (*GetItemResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method GetItem not implemented")
 }
+func (UnimplementedLedgerServer) BatchGetItems(context.Context, *BatchGetItemsRequest) (*BatchGetItemsResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method BatchGetItems not implemented")
+}
 func (UnimplementedLedgerServer) SearchItems(context.Context, *SearchItemsRequest) (*SearchItemsResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method SearchItems not implemented")
 }
@@ -1109,6 +1142,9 @@ func (UnimplementedLedgerServer) SumHistory(context.Context, *SumHistoryRequest)
 }
 func (UnimplementedLedgerServer) ListPastStock(context.Context, *ListPastStockRequest) (*ListPastStockResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method ListPastStock not implemented")
+}
+func (UnimplementedLedgerServer) GetReport(context.Context, *GetReportRequest) (*GetReportResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method GetReport not implemented")
 }
 func (UnimplementedLedgerServer) Watch(*WatchRequest, grpc.ServerStreamingServer[WatchEvent]) error {
 	return status.Errorf(codes.Unimplemented, "method Watch not implemented")
@@ -1836,6 +1872,24 @@ func _Ledger_GetItem_Handler(srv interface{}, ctx context.Context, dec func(inte
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Ledger_BatchGetItems_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(BatchGetItemsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).BatchGetItems(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_BatchGetItems_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).BatchGetItems(ctx, req.(*BatchGetItemsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Ledger_SearchItems_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(SearchItemsRequest)
 	if err := dec(in); err != nil {
@@ -2124,6 +2178,24 @@ func _Ledger_ListPastStock_Handler(srv interface{}, ctx context.Context, dec fun
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Ledger_GetReport_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(GetReportRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).GetReport(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_GetReport_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).GetReport(ctx, req.(*GetReportRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Ledger_Watch_Handler(srv interface{}, stream grpc.ServerStream) error {
 	m := new(WatchRequest)
 	if err := stream.RecvMsg(m); err != nil {
@@ -2299,6 +2371,10 @@ var Ledger_ServiceDesc = grpc.ServiceDesc{
 			Handler:    _Ledger_GetItem_Handler,
 		},
 		{
+			MethodName: "BatchGetItems",
+			Handler:    _Ledger_BatchGetItems_Handler,
+		},
+		{
 			MethodName: "SearchItems",
 			Handler:    _Ledger_SearchItems_Handler,
 		},
@@ -2361,6 +2437,10 @@ var Ledger_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListPastStock",
 			Handler:    _Ledger_ListPastStock_Handler,
+		},
+		{
+			MethodName: "GetReport",
+			Handler:    _Ledger_GetReport_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

@@ -47,7 +47,8 @@
  * fields unless they are zero. Returned objects may grow at the end, but the elements of their
  * arrays do not. Any enum may gain values. The soname identifies the ABI.
  *
- * New reads, and new fields of replies, are in messages.h, which this header includes.
+ * This header includes messages.h (new reads, and new fields of replies), iterators.h (pages),
+ * explicit.h (guards against forgotten fields) and testing.h (a node for tests).
  */
 #ifndef HOLDFAST_HOLDFAST_H
 #define HOLDFAST_HOLDFAST_H
@@ -231,8 +232,8 @@ HF_API void hf_client_set_leader_hints(hf_client *client, bool follow);
  * NULL. */
 HF_API void hf_client_close(hf_client *client);
 
-/* Returns why this thread's last hf_client_open or hf_submit* call failed, or "". The string is
- * valid until the thread's next call. */
+/* Returns why this thread's last hf_client_open, hf_submit*, iterator or hf_test_node_start call
+ * failed, or "". The string is valid until the thread's next call. */
 HF_API const char *hf_last_error(void);
 
 /* Frees any object returned by the library. Accepts NULL. */
@@ -395,7 +396,8 @@ typedef enum hf_grant_role {
     HF_GRANT_READ = 1,
     HF_GRANT_SELL = 2,  /* order commands */
     HF_GRANT_STOCK = 3, /* stock levels, warehouses, transfers, counts */
-    HF_GRANT_ADMIN = 4  /* everything; cannot have sku_prefix or warehouse */
+    HF_GRANT_ADMIN = 4, /* everything; cannot have sku_prefix or warehouse */
+    HF_GRANT_BACKUP = 5 /* backups and archiving only; cannot have sku_prefix or warehouse */
 } hf_grant_role;
 
 /* Returns a static name such as "SELL", or "UNRECOGNISED" for an unlisted value. */
@@ -425,6 +427,21 @@ typedef enum hf_v1_condition {
     HF_V1_CONDITION_DAMAGED = 2,
     HF_V1_CONDITION_INSPECTION = 3,
 } hf_v1_condition;
+
+typedef enum hf_v1_report_kind {
+    HF_V1_REPORT_KIND_UNSPECIFIED = 0,
+    HF_V1_REPORT_KIND_BEST_SELLERS = 1, /* SKUs that were sold or returned, by net_sold */
+    HF_V1_REPORT_KIND_TURNOVER = 2, /* SKUs that were in stock or sold, by turnover */
+    /* all SKUs that are on sale or were sold, by net_sold, with their classes */
+    HF_V1_REPORT_KIND_ABC = 3,
+    /* stock levels with a demand forecast; first those whose on_hand lasts shortest */
+    HF_V1_REPORT_KIND_REORDER = 4,
+    /* counts with posted lines, by the number of lines that differed */
+    HF_V1_REPORT_KIND_ACCURACY = 5,
+    /* SKUs that were sold out or had expired holds, by stock_out_rate */
+    HF_V1_REPORT_KIND_RATES = 6,
+    HF_V1_REPORT_KIND_OVERVIEW = 7, /* as BEST_SELLERS, and with low_stock */
+} hf_v1_report_kind;
 
 /* End of generated code */
 /* clang-format on */
@@ -1481,6 +1498,11 @@ typedef struct hf_status {
     const char *repair;
     /* The cluster that this one was restored or forced from; "": none. */
     const char *predecessor_cluster_id;
+    /* The last log index of the predecessor that the ledger contains, and the index after which
+     * this cluster's own entries begin; both 0 if there is no predecessor or they are unknown. */
+    uint64_t branch_index;
+    uint64_t timeline_start_index;
+    bool remote; /* the node is a standby at another site */
 } hf_status;
 
 HF_API HF_MUST_CHECK hf_verdict hf_get_status(hf_client *client, const char *endpoint,
@@ -1576,6 +1598,78 @@ HF_API HF_MUST_CHECK hf_verdict hf_finish_backup(hf_client *client, const char *
 /* Discards an unfinished backup. */
 HF_API hf_verdict hf_abandon_backup(hf_client *client, const char *endpoint, const char *backup_id,
                                     const hf_call_options *options);
+
+/* Equal for copies of the same immutable file. All zeros if the file can change. */
+typedef struct hf_file_identity {
+    uint8_t bytes[16];
+} hf_file_identity;
+
+typedef struct hf_incremental_backup {
+    hf_backup backup;
+    const hf_file_identity *identities; /* with HF_OK: one for each of backup.files */
+} hf_incremental_backup;
+
+typedef struct hf_skipped_file {
+    uint32_t file;     /* an index into `files` */
+    uint32_t checksum; /* CRC-32C of the earlier copy */
+} hf_skipped_file;
+
+/* Like hf_begin_backup. A file need not be read if an earlier backup has one with its identity. */
+HF_API HF_MUST_CHECK hf_verdict hf_begin_incremental_backup(hf_client *client, const char *endpoint,
+                                                            const hf_call_options *options,
+                                                            hf_incremental_backup **out);
+/* Like hf_finish_backup, after all files but `skipped` have been read. */
+HF_API HF_MUST_CHECK hf_verdict hf_finish_incremental_backup(
+    hf_client *client, const char *endpoint, const char *backup_id, const hf_skipped_file *skipped,
+    size_t skipped_count, const hf_call_options *options, hf_backup_part **out);
+
+typedef struct hf_log_entry {
+    uint64_t term;
+    uint32_t type;
+    int64_t time_ms; /* 0 if the entry has no ledger time */
+    const void *data;
+    size_t size;
+} hf_log_entry;
+
+typedef struct hf_registration {
+    uint64_t node_id;
+    uint64_t incarnation;
+} hf_registration;
+
+/* The members are described in ReadLogResponse (cluster.proto). */
+typedef struct hf_log {
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+    /* with HF_OK */
+    const char *cluster_id;
+    const char *predecessor_cluster_id;
+    uint64_t node_id;
+    uint64_t first_index;
+    uint64_t applied_index;
+    const char *digest;
+    int64_t ledger_time_ms;
+    bool age_known;
+    uint64_t age_ms;
+    uint64_t previous_term;
+    uint32_t previous_checksum;
+    size_t entry_count;
+    const hf_log_entry *entries;
+    size_t registration_count;
+    const hf_registration *registrations;
+} hf_log;
+
+/* Asks a node not to trim its log from this index on, as far as its limits allow. */
+typedef struct hf_log_hold {
+    uint64_t reader_id; /* any number but 0 */
+    uint64_t from_index;
+} hf_log_hold;
+
+/* Reads committed log entries from a node, beginning at `from_index`; with 0, only the node's
+ * position. `hold` may be NULL. `holdfast archive` is built on this call. */
+HF_API HF_MUST_CHECK hf_verdict hf_read_log(hf_client *client, const char *endpoint,
+                                            uint64_t from_index, const hf_log_hold *hold,
+                                            const hf_call_options *options, hf_log **out);
 
 /* ---- membership and leadership, for operators ----
  *
@@ -1803,5 +1897,9 @@ HF_API HF_MUST_CHECK hf_verdict hf_list_past_stock(hf_client *client, int64_t at
 #endif
 
 #include "messages.h"
+
+#include "explicit.h"
+#include "iterators.h"
+#include "testing.h"
 
 #endif

@@ -14,10 +14,10 @@
  * All these structs may grow at the end. Never allocate a reply yourself. Zero a request and set
  * its `size` to sizeof the struct.
  */
+#include "holdfast.h" /* outside the guard: it includes this header before those that need it */
+
 #ifndef HOLDFAST_MESSAGES_H
 #define HOLDFAST_MESSAGES_H
-
-#include "holdfast.h"
 
 #ifdef __cplusplus
 extern "C" {
@@ -364,6 +364,17 @@ typedef struct hf_v1_get_item_response {
     const hf_v1_item *item;
 } hf_v1_get_item_response;
 
+typedef struct hf_v1_batch_get_items_response {
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+    uint64_t log_index;
+    int64_t age_ms;
+    size_t count;
+    /* in the order of `skus`; SKUs that have no name and no barcode are left out */
+    const hf_v1_item *const *items;
+} hf_v1_batch_get_items_response;
+
 typedef struct hf_v1_search_items_response {
     hf_verdict verdict;
     const char *message;
@@ -672,6 +683,98 @@ typedef struct hf_v1_list_past_stock_response {
     const char *next_page_token;
 } hf_v1_list_past_stock_response;
 
+typedef struct hf_v1_reorder_advice {
+    double weekly_forecast; /* units */
+    int64_t safety_stock; /* these two: the current policy */
+    int64_t low_stock_threshold;
+    int64_t suggested_safety_stock;
+    int64_t suggested_low_stock_threshold;
+    /* units to order now; 0 if the stock and incoming deliveries are enough */
+    int64_t order_quantity;
+    /* The mean absolute error in units per week, over the last eight weeks: of the forecast, and
+     * of "same as last week". */
+    double forecast_error;
+    double last_week_error;
+} hf_v1_reorder_advice;
+
+typedef struct hf_v1_count_accuracy {
+    uint64_t lines; /* posted lines that were counted in the period */
+    uint64_t exact_lines; /* lines that matched the ledger */
+    double accuracy; /* exact_lines / lines */
+    int64_t units_over; /* found in addition to the ledger's */
+    int64_t units_short; /* missing */
+} hf_v1_count_accuracy;
+
+/* The figures of a SKU in the selected warehouses, of a stock level, or of a count. */
+typedef struct hf_v1_report_row {
+    const char *sku;
+    const char *name; /* of the item */
+    uint32_t warehouse; /* of a stock level or a count; for a SKU, as in the request */
+    int64_t sold; /* units */
+    int64_t returned;
+    int64_t net_sold; /* sold - returned */
+    int64_t on_hand; /* at the end of the period */
+    double average_on_hand; /* weighted by time */
+    double turnover; /* net_sold / average_on_hand, for the period; 0 if either is not positive */
+    bool has_days_of_cover;
+    double days_of_cover; /* on_hand / net sales per day; absent if net_sold is not positive */
+    double stock_out_rate; /* the share of the time with nothing available, 0 to 1 */
+    int64_t ended_hold_units; /* held units that were sold, released or expired */
+    int64_t expired_units;
+    double expiry_rate; /* expired_units / ended_hold_units */
+    int64_t available; /* these five: now */
+    int64_t incoming;
+    uint64_t stock_levels; /* not retired */
+    uint64_t low_levels; /* at or below their low-stock threshold, but not sold out */
+    uint64_t sold_out_levels; /* with nothing available */
+    const char *abc_class; /* ABC */
+    const hf_v1_reorder_advice *reorder; /* REORDER */
+    const char *count_id; /* these two: ACCURACY */
+    const hf_v1_count_accuracy *accuracy;
+} hf_v1_report_row;
+
+/* 24 hours of the period, counted from `since`. */
+typedef struct hf_v1_report_day {
+    int64_t since_ms;
+    int64_t sold;
+    int64_t returned;
+    int64_t expired_units;
+} hf_v1_report_day;
+
+/* Class A has the SKUs that make the first 80 % of the net units sold, B the next 15 %, and C
+ * the rest. SKUs with equal sales share the higher class. */
+typedef struct hf_v1_report_class {
+    const char *abc_class;
+    uint64_t skus;
+    int64_t net_sold; /* not counting SKUs with more returns than sales */
+} hf_v1_report_class;
+
+typedef struct hf_v1_get_report_response {
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+    uint64_t log_index;
+    int64_t age_ms;
+    size_t count;
+    const hf_v1_report_row *const *items; /* by rank, then SKU or count id, then warehouse */
+    const char *next_page_token;
+    /* Set if the period reaches beyond the retained history or counts. The figures cover only
+     * the time after it. */
+    int64_t incomplete_until_ms;
+    int64_t since_ms;
+    int64_t until_ms;
+    uint64_t row_count; /* on all pages */
+    /* of all selected stock levels or counts, including those without a row */
+    const hf_v1_report_row *totals;
+    size_t days_count;
+    const hf_v1_report_day *const *days; /* not for REORDER and ACCURACY */
+    size_t classes_count;
+    const hf_v1_report_class *const *classes; /* ABC */
+    size_t low_stock_count;
+    /* OVERVIEW: the 20 low or sold-out stock levels that sold most */
+    const hf_v1_report_row *const *low_stock;
+} hf_v1_get_report_response;
+
 /* End of generated code */
 /* clang-format on */
 
@@ -789,6 +892,17 @@ typedef struct hf_v1_get_item_request {
 HF_API HF_MUST_CHECK hf_verdict hf_v1_get_item(
     hf_client *client, const hf_v1_get_item_request *request,
     const hf_call_options *options, hf_v1_get_item_response **out);
+
+typedef struct hf_v1_batch_get_items_request {
+    size_t size;
+    size_t skus_count;
+    const char *const *skus;
+} hf_v1_batch_get_items_request;
+
+/* Returns the names and barcodes of up to 1,000 SKUs. Requires ledger version 4. */
+HF_API HF_MUST_CHECK hf_verdict hf_v1_batch_get_items(
+    hf_client *client, const hf_v1_batch_get_items_request *request,
+    const hf_call_options *options, hf_v1_batch_get_items_response **out);
 
 /* Items must match all filters that are set. `query` and `barcode` require a role that is not
  * limited to a SKU prefix. */
@@ -983,6 +1097,35 @@ typedef struct hf_v1_list_past_stock_request {
 HF_API HF_MUST_CHECK hf_verdict hf_v1_list_past_stock(
     hf_client *client, const hf_v1_list_past_stock_request *request,
     const hf_call_options *options, hf_v1_list_past_stock_response **out);
+
+/* Changes belong to the period in which they were booked, whatever their occurred_at. */
+typedef struct hf_v1_get_report_request {
+    size_t size;
+    hf_v1_report_kind kind;
+    uint32_t warehouse; /* 0: all warehouses */
+    const char *sku_prefix; /* only SKUs with this prefix */
+    /* Inclusive. Default: 30 days before `until`, or 26 weeks for REORDER. A period is at most
+     * 3,660 days. */
+    int64_t since_ms;
+    int64_t until_ms; /* exclusive; default and maximum: now */
+    int32_t max_rows; /* rows in a page; default 100, maximum 5,000 */
+    const char *page_token; /* later pages keep the period of the first */
+    bool ascending; /* the lowest rank first: for example, the slowest movers */
+    const char *abc_class; /* ABC: only the rows of class A, B or C */
+    int64_t lead_time_ms; /* REORDER: from ordering to receiving; default 7 days */
+    /* REORDER: the desired probability of not selling out during the lead time; 0.5 to 0.9999,
+     * default 0.95. */
+    double service_level;
+    /* REORDER: leave the safety stock, which is withheld from sale, as it is, and raise the
+     * threshold instead. */
+    bool keep_safety_stock;
+} hf_v1_get_report_request;
+
+/* Computes a report on sales, turnover, reordering or counts. Each call reads the whole period
+ * and may take seconds. */
+HF_API HF_MUST_CHECK hf_verdict hf_v1_get_report(
+    hf_client *client, const hf_v1_get_report_request *request,
+    const hf_call_options *options, hf_v1_get_report_response **out);
 
 /* End of generated code */
 /* clang-format on */

@@ -2,7 +2,7 @@
  * connections.ts - one gRPC channel to each node that is asked, and what came of each attempt there. The library's own retries are off: dispatch.ts gives a
  * command again, and says so.
  */
-import { Client as Channel, Metadata, connectivityState, status, type ChannelCredentials, type ClientReadableStream, type StatusObject } from "@grpc/grpc-js";
+import { Client as Channel, Metadata, connectivityState, status, type ChannelCredentials, type ClientReadableStream, type Interceptor, type StatusObject } from "@grpc/grpc-js";
 
 const LEADER = "holdfast-leader";
 const LEADER_ID = "holdfast-leader-id";
@@ -112,8 +112,10 @@ interface Connection {
 export class Connections {
   readonly #open = new Map<string, Connection>();
   readonly #credentials: () => ChannelCredentials;
+  readonly #interceptors: Interceptor[];
 
-  constructor(credentials: () => ChannelCredentials) {
+  constructor(credentials: () => ChannelCredentials, interceptors: Interceptor[] = []) {
+    this.#interceptors = interceptors;
     this.#credentials = credentials;
   }
 
@@ -123,7 +125,7 @@ export class Connections {
       return known.channel;
     }
     const credentials = this.#credentials();
-    const channel = new Channel(`dns:${address}`, credentials, CHANNEL_OPTIONS);
+    const channel = new Channel(`dns:${address}`, credentials, { ...CHANNEL_OPTIONS, interceptors: this.#interceptors });
     this.#open.set(address, { channel, credentials });
     return channel;
   }

@@ -4,6 +4,7 @@
 import { randomBytes } from "node:crypto";
 import { HoldfastError, wordsOf } from "./errors";
 import { ExecuteRequest, LedgerDefinition } from "./generated/holdfast/v1/ledger";
+import { toBigints } from "./numbers";
 
 export type MethodName = keyof typeof LedgerDefinition.methods;
 
@@ -11,6 +12,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 interface Codec {
   fromPartial(fields: Fields): Fields;
+  fromJSON(json: unknown): Fields;
   encode(message: Fields): { finish(): Uint8Array };
   decode(bytes: Uint8Array): Fields;
 }
@@ -45,7 +47,8 @@ const QUANTITIES: Partial<Record<string, { list?: string; field: string }>> = {
 };
 
 /** No lines mean all there is: a program that has found nothing to release would release the whole order. */
-const ALL_IF_ABSENT = new Set(["release", "deduct", "returnOrder", "receiveTransfer", "openCount", "postCount"]);
+export const SELECTS_LINES = ["release", "deduct", "returnOrder", "receiveTransfer", "openCount", "postCount"] as const;
+const ALL_IF_ABSENT = new Set<string>(SELECTS_LINES);
 
 function isFields(value: unknown): value is Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof Date) && !(value instanceof Uint8Array);
@@ -72,6 +75,22 @@ function checkAbsence(method: string, request: Fields): void {
   if (ALL_IF_ABSENT.has(method) && hasNoLines && !isWholeMessage(method, request)) {
     throw new TypeError("lines is empty. To select all lines, omit it.");
   }
+}
+
+/** Checks that a request of the form `nameAll` or `nameLines` means what that form says. */
+export function checkSelection(name: MethodName, form: "All" | "Lines", request: unknown): void {
+  const lines = isFields(request) ? request["lines"] : undefined;
+  const hasLines = Array.isArray(lines) && lines.length > 0;
+  if (form === "All" && hasLines) {
+    throw new HoldfastError("invalid", `${name}All takes no lines. To select lines, use ${name}Lines.`);
+  }
+  if (form === "Lines" && !hasLines) {
+    throw new HoldfastError("invalid", `${name}Lines: lines is missing or empty. To select all lines, use ${name}All.`);
+  }
+}
+
+export function isPaginated(name: MethodName): boolean {
+  return "pageToken" in METHODS[name].requestType.fromPartial({});
 }
 
 /** Whether a scalar reaches the node with its meaning: 17 as "17" does, "false" as true does not. */
@@ -211,7 +230,7 @@ export function makeCall(name: MethodName, request: object): Call {
     }
     checkAbsence(name, given);
     const identified = isRead ? given : name === "execute" ? identifyAll(given) : identify(given);
-    const message = method.requestType.fromPartial(identified);
+    const message = method.requestType.fromPartial(toBigints(identified, method.requestType));
     const command = isRead ? undefined : identified;
     const bytes = Buffer.from(method.requestType.encode(message).finish());
     if (bytes.length > MOST_BYTES) {

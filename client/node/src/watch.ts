@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { status, type ClientReadableStream } from "@grpc/grpc-js";
 import { learn, presentToken, WORDS, type Nodes } from "./dispatch";
 import { HoldfastError, wordsOf } from "./errors";
-import type { DeepPartial, WatchEvent, WatchRequest } from "./generated/holdfast/v1/ledger";
+import type { WatchEvent } from "./generated/holdfast/v1/ledger";
 import { makeCall } from "./requests";
 import { classify, isRefusal, pauseMs, type Failure } from "./retry";
 import { interrupted } from "./underway";
@@ -101,7 +101,7 @@ function errorOf({ failure, message }: StreamEnd): HoldfastError {
 }
 
 /** `patienceMs`: for so long it looks for a node that serves the stream. */
-export async function* follow(nodes: Nodes, request: DeepPartial<WatchRequest>, patienceMs: number, signal: AbortSignal): AsyncGenerator<WatchEvent, void> {
+export async function* follow(nodes: Nodes, request: object, patienceMs: number, signal: AbortSignal): AsyncGenerator<WatchEvent, void> {
   let next = request;
   let attempts = 0;
   let failingSince = 0;

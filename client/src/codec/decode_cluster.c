@@ -38,6 +38,9 @@ static void fill_status(hf_status *status, struct arena *arena,
 {
     status->cluster_id = decode_text(arena, reply->cluster_id);
     status->predecessor_cluster_id = decode_text(arena, reply->predecessor_cluster_id);
+    status->branch_index = reply->branch_index;
+    status->timeline_start_index = reply->timeline_start_index;
+    status->remote = reply->remote;
     status->node_id = reply->node_id;
     status->incarnation = decode_text(arena, reply->incarnation);
     status->version = decode_text(arena, reply->version);

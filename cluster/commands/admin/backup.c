@@ -235,8 +235,8 @@ static int cost_of(const struct backup_run *run, const hf_status *status)
 {
     const hf_status *authority = nodes_authority(&run->nodes);
     const hf_member *member = member_of(authority, status->node_id);
-    if (member == NULL) {
-        return 4;
+    if (member == NULL || (status->remote && run->node_id == 0)) {
+        return 4; /* if it is named, a remote standby explains why it refuses */
     }
     if (status->refuses[0] != '\0' || status->fetching != NULL || status->damage_count > 0) {
         return 3;

@@ -32,10 +32,9 @@ static char **environment_without_options(void)
     return kept;
 }
 
-static bool start(const char *program, const char *directory, int output, pid_t *pid,
-                  struct error *error)
+static bool start(char *const *argv, int output, pid_t *pid, struct error *error)
 {
-    char *const argv[] = {(char *)program, (char *)"--check-backup", (char *)directory, NULL};
+    const char *program = argv[0];
     char **environment = environment_without_options();
     posix_spawn_file_actions_t actions;
     posix_spawn_file_actions_init(&actions);
@@ -74,9 +73,9 @@ static void read_facts(FILE *output, struct backup_facts *facts, struct error *f
     }
 }
 
-bool backup_check(const char *program, const char *directory, struct backup_facts *facts,
-                  struct error *error)
+bool backup_run_holdfastd(char *const *argv, struct backup_facts *facts, struct error *error)
 {
+    const char *program = argv[0];
     struct error finding = {0};
     int ends[2];
     pid_t pid;
@@ -85,7 +84,7 @@ bool backup_check(const char *program, const char *directory, struct backup_fact
     if (pipe2(ends, O_CLOEXEC) != 0) {
         return error_set(error, "cannot create a pipe: %s", strerror(errno));
     }
-    bool started = start(program, directory, ends[1], &pid, error);
+    bool started = start(argv, ends[1], &pid, error);
     close(ends[1]);
     FILE *output = started ? fdopen(ends[0], "r") : NULL;
     if (output == NULL) {
@@ -104,4 +103,11 @@ bool backup_check(const char *program, const char *directory, struct backup_fact
                : error_set(error, "%s ended without a result (%s %d)", program,
                            WIFSIGNALED(status) ? "signal" : "exit status",
                            WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
+}
+
+bool backup_check(const char *program, const char *directory, struct backup_facts *facts,
+                  struct error *error)
+{
+    char *const argv[] = {(char *)program, (char *)"--check-backup", (char *)directory, NULL};
+    return backup_run_holdfastd(argv, facts, error);
 }

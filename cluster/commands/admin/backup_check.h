@@ -20,5 +20,7 @@ struct backup_facts {
  * tell. */
 bool backup_check(const char *program, const char *directory, struct backup_facts *facts,
                   struct error *error);
+/* The same for any arguments with which holdfastd prints those facts, such as --restore. */
+bool backup_run_holdfastd(char *const *argv, struct backup_facts *facts, struct error *error);
 
 #endif

@@ -30,6 +30,8 @@
 #define LOOK_TIMEOUT_MS 1000
 /* Half of what is allowed: it still holds when the leader judges. */
 #define CLOSE_ENTRIES (LIMIT_PROMOTION_LAG / 2)
+/* An entry of an import takes tens of milliseconds to apply. */
+#define CLOSE_UNAPPLIED_ENTRIES 50
 /* A standby that looks ready may be refused for a moment: the leader is about to register its data
  * directory, or another change is on its way. So often it is asked again. */
 #define PROMOTION_REFUSALS 25
@@ -179,6 +181,26 @@ static enum standby look_at_standby(const struct nodes *nodes, uint64_t id, uint
     return is_close ? STANDBY_READY : STANDBY_BEHIND;
 }
 
+struct applying {
+    uint64_t goal;      /* the commit index at the previous look; 0: there was none */
+    uint64_t unapplied; /* entries up to the goal, when the standby last answered */
+};
+
+/* A node stores entries much faster than it applies them, and as the leader it would answer nothing
+ * until it has applied them all. Only the node itself can tell, so if it never answers here, it is
+ * not waited for. */
+static bool is_still_applying(struct applying *applying, const struct nodes *nodes, uint64_t id)
+{
+    const hf_status *own = nodes_status_of(nodes, id);
+    uint64_t committed = nodes_leader(nodes)->commit_index;
+    uint64_t goal = applying->goal != 0 ? applying->goal : committed;
+    if (own != NULL) {
+        applying->unapplied = goal > own->applied_index ? goal - own->applied_index : 0;
+    }
+    applying->goal = committed;
+    return applying->unapplied > CLOSE_UNAPPLIED_ENTRIES;
+}
+
 static void tell_not_ready(struct verb *verb, uint64_t id, enum standby standby, uint64_t lacks)
 {
     char entries[READABLE_BYTES];
@@ -229,13 +251,28 @@ void members_pause(void)
 static bool wait_until_close(struct verb *verb, uint64_t id, uint64_t end_ms, bool *is_standby)
 {
     uint64_t lacks = 0;
+    struct applying applying = {0};
     for (unsigned looks = 1;; looks++) {
         struct nodes nodes;
         if (!look(verb, &nodes)) {
             return false;
         }
         enum standby standby = look_at_standby(&nodes, id, &lacks);
+        bool is_remote = standby != STANDBY_NONE && nodes_is_remote(&nodes, id);
+        if ((standby == STANDBY_READY || standby == STANDBY_BEHIND) &&
+            is_still_applying(&applying, &nodes, id)) {
+            standby = STANDBY_BEHIND;
+            lacks = applying.unapplied > lacks ? applying.unapplied : lacks;
+        }
         nodes_free(&nodes);
+        if (is_remote) {
+            progress_clear();
+            verb_fail(verb, EXIT_CODE_REFUSED,
+                      "node %" PRIu64 " is a remote standby, and as a voter it could slow "
+                      "every write. To promote it, restart it without --remote",
+                      id);
+            return false;
+        }
         if (standby == STANDBY_READY || standby == STANDBY_NONE) {
             progress_clear();
             *is_standby = standby == STANDBY_READY;
@@ -312,9 +349,10 @@ const struct subcommand cluster_promote_subcommand = {
     .title = "Promote a standby to a voter",
     .operands = "ID",
     .summary = "Promote a standby to a voter once it has caught up.",
-    .details = "Waits up to --timeout until the node is within a few hundred log entries of "
-               "the leader. It then retries for about five seconds if the node is not "
-               "registered yet or another membership change is in progress.",
+    .details =
+        "Waits up to --timeout until the node has received and applied nearly all of the log. "
+        "It then retries for about five seconds if the node is not "
+        "registered yet or another membership change is in progress.",
     .examples = "holdfast cluster promote 4\n",
     .options = OPTIONS(
         FLAG_OPTION("no-wait", &no_wait, "Try once, without waiting for the node to catch up")),

@@ -187,7 +187,7 @@ static void warn_of_even_voters(const struct nodes *nodes)
     for (size_t i = 0; i < authority->member_count; i++) {
         if (authority->members[i].role == HF_ROLE_VOTER) {
             voters++;
-        } else {
+        } else if (!nodes_is_remote(nodes, authority->members[i].node_id)) {
             standby = authority->members[i].node_id;
         }
     }

@@ -248,6 +248,12 @@ const char *nodes_endpoint_of(const struct nodes *nodes, uint64_t node_id)
     return endpoint;
 }
 
+bool nodes_is_remote(const struct nodes *nodes, uint64_t node_id)
+{
+    const hf_status *status = nodes_status_of(nodes, node_id);
+    return status != NULL && status->remote;
+}
+
 const hf_status *nodes_leader(const struct nodes *nodes)
 {
     const hf_status *leader = NULL;

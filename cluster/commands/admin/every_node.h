@@ -39,6 +39,8 @@ void nodes_ask_each(void (*ask)(void *item), void *items, size_t count, size_t i
 bool node_answered(const struct node_answer *answer);
 /* What this node says of itself; NULL: it has not answered. */
 const hf_status *nodes_status_of(const struct nodes *nodes, uint64_t node_id);
+/* The node has answered, and is a standby at another site. */
+bool nodes_is_remote(const struct nodes *nodes, uint64_t node_id);
 /* Who leads, by its own word, in the highest term; NULL: nobody who answered. */
 const hf_status *nodes_leader(const struct nodes *nodes);
 /* It was removed from its cluster, or not added yet: it knows nothing of how the cluster is. */

@@ -37,6 +37,10 @@ static void tabulate_role(struct table *table, const struct row *row)
 {
     bool is_member =
         row->member != NULL && (row->status == NULL || row->status->removed_index == 0);
+    if (is_member && row->status != NULL && row->status->remote) {
+        table_text(table, "REMOTE STANDBY");
+        return;
+    }
     table_text(table, is_member                   ? hf_member_role_name(row->member->role)
                       : row->answer->node_id != 0 ? "NON-MEMBER"
                                                   : "-");

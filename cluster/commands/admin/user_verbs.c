@@ -52,8 +52,10 @@ const struct subcommand user_set_subcommand = {
     .summary = "Create a user, or replace a user's roles and limits. A user without a ROLE has "
                "no permissions.",
     .details = "The `read` role allows reading everything except users, and is included in "
-               "every other role. The `sell` role allows creating and changing orders. The "
+               "`sell` and `stock`. The `sell` role allows creating and changing orders. The "
                "`stock` role allows managing stock levels, warehouses, transfers and counts. "
+               "The `backup` role allows only `holdfast backup`, `holdfast archive` and `holdfast "
+               "cluster status`. "
                "The `admin` role allows everything.\n\n"
                "@W restricts a role to warehouse W (a number or a name), and :PREFIX to SKUs with "
                "that prefix, as "

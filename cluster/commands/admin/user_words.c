@@ -11,7 +11,7 @@
 #include "output/table.h"
 
 /* By their numbers. */
-static const char *const roles[] = {NULL, "read", "sell", "stock", "admin"};
+static const char *const roles[] = {NULL, "read", "sell", "stock", "admin", "backup"};
 #define ROLE_COUNT (sizeof roles / sizeof *roles)
 
 static bool parse_role(const char *word, hf_grant_role *role, struct error *error)
@@ -27,7 +27,8 @@ static bool parse_role(const char *word, hf_grant_role *role, struct error *erro
     }
     return nearest != NULL
                ? error_set(error, "unknown role \"%.40s\"; did you mean %s?", word, nearest)
-               : error_set(error, "unknown role \"%.40s\"; expected read, sell, stock or admin",
+               : error_set(error,
+                           "unknown role \"%.40s\"; expected read, sell, stock, backup or admin",
                            word);
 }
 

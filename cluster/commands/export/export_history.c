@@ -4,6 +4,7 @@
  * The stocks come page by page; the histories of those of one page are asked for together, since
  * each is a call of its own. What can fail: no answer (exit status 3).
  */
+#include <inttypes.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 
@@ -278,12 +279,73 @@ static bool read_place(struct export *export)
            verb_fail(export->verb, EXIT_CODE_USAGE, "%s", error.text);
 }
 
+/* A spreadsheet may have dropped the seconds from the file's times. */
+#define TIME_TOLERANCE_MS 60000
+
+enum place_search { PLACE_FURTHER, PLACE_FOUND, PLACE_PURGED, PLACE_MISSING };
+
+static enum place_search search_page(const struct history_place *place, const hf_history *page)
+{
+    if (page->verdict != HF_OK) {
+        return PLACE_MISSING;
+    }
+    if (page->incomplete_until_ms >= place->time_ms) {
+        return PLACE_PURGED;
+    }
+    for (size_t i = 0; i < page->count; i++) {
+        if (page->rows[i].log_index >= place->log_index) {
+            return page->rows[i].log_index == place->log_index ? PLACE_FOUND : PLACE_MISSING;
+        }
+    }
+    return *page->next_page_token != '\0' ? PLACE_FURTHER : PLACE_MISSING;
+}
+
+/* The export continues the file only if the ledger has the file's last change. A restore may have
+ * lost it. Comparing the change itself also covers several restores, and other clusters. */
+static bool check_place(struct export *export)
+{
+    const struct history_export *wanted = export->user;
+    const struct history_place *place = &wanted->place;
+    hf_call_options options = export->verb->reading.options;
+    hf_history_filter filter = HF_HISTORY_FILTER;
+    hf_history *page = NULL;
+    enum place_search search = place->log_index != 0 ? PLACE_FURTHER : PLACE_FOUND;
+    if (options.consistency == HF_STALE && options.min_log_index < place->log_index) {
+        options.min_log_index = place->log_index;
+    }
+    filter.sku = place->sku[0] != '\0' ? place->sku : NULL;
+    filter.warehouse = place->warehouse;
+    filter.since_ms = place->time_ms;
+    filter.until_ms = place->time_ms + TIME_TOLERANCE_MS;
+    while (search == PLACE_FURTHER) {
+        hf_history *before = page;
+        hf_verdict verdict =
+            VERB_CALL(export->verb, hf_find_history(export->verb->client, &filter, FIRST_PAGE_ROWS,
+                                                    before != NULL ? before->next_page_token : "",
+                                                    &options, &page));
+        hf_free(before);
+        if (verdict < 0) {
+            verb_fail_unanswered(export->verb, verdict, page->message, NULL);
+            hf_free(page);
+            return false;
+        }
+        search = search_page(place, page);
+    }
+    hf_free(page);
+    return search != PLACE_MISSING ||
+           verb_fail(export->verb, EXIT_CODE_REFUSED,
+                     "the last change in %s (log index %" PRIu64 ") is not in this ledger: it was "
+                     "lost in a restore, or the file is from another cluster. Use an earlier "
+                     "export with --after, or export without --after",
+                     wanted->after, place->log_index);
+}
+
 static void write_all(struct export *export)
 {
     const struct history_export *wanted = export->user;
     export->with_retired = true;
     export->finished = wanted->done ? tell_done : NULL;
-    if (!read_place(export)) {
+    if (!read_place(export) || !check_place(export)) {
         return;
     }
     export_read_stocks(export, write_histories);
@@ -292,6 +354,13 @@ static void write_all(struct export *export)
         char time[READABLE_BYTES];
         verb_note(export->verb, "changes after %s and up to %s may be missing: they were purged",
                   wanted->after, readable_time(wanted->gone_until_ms, time));
+    }
+    if (wanted->place.log_index != 0 &&
+        export->first_index >= wanted->place.log_index + RESTORED_LOG_GAP) {
+        verb_note(export->verb,
+                  "the ledger was restored after the last change in %s; discard any later exports "
+                  "from before the restore",
+                  wanted->after);
     }
     /* The next one could not go on from a file without changes. */
     export->is_unneeded = wanted->after != NULL && export->rows == 0;
@@ -328,7 +397,8 @@ const struct subcommand export_history_subcommand = {
                "export is complete.\n\n"
                "An export contains all retained changes up to the time it started. With "
                "--after, it contains exactly the changes made since that earlier export. If "
-               "there are none, no FILE is written; use the same --after file next time.",
+               "there are none, no FILE is written; use the same --after file next time. If a "
+               "restore has lost changes that the earlier export contains, the command fails.",
     .examples = "holdfast export history monday.csv\n"
                 "holdfast export history tuesday.csv --after monday.csv\n",
     .options = OPTIONS(

@@ -4,17 +4,39 @@
  */
 #include "history_place.h"
 
+#include <stdio.h>
+
 #include "files/cell_time.h"
 #include "files/table_file.h"
 
-enum column { COLUMN_LOG_INDEX, COLUMN_TIME, COLUMN_OP };
+enum column { COLUMN_LOG_INDEX, COLUMN_TIME, COLUMN_OP, COLUMN_SKU, COLUMN_WAREHOUSE };
 
 static const struct table_column columns[] = {
     [COLUMN_LOG_INDEX] = {.name = "log_index"},
     [COLUMN_TIME] = {.name = "time"},
     [COLUMN_OP] = {.name = "op"}, /* which other exports don't have */
+    [COLUMN_SKU] = {.name = "sku", .optional = true},
+    [COLUMN_WAREHOUSE] = {.name = "warehouse", .optional = true},
     {.name = NULL},
 };
+
+static bool take_stock_level(const struct table_file *file, struct history_place *place,
+                             struct error *error)
+{
+    struct bytes sku;
+    int64_t warehouse;
+    if (table_file_column_name(file, COLUMN_SKU) == NULL ||
+        table_file_column_name(file, COLUMN_WAREHOUSE) == NULL) {
+        return true;
+    }
+    if (!table_file_id(file, COLUMN_SKU, &sku, error) ||
+        !table_file_number(file, COLUMN_WAREHOUSE, 1, UINT32_MAX, &warehouse, error)) {
+        return false;
+    }
+    snprintf(place->sku, sizeof place->sku, "%.*s", (int)sku.len, (const char *)sku.data);
+    place->warehouse = (uint32_t)warehouse;
+    return true;
+}
 
 static bool take_row(const struct table_file *file, struct history_place *place,
                      struct error *error)
@@ -29,14 +51,15 @@ static bool take_row(const struct table_file *file, struct history_place *place,
         return table_file_refuse(file, COLUMN_TIME, error, "%s", why.text);
     }
     if ((uint64_t)log_index > place->log_index) {
-        *place = (struct history_place){(uint64_t)log_index, time_ms};
+        *place = (struct history_place){.log_index = (uint64_t)log_index, .time_ms = time_ms};
+        return take_stock_level(file, place, error);
     }
     return true;
 }
 
 bool history_place_read(const char *path, struct history_place *place, struct error *error)
 {
-    const struct table_form form = {.guarded_ids = true};
+    const struct table_form form = {.exact_ids = true, .guarded_ids = true};
     struct table_file *file = table_file_open(path, columns, &form, error);
     enum table_outcome outcome = TABLE_FILE_FAILED;
     *place = (struct history_place){0};

@@ -54,6 +54,20 @@ static void note_stale(struct feed *feed, size_t item)
 
 /* ---- sending ---- */
 
+/* The same rows have the same positions in a sorted list. Ids that count up with the position
+ * compress well, and the nodes store and purge them in sequence. */
+static struct hash128 request_id_of(const struct feed *feed, size_t item, bool is_policy)
+{
+    const struct stock_row *row = &feed->list->rows[item];
+    uint64_t import = hash128_of(bytes_of_string(feed->id)).low;
+    if (feed->list->is_sorted && row->line != 0) {
+        return (struct hash128){.high = import, .low = 2 * (uint64_t)item + is_policy};
+    }
+    hf_stock_key key = stock_list_key(feed->list, item);
+    const uint64_t parts[] = {import, is_policy, key.warehouse, (uint64_t)row->as_of_ms};
+    return hash128_of_pair(bytes_of(parts, sizeof parts), bytes_of_string(key.sku));
+}
+
 static struct hash128 make(void *user, struct turn turn, hf_request *request)
 {
     const struct feed *feed = user;
@@ -72,9 +86,7 @@ static struct hash128 make(void *user, struct turn turn, hf_request *request)
         request->net_of_confirmed = feed->import->net_of_confirmed;
         request->net_of_unsellable = feed->import->net_of_unsellable;
     }
-    const uint64_t parts[] = {hash128_of(bytes_of_string(feed->id)).low, is_policy, key.warehouse,
-                              (uint64_t)row->as_of_ms};
-    return hash128_of_pair(bytes_of(parts, sizeof parts), bytes_of_string(key.sku));
+    return request_id_of(feed, turn.item, is_policy);
 }
 
 /* A replay has no correction, so a row whose first reply was lost counts as unchanged. */
@@ -146,6 +158,7 @@ static bool send_rows(struct feed *feed)
         .what = readable_words(count, "stock level", "stock levels"),
         .import_id = feed->id,
         .needs_replies = true,
+        .has_final_ids = true,
         .user = feed,
         .make = make,
         .settle = settle,

@@ -16,10 +16,8 @@
 #include "cli/completion.h"
 #include "output/readable.h"
 
-/* Calls under way at once: while one is applied, the next ones are on their way through the log.
- * An entry of a thousand commands is the heaviest that a node's loop applies by itself. */
-#define CALLS         4
-#define CALL_COMMANDS 1000
+/* Calls under way at once: while one is applied, the next ones are on their way through the log. */
+#define CALLS 4
 /* The pace of the progress line. */
 #define PROGRESS_MS 200
 
@@ -43,9 +41,9 @@ struct run {
 struct slot {
     struct run *run;
     size_t count;
-    struct turn turns[CALL_COMMANDS];
-    hf_request requests[CALL_COMMANDS];
-    char ids[CALL_COMMANDS][ID_BYTES];
+    struct turn turns[SENDING_CALL_COMMANDS];
+    hf_request requests[SENDING_CALL_COMMANDS];
+    char ids[SENDING_CALL_COMMANDS][ID_BYTES];
 };
 
 /* ---- filling a call ---- */
@@ -76,11 +74,12 @@ static void name_request(char id[ID_BYTES], struct hash128 meaning, uint32_t try
 }
 
 /* The import may have a name of its own: then the same file under another one is another import. */
-static struct hash128 meaning_of(const struct verb *verb, struct hash128 meaning)
+static struct hash128 meaning_of(const struct sending *sending, struct hash128 meaning)
 {
-    return verb->request_id == NULL ? meaning
-                                    : hash128_of_pair(bytes_of_string(verb->request_id),
-                                                      bytes_of(&meaning, sizeof meaning));
+    const char *name = sending->verb->request_id;
+    return name == NULL || sending->has_final_ids
+               ? meaning
+               : hash128_of_pair(bytes_of_string(name), bytes_of(&meaning, sizeof meaning));
 }
 
 static bool fill(struct slot *slot)
@@ -89,7 +88,7 @@ static bool fill(struct slot *slot)
     struct call_room room = {0};
     struct turn turn;
     slot->count = 0;
-    while (slot->count < CALL_COMMANDS && take_turn(slot->run, &turn)) {
+    while (slot->count < SENDING_CALL_COMMANDS && take_turn(slot->run, &turn)) {
         hf_request *request = &slot->requests[slot->count];
         *request = (hf_request)HF_REQUEST(HF_SET_STOCK);
         struct hash128 meaning = sending->make(sending->user, turn, request);
@@ -100,11 +99,11 @@ static bool fill(struct slot *slot)
         if (sending->is_probe) {
             request->command.requested_at_ms = PROBE_TIME_MS;
         }
-        if (!call_room_take(&room, &request->command, CALL_COMMANDS)) {
+        if (!call_room_take(&room, &request->command, SENDING_CALL_COMMANDS)) {
             give_back(slot->run, turn);
             break;
         }
-        name_request(slot->ids[slot->count], meaning_of(sending->verb, meaning), turn.try);
+        name_request(slot->ids[slot->count], meaning_of(sending, meaning), turn.try);
         request->command.request_id = slot->ids[slot->count];
         slot->turns[slot->count++] = turn;
     }

@@ -22,6 +22,8 @@ struct turn {
 };
 /* More refusals of one command than a day will have kept. */
 #define SENDING_TRIES_MOST 100
+/* An entry of a thousand commands is the heaviest that a node's loop applies by itself. */
+#define SENDING_CALL_COMMANDS 1000
 
 struct sending {
     struct verb *verb;
@@ -29,6 +31,7 @@ struct sending {
     const char *what;      /* so many "stocks" */
     const char *import_id; /* for its SetStock and SetPolicy commands; NULL: none */
     bool needs_replies;
+    bool has_final_ids; /* what `make` returns already depends on --request-id */
     /* Only asks what became of each command earlier: it is dated too far back to be executed, so
      * its result is a replay, or else HF_REQUEST_EXPIRED. Nothing is asked without permission. */
     bool is_probe;

@@ -407,8 +407,12 @@ static bool foresee_all(void *user, size_t first, const hf_stock_list *levels)
 static bool check_version(struct stocks_import *run)
 {
     const struct stock_row *first_set = NULL;
-    for (size_t i = 0; i < stock_list_count(&run->list) && first_set == NULL; i++) {
-        first_set = import_policy_is_set(run->list.rows[i].policy) ? &run->list.rows[i] : NULL;
+    for (size_t i = 0; i < stock_list_count(&run->list); i++) {
+        const struct stock_row *row = &run->list.rows[i];
+        if (import_policy_is_set(row->policy) &&
+            (first_set == NULL || row->line < first_set->line)) {
+            first_set = row;
+        }
     }
     unsigned version = import_ledger_version(run->import->verb, IMPORT_ID_VERSION);
     import_id_make(run->import, run->list.content, run->id_text);

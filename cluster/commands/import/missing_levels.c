@@ -57,10 +57,14 @@ static bool visit_all(struct search *search)
     struct verb *verb = search->import->verb;
     struct pages pages = pages_of(verb, NULL);
     bool is_complete = false;
+    hf_stock_filter filter = HF_STOCK_FILTER;
+    if (search->warehouses.count == 1) { /* one store's feed need not read the whole chain */
+        filter.warehouse = stock_keys_at(&search->warehouses, 0).warehouse;
+    }
     while (pages_next(&pages)) {
         hf_stock_list *page;
-        hf_verdict verdict =
-            VERB_CALL(verb, hf_list_stock(verb->client, LIMIT_PAGE_ROWS, pages.token, NULL, &page));
+        hf_verdict verdict = VERB_CALL(
+            verb, hf_find_stock(verb->client, &filter, LIMIT_PAGE_ROWS, pages.token, NULL, &page));
         is_complete = pages_take(&pages, verdict, page);
         for (size_t i = 0; is_complete && i < page->count; i++) {
             visit(search, hf_stock_message_at(page, i));

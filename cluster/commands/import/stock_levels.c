@@ -1,14 +1,66 @@
 /*
- * stock_levels.c - the rows of a stock list as stock levels: their names in messages, and their
- * state in the ledger. See stock_list.h.
+ * stock_levels.c - the rows of a stock list as stock levels: their order, their names in
+ * messages, and their state in the ledger. See stock_list.h.
  */
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "import_send.h"
 #include "output/table.h"
 #include "stock_list.h"
+
+struct sort_key {
+    const char *sku;
+    uint32_t warehouse;
+    uint32_t row;
+};
+
+static int compare_sort_keys(const void *left, const void *right)
+{
+    const struct sort_key *a = left;
+    const struct sort_key *b = right;
+    int order = strcmp(a->sku, b->sku);
+    return order != 0 ? order : (a->warehouse > b->warehouse) - (a->warehouse < b->warehouse);
+}
+
+/* Moves row order[i].row to position i, cycle by cycle, so that no second array is needed. */
+static void permute(struct stock_row *rows, struct sort_key *order, uint32_t count)
+{
+    for (uint32_t start = 0; start < count; start++) {
+        const struct stock_row first = rows[start];
+        for (uint32_t at = start; order[at].row != at;) {
+            uint32_t from = order[at].row;
+            rows[at] = from == start ? first : rows[from];
+            order[at].row = at;
+            at = from;
+        }
+    }
+}
+
+void stock_list_sort(struct stock_list *list)
+{
+    uint32_t count = list->keys.count;
+    if (count <= SENDING_CALL_COMMANDS) {
+        return;
+    }
+    struct sort_key *order = memory_alloc(count * sizeof *order);
+    for (uint32_t row = 0; row < count; row++) {
+        hf_stock_key key = stock_list_key(list, row);
+        order[row] = (struct sort_key){key.sku, key.warehouse, row};
+    }
+    qsort(order, count, sizeof *order, compare_sort_keys);
+    struct id_table sorted = {0};
+    for (uint32_t i = 0; i < count; i++) {
+        id_table_add(&sorted, bytes_of_string(id_table_text(&list->keys, order[i].row)));
+    }
+    id_table_free(&list->keys);
+    list->keys = sorted;
+    permute(list->rows, order, count);
+    list->is_sorted = true;
+    free(order);
+}
 
 void stock_list_complain(const struct stock_list *list, const struct import *import,
                          struct complaints *complaints, size_t row, const char *format, ...)

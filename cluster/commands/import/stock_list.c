@@ -515,6 +515,7 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
         stock_list_free(list);
     } else {
         report(&reader);
+        stock_list_sort(list);
     }
     held_units_free(&held);
     free(reader.locations);

@@ -29,6 +29,7 @@ struct stock_list {
     struct stock_row *rows;
     size_t capacity;
     bool is_feed;
+    bool is_sorted;             /* the file's rows are, by stock_list_sort */
     struct id_table skus;       /* with --zero-missing: those in any row, even a skipped one */
     uint64_t unidentified_line; /* likewise: a skipped row that may be of any SKU; 0: none */
     uint64_t left_out;          /* rows of the file that were skipped */
@@ -51,6 +52,9 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
 void stock_list_add(struct stock_list *list, struct bytes sku, uint32_t warehouse,
                     const struct stock_row *row);
 void stock_list_free(struct stock_list *list);
+/* Sorts a list that takes more than one call into the ledger's order: by SKU, then warehouse. The
+ * nodes then read and write their files in sequence. */
+void stock_list_sort(struct stock_list *list);
 
 /* Marks and retires the levels that the import has created. False: an error was reported. */
 bool restore_conditions(const struct import *import, const struct stock_list *list,

@@ -135,6 +135,7 @@ struct oldest {
     struct buffer *record; /* empty: there is none */
     struct ledger_position last;
     bool is_only;
+    bool has_summary; /* set by weigh */
     bool damaged;
 };
 
@@ -165,8 +166,8 @@ static void find_oldest(struct ledger *ledger, struct oldest *oldest)
 }
 
 /* How many rows it names, one more for itself, and when the last one was written. */
-static bool weigh(struct ledger *ledger, const struct oldest *oldest, uint32_t *count,
-                  int64_t *time_ms, struct error *error)
+static bool weigh(struct ledger *ledger, struct oldest *oldest, uint32_t *count, int64_t *time_ms,
+                  struct error *error)
 {
     struct change_reader reader = change_reader_of(buffer_bytes(oldest->record));
     struct change change;
@@ -177,6 +178,11 @@ static bool weigh(struct ledger *ledger, const struct oldest *oldest, uint32_t *
     }
     if (!reader_finished(&reader.in) || *count == 1) {
         return ledger_contradiction(error, "the oldest changes are damaged");
+    }
+    oldest->has_summary = reader.has_summary;
+    if (reader.has_summary) {
+        *time_ms = reader.summary.last_ms;
+        return true;
     }
     if (!ledger_load_change(ledger, &change, &row, error)) {
         return false;
@@ -190,17 +196,16 @@ static void remove_oldest(struct ledger *ledger, const struct oldest *oldest)
     struct change_reader reader = change_reader_of(buffer_bytes(oldest->record));
     struct change change;
     struct ledger_key key;
-    struct bytes row;
     while (ledger_read_change(&reader, &change)) {
+        struct hash128 hash =
+            oldest->has_summary ? (struct hash128){0} : ledger_hash_change(ledger, &change);
         ledger_key_history(&key, change.sku, change.warehouse, change.at.index, change.at.sub);
-        if (!ledger_get(ledger, &key, &row)) {
-            ledger_inconsistent(ledger, "a change to be purged has no history row");
-            return;
-        }
-        ledger_remove(ledger, &key, ledger_record_hash(&key, row));
+        ledger_remove(ledger, &key, hash);
     }
+    /* A summary's rows leave the digest together with their record. */
     ledger_key_changes(&key, oldest->last.index, oldest->last.sub);
-    ledger_remove(ledger, &key, ledger_record_hash(&key, buffer_bytes(oldest->record)));
+    struct hash128 hash = ledger_record_hash(&key, buffer_bytes(oldest->record));
+    ledger_remove(ledger, &key, hash128_add(hash, reader.summary.rows_hash));
 }
 
 /* Purges at least one record if one is due, and more while `left` rows allow. Returns whether it

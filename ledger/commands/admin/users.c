@@ -13,7 +13,9 @@
 
 #include <assert.h>
 
+#include "base/codec.h"
 #include "commands/command.h"
+#include "ledger/timeline.h"
 #include "records/store_access.h"
 
 #define DAY_MS INT64_C(86400000)
@@ -233,4 +235,34 @@ void ledger_execute_remove_token(struct ledger *ledger, const struct ledger_comm
         drop_token(ledger, &user->record, find_token(&user->record, command->token_hash));
         save_user(ledger, command, user);
     }
+}
+
+/* ---- a restored state ---- */
+
+static bool note_name(void *context, struct bytes key, struct bytes value)
+{
+    (void)value;
+    write_bytes16(context, key);
+    return true;
+}
+
+bool ledger_drop_tokens(struct ledger *ledger, struct error *error)
+{
+    struct buffer names = {0};
+    ledger_scan(ledger, LEDGER_KIND_USER, bytes_of(NULL, 0), bytes_of(NULL, 0), note_name, &names);
+    for (struct reader in = reader_of(buffer_bytes(&names)); !reader_finished(&in);) {
+        struct user_slot *user = ledger_load_user(ledger, read_bytes16(&in));
+        if (!user->found || user->record.token_count == 0) {
+            continue;
+        }
+        while (user->record.token_count > 0) {
+            drop_token(ledger, &user->record, user->record.token_count - 1);
+        }
+        struct buffer *encoded = ledger_value(ledger);
+        user_record_encode(encoded, &user->record);
+        ledger_put(ledger, &user->key, &user->hash, buffer_bytes(encoded), NULL);
+        ledger_store_digest(ledger);
+    }
+    buffer_free(&names);
+    return ledger_take_error(ledger, error);
 }

@@ -58,9 +58,10 @@ bool ledger_load_disabled(struct ledger *ledger, struct error *error)
 bool ledger_is_disabled(struct ledger *ledger, uint32_t warehouse)
 {
     struct ledger_key row;
-    struct bytes value;
     return ledger->has_disabled_warehouse &&
-           ledger_get(ledger, ledger_key_warehouse(&row, LEDGER_KIND_DISABLED, warehouse), &value);
+           key_cache_has_prefix(
+               ledger, &ledger->disabled_keys, LEDGER_KIND_DISABLED,
+               ledger_key_bytes(ledger_key_warehouse(&row, LEDGER_KIND_DISABLED, warehouse)));
 }
 
 static void set_enabled(struct ledger *ledger, const struct ledger_command *command, bool enabled)
@@ -69,6 +70,7 @@ static void set_enabled(struct ledger *ledger, const struct ledger_command *comm
     struct ledger_key row;
     ledger_key_warehouse(&row, LEDGER_KIND_DISABLED, warehouse);
     (enabled ? ledger_remove_row : ledger_put_row)(ledger, &row);
+    key_cache_invalidate(&ledger->disabled_keys);
     ledger->has_disabled_warehouse = !enabled || ledger_has_any(ledger, LEDGER_KIND_DISABLED);
     if (ledger_version(ledger) >= LEDGER_VERSION_SHELF) {
         ledger_record_warehouse(ledger, warehouse, enabled, command);

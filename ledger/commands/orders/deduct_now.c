@@ -119,8 +119,7 @@ static void apply(struct order_context *sale, struct order_request request)
                                       &change);
         }
     }
-    ledger_schedule_purge(ledger, LEDGER_KIND_ORDER, order->id, order->record.purge_ms);
-    ledger_save_order(ledger, order);
+    ledger_save_closed_order(ledger, order);
 }
 
 void ledger_execute_deduct_now(struct ledger *ledger, const struct ledger_command *command,

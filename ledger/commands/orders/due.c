@@ -29,11 +29,12 @@
 #include "commands/shared_ids.h"
 #include "commands/stock/adjustments.h"
 #include "commands/stock/imports.h"
+#include "records/purge_row.h"
 #include "records/store_access.h"
 
-/* The keys of the first rows that lie before `now`. */
+/* The first rows that lie before `now`. */
 struct due_scan {
-    struct buffer *keys; /* each with its length */
+    struct buffer *keys; /* each followed by its value; both with their lengths */
     int64_t now_ms;
     uint64_t latest_ms; /* that a valid key can have */
     uint32_t limit;
@@ -47,8 +48,7 @@ static bool due_scan_visit(void *context, struct bytes key, struct bytes value)
     struct due_scan *scan = context;
     struct reader in = reader_of(key);
     uint64_t when = read_u64_be(&in);
-    (void)value;
-    if (in.failed || when > scan->latest_ms) {
+    if (in.failed || when > scan->latest_ms || value.len > UINT16_MAX) {
         scan->damaged = true;
         return false;
     }
@@ -57,6 +57,7 @@ static bool due_scan_visit(void *context, struct bytes key, struct bytes value)
         return false;
     }
     write_bytes16(scan->keys, key);
+    write_bytes16(scan->keys, value);
     scan->count++;
     return true;
 }
@@ -144,6 +145,7 @@ static void sweep_expiry(struct ledger *ledger, uint32_t order_limit, uint64_t l
     uint64_t lines = 0;
     while (reader_left(&keys) > 0) {
         struct order_slot *order = load_due_order(ledger, read_bytes16(&keys));
+        (void)read_bytes16(&keys);
         if (order == NULL) {
             return;
         }
@@ -231,6 +233,24 @@ static void trim_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind
     ledger_remove_row(ledger, &key);
 }
 
+/* The same for an order, by the summary in its purge row. False if the row has none. */
+static bool trim_summarized_order(struct ledger *ledger, int64_t when_ms, struct bytes id,
+                                  struct bytes row, int64_t *bytes_left)
+{
+    struct ledger_key key;
+    struct order_summary summary;
+    if (!order_summary_decode(row, &summary)) {
+        return false;
+    }
+    *bytes_left -= summary.bytes;
+    if (*bytes_left >= 0) {
+        ledger_remove(ledger, ledger_key_order(&key, id), summary.hash);
+        ledger_key_purge(&key, when_ms, LEDGER_KIND_ORDER, id);
+        ledger_remove(ledger, &key, ledger_record_hash(&key, row));
+    }
+    return true;
+}
+
 static void end_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind kind,
                        struct bytes id, int64_t *bytes_left)
 {
@@ -270,7 +290,11 @@ static void sweep_purge(struct ledger *ledger, uint32_t limit, int64_t byte_limi
             ledger_inconsistent(ledger, "invalid purge key");
             return;
         }
-        end_record(ledger, when_ms, kind, id, &byte_limit);
+        struct bytes row = read_bytes16(&keys);
+        if (kind != LEDGER_KIND_ORDER ||
+            !trim_summarized_order(ledger, when_ms, id, row, &byte_limit)) {
+            end_record(ledger, when_ms, kind, id, &byte_limit);
+        }
         if (byte_limit < 0) {
             scan.next_ms = when_ms;
             break;

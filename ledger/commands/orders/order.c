@@ -18,6 +18,7 @@
 #include "commands/command_lines.h"
 #include "commands/orders/backorder.h"
 #include "commands/stock/stock.h"
+#include "records/purge_row.h"
 #include "records/store_access.h"
 
 static struct order_slot *empty_order(struct ledger *ledger, struct order_slot *order,
@@ -126,7 +127,23 @@ void ledger_note_order_time(struct ledger *ledger, struct bytes id, int64_t time
 
 /* ---- saving, closing ---- */
 
-void ledger_save_order(struct ledger *ledger, struct order_slot *order)
+static void remove_purge_row(struct ledger *ledger, const struct order_slot *order)
+{
+    struct ledger_key row;
+    struct bytes value;
+    ledger_key_purge(&row, order->record.purge_ms, LEDGER_KIND_ORDER, order->id);
+    if (ledger->clock.ledger_version < LEDGER_VERSION_SHELF) {
+        ledger_remove_row(ledger, &row);
+    } else if (ledger_get(ledger, &row, &value)) {
+        ledger_remove(ledger, &row, ledger_record_hash(&row, value));
+    } else {
+        ledger_inconsistent(ledger, "closed order %.*s has no purge row", (int)order->id.len,
+                            (const char *)order->id.data);
+    }
+}
+
+/* Returns the size of the record. */
+static uint32_t store_order(struct ledger *ledger, struct order_slot *order)
 {
     /* History rows from the time of creation or closing are found without a note. */
     int64_t now_ms = ledger_now_ms(ledger);
@@ -141,6 +158,34 @@ void ledger_save_order(struct ledger *ledger, struct order_slot *order)
     order_record_encode(value, &order->record);
     ledger_put(ledger, &key, order->found ? &order->hash : NULL, buffer_bytes(value), &order->hash);
     order->found = true;
+    return (uint32_t)value->len;
+}
+
+static struct bytes summary_of(struct ledger *ledger, const struct order_slot *order,
+                               uint32_t bytes)
+{
+    struct buffer *value = ledger_value(ledger);
+    order_summary_encode(value, (struct order_summary){order->hash, bytes});
+    return buffer_bytes(value);
+}
+
+void ledger_save_order(struct ledger *ledger, struct order_slot *order)
+{
+    uint32_t bytes = store_order(ledger, order);
+    if (order->record.purge_ms != 0 && ledger->clock.ledger_version >= LEDGER_VERSION_SHELF) {
+        struct ledger_key row;
+        ledger_key_purge(&row, order->record.purge_ms, LEDGER_KIND_ORDER, order->id);
+        ledger_overwrite(ledger, &row, summary_of(ledger, order, bytes));
+    }
+}
+
+void ledger_save_closed_order(struct ledger *ledger, struct order_slot *order)
+{
+    uint32_t bytes = store_order(ledger, order);
+    struct bytes row = ledger->clock.ledger_version >= LEDGER_VERSION_SHELF
+                           ? summary_of(ledger, order, bytes)
+                           : bytes_of(ledger_row_mark, sizeof ledger_row_mark);
+    ledger_schedule_purge_with(ledger, LEDGER_KIND_ORDER, order->id, order->record.purge_ms, row);
 }
 
 void ledger_leave_tombstone(struct ledger *ledger, struct order_slot *order,
@@ -157,8 +202,7 @@ void ledger_leave_tombstone(struct ledger *ledger, struct order_slot *order,
         .actor = command->actor,
         .reason = command->reason,
     };
-    ledger_schedule_purge(ledger, LEDGER_KIND_ORDER, order->id, order->record.purge_ms);
-    ledger_save_order(ledger, order);
+    ledger_save_closed_order(ledger, order);
 }
 
 void ledger_give_back_open(struct ledger *ledger, struct order_slot *order,
@@ -218,8 +262,7 @@ void ledger_open_order(struct ledger *ledger, struct order_slot *order, int64_t 
     struct ledger_key row;
     assert(record->state != ORDER_ACTIVE && record->replaced_by.len == 0);
     if (order->found) {
-        ledger_key_purge(&row, record->purge_ms, LEDGER_KIND_ORDER, order->id);
-        ledger_remove_row(ledger, &row);
+        remove_purge_row(ledger, order);
         note_time(order, record->closed_ms);
         record->closed_ms = 0;
         record->purge_ms = 0;
@@ -265,13 +308,13 @@ static void close_order(struct ledger *ledger, struct order_slot *order, enum or
         forget_releases(order);
     }
     /* An order that is closed already closes again when expired units are reacquired. */
-    struct ledger_key row;
     if (record->state == ORDER_ACTIVE) {
+        struct ledger_key row;
         ledger_key_expiry(&row, record->expires_hold_ms, order->id);
+        ledger_remove_row(ledger, &row);
     } else {
-        ledger_key_purge(&row, record->purge_ms, LEDGER_KIND_ORDER, order->id);
+        remove_purge_row(ledger, order);
     }
-    ledger_remove_row(ledger, &row);
     if (record->confirmed_ms != 0) {
         note_confirmed_row(ledger, record->confirmed_ms);
     }
@@ -285,17 +328,17 @@ static void close_order(struct ledger *ledger, struct order_slot *order, enum or
     record->state = act;
     record->closed_ms = ledger_now_ms(ledger);
     record->purge_ms = record->closed_ms + ledger->settings.order_retention;
-    ledger_schedule_purge(ledger, LEDGER_KIND_ORDER, order->id, record->purge_ms);
+    ledger_save_closed_order(ledger, order);
 }
 
 void ledger_settle_order(struct ledger *ledger, struct order_slot *order, enum order_state act)
 {
     if (ledger_order_has_units(&order->record, order_line_open)) {
         forget_releases(order);
+        ledger_save_order(ledger, order);
     } else {
         close_order(ledger, order, act);
     }
-    ledger_save_order(ledger, order);
 }
 
 void ledger_prolong_order(struct ledger *ledger, struct order_slot *order, int64_t expires_hold_ms)

@@ -36,6 +36,8 @@ static inline struct order_context ledger_order_context(struct ledger *ledger,
 }
 
 void ledger_save_order(struct ledger *ledger, struct order_slot *order);
+/* The same for an order that has just been closed; also schedules its purge. */
+void ledger_save_closed_order(struct ledger *ledger, struct order_slot *order);
 /* Saves the order. If no unit is open any longer, closes it first with the state `act`. */
 void ledger_settle_order(struct ledger *ledger, struct order_slot *order, enum order_state act);
 /* Saves an unknown order as released, so that a Reserve that arrives late holds nothing. */

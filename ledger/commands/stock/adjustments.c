@@ -178,6 +178,7 @@ void ledger_add_pending(struct ledger *ledger, const struct ledger_command *comm
         record.import_id = command->import_id;
         ledger_put_row(ledger,
                        ledger_key_pending(&key, record.sku, record.warehouse, result->adjustment));
+        key_cache_invalidate(&ledger->pending_keys);
     }
     ledger_key_adjustment(&key, result->adjustment);
     struct buffer *value = ledger_value(ledger);
@@ -321,7 +322,9 @@ void ledger_supersede_pending(struct ledger *ledger, struct level level, int64_t
     struct buffer numbers = {0};
     struct ledger_key first;
     struct ledger_key end;
-    if (load_totals(ledger).record.waiting == 0) {
+    if (!key_cache_has_prefix(
+            ledger, &ledger->pending_keys, LEDGER_KIND_PENDING,
+            ledger_key_bytes(ledger_key_stock(&first, level.sku, level.warehouse)))) {
         return;
     }
     ledger_key_pending(&first, level.sku, level.warehouse, 0);

@@ -19,13 +19,29 @@ void import_set_next(struct import_slot *import, struct bytes key)
     import->record.next = ledger_key_bytes(ledger_key_of(&import->next, LEDGER_KIND_IMPORT, key));
 }
 
+static bool get_import(struct ledger *ledger, int64_t tag, const struct ledger_key *key,
+                       struct bytes *value)
+{
+    if (ledger->cached_import.tag != tag) {
+        buffer_clear(&ledger->cached_import.value);
+        ledger->cached_import.found = ledger_get(ledger, key, value);
+        if (ledger->cached_import.found) {
+            buffer_append_bytes(&ledger->cached_import.value, *value);
+        }
+        ledger->cached_import.tag = ledger_failed(ledger) ? 0 : tag;
+    }
+    *value = buffer_bytes(&ledger->cached_import.value);
+    return ledger->cached_import.found;
+}
+
 void ledger_load_import(struct ledger *ledger, int64_t tag, struct import_slot *import)
 {
     struct ledger_key key;
     struct bytes value;
+    assert(tag != 0);
     import->tag = tag;
     import->record = (struct import_record){0};
-    import->found = ledger_get(ledger, ledger_key_import(&key, tag), &value) &&
+    import->found = get_import(ledger, tag, ledger_key_import(&key, tag), &value) &&
                     import_record_decode(value, &import->record, &ledger->error);
     if (import->found) {
         import->hash = ledger_record_hash(&key, value);
@@ -41,6 +57,7 @@ void ledger_save_import(struct ledger *ledger, struct import_slot *import)
     ledger_put(ledger, ledger_key_import(&key, import->tag), import->found ? &import->hash : NULL,
                buffer_bytes(value), &import->hash);
     import->found = true;
+    ledger->cached_import.tag = 0;
 }
 
 struct imported_level_slot ledger_load_imported(struct ledger *ledger, int64_t tag,
@@ -50,6 +67,7 @@ struct imported_level_slot ledger_load_imported(struct ledger *ledger, int64_t t
     struct ledger_key key;
     struct bytes value;
     slot.found =
+        level.slot->found &&
         ledger_get(ledger, ledger_key_imported(&key, tag, level.sku, level.warehouse), &value) &&
         imported_level_decode(value, &slot.record, &ledger->error);
     if (slot.found) {
@@ -81,23 +99,23 @@ static void save_imported(struct ledger *ledger, int64_t tag, struct level level
                slot->found ? &slot->hash : NULL, buffer_bytes(value), NULL);
 }
 
-struct key_list {
-    struct buffer *keys;
+struct record_list {
+    struct buffer *records;
     uint32_t left;
 };
 
-static bool note_key(void *context, struct bytes key, struct bytes value)
+static bool note_record(void *context, struct bytes key, struct bytes value)
 {
-    struct key_list *list = context;
-    (void)value;
-    write_bytes16(list->keys, key);
+    struct record_list *list = context;
+    write_bytes16(list->records, key);
+    write_bytes32(list->records, value);
     return --list->left > 0;
 }
 
 uint32_t ledger_list_imported(struct ledger *ledger, const struct import_slot *import,
-                              uint32_t count, struct buffer *keys)
+                              uint32_t count, struct buffer *records)
 {
-    struct key_list list = {keys, count};
+    struct record_list list = {records, count};
     struct ledger_key first;
     struct ledger_key end;
     assert(count > 0);
@@ -105,7 +123,7 @@ uint32_t ledger_list_imported(struct ledger *ledger, const struct import_slot *i
     ledger_key_imported_bound(&end, import->tag, true);
     ledger_scan(ledger, LEDGER_KIND_IMPORT,
                 import->record.next.len != 0 ? import->record.next : ledger_key_bytes(&first),
-                ledger_key_bytes(&end), note_key, &list);
+                ledger_key_bytes(&end), note_record, &list);
     return count - list.left;
 }
 
@@ -120,14 +138,6 @@ struct import_record ledger_import_of(struct ledger *ledger, const struct ledger
     ledger_load_import(ledger, import_tag(command->import_id), &import);
     import.record.next = bytes_of(NULL, 0);
     return import.record;
-}
-
-bool ledger_feed_row_is_known(struct ledger *ledger, const struct ledger_command *command,
-                              struct level level)
-{
-    struct imported_level_slot slot =
-        ledger_load_imported(ledger, import_tag(command->import_id), level);
-    return slot.record.as_of_ms == command->as_of_ms && slot.record.quantity == command->quantity;
 }
 
 /* A feed every few minutes would pile up records of rows that changed nothing. The next, newer
@@ -150,10 +160,10 @@ static void forget_unchanged(struct ledger *ledger, struct level level,
 }
 
 void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_command *command,
-                                struct level level, const struct observation *observation)
+                                struct level level, const struct observation *observation,
+                                struct imported_level_slot slot)
 {
     const struct stock_record *stock = &level.slot->record;
-    struct imported_level_slot slot = ledger_load_imported(ledger, observation->import, level);
     struct imported_level *imported = &slot.record;
     forget_unchanged(ledger, level, observation);
     if ((imported->flags & IMPORTED_STOCK) == 0 || stock->observed.import != observation->import) {
@@ -226,8 +236,7 @@ void ledger_purge_import(struct ledger *ledger, int64_t when_ms, struct bytes id
 {
     struct import_slot import = {0};
     struct ledger_key key;
-    struct buffer keys = {0};
-    struct bytes value;
+    struct buffer records = {0};
     int64_t tag;
     if (ledger_key_read_import(id, &tag)) {
         ledger_load_import(ledger, tag, &import);
@@ -240,19 +249,18 @@ void ledger_purge_import(struct ledger *ledger, int64_t when_ms, struct bytes id
         import.record.is_purging = true;
         import.record.next = bytes_of(NULL, 0);
     }
-    uint32_t levels = ledger_list_imported(ledger, &import, LIMIT_PURGED_IMPORT_LEVELS + 1, &keys);
+    uint32_t levels =
+        ledger_list_imported(ledger, &import, LIMIT_PURGED_IMPORT_LEVELS + 1, &records);
     *bytes_left -= (1 + (int64_t)levels) * IMPORTED_LEVEL_BYTES;
     if (*bytes_left < 0) {
-        buffer_free(&keys);
+        buffer_free(&records);
         return;
     }
-    struct reader in = reader_of(buffer_bytes(&keys));
+    struct reader in = reader_of(buffer_bytes(&records));
     for (uint32_t i = 0; i < LIMIT_PURGED_IMPORT_LEVELS && reader_left(&in) > 0; i++) {
         ledger_touch(ledger, 1);
-        if (ledger_get(ledger, ledger_key_of(&key, LEDGER_KIND_IMPORT, read_bytes16(&in)),
-                       &value)) {
-            ledger_remove(ledger, &key, ledger_record_hash(&key, value));
-        }
+        ledger_key_of(&key, LEDGER_KIND_IMPORT, read_bytes16(&in));
+        ledger_remove(ledger, &key, ledger_record_hash(&key, read_bytes32(&in)));
     }
     if (reader_left(&in) > 0) {
         import_set_next(&import, read_bytes16(&in));
@@ -260,7 +268,8 @@ void ledger_purge_import(struct ledger *ledger, int64_t when_ms, struct bytes id
         *bytes_left = -1;
     } else {
         ledger_remove(ledger, ledger_key_import(&key, import.tag), import.hash);
+        ledger->cached_import.tag = 0;
         ledger_remove_row(ledger, ledger_key_purge(&key, when_ms, LEDGER_KIND_IMPORT, id));
     }
-    buffer_free(&keys);
+    buffer_free(&records);
 }

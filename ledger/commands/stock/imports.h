@@ -29,23 +29,23 @@ int64_t import_tag(struct bytes import_id);
 
 void ledger_load_import(struct ledger *ledger, int64_t tag, struct import_slot *import);
 void ledger_save_import(struct ledger *ledger, struct import_slot *import);
+/* The level's slot must be loaded: a stock level that does not exist has no such record. */
 struct imported_level_slot ledger_load_imported(struct ledger *ledger, int64_t tag,
                                                 struct level level);
-/* Appends to `keys` those of the import's next level records, each with its length. Returns their
- * number. */
+/* Appends the import's next level records to `records`, each as a key (bytes16) and a value
+ * (bytes32). Returns their number. */
 uint32_t ledger_list_imported(struct ledger *ledger, const struct import_slot *import,
-                              uint32_t count, struct buffer *keys);
+                              uint32_t count, struct buffer *records);
 /* Makes the level record with this key the import's next one. */
 void import_set_next(struct import_slot *import, struct bytes key);
 
 /* The state of the command's import, without `next`; all 0 if there is none. */
 struct import_record ledger_import_of(struct ledger *ledger, const struct ledger_command *command);
-/* Whether this feed row has been applied before. */
-bool ledger_feed_row_is_known(struct ledger *ledger, const struct ledger_command *command,
-                              struct level level);
-/* Call these before the command changes the stock level. The second one also updates its tags. */
+/* Call these before the command changes the stock level. `slot` is what the import has recorded of
+ * it so far. The second one also updates its tags. */
 void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_command *command,
-                                struct level level, const struct observation *observation);
+                                struct level level, const struct observation *observation,
+                                struct imported_level_slot slot);
 void ledger_note_imported_policy(struct ledger *ledger, const struct ledger_command *command,
                                  struct level level);
 

@@ -85,8 +85,9 @@ static inline void write_history(struct ledger *ledger, struct bytes sku, uint32
     ledger_key_history(&key, sku, warehouse, ledger->index, ledger->sub);
     struct buffer *value = ledger_value(ledger);
     history_record_encode(value, row);
-    ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL);
-    ledger_note_change(ledger, sku, warehouse);
+    struct hash128 hash;
+    ledger_put(ledger, &key, NULL, buffer_bytes(value), &hash);
+    ledger_note_change(ledger, sku, warehouse, hash);
 }
 
 void ledger_note_counted(const struct ledger *ledger, struct stock_slot *slot, bool changes)

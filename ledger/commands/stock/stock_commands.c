@@ -20,8 +20,9 @@ struct stock_command {
     struct ledger_result *result;
     uint32_t warehouse;
     struct stock_slot stock;
-    int64_t change;                 /* of on_hand */
-    struct observation observation; /* of a SetStock */
+    int64_t change;                      /* of on_hand */
+    struct observation observation;      /* of a SetStock */
+    struct imported_level_slot imported; /* of a SetStock that belongs to an import */
 };
 
 static void begin(struct stock_command *context, struct ledger *ledger,
@@ -90,6 +91,12 @@ static bool is_below_reserved(const struct stock_command *set)
            !set->command->force && set->command->as_of_ms == 0;
 }
 
+static bool is_known_feed_row(const struct stock_command *set)
+{
+    return set->imported.record.as_of_ms == set->command->as_of_ms &&
+           set->imported.record.quantity == set->command->quantity;
+}
+
 /* `approved` is the observation of a pending adjustment, or NULL. */
 static enum ledger_verdict check_set(struct stock_command *set, const struct observation *approved)
 {
@@ -107,8 +114,10 @@ static enum ledger_verdict check_set(struct stock_command *set, const struct obs
     if (ledger_import_of(ledger, command).is_undone) {
         return LEDGER_IMPORT_UNDONE;
     }
-    if (observation->is_feed && approved == NULL &&
-        ledger_feed_row_is_known(ledger, command, level_of(set))) {
+    if (observation->import != 0) {
+        set->imported = ledger_load_imported(ledger, observation->import, level_of(set));
+    }
+    if (observation->is_feed && approved == NULL && is_known_feed_row(set)) {
         set->result->replayed = true;
         return LEDGER_OK;
     }
@@ -140,7 +149,8 @@ static void apply_set(struct stock_command *set)
     struct ledger *ledger = set->ledger;
     struct stock_slot *stock = &set->stock;
     if (set->observation.import != 0) {
-        ledger_note_imported_stock(ledger, set->command, level_of(set), &set->observation);
+        ledger_note_imported_stock(ledger, set->command, level_of(set), &set->observation,
+                                   set->imported);
     }
     if (stock->record.retired && !set->observation.is_feed) {
         const struct stock_record before = stock->record;

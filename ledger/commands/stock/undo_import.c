@@ -27,8 +27,11 @@ static bool load_undone(struct ledger *ledger, int64_t tag, struct level level, 
         return false;
     }
     ledger_load_import(ledger, tag, &import);
+    if (!import.record.is_undone) {
+        return false;
+    }
     *imported = ledger_load_imported(ledger, tag, level).record;
-    return import.record.is_undone && (imported->flags & flag) != 0;
+    return (imported->flags & flag) != 0;
 }
 
 static void restore_policies(struct undo *undo, struct level level,
@@ -123,7 +126,7 @@ static void save_edits(struct undo *undo, struct level level, const struct stock
     }
 }
 
-static void undo_level(struct undo *undo, struct bytes key)
+static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
 {
     struct ledger *ledger = undo->ledger;
     struct stock_slot slot = {0};
@@ -138,7 +141,10 @@ static void undo_level(struct undo *undo, struct bytes key)
         return;
     }
     const struct stock_record before = slot.record;
-    const struct imported_level imported = ledger_load_imported(ledger, tag, level).record;
+    struct imported_level imported;
+    if (!imported_level_decode(value, &imported, &ledger->error)) {
+        return;
+    }
     struct stock_change correction = {
         .op = HISTORY_CORRECTION, .command = undo->command, .occurred_ms = ledger_now_ms(ledger)};
     enum ledger_verdict verdict = (imported.flags & IMPORTED_STOCK) != 0
@@ -168,17 +174,18 @@ static void undo_level(struct undo *undo, struct bytes key)
 static void apply(struct undo *undo)
 {
     struct ledger *ledger = undo->ledger;
-    struct buffer *keys = &ledger->due; /* the result's lines view it */
+    struct buffer *records = &ledger->due; /* the result's lines view it */
     uint32_t touched_before = ledger->touched;
-    buffer_clear(keys);
-    ledger_list_imported(ledger, &undo->import, LIMIT_UNDONE_LEVELS + 1, keys);
+    buffer_clear(records);
+    ledger_list_imported(ledger, &undo->import, LIMIT_UNDONE_LEVELS + 1, records);
     undo->import.record.is_undone = true;
-    struct reader in = reader_of(buffer_bytes(keys));
+    struct reader in = reader_of(buffer_bytes(records));
     for (uint32_t i = 0; i < LIMIT_UNDONE_LEVELS && reader_left(&in) > 0 &&
                          undo->result->failed_line_count < LIMIT_STORED_FAILED_LINES &&
                          ledger->touched - touched_before < LIMIT_ENTRY_LINES;
          i++) {
-        undo_level(undo, read_bytes16(&in));
+        struct bytes key = read_bytes16(&in);
+        undo_level(undo, key, read_bytes32(&in));
     }
     undo->import.record.undo.done = reader_left(&in) == 0;
     import_set_next(&undo->import,

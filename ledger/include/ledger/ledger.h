@@ -90,6 +90,10 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
  * more. False, with *gave_up: the store's owner must drop the changes, and the ledger be closed. */
 bool ledger_try(struct ledger *ledger, uint64_t index, struct bytes entry, uint32_t most,
                 ledger_result_visit visit, void *context, bool *gave_up, struct error *error);
+/* Returns a new ledger that is as `given_up` was before ledger_try, once the store has dropped the
+ * changes; NULL on failure. Unlike ledger_open, it does not search for the next expiry and purge,
+ * which means passing the tombstones of all earlier ones. */
+struct ledger *ledger_reopen(const struct ledger *given_up, struct error *error);
 
 /* ---- what the node needs to know between entries ---- */
 
@@ -241,6 +245,11 @@ bool ledger_list_adjustments(struct ledger *ledger, struct bytes cursor,
 /* Of SKUs that begin with the prefix; it may be empty. */
 bool ledger_list_stock(struct ledger *ledger, struct bytes prefix, struct bytes cursor,
                        ledger_stock_visit visit, void *context, struct error *error);
+/* The same, but may leave out levels that are not in the `wanted` warehouse, so that the work for
+ * each SKU is bounded. The visitor sees all that are read, and can end a page there. */
+bool ledger_list_warehouse_stock(struct ledger *ledger, struct bytes prefix, uint32_t wanted,
+                                 struct bytes cursor, ledger_stock_visit visit, void *context,
+                                 struct error *error);
 bool ledger_list_history(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
                          struct bytes cursor, ledger_history_visit visit, void *context,
                          struct error *error);
@@ -452,7 +461,7 @@ struct ledger_audit {
  * reserved = sum of open holds, on_hand and
  * reserved = sum of the history's changes, each row beginning where the one before ended, one
  * expiry row per order with open lines, one purge row per record that ends by age, the digest.
- * False only if the store can't be read. Memory: bounded by the number of stocks. Any thread. */
+ * False only if the store can't be read. Memory: less than 64 MiB for any state. Any thread. */
 bool ledger_audit_run(struct ledger_store store, struct ledger_audit *audit, struct error *error);
 /* The same; another thread may set *stop, and then it soon ends with false. */
 bool ledger_audit_run_until(struct ledger_store store, const atomic_bool *stop,

@@ -16,10 +16,13 @@
 /* As in ledger.proto, and in logs: forever. A further one needs a ledger version of its own. */
 enum ledger_role {
     LEDGER_ROLE_READ = 1,
-    LEDGER_ROLE_SELL = 2,  /* orders */
-    LEDGER_ROLE_STOCK = 3, /* stocks, warehouses, transfers, counts */
-    LEDGER_ROLE_ADMIN = 4, /* all that there is, always without a bound */
+    LEDGER_ROLE_SELL = 2,   /* orders */
+    LEDGER_ROLE_STOCK = 3,  /* stocks, warehouses, transfers, counts */
+    LEDGER_ROLE_ADMIN = 4,  /* all that there is, always without a bound */
+    LEDGER_ROLE_BACKUP = 5, /* backups and archiving, likewise */
 };
+
+#define LEDGER_VERSION_BACKUP_ROLE 4
 
 struct ledger_grant {
     enum ledger_role role;
@@ -39,6 +42,9 @@ void ledger_grant_write(struct buffer *out, const struct ledger_grant *grant);
 bool ledger_grants_check(const struct ledger_grants *grants, struct error *error);
 /* All of them. False: they are damaged, which those of a user are not. */
 bool ledger_grants_read(const struct ledger_grants *grants, struct ledger_grant each[LIMIT_GRANTS]);
+
+/* The ledger version that the roles need; 0 if every version with users has them. */
+unsigned ledger_grants_since(const struct ledger_grants *grants);
 
 /* How much a user may ask of each node. */
 struct ledger_limit {

@@ -14,7 +14,14 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "base/codec.h"
 #include "core/core.h"
+
+/* RocksDB never modifies a table file, and ends it with properties that are unique to it: the
+ * random id of the session that wrote it, and its number in that session. */
+#define TABLE_SUFFIX     ".sst"
+#define TABLE_TAIL_BYTES (64u << 10)
+#define IDENTITY_BYTES   16
 
 enum backups_phase {
     BACKUPS_IDLE,
@@ -28,6 +35,8 @@ enum backups_phase {
 struct progress {
     uint64_t offset;
     uint32_t sum;
+    bool has_identity;
+    uint8_t identity[IDENTITY_BYTES];
 };
 
 struct backups {
@@ -139,6 +148,40 @@ static bool remove_left(struct backups *backups)
     return backups->ok;
 }
 
+static bool is_table(const struct checkpoint_file *file)
+{
+    const char *suffix = strrchr(file->name, '.');
+    return file->size > 0 && suffix != NULL && strcmp(suffix, TABLE_SUFFIX) == 0;
+}
+
+static bool identify_tables(struct backups *backups)
+{
+    const struct checkpoint_list *list = &backups->description.list;
+    struct checkpoint_reader *reader =
+        checkpoint_reader_open(backups->core->config.files, backups->path, list);
+    struct buffer tail = {0};
+    bool ok = true;
+    backups->progress = memory_zalloc(list->count * sizeof *backups->progress);
+    for (size_t i = 0; ok && i < list->count; i++) {
+        uint64_t size = list->files[i].size;
+        if (!is_table(&list->files[i])) {
+            continue;
+        }
+        buffer_clear(&tail);
+        write_u64(&tail, size);
+        ok =
+            checkpoint_reader_read(reader, i, size > TABLE_TAIL_BYTES ? size - TABLE_TAIL_BYTES : 0,
+                                   TABLE_TAIL_BYTES, &tail, &backups->error);
+        struct hash128 hash = hash128_of(buffer_bytes(&tail));
+        const uint64_t halves[] = {htole64(hash.low), htole64(hash.high)};
+        memcpy(backups->progress[i].identity, halves, IDENTITY_BYTES);
+        backups->progress[i].has_identity = ok;
+    }
+    buffer_free(&tail);
+    checkpoint_reader_close(reader);
+    return ok;
+}
+
 static void take(struct pool_work *work)
 {
     struct backups *backups = (struct backups *)work;
@@ -149,7 +192,8 @@ static void take(struct pool_work *work)
         remove_left(backups) &&
         state->ops->checkpoint(state->state, backups->path, &description->index, &backups->error) &&
         checkpoint_list_measure(core->config.files, backups->path, &description->list,
-                                &backups->error);
+                                &backups->error) &&
+        identify_tables(backups);
 }
 
 static void take_done(struct pool_work *work)
@@ -162,7 +206,6 @@ static void take_done(struct pool_work *work)
         backup_description_encode(description, &encoded);
         backups->name = hash128_of(buffer_bytes(&encoded));
         buffer_free(&encoded);
-        backups->progress = memory_zalloc(description->list.count * sizeof *backups->progress);
         backups->reader =
             checkpoint_reader_open(backups->core->config.files, backups->path, &description->list);
     }
@@ -236,7 +279,7 @@ struct hash128 backups_name(const struct backups *backups)
 const struct backup_description *backups_find(const struct backups *backups, struct hash128 name)
 {
     /* While a backup is being taken, the pool writes the description. */
-    bool is_there = backups->phase != BACKUPS_TAKING && backups->description.list.count > 0 &&
+    bool is_there = backups->phase != BACKUPS_TAKING && backups->progress != NULL &&
                     hash128_equal(backups->name, name);
     return is_there ? &backups->description : NULL;
 }
@@ -294,6 +337,32 @@ bool backups_read(struct backups *backups, struct hash128 name, size_t file, uin
         return false;
     }
     return true;
+}
+
+/* ---- skipping ---- */
+
+struct bytes backups_identity(const struct backups *backups, size_t file)
+{
+    const struct progress *progress = &backups->progress[file];
+    return bytes_of(progress->identity, progress->has_identity ? IDENTITY_BYTES : 0);
+}
+
+bool backups_may_skip(const struct backups *backups, struct hash128 name, size_t file,
+                      struct error *why)
+{
+    const struct backup_description *description = backups_find(backups, name);
+    if (description == NULL) {
+        return refuse_gone(why);
+    }
+    return (file < description->list.count && backups->progress[file].has_identity) ||
+           error_refuse(why, ERROR_ARGUMENT,
+                        "file %zu cannot be skipped: it is out of range or has no identity", file);
+}
+
+void backups_skip(struct backups *backups, size_t file, uint32_t checksum)
+{
+    backups->progress[file].offset = backups->description.list.files[file].size;
+    backups->progress[file].sum = checksum;
 }
 
 /* ---- the end ---- */

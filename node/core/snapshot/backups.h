@@ -54,9 +54,17 @@ struct hash128 backups_name(const struct backups *backups);
 bool backups_read(struct backups *backups, struct hash128 name, size_t file, uint64_t offset,
                   size_t max_bytes, struct backup_wait *wait, struct error *why);
 
-/* All files have been read, each from its beginning to its end: the description, with the sums of
- * what was read. The files go; the description can be asked for until another backup begins. False:
- * some have not, or it is gone. */
+/* Of a file of the backup that is there: equal for copies of the same immutable file. Empty if the
+ * file can change. */
+struct bytes backups_identity(const struct backups *backups, size_t file);
+/* A file with an identity need not be read if the client has a copy, and supplies its checksum. */
+bool backups_may_skip(const struct backups *backups, struct hash128 name, size_t file,
+                      struct error *why);
+void backups_skip(struct backups *backups, size_t file, uint32_t checksum);
+
+/* All files have been skipped or read, each from its beginning to its end: the description, with
+ * the sums of what was read. The files go; the description can be asked for until another backup
+ * begins. False: some have not, or it is gone. */
 bool backups_finish(struct backups *backups, struct hash128 name, struct bytes *description,
                     struct error *why);
 /* Nobody will read the rest. */

@@ -213,6 +213,7 @@ static void store_done(struct pool_work *work)
     } else {
         snapshots->applied_bytes -= snapshots->bytes_before;
         note_stored(snapshots);
+        snapshots->trim_up_to = log_holds_limit_trim(core, snapshots->trim_up_to);
         if (PLANTED(TRIM_PAST_SNAPSHOT)) {
             snapshots->trim_up_to = core_applied_index(core);
         }

@@ -30,9 +30,13 @@ foreach example : [order_example, order_example_static]
     suite: 'client', protocol: 'tap', env: client_tap, timeout: 60)
 endforeach
 
+test('client-helpers', executable('test-client-helpers', 'test_helpers.c', dependencies: [client_dep, cmocka]),
+  suite: 'client', protocol: 'tap', env: client_tap + ['HOLDFASTD=' + holdfastd.full_path()], depends: holdfastd,
+  timeout: 120)
+
 client_header = meson.project_source_root() / 'client/include/holdfast/holdfast.h'
 test('client-header-c99', find_program('cc'), suite: 'client', args: ['-std=c99', '-pedantic', '-Wall', '-Wextra', '-Werror',
-  '-fsyntax-only', '-x', 'c', client_header])
+  '-fsyntax-only', '-x', 'c', client_headers])
 cxx = find_program('c++', required: false)
 if cxx.found()
   test('client-header-cpp', cxx, suite: 'client', args: ['-std=c++11', '-pedantic', '-Wall', '-Wextra', '-Werror',

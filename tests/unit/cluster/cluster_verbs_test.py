@@ -257,6 +257,11 @@ class Cluster(unittest.TestCase):
         result = self.members("promote", "4", "--timeout", "500ms", ports=(102,), STAND_IN_STUCK="1")
         self.assertEqual(result.returncode, 1)  # the leader was found from another node
 
+    def test_promote_waits_until_the_log_is_applied(self):
+        result = self.members("promote", "4", "--timeout", "2s", STAND_IN_UNAPPLIED="1")
+        self.assertEqual(result.returncode, 1, result)
+        self.assertIn(b"is still 6,000 entries behind", result.stderr)
+
     def test_remove(self):
         result = self.members("remove", "2")
         self.assertEqual((result.returncode, result.stderr), (0, b""))

@@ -4,7 +4,8 @@
  * A cluster: ports 101, 102, ... are nodes 1, 2, ...; 1 leads, 4 is a standby that lacks much of
  * the log, less each time that somebody looks (never with STAND_IN_STUCK), and is refused its vote
  * so often besides (STAND_IN_REFUSALS); 3 is not there. The ledger's version is 1; with
- * STAND_IN_READY all members have told the leader that they know 2.
+ * STAND_IN_READY all members have told the leader that they know 2. With STAND_IN_UNAPPLIED, node 4
+ * receives the log but does not apply it.
  *
  * Nodes: those with an odd port answer, and those of the cluster above; port 5 has another digest,
  * port 7 a violation, port 15 another digest than it keeps; port 11 stands at another index than
@@ -112,10 +113,12 @@ static void fill_cluster_status(hf_status *status, uint64_t id)
     status->state = id == stand_in_cluster.leader_id ? HF_SERVER_LEADER : HF_SERVER_FOLLOWER;
     status->term = stand_in_cluster.term;
     status->commit_index = status->last_index = LAST_INDEX;
-    status->applied_index = id == 4 ? 4000 : LAST_INDEX;
     status->members = copy_members();
     status->member_count = stand_in_cluster.count;
     hf_member *standby = cluster_member(4);
+    bool has_log = standby != NULL && LAST_INDEX - standby->match_index < 100;
+    bool has_applied = id != 4 || (has_log && getenv("STAND_IN_UNAPPLIED") == NULL);
+    status->applied_index = has_applied ? LAST_INDEX : 4000;
     if (id == stand_in_cluster.leader_id && standby != NULL && getenv("STAND_IN_STUCK") == NULL) {
         standby->match_index += (LAST_INDEX - standby->match_index) * 3 / 4;
     }

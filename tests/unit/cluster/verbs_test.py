@@ -518,7 +518,8 @@ class Waiting(unittest.TestCase):
 class Bench(unittest.TestCase):
     def test_figures(self):
         for args in ([], ["--clients", "1000"], ["--batch", "10", "--clients", "4", "--inflight", "4"],
-                     ["--distribution", "hot", "--skus", "1"], ["--distribution", "zipf", "--reads", "50"], ["--reads", "100"]):
+                     ["--distribution", "hot", "--skus", "1"], ["--distribution", "zipf", "--reads", "50"], ["--reads", "100"],
+                     ["--workload", "checkout"], ["--workload", "checkout", "--batch", "10", "--reads", "50"]):
             result = holdfast("bench", "--duration", "200ms", "--skus", "50", "-o", "json", *args)
             self.assertEqual(result.returncode, 0, result.stderr)
             (got,) = lines_of(result)

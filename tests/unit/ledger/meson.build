@@ -25,7 +25,7 @@ foreach path : [
     'commands/counts/count',
     'commands/orders/backorder', 'commands/orders/due', 'commands/orders/order_edits', 'commands/orders/orders',
     'commands/orders/refusal', 'commands/orders/return_order',
-    'commands/orders/confirm', 'commands/orders/split_lines',
+    'commands/orders/confirm', 'commands/orders/purge_cost', 'commands/orders/split_lines',
     'commands/items',
     'commands/requests',
     'commands/stock/adjustments', 'commands/stock/alarms', 'commands/stock/availability', 'commands/stock/condition',

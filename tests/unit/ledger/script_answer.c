@@ -249,7 +249,7 @@ static void ask_warehouse(struct fixture *fixture, struct words *words, struct t
 
 static void add_grants(struct text *answer, const struct ledger_grants *grants)
 {
-    static const char *const roles[] = {"", "read", "sell", "stock", "admin"};
+    static const char *const roles[] = {"", "read", "sell", "stock", "admin", "backup"};
     struct ledger_grant each[LIMIT_GRANTS];
     assert_true(ledger_grants_read(grants, each));
     for (uint32_t i = 0; i < grants->count; i++) {

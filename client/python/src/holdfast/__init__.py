@@ -4,10 +4,11 @@
 
     with holdfast.Client("10.0.0.1:7070,10.0.0.2:7070,10.0.0.3:7070") as ledger:
         result = ledger.reserve(order_id="order-17", lines=[{"sku": "TEAPOT", "quantity": 1}])
-        if result.verdict == holdfast.Verdict.OK: ...
+        if result.ok: ...
 
-Each ledger call is a method that takes the request's fields as keyword arguments. Refusals are returned as verdicts.
-The type of an exception indicates whether the command may have been executed. For asyncio, use AsyncClient.
+Each ledger call is a method that takes the request's fields as keyword arguments. Refusals are returned as verdicts:
+check `ok`, or call `raise_for_verdict()`. The type of an exception indicates whether the command may have been executed.
+For asyncio, use AsyncClient.
 """
 
 from holdfast._asyncio import AsyncClient, AsyncWatch
@@ -27,6 +28,7 @@ from holdfast._errors import (
     Unsupported,
 )
 from holdfast._sync import Client, Watch
+from holdfast._verdicts import VerdictError, verdict_name
 from holdfast.v1.ledger_pb2 import Verdict
 
 __all__ = [
@@ -47,5 +49,7 @@ __all__ = [
     "Unreachable",
     "Unsupported",
     "Verdict",
+    "VerdictError",
     "Watch",
+    "verdict_name",
 ]

@@ -3,7 +3,7 @@
 import asyncio
 import contextlib
 import time
-from collections.abc import Iterable
+from collections.abc import AsyncIterator, Iterable
 from typing import Any, Optional, Union
 
 import grpc
@@ -14,13 +14,14 @@ from holdfast import _probe
 from holdfast._calls import AsyncCalls
 from holdfast._channel import CLOSED, OPTIONS, Caller, Tls, Token, read_answer, read_bytes, read_event, read_failure
 from holdfast._methods import Method
+from holdfast._pages import Pages
 from holdfast._places import Places, Probe
 from holdfast._rules import DEFAULT_TIMEOUT, SILENCE, Attempt, Call, End, Following, Pause
 from holdfast.v1 import ledger_pb2 as pb
 
 
 class AsyncClient(AsyncCalls):
-    """An asyncio client, shared by the tasks of one event loop. Takes the same arguments as Client.
+    """An asyncio client, shared by the tasks of one event loop. Takes the same arguments as Client, with interceptors of grpc.aio.
 
     Cancelling a task ends its call immediately. Cancelled.of(error) reports whether it may have been executed.
     """
@@ -34,9 +35,11 @@ class AsyncClient(AsyncCalls):
         token_file: Optional[str] = None,
         tls: Optional[Tls] = None,
         leader_hints: bool = True,
+        interceptors: Iterable[Any] = (),
     ) -> None:
         self._places = Places(endpoints, self._start_probe if leader_hints else None)
         self._timeout = timeout
+        self._interceptors = list(interceptors)
         self._caller = Caller(token, token_file)
         self._credentials = None if tls is None else tls.credentials()
         self._channels: dict[str, Any] = {}
@@ -60,15 +63,21 @@ class AsyncClient(AsyncCalls):
     def _channel(self, address: str) -> Any:
         if address not in self._channels:
             if self._credentials is None:
-                self._channels[address] = grpc.aio.insecure_channel(address, OPTIONS)
+                self._channels[address] = grpc.aio.insecure_channel(address, OPTIONS, interceptors=self._interceptors)
             else:
-                self._channels[address] = grpc.aio.secure_channel(address, self._credentials, OPTIONS)
+                self._channels[address] = grpc.aio.secure_channel(address, self._credentials, OPTIONS, interceptors=self._interceptors)
         return self._channels[address]
 
     def _begin(self, method: Method, request: Any, timeout: Optional[float]) -> Any:
         if method.is_stream:
             return AsyncWatch(self, method, request, timeout)
         return self._call(Call(self._places, method, request, self._timeout if timeout is None else timeout), method)
+
+    async def _iterate(self, method: Method, request: Any, timeout: Optional[float]) -> AsyncIterator[Any]:
+        pages = Pages(method, request)
+        while pages.request is not None:
+            for item in pages.take(await self._begin(method, pages.request, timeout)):
+                yield item
 
     async def _call(self, call: Call, method: Method) -> Any:
         steps = call.steps()

@@ -3,22 +3,27 @@
 from holdfast._methods import METHODS
 
 
-def _method(described):
+def _add(name, summary, make_request, begin, described):
     def call(self, request=None, /, *, timeout=None, **fields):
-        return self._begin(described, described.message(request, fields), timeout)
+        return getattr(self, begin)(described, make_request(request, fields), timeout)
 
     names = ", ".join(field.name for field in described.request.DESCRIPTOR.fields)
-    call.__name__ = described.python_name
-    call.__doc__ = f"Calls {described.name} (see ledger.proto). Takes one {described.request.__name__}, or these keyword arguments: {names}."
-    return call
+    call.__name__ = name
+    call.__doc__ = f"{summary} (see ledger.proto). Takes one {described.request.__name__}, or these keyword arguments: {names}."
+    setattr(Calls, name, call)
 
 
 class Calls:
-    """What _begin makes of a call is the client's."""
+    """Each client implements _begin and _iterate."""
 
 
-for _described in METHODS:
-    setattr(Calls, _described.python_name, _method(_described))
+for _each in METHODS:
+    _add(_each.python_name, f"Calls {_each.name}", _each.message, "_begin", _each)
+    if _each.selects_lines:
+        _add(f"{_each.python_name}_all", f"Calls {_each.name} for all lines", _each.message_for_all, "_begin", _each)
+        _add(f"{_each.python_name}_lines", f"Calls {_each.name} for one or more lines", _each.message_for_lines, "_begin", _each)
+    if _each.items:
+        _add(f"{_each.python_name}_iter", f"Iterates over the {_each.items} of all pages of {_each.name}", _each.message, "_iterate", _each)
 
 
 class AsyncCalls(Calls):

@@ -4,7 +4,7 @@ from typing import Any, Optional
 
 
 class Error(Exception):
-    """Base class: the call ended without a verdict."""
+    """Base class. Except for VerdictError, it means that the call ended without a verdict."""
 
 
 class NotExecuted(Error):

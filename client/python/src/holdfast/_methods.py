@@ -25,6 +25,8 @@ class Method:
         self.reply = getattr(pb, described.output_type.name)
         self.is_read = described.GetOptions().idempotency_level == descriptor_pb2.MethodOptions.NO_SIDE_EFFECTS
         self.is_stream = described.output_type is pb.WatchEvent.DESCRIPTOR
+        self.selects_lines = self.python_name in _LINES_OR_ABSENT
+        self.items = _items_field(described)
 
     def message(self, request: Optional[Any], fields: Mapping[str, Any]) -> Any:
         """The request, given as one or by its fields."""
@@ -38,6 +40,17 @@ class Method:
             raise
         except (TypeError, ValueError) as error:
             raise errors.Invalid(f"{self.python_name}: {error}") from None
+
+    def message_for_all(self, request: Optional[Any], fields: Mapping[str, Any]) -> Any:
+        if fields.get("lines") is not None or getattr(request, "lines", None):
+            raise errors.Invalid(f"{self.python_name}_all takes no lines. To select lines, use {self.python_name}_lines.")
+        return self.message(request, fields)
+
+    def message_for_lines(self, request: Optional[Any], fields: Mapping[str, Any]) -> Any:
+        fields = {name: _as_message(value) for name, value in fields.items()}
+        if not fields.get("lines") and not getattr(request, "lines", None):
+            raise errors.Invalid(f"{self.python_name}_lines: lines is missing or empty. To select all lines, use {self.python_name}_all.")
+        return self.message(request, fields)
 
     def identified(self, request: Any) -> Iterable[Any]:
         """The messages that need an identity: the command, each of a batch, or an atomic batch as one."""
@@ -56,6 +69,15 @@ class Method:
         if isinstance(reply, pb.ExecuteResponse):
             return len(reply.results) == len(request.commands) and all(result.verdict for result in reply.results)
         return "verdict" not in reply.DESCRIPTOR.fields_by_name or reply.verdict != pb.VERDICT_UNSPECIFIED
+
+
+def _items_field(described: Any) -> str:
+    """The list in the reply of a paginated read, or "" for any other method."""
+    if "page_token" not in described.input_type.fields_by_name:
+        return ""
+    reply = descriptor_pb2.DescriptorProto()
+    described.output_type.CopyToProto(reply)
+    return next((field.name for field in reply.field if field.label == field.LABEL_REPEATED), "")
 
 
 def _checked(kind: str, given: Mapping[str, Any]) -> dict[str, Any]:

@@ -1,12 +1,13 @@
 """The client for threads: takes the steps of _rules.py with grpc's blocking calls."""
 
 import contextlib
+import contextvars
 import inspect
 import queue
 import sys
 import threading
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import Any, Optional, Union
 
 import grpc
@@ -16,6 +17,7 @@ from holdfast import _probe
 from holdfast._calls import Calls
 from holdfast._channel import CLOSED, OPTIONS, Caller, Tls, Token, read_answer, read_bytes, read_event, read_failure
 from holdfast._methods import Method
+from holdfast._pages import Pages
 from holdfast._places import Places, Probe
 from holdfast._rules import DEFAULT_TIMEOUT, SILENCE, Attempt, Call, End, Following, Pause
 from holdfast.v1 import ledger_pb2 as pb
@@ -36,6 +38,8 @@ class Client(Calls):
     leader_hints: by default the client calls the leader directly, after it has verified in the background that the
     address in a follower's hint is reachable and leads to that leader. False restricts it to `endpoints`; followers
     forward its commands.
+
+    interceptors: gRPC client interceptors. They see every attempt and health check, with requests and replies as bytes.
     """
 
     def __init__(
@@ -47,9 +51,11 @@ class Client(Calls):
         token_file: Optional[str] = None,
         tls: Optional[Tls] = None,
         leader_hints: bool = True,
+        interceptors: Iterable[Any] = (),
     ) -> None:
         self._places = Places(endpoints, self._start_probe if leader_hints else None)
         self._timeout = timeout
+        self._interceptors = list(interceptors)
         self._caller = Caller(token, token_file)
         self._credentials = None if tls is None else tls.credentials()
         self._lock = threading.Lock()
@@ -81,7 +87,7 @@ class Client(Calls):
         channel = grpc.insecure_channel(address, OPTIONS) if self._credentials is None else grpc.secure_channel(address, self._credentials, OPTIONS)
         if self._closed.is_set():
             channel.close()
-        return channel
+        return grpc.intercept_channel(channel, *self._interceptors)
 
     def _open_stream_channel(self, address: str) -> Any:
         """A channel for one stream. grpc shares the connection between channels to the same address."""
@@ -118,6 +124,11 @@ class Client(Calls):
                 raise call.without_token(error) from error.__cause__
             if self._closed.is_set() and end.code is not grpc.StatusCode.OK:
                 raise errors.Closed(CLOSED, call.doubtful(is_under_way=True))
+
+    def _iterate(self, method: Method, request: Any, timeout: Optional[float]) -> Iterator[Any]:
+        pages = Pages(method, request)
+        while pages.request is not None:
+            yield from pages.take(self._begin(method, pages.request, timeout))
 
     def _attempt(self, method: Method, step: Attempt) -> End:
         send = self._channel(step.place.address).unary_unary(method.path)
@@ -170,12 +181,16 @@ class _Stream(threading.Thread):
         self._client = client
         self._method = method
         self._is_abandoned = False
+        self._callers_context = contextvars.copy_context()  # has the current span
         metadata = client._caller.metadata() + step.guard
         self._channel = client._open_stream_channel(step.place.address)
         self._call = self._channel.unary_stream(method.path)(step.request.SerializeToString(), metadata=metadata)
         self.start()
 
     def run(self) -> None:
+        self._callers_context.run(self._read)
+
+    def _read(self) -> None:
         end = End(code=grpc.StatusCode.UNAVAILABLE, words="the node ended the stream")
         try:
             for body in self._call:

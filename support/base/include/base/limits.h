@@ -114,6 +114,13 @@
 #define LIMIT_VIEW_READS 2
 /* Rows that one page of sums reads, but for those of its last stock: some seconds, in the pool. */
 #define LIMIT_SUMMED_ROWS 1000000
+/* Rows in a page of a report. Each page repeats the scan, so pages are larger than in lists. */
+#define LIMIT_REPORT_ROWS 5000
+/* The period of a report, and the lead time of a reorder report. */
+#define LIMIT_REPORT_DAYS    3660
+#define LIMIT_LEAD_TIME_DAYS 366
+/* SKUs with sales in one ABC report, which keeps 8 bytes for each. */
+#define LIMIT_ABC_SKUS 4000000
 /* Times at which an order's lines have changed, beside those when it was made and when it was
  * closed, that its record notes; 800 bytes. What comes after them is found by looking at all
  * changes. */
@@ -496,6 +503,11 @@
  * which 6 GiB of state leave. */
 #define HELD_LOG_BYTES         (UINT64_C(1) << 30)
 #define LIMIT_HELD_LOG_ENTRIES 1000000
+/* Archivers for which a node retains log at the same time, within the same bounds. */
+#define LIMIT_LOG_HOLDS 8
+/* A ReadLog reply ends with the entry that reaches either of these. */
+#define LIMIT_READ_LOG_BYTES   (2u << 20)
+#define LIMIT_READ_LOG_ENTRIES 8192
 /* Calls that wait for a snapshot. */
 #define LIMIT_SNAPSHOT_CALLS 16
 
@@ -553,7 +565,7 @@
  * them together may have under way (250 bytes each); SKUs of bench. */
 #define LIMIT_LOAD_CALLERS  16384
 #define LIMIT_LOAD_COMMANDS (1 << 20)
-#define LIMIT_LOAD_SKUS     1000000
+#define LIMIT_LOAD_SKUS     100000000
 #define LIMIT_LOAD_RATE     10000000 /* commands a second */
 
 /* ---- client library ---- */

@@ -5,8 +5,10 @@
 #include "fixture.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 
+#include "audit/audit_run.h"
 #include "records/key.h"
 #include "records/store_access.h"
 
@@ -571,16 +573,69 @@ static void many_violations_are_counted_and_a_hundred_told(void **state)
     struct fixture fixture;
     struct buffer none = {0};
     fixture_open(&fixture);
-    for (uint32_t i = 1; i <= 700; i++) { /* more than a page of them, and all unreadable */
+    for (uint32_t i = 1; i <= 5000; i++) { /* more than a page of them, and all unreadable */
         put(&fixture, KEY(stock, TEXT("A"), i), &none);
     }
     struct ledger_audit *audit = memory_alloc(sizeof *audit);
     struct error error;
     assert_true(ledger_audit_run(memory_store_interface(fixture.store), audit, &error));
-    assert_int_equal(audit->stocks, 700);
-    assert_true(audit->violation_count >= 700);
+    assert_int_equal(audit->stocks, 5000);
+    assert_true(audit->violation_count >= 5000);
     assert_true(audit->violations[99][0] != '\0');
     free(audit);
+    fixture_abandon(&fixture);
+}
+
+/* Several pages of each kind, with a request, an order and an expiry row for each stock level. */
+static void build_large(struct fixture *fixture)
+{
+    fixture_open(fixture);
+    for (int i = 0; i < 4200; i++) {
+        char script[160];
+        snprintf(script, sizeof script,
+                 "+ set S%05d 10 => OK 10/0 v1\nreserve o%05d S%05d=2 => OK ACTIVE\n", i, i, i);
+        fixture_run(fixture, script);
+    }
+}
+
+static void a_large_store_is_audited_without_a_read_for_each_record(void **state)
+{
+    (void)state;
+    struct fixture fixture;
+    struct error error;
+    struct ledger_audit *audit = memory_alloc(sizeof *audit);
+    build_large(&fixture);
+    uint64_t calls = memory_store_calls(fixture.store);
+    assert_true(ledger_audit_run(memory_store_interface(fixture.store), audit, &error));
+    assert_int_equal(audit->violation_count, 0);
+    assert_int_equal(audit->stocks, 4200);
+    assert_int_equal(audit->history_rows, 8400);
+    assert_in_range(memory_store_calls(fixture.store) - calls, 1, 50);
+    free(audit);
+    drop(&fixture, KEY(order, TEXT("o04150")));
+    expect(&fixture, "stock S04150@1: reserved 2, orders hold 0");
+}
+
+static void more_unbalanced_levels_than_can_be_examined(void **state)
+{
+    (void)state;
+    enum { LEVELS = AUDIT_SUSPECT_LEVELS * 5 / 4 };
+    const struct stock_record stock = {.on_hand = 1, .incoming = 1, .version = 1};
+    struct fixture fixture;
+    struct buffer value = {0};
+    struct error error;
+    struct ledger_audit *audit = memory_alloc(sizeof *audit);
+    fixture_open(&fixture);
+    stock_record_encode(&value, &stock);
+    for (uint32_t i = 1; i <= LEVELS; i++) {
+        put(&fixture, KEY(stock, TEXT("A"), i), &value);
+    }
+    assert_true(ledger_audit_run(memory_store_interface(fixture.store), audit, &error));
+    /* Each level contradicts its history twice. Not all are compared with the transfers. */
+    assert_in_range(audit->violation_count - 2 * LEVELS, AUDIT_SUSPECT_LEVELS * 9 / 10,
+                    AUDIT_SUSPECT_LEVELS * 11 / 10);
+    free(audit);
+    buffer_free(&value);
     fixture_abandon(&fixture);
 }
 
@@ -711,6 +766,8 @@ int main(void)
         cmocka_unit_test(alarms_that_are_not_so),
         cmocka_unit_test(records_that_can_not_be_read),
         cmocka_unit_test(many_violations_are_counted_and_a_hundred_told),
+        cmocka_unit_test(a_large_store_is_audited_without_a_read_for_each_record),
+        cmocka_unit_test(more_unbalanced_levels_than_can_be_examined),
         cmocka_unit_test(an_audit_that_is_told_to_stop_ends_without_a_finding),
         cmocka_unit_test(apply_stops_at_a_contradiction),
         cmocka_unit_test(a_deduct_needs_the_goods),

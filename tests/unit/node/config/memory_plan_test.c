@@ -26,7 +26,8 @@ static void check_plan(uint64_t bytes)
     assert_true(plan.log_unsynced > LIMIT_ENTRY_BYTES);
     assert_true(plan.log_unsynced + LIMIT_PEER_FRAME_BYTES <= plan.log_tail);
     assert_true(plan.peer_queue > LIMIT_APPEND_TURN_BYTES + LIMIT_ENTRY_BYTES);
-    assert_true(plan.write_buffer <= STATE_WRITE_BUFFER_BYTES); /* for the disk reserve */
+    assert_true(plan.write_buffer <= MAX_WRITE_BUFFER_BYTES); /* for the disk reserve */
+    assert_in_range(plan.block_cache, 8u << 20, bytes / 3);
     assert_true(plan.id_filter > (uint64_t)ID_FILTER_FIRST_KEYS * 10 / 8);
 }
 
@@ -46,6 +47,7 @@ static void most_of_a_large_budget_goes_to_the_caches(void **state)
     const struct memory_plan plan = memory_plan_of(UINT64_C(8) << 30);
     assert_true(plan.stock_cache + plan.block_cache > UINT64_C(5) << 30);
     assert_int_equal(plan.calls, LIMIT_CALL_BYTES);
+    assert_int_equal(plan.write_buffer, MAX_WRITE_BUFFER_BYTES);
 }
 
 int main(void)

@@ -143,7 +143,7 @@ static void test_compacted_tables_are_sound(void **state)
     (void)state;
     char *message = NULL;
     write_state(20000, false);
-    rocksdb_options_t *options = state_options_new(0, 1 << 20);
+    rocksdb_options_t *options = state_options_new(0, 1 << 20, 1 << 20);
     rocksdb_t *db = rocksdb_open(options, directory, &message);
     assert_null(message);
     rocksdb_compact_range(db, NULL, 0, NULL, 0);

@@ -32,7 +32,7 @@ static int open_database(void **state)
     if (mkdtemp(directory) == NULL) {
         return 1;
     }
-    options = state_options_new(0, 1 << 20);
+    options = state_options_new(0, 1 << 20, 1 << 20);
     db = rocksdb_open(options, directory, &words);
     return words != NULL;
 }

@@ -29,7 +29,7 @@ static int set_up(void **state)
     char *words = NULL;
     snprintf(directory, sizeof directory, "/tmp/holdfast-merging-XXXXXX");
     assert_non_null(mkdtemp(directory));
-    options = state_options_new(1, 1 << 20);
+    options = state_options_new(1, 1 << 20, 1 << 20);
     merging = merging_new(options);
     db = rocksdb_open(options, directory, &words);
     assert_null(words);
@@ -208,7 +208,7 @@ static void test_nodes_begin_to_merge_at_sizes_of_their_own(void **state)
     (void)state;
     uint64_t bytes[3];
     for (size_t i = 0; i < 3; i++) {
-        rocksdb_options_t *own = state_options_new(i + 1, 1 << 20);
+        rocksdb_options_t *own = state_options_new(i + 1, 1 << 20, 1 << 20);
         bytes[i] = rocksdb_options_get_max_bytes_for_level_base(own);
         rocksdb_options_destroy(own);
     }

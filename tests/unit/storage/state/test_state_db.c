@@ -286,6 +286,73 @@ static void test_against_a_model(void **state)
     must_close(db);
 }
 
+/* ---- queues ---- */
+
+struct queue_scan {
+    unsigned next;
+    unsigned end; /* the visitor stops here */
+};
+
+static struct bytes queue_key(char text[16], unsigned number)
+{
+    return bytes_of(text, (size_t)snprintf(text, 16, "%06u", number));
+}
+
+static bool check_queued(void *context, struct bytes key, struct bytes value)
+{
+    struct queue_scan *scan = context;
+    char text[16];
+    uint8_t data[200];
+    assert_true(bytes_equal(key, queue_key(text, scan->next)));
+    assert_true(bytes_equal(value, value_of(data, scan->next)));
+    return ++scan->next != scan->end;
+}
+
+/* Returns the number after the last record that the scan has shown. */
+static unsigned scan_queue(struct ledger_store store, unsigned from, unsigned first, unsigned end)
+{
+    char text[16];
+    struct queue_scan scan = {first, end};
+    assert_true(store.ops->scan(store.store, LEDGER_KIND_PURGE, queue_key(text, from),
+                                bytes_of(NULL, 0), check_queued, &scan, &error));
+    return scan.next;
+}
+
+/* Each round fills more tables than are kept, so what was read ahead before it is out of date. */
+static void test_a_queue_across_flushes(void **state)
+{
+    (void)state;
+    enum { ROUNDS = 3, ADDED = 3000, TAKEN = 10 };
+    struct state_db *db = must_open();
+    struct ledger_store store = state_db_store(db);
+    char text[16];
+    uint8_t data[200];
+    uint64_t index = 0;
+    unsigned first = 0;
+    for (unsigned end = 0; end < ROUNDS * ADDED;) {
+        assert_int_equal(scan_queue(store, end, end, UINT32_MAX), end);
+        unsigned old_end = end;
+        for (; end < old_end + ADDED; end++) {
+            assert_true(store.ops->put(store.store, LEDGER_KIND_PURGE, queue_key(text, end),
+                                       value_of(data, end), &error));
+            if (end % 50 == 49) {
+                must_commit(db, ++index);
+            }
+        }
+        assert_int_equal(scan_queue(store, old_end, old_end, UINT32_MAX), end);
+        assert_int_equal(scan_queue(store, 0, first, UINT32_MAX), end);
+        while (first < old_end + ADDED / 2) {
+            assert_int_equal(scan_queue(store, first, first, first + TAKEN), first + TAKEN);
+            for (unsigned i = 0; i < TAKEN; i++) {
+                assert_true(store.ops->remove(store.store, LEDGER_KIND_PURGE,
+                                              queue_key(text, first++), &error));
+            }
+            must_commit(db, ++index);
+        }
+    }
+    must_close(db);
+}
+
 /* ---- views ---- */
 
 static void test_view_stands_still(void **state)
@@ -404,10 +471,11 @@ static void test_through_the_interface(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        ON_DISK(test_commit_and_reopen),    ON_DISK(test_rollback),
-        ON_DISK(test_scan_merges),          ON_DISK(test_put_of_what_was_shown),
-        ON_DISK(test_against_a_model),      ON_DISK(test_view_stands_still),
-        ON_DISK(test_views_beside_commits), ON_DISK(test_through_the_interface),
+        ON_DISK(test_commit_and_reopen),     ON_DISK(test_rollback),
+        ON_DISK(test_scan_merges),           ON_DISK(test_put_of_what_was_shown),
+        ON_DISK(test_against_a_model),       ON_DISK(test_a_queue_across_flushes),
+        ON_DISK(test_view_stands_still),     ON_DISK(test_views_beside_commits),
+        ON_DISK(test_through_the_interface),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -277,7 +277,8 @@ static void grants_that_say_nothing_clear_are_refused(void **state)
         const char *words;
     } bad[] = {
         {{.role = 0}, "grants[0]: role is 0"},
-        {{.role = 5}, "grants[0]: role is 5"},
+        {{.role = 6}, "grants[0]: role is 6"},
+        {{.role = LEDGER_ROLE_BACKUP, .warehouse = 1}, "BACKUP role cannot be restricted"},
         {{.role = LEDGER_ROLE_ADMIN, .warehouse = 1}, "omit sku_prefix"},
         {{.role = LEDGER_ROLE_ADMIN, .sku_prefix = TEXT("A")}, "omit sku_prefix"},
         {{.role = LEDGER_ROLE_READ, .sku_prefix = TEXT("\xff")}, "sku_prefix is not UTF-8"},
@@ -299,6 +300,20 @@ static void grants_that_say_nothing_clear_are_refused(void **state)
     assert_true(ledger_command_check(&command, NULL, &error));
     command.grants.encoded.len--;
     assert_refused(&command, "damaged");
+    buffer_free(&room);
+}
+
+static void the_backup_role_needs_version_4(void **state)
+{
+    (void)state;
+    struct buffer room = {0};
+    struct ledger_command command = {
+        .kind = LEDGER_SET_USER, .request_id = TEXT("r"), .user = TEXT("ann")};
+    for (enum ledger_role role = LEDGER_ROLE_READ; role <= LEDGER_ROLE_BACKUP; role++) {
+        command.grants = grants_of(&room, &(struct ledger_grant){.role = role}, 1);
+        ledger_field_set fields = ledger_command_fields(&command, LEDGER_ALL_FIELDS);
+        assert_int_equal(ledger_command_since(&command, fields) == 4, role == LEDGER_ROLE_BACKUP);
+    }
     buffer_free(&room);
 }
 
@@ -350,6 +365,7 @@ int main(void)
         cmocka_unit_test(they_are_listed_by_name),
         cmocka_unit_test(there_are_ten_thousand_at_most),
         cmocka_unit_test(grants_that_say_nothing_clear_are_refused),
+        cmocka_unit_test(the_backup_role_needs_version_4),
         cmocka_unit_test(names_and_hashes_have_a_form),
     };
     return fixture_run_cases("ledger/users", cases, sizeof cases / sizeof cases[0], others,

@@ -15,6 +15,15 @@
         "policy A safety=2 import=j => OK 70/0 v3 safety=2\n"
 
 static const struct fixture_case cases[] = {
+    {"a refused batch leaves no import and no disabled warehouse",
+     TEN "put 2 off => OK\n"
+         "& put 1 off => BATCH_REFUSED\n"
+         "& set A 20 import=i => BATCH_REFUSED\n"
+         "& set A 30 import=i => BATCH_REFUSED\n"
+         "& adjust B +1 => SKU_NOT_FOUND\n"
+         "batch\n"
+         "undo i => IMPORT_NOT_FOUND\n"
+         "reserve o A=1 => OK ACTIVE\n"},
     {"stock and policies return, and sales stay",
      TEN "policy A safety=2 => OK 10/0 v1 safety=2\n"
          "set A 100 import=i => OK existed 100/0 v2 safety=2\n"
@@ -169,9 +178,38 @@ static void many_small_imports_are_purged_in_one_entry(void **state)
     fixture_close(&fixture);
 }
 
+static uint64_t calls_of(struct fixture *fixture, const char *script)
+{
+    uint64_t before = memory_store_calls(fixture->store);
+    fixture_run(fixture, script);
+    return memory_store_calls(fixture->store) - before;
+}
+
+/* In a large state, each further read would search all of its files. */
+static void a_feed_row_reads_only_its_own_records(void **state)
+{
+    struct fixture fixture;
+    (void)state;
+    fixture_open(&fixture);
+    fixture_run(&fixture, TEN "set B 10 => OK 10/0 v1\n"
+                              "set C 10 => OK 10/0 v1\n"
+                              "put 2 off => OK\n"
+                              "settings largest_adjustment=100 larger_adjustments_wait=1 => OK\n"
+                              "adjust A +200 actor=tom => AWAITS_APPROVAL #1 10/0 v1\n"
+                              "wait 1m\n"
+                              "set B 10 import=i as-of=-1s => OK existed 10/0 v1\n"
+                              "set B 10 import=i as-of=-1s => OK replayed existed 10/0 v1\n");
+    uint64_t entry = calls_of(&fixture, "tick\n");
+    /* Reads the request, the stock level and its import record, and writes the last two. */
+    assert_int_equal(calls_of(&fixture, "set C 10 import=i as-of=-1s => OK existed 10/0 v1\n"),
+                     entry + 5);
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_feed_row_reads_only_its_own_records),
         cmocka_unit_test(a_large_import_is_undone_in_batches),
         cmocka_unit_test(an_import_is_purged_in_batches),
         cmocka_unit_test(many_small_imports_are_purged_in_one_entry),

@@ -6,13 +6,16 @@ import holdfast.client.Endpoints.Endpoint;
 import holdfast.client.HoldfastException.Reason;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * One attempt at a call or watch, at one node. It tells the endpoints what came of it.
@@ -22,37 +25,39 @@ import java.util.concurrent.TimeUnit;
 abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.Listener<R> {
     private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
     private static final Metadata.Key<String> NODE = key("holdfast-node");
+    private static final Metadata.Key<String> LIMITED = key("holdfast-limited");
     private static final Metadata.Key<String> PAUSE = key("grpc-retry-pushback-ms");
 
     private final Nodes nodes;
+    private final MethodDescriptor<Q, R> method;
+    private final Context context;
+    private final CallOptions options;
     private final Endpoint endpoint;
     private final long beganAtMs = Nodes.nowMs();
-    private final ClientCall<Q, R> call;
     private final Metadata headers;
     private final Metadata replyMetadata = new Metadata();
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private volatile ClientCall<Q, R> call;
     private volatile boolean wasSent;
     private volatile boolean isGivenUp;
 
     /**
+     * @param token null: none
+     * @param context from {@link Nodes#callersContext}
      * @param timeoutMs 0: any
-     * @throws HoldfastException no token is to be had
      */
-    Attempt(Nodes nodes, MethodDescriptor<Q, R> method, boolean anyNode, long timeoutMs) {
+    Attempt(Nodes nodes, MethodDescriptor<Q, R> method, String token, Context context, boolean anyNode, long timeoutMs) {
         this.nodes = nodes;
-        headers = credentials(nodes);
+        this.method = method;
+        this.context = context;
+        headers = credentials(token);
         endpoint = nodes.endpoints.begin(anyNode, headers);
-        CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(new Tracers());
-        if (timeoutMs > 0) {
-            options = options.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
-        }
-        // What the caller's context says holds for the call, which may outlive this attempt.
-        Context context = Context.ROOT.attach();
-        try {
-            call = nodes.connections.to(endpoint.address).newCall(method, options);
-        } finally {
-            Context.ROOT.detach(context);
-        }
+        CallOptions traced = CallOptions.DEFAULT.withStreamTracerFactory(new Tracers());
+        options = timeoutMs > 0 ? traced.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS) : traced;
     }
+
+    /** Called when the request is no longer in flight: before {@link #ended}, and also after {@link #giveUp}. */
+    void closed(AttemptEnd end) {}
 
     /** What came of it. Not after {@link #giveUp}. */
     abstract void ended(AttemptEnd end);
@@ -60,11 +65,27 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
     /** What is wrong with what came, where the node says OK; null: nothing. */
     abstract String complaint();
 
+    /**
+     * Sends the request.
+     *
+     * @throws HoldfastException an interceptor has thrown; the attempt is given up
+     */
     final void start(Q request, int messages) {
-        call.start(this, headers);
-        call.request(messages);
-        call.sendMessage(request);
-        call.halfClose();
+        Context previous = context.attach();
+        try {
+            Channel channel = ClientInterceptors.interceptForward(nodes.connections.to(endpoint.address), nodes.interceptors);
+            call = channel.newCall(method, options);
+            call.start(this, headers);
+            call.request(messages);
+            call.sendMessage(request);
+            call.halfClose();
+        } catch (RuntimeException e) {
+            giveUp();
+            onClose(Status.CANCELLED, new Metadata());
+            throw HoldfastException.of(Reason.INVALID, false, request, "cannot send it: " + e);
+        } finally {
+            context.detach(previous);
+        }
     }
 
     final void want(int messages) {
@@ -74,7 +95,15 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
     /** Nobody waits for it any more; nothing is said against the node. */
     final void giveUp() {
         isGivenUp = true;
-        call.cancel("cancelled by the caller", null);
+        if (call != null) {
+            call.cancel("cancelled by the caller", null);
+        }
+    }
+
+    /** Counts a failure of the node, although the request may go on. */
+    final void blameNode() {
+        nodes.endpoints.failed(endpoint, beganAtMs);
+        nodes.mayBatch = false;
     }
 
     /** It brings nothing of use; it ends as a failure of the node. */
@@ -98,6 +127,9 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
 
     @Override
     public final void onClose(Status status, Metadata trailers) {
+        if (isClosed.getAndSet(true)) {
+            return;
+        }
         AttemptEnd end = AttemptEnd.of(status, trailers.containsKey(NODE), wasSent).told(trailers.get(PAUSE));
         String complaint = end.kind == Kind.ANSWERED ? complaint() : null;
         if (complaint != null) {
@@ -108,6 +140,7 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
             learn(end.kind);
         }
         nodes.endpoints.end(endpoint);
+        closed(end);
         if (!isGivenUp) {
             ended(end);
         }
@@ -117,27 +150,30 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
         boolean hasFailed = kind == Kind.NOT_EXECUTED || kind == Kind.UNKNOWN;
         nodes.endpoints.learn(endpoint, new Report(replyMetadata), hasFailed).forEach(nodes::startProbe);
         if (hasFailed) {
-            nodes.endpoints.failed(endpoint, beganAtMs);
+            blameNode();
         } else {
             nodes.endpoints.answered(endpoint);
         }
+        if (kind == Kind.ANSWERED || replyMetadata.containsKey(LIMITED)) {
+            nodes.mayBatch = !replyMetadata.containsKey(LIMITED);
+        }
     }
 
-    /**
-     * Returns request headers with the client's token, if it has one.
-     *
-     * @throws HoldfastException the token source has failed
-     */
-    static Metadata credentials(Nodes nodes) {
+    /** Returns request headers with the token, unless it is null. */
+    static Metadata credentials(String token) {
         Metadata headers = new Metadata();
-        String token = tokenOf(nodes);
         if (token != null) {
             headers.put(AUTHORIZATION, "Bearer " + token);
         }
         return headers;
     }
 
-    private static String tokenOf(Nodes nodes) {
+    /**
+     * Returns the client's token, or null if it has none.
+     *
+     * @throws HoldfastException the token source has failed
+     */
+    static String tokenOf(Nodes nodes) {
         try {
             String token = nodes.token.get();
             if (token != null && !Tokens.isToken(token)) {

@@ -2,18 +2,21 @@ package holdfast.client;
 
 import com.google.protobuf.Message;
 import holdfast.v1.WatchRequest;
+import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
  * A thread-safe client for a Holdfast cluster. One client can serve a whole process.
  *
  * <p>Commands are retried across nodes with the same request id, so each is executed only once.
- * Refusals are returned, not thrown, so check the verdict:
+ * Refusals are returned, not thrown, so check the verdict, or pass the reply to {@link Verdicts#check}:
  *
  * <pre>{@code
  * try (HoldfastClient ledger = HoldfastClient.open("127.0.0.1:7070,127.0.0.1:7071,127.0.0.1:7072")) {
@@ -25,14 +28,14 @@ import java.util.function.Supplier;
  * }
  * }</pre>
  */
-public final class HoldfastClient extends LedgerMethods implements AutoCloseable {
+public final class HoldfastClient extends LedgerMethods implements LedgerClient, AutoCloseable {
     private static final Duration LONGEST_TIMEOUT = Duration.ofMinutes(10);
 
-    private final Nodes nodes;
+    final Nodes nodes;
     private final Duration timeout;
 
     private HoldfastClient(Builder options) {
-        nodes = new Nodes(options.endpoints, options.security, options.token, options.leaderHints);
+        nodes = new Nodes(options);
         timeout = options.timeout;
     }
 
@@ -73,6 +76,7 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
      * @param request the start position and filters
      * @return the stream
      */
+    @Override
     public Watch watch(WatchRequest request) {
         return Watch.begin(nodes, request, timeout);
     }
@@ -85,12 +89,12 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
 
     @Override
     <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request, Duration within) {
-        return begin(method, request, within).await();
+        return UnaryCall.begin(nodes, method, request, checked(within).toMillis(), false).await();
     }
 
     @Override
     <Q extends Message, R extends Message> PendingCall<R> begin(MethodDescriptor<Q, R> method, Q request, Duration within) {
-        return UnaryCall.begin(nodes, method, request, checked(within).toMillis());
+        return UnaryCall.begin(nodes, method, request, checked(within).toMillis(), true);
     }
 
     @Override
@@ -107,11 +111,14 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
 
     /** Builds a client. */
     public static final class Builder {
-        private LinkedHashSet<String> endpoints = new LinkedHashSet<>(Arrays.asList("127.0.0.1:7070"));
+        LinkedHashSet<String> endpoints = new LinkedHashSet<>(Arrays.asList("127.0.0.1:7070"));
         private Duration timeout = Duration.ofSeconds(10);
-        private Supplier<String> token = () -> null;
-        private boolean leaderHints = true;
-        private final Security security = new Security();
+        Supplier<String> token = () -> null;
+        boolean leaderHints = true;
+        boolean batching = true;
+        long batchWaitMs = Batcher.MAX_WAIT_MS;
+        final List<ClientInterceptor> interceptors = new ArrayList<>();
+        final Security security = new Security();
 
         private Builder() {}
 
@@ -156,6 +163,30 @@ public final class HoldfastClient extends LedgerMethods implements AutoCloseable
          */
         public Builder leaderHints(boolean follow) {
             leaderHints = follow;
+            return this;
+        }
+
+        /**
+         * Turns batching on or off. When two requests are in flight, further commands and GetStock calls wait up
+         * to 2 ms and are sent together. Each keeps its own request id, timeout, cancellation and result.
+         *
+         * @param enabled default: true
+         * @return this
+         */
+        public Builder batching(boolean enabled) {
+            batching = enabled;
+            return this;
+        }
+
+        /**
+         * Adds gRPC interceptors, for example for tracing. They run in the given order for each attempt, in the
+         * caller's {@link io.grpc.Context}. A client with interceptors does not batch calls.
+         *
+         * @param more the interceptors
+         * @return this
+         */
+        public Builder interceptors(ClientInterceptor... more) {
+            interceptors.addAll(List.of(more));
             return this;
         }
 

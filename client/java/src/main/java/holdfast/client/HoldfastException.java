@@ -88,7 +88,7 @@ public class HoldfastException extends RuntimeException {
      * Returns the request as it was sent, with its {@code request_id} and {@code requested_at}. It is safe to send
      * again, from any process.
      *
-     * @return the request; null after the exception was serialized
+     * @return the request; null after the exception was serialized, and if an explicit form such as {@code deductLines} rejected it
      */
     public final Message request() {
         return request;

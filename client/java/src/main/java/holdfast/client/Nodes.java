@@ -1,7 +1,9 @@
 package holdfast.client;
 
 import holdfast.client.HoldfastException.Reason;
-import java.util.LinkedHashSet;
+import io.grpc.ClientInterceptor;
+import io.grpc.Context;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,20 +36,30 @@ final class Nodes {
     final Endpoints endpoints;
     final Connections connections;
     final Supplier<String> token;
+    final List<ClientInterceptor> interceptors;
+
+    /** Null if the client does not batch. */
+    final Batcher batcher;
+
+    /**
+     * The last attempt was answered, and showed no rate limit. Nodes count a batch differently from its calls. And a call
+     * that leaves a batch must assume that it was sent, which would be wrong while no node is reachable.
+     */
+    volatile boolean mayBatch;
+
     private final ThreadPoolExecutor threads =
             new ThreadPoolExecutor(0, Integer.MAX_VALUE, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), daemon("holdfast-client"));
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, daemon("holdfast-timer"));
     private final Set<Ongoing> ongoing = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
-    /**
-     * @param token says who calls; null: nobody
-     */
-    Nodes(LinkedHashSet<String> addresses, Security security, Supplier<String> token, boolean followsHints) {
+    Nodes(HoldfastClient.Builder options) {
         timer.setRemoveOnCancelPolicy(true);
-        connections = new Connections(security.credentials(timer), threads);
-        endpoints = new Endpoints(addresses, Nodes::nowMs, new Random(), connections::drop, followsHints);
-        this.token = token;
+        connections = new Connections(options.security.credentials(timer), threads);
+        endpoints = new Endpoints(options.endpoints, Nodes::nowMs, new Random(), connections::drop, options.leaderHints);
+        token = options.token;
+        interceptors = List.copyOf(options.interceptors);
+        batcher = options.batching && interceptors.isEmpty() ? new Batcher(this, options.batchWaitMs) : null;
         connections.to(endpoints.first()).getState(true); // it connects now, and not in the first call's time
     }
 
@@ -66,6 +78,19 @@ final class Nodes {
         } catch (RejectedExecutionException closed) {
             return null; // what is ongoing has been stopped, or is about to be
         }
+    }
+
+    void execute(Runnable task) {
+        threads.execute(task);
+    }
+
+    /** Returns the context for all attempts of a new call. Interceptors see the caller's values, but not its deadline. */
+    Context callersContext() {
+        return interceptors.isEmpty() ? Context.ROOT : Context.current().fork();
+    }
+
+    boolean isClosed() {
+        return isClosed;
     }
 
     void startProbe(Endpoints.Probe probe) {

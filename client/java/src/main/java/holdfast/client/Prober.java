@@ -75,7 +75,7 @@ final class Prober {
                 ask(
                         nodes.connections.to(address),
                         STATUS,
-                        Attempt.credentials(nodes),
+                        Attempt.credentials(Attempt.tokenOf(nodes)),
                         new Metadata());
         return id == null ? "" : Report.id(id.getValue(), Report.CLUSTER_ID);
     }

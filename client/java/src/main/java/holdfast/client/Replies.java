@@ -3,9 +3,13 @@ package holdfast.client;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import holdfast.v1.BatchGetStockRequest;
+import holdfast.v1.BatchGetStockResponse;
 import holdfast.v1.CommandResult;
 import holdfast.v1.ExecuteRequest;
 import holdfast.v1.ExecuteResponse;
+import holdfast.v1.GetStockResponse;
+import java.util.List;
 
 /** Whether a reply is the ledger's answer. No node sends the verdict 0, which an empty reply has. */
 final class Replies {
@@ -23,6 +27,14 @@ final class Replies {
                 return "the reply has " + response.getResultsCount() + " results for " + asked + " commands";
             }
             return response.getResultsList().stream().allMatch(Replies::hasVerdict) ? null : "a result has no verdict";
+        }
+        if (reply instanceof BatchGetStockResponse) {
+            int asked = ((BatchGetStockRequest) request).getKeysCount();
+            List<GetStockResponse> stocks = ((BatchGetStockResponse) reply).getStocksList();
+            if (stocks.size() != asked) {
+                return "the reply has " + stocks.size() + " stock levels for " + asked + " keys";
+            }
+            return stocks.stream().allMatch(each -> each.getVerdictValue() > 0) ? null : "a stock level has no verdict";
         }
         return hasVerdict(reply) ? null : "the reply has no verdict";
     }

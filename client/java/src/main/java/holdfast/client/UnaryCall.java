@@ -3,6 +3,7 @@ package holdfast.client;
 import com.google.protobuf.Message;
 import holdfast.client.AttemptEnd.Kind;
 import holdfast.client.HoldfastException.Reason;
+import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.Future;
 
@@ -16,6 +17,8 @@ import java.util.concurrent.Future;
 final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ongoing {
     private final Nodes nodes;
     private final MethodDescriptor<Q, R> method;
+    private final Context context;
+    private final boolean isAsync;
     private final boolean isStale;
     private final long deadlineMs;
     private final long attemptMs;
@@ -24,6 +27,8 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
     // under the lock
     private Q request;
     private OneAttempt attempt;
+    private BatchedAttempt batched;
+    private boolean isBatchable;
     private Future<?> pause;
     private int attempts;
     private boolean isInDoubt;
@@ -31,10 +36,17 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
 
     /** What was told of an attempt, where one ends the call. */
     private final class OneAttempt extends Attempt<Q, R> {
+        private final Runnable freeSlot;
         private R reply;
 
-        OneAttempt(long timeoutMs) {
-            super(nodes, method, isStale, timeoutMs);
+        OneAttempt(String token, long timeoutMs, Runnable freeSlot) {
+            super(nodes, method, token, context, isStale, timeoutMs);
+            this.freeSlot = freeSlot;
+        }
+
+        @Override
+        void closed(AttemptEnd end) {
+            freeSlot.run();
         }
 
         @Override
@@ -49,14 +61,38 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
 
         @Override
         void ended(AttemptEnd end) {
-            attemptEnded(end, this);
+            attemptEnded(end, address(), reply);
         }
     }
 
-    private UnaryCall(Nodes nodes, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+    private final class BatchedAttempt extends Batcher.Member {
+        BatchedAttempt(long timeoutMs) {
+            super(request, Nodes.nowMs() + timeoutMs, isAsync);
+        }
+
+        @Override
+        @SuppressWarnings("unchecked") // a batch returns for each call what its own method would
+        void ended(AttemptEnd end, String address, Message reply) {
+            if (end.kind != Kind.REFUSED) {
+                attemptEnded(end, address, (R) reply);
+                return;
+            }
+            // One call of the batch is at fault, and none was executed. Each gets its own answer.
+            synchronized (UnaryCall.this) {
+                batched = null;
+                isBatchable = false;
+            }
+            pauseEnded(AttemptEnd.unanswered(false, end.words), address);
+        }
+    }
+
+    private UnaryCall(Nodes nodes, MethodDescriptor<Q, R> method, Q request, long timeoutMs, boolean isAsync) {
         this.nodes = nodes;
         this.method = method;
         this.request = request;
+        this.isAsync = isAsync;
+        context = nodes.callersContext();
+        isBatchable = nodes.batcher != null && Batcher.takes(request);
         attemptMs = Backoff.attemptMs(timeoutMs);
         isStale = method.isSafe() && Requests.isStale(request);
         deadlineMs = Nodes.nowMs() + timeoutMs;
@@ -64,9 +100,9 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
     }
 
     static <Q extends Message, R extends Message> PendingCall<R> begin(
-            Nodes nodes, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+            Nodes nodes, MethodDescriptor<Q, R> method, Q request, long timeoutMs, boolean isAsync) {
         Q identified = method.isSafe() ? request : Requests.identified(request);
-        UnaryCall<Q, R> call = new UnaryCall<>(nodes, method, identified, timeoutMs);
+        UnaryCall<Q, R> call = new UnaryCall<>(nodes, method, identified, timeoutMs, isAsync);
         Reason refusal = nodes.begin(call);
         if (refusal != null) {
             call.end(refusal, "it was not sent");
@@ -87,30 +123,41 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
                 if (isInDoubt) {
                     request = Requests.resent(request);
                 }
-                long leftMs = Math.max(1, deadlineMs - Nodes.nowMs());
-                attempt = new OneAttempt(Math.min(leftMs, attemptMs));
+                String token = Attempt.tokenOf(nodes);
+                long timeoutMs = Math.min(Math.max(1, deadlineMs - Nodes.nowMs()), attemptMs);
                 attempts++;
+                Runnable freeSlot = () -> {};
+                if (isBatchable && nodes.mayBatch && timeoutMs > Backoff.LAST_ATTEMPT_MS) {
+                    BatchedAttempt member = new BatchedAttempt(timeoutMs);
+                    freeSlot = nodes.batcher.join(member, token);
+                    if (freeSlot == null) {
+                        batched = member;
+                        return;
+                    }
+                }
+                attempt = new OneAttempt(token, timeoutMs, freeSlot);
                 attempt.start(request, 2); // a second reply would be a mistake, and is told as one
             }
-        } catch (HoldfastException noToken) {
-            end(noToken.reason(), noToken.getMessage());
+        } catch (HoldfastException unsent) {
+            end(unsent.reason(), unsent.getMessage());
         }
     }
 
-    private void attemptEnded(AttemptEnd end, OneAttempt ended) {
+    private void attemptEnded(AttemptEnd end, String address, R reply) {
         synchronized (this) {
             if (hasEnded) {
                 return;
             }
             isInDoubt |= end.kind == Kind.UNKNOWN && !method.isSafe();
             attempt = null;
+            batched = null;
             if (end.kind != Kind.ANSWERED && end.kind != Kind.REFUSED) {
                 long pauseMs = Backoff.pauseMs(attempts, end.toldMs, deadlineMs - Nodes.nowMs(), Nodes.random());
                 if (end.kind != Kind.OVERLOADED && attempts <= Backoff.ELECTION_ATTEMPTS) {
                     pauseMs = Math.min(pauseMs, Backoff.ELECTION_PAUSE_MS);
                 }
                 if (pauseMs > 0) {
-                    pause = nodes.later(pauseMs, () -> pauseEnded(end, ended));
+                    pause = nodes.later(pauseMs, () -> pauseEnded(end, address));
                     return;
                 }
             }
@@ -118,23 +165,23 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
         }
         if (end.kind == Kind.ANSWERED) {
             nodes.end(this);
-            answer.complete(ended.reply);
+            answer.complete(reply);
         } else {
-            endAfter(end, ended);
+            endAfter(end, address);
         }
     }
 
     /** It may have taken longer than it should. An attempt without time would make unknown what is known. */
-    private void pauseEnded(AttemptEnd end, OneAttempt ended) {
+    private void pauseEnded(AttemptEnd end, String address) {
         if (Nodes.nowMs() < deadlineMs) {
             attempt();
         } else {
-            endAfter(end, ended);
+            endAfter(end, address);
         }
     }
 
-    private void endAfter(AttemptEnd end, OneAttempt last) {
-        end(end.reason, "attempt " + attempts + ", " + last.address() + ": " + end.words);
+    private void endAfter(AttemptEnd end, String address) {
+        end(end.reason, "attempt " + attempts + ", " + address + ": " + end.words);
     }
 
     @Override
@@ -156,6 +203,9 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
             if (attempt != null) {
                 attempt.giveUp();
                 isInDoubt |= attempt.wasSent() && !method.isSafe();
+            }
+            if (batched != null) {
+                isInDoubt |= nodes.batcher.leave(batched) && !method.isSafe();
             }
             mayHaveBeenExecuted = isInDoubt;
         }

@@ -4,6 +4,7 @@ import holdfast.client.AttemptEnd.Kind;
 import holdfast.client.HoldfastException.Reason;
 import holdfast.v1.WatchEvent;
 import holdfast.v1.WatchRequest;
+import io.grpc.Context;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -27,6 +28,7 @@ public final class Watch implements Iterator<WatchEvent>, AutoCloseable {
     private static final long SILENCE_MS = 10_000;
 
     private final Nodes nodes;
+    private final Context context;
     private final Duration patience;
     private final Nodes.Ongoing ongoing = this::end;
 
@@ -48,7 +50,7 @@ public final class Watch implements Iterator<WatchEvent>, AutoCloseable {
         private boolean isSpoilt;
 
         Stream() {
-            super(nodes, LedgerMethods.WATCH, true, 0);
+            super(nodes, LedgerMethods.WATCH, Attempt.tokenOf(nodes), context, true, 0);
         }
 
         @Override
@@ -69,6 +71,7 @@ public final class Watch implements Iterator<WatchEvent>, AutoCloseable {
 
     private Watch(Nodes nodes, WatchRequest request, Duration patience) {
         this.nodes = nodes;
+        context = nodes.callersContext();
         this.patience = patience;
         this.request = request;
     }

@@ -105,7 +105,7 @@ public final class Driver {
         String name = line.get("call").getAsString();
         String wanted = Character.toLowerCase(name.charAt(0)) + name.substring(1) + "Async";
         Method method = Arrays.stream(HoldfastClient.class.getMethods())
-                .filter(each -> each.getName().equals(wanted) && each.getParameterCount() == 2)
+                .filter(each -> each.getName().equals(wanted) && each.getParameterCount() == 2 && !each.isBridge())
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("no method " + wanted));
         Message.Builder request = (Message.Builder) method.getParameterTypes()[0].getMethod("newBuilder").invoke(null);

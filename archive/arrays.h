@@ -1,0 +1,34 @@
+/*
+ * arrays.h - arrays that grow as a listing arrives.
+ */
+#ifndef ARCHIVE_ARRAYS_H
+#define ARCHIVE_ARRAYS_H
+
+#include <stdlib.h>
+
+#include "base/bytes.h"
+
+/* Bounds the memory that a listing takes. */
+#define MAX_LISTED_OBJECTS (8u << 20)
+
+/* Makes room for one more item. The capacity is the next power of two, so it is not stored. */
+static inline void *array_grow(void *items, size_t count, size_t item_size)
+{
+    bool is_full = (count & (count - 1)) == 0;
+    return is_full ? memory_realloc(items, (count == 0 ? 1 : 2 * count) * item_size) : items;
+}
+
+static inline void array_sort(void *items, size_t count, size_t item_size,
+                              int (*compare)(const void *, const void *))
+{
+    if (count > 1) {
+        qsort(items, count, item_size, compare);
+    }
+}
+
+static inline int compare_u64(uint64_t a, uint64_t b)
+{
+    return (a > b) - (a < b);
+}
+
+#endif

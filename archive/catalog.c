@@ -1,0 +1,266 @@
+/*
+ * catalog.c - builds the catalog from a listing. Objects with other names are ignored.
+ */
+#include "archive/catalog.h"
+
+#include <stdio.h>
+#include <time.h>
+
+#include "arrays.h"
+#include "names.h"
+
+#define MAX_TIMELINES 4096
+
+const char *archive_time_text(int64_t time_ms, char text[ARCHIVE_TIME_TEXT_BYTES])
+{
+    time_t seconds = (time_t)(time_ms / 1000);
+    struct tm parts;
+    size_t len = gmtime_r(&seconds, &parts) != NULL
+                     ? strftime(text, ARCHIVE_TIME_TEXT_BYTES, "%Y-%m-%dT%H:%M:%S", &parts)
+                     : 0;
+    snprintf(text + len, ARCHIVE_TIME_TEXT_BYTES - len, ".%03uZ",
+             (unsigned)((uint64_t)time_ms % 1000));
+    return text;
+}
+
+const struct archive_timeline *archive_catalog_find(const struct archive_catalog *catalog,
+                                                    uint64_t id)
+{
+    for (size_t i = catalog->timeline_count; i-- > 0;) {
+        if (catalog->timelines[i].id == id) {
+            return &catalog->timelines[i];
+        }
+    }
+    return NULL;
+}
+
+/* ---- the listing ---- */
+
+struct loading {
+    struct archive_store *store;
+    struct archive_catalog *catalog;
+    const struct archive_catalog *earlier; /* of a first listing; NULL: this is the first */
+    size_t object_count;
+};
+
+static struct archive_timeline *find_or_add(struct archive_catalog *catalog, uint64_t id)
+{
+    const struct archive_timeline *found = archive_catalog_find(catalog, id);
+    if (found != NULL) {
+        return &catalog->timelines[found - catalog->timelines];
+    }
+    catalog->timelines =
+        array_grow(catalog->timelines, catalog->timeline_count, sizeof *catalog->timelines);
+    catalog->timelines[catalog->timeline_count] = (struct archive_timeline){.id = id};
+    return &catalog->timelines[catalog->timeline_count++];
+}
+
+static void raise_to(uint64_t *highest, uint64_t value)
+{
+    *highest = value > *highest ? value : *highest;
+}
+
+static bool is_too_new(const struct loading *loading, uint64_t id, uint64_t first_index)
+{
+    if (loading->earlier == NULL) {
+        return false;
+    }
+    const struct archive_timeline *timeline = archive_catalog_find(loading->earlier, id);
+    return timeline == NULL || first_index > timeline->last_index;
+}
+
+static bool add_object(void *context, const struct archive_object *object, struct error *error)
+{
+    struct loading *loading = context;
+    struct archive_timeline origin;
+    struct archive_segment segment;
+    struct archive_base base;
+    uint64_t id;
+    if (++loading->object_count > MAX_LISTED_OBJECTS ||
+        loading->catalog->timeline_count > MAX_TIMELINES) {
+        return error_set(error, "%s has more than %u log segments or %d timelines",
+                         archive_store_name(loading->store), MAX_LISTED_OBJECTS, MAX_TIMELINES);
+    }
+    if (parse_segment(object->name, &id, &segment) &&
+        !is_too_new(loading, id, segment.first_index)) {
+        struct archive_timeline *timeline = find_or_add(loading->catalog, id);
+        segment.bytes = object->size;
+        timeline->segments =
+            array_grow(timeline->segments, timeline->segment_count, sizeof segment);
+        timeline->segments[timeline->segment_count++] = segment;
+        raise_to(&timeline->last_index, segment.last_index);
+    } else if (parse_base(object->name, &id, &base)) {
+        struct archive_timeline *timeline = find_or_add(loading->catalog, id);
+        timeline->bases = array_grow(timeline->bases, timeline->base_count, sizeof base);
+        timeline->bases[timeline->base_count++] = base;
+        raise_to(&timeline->last_index, base.index);
+    } else if (parse_origin(object->name, &origin)) {
+        struct archive_timeline *timeline = find_or_add(loading->catalog, origin.id);
+        /* Two archivers that start together both store an origin. */
+        raise_to(&timeline->sequence, origin.sequence);
+        raise_to(&timeline->creator, origin.creator);
+        timeline->predecessor = origin.predecessor;
+        timeline->witness_node_id = origin.witness_node_id;
+        timeline->witness_incarnation = origin.witness_incarnation;
+    }
+    return true;
+}
+
+/* ---- ranges ---- */
+
+static int compare_bases(const void *left, const void *right)
+{
+    const struct archive_base *a = left;
+    const struct archive_base *b = right;
+    return a->index != b->index ? compare_u64(a->index, b->index)
+                                : compare_u64((uint64_t)a->taken_ms, (uint64_t)b->taken_ms);
+}
+
+static int compare_segments(const void *left, const void *right)
+{
+    const struct archive_segment *a = left;
+    const struct archive_segment *b = right;
+    if (a->first_index != b->first_index) {
+        return compare_u64(a->first_index, b->first_index);
+    }
+    return a->last_index != b->last_index ? compare_u64(b->last_index, a->last_index)
+                                          : compare_u64(a->writer, b->writer);
+}
+
+/* Indexes only break ties: a restored cluster can start below a timeline that was abandoned. */
+static int compare_timelines(const void *left, const void *right)
+{
+    const struct archive_timeline *a = left;
+    const struct archive_timeline *b = right;
+    if (a->sequence != b->sequence) {
+        return compare_u64(a->sequence, b->sequence);
+    }
+    return a->last_index != b->last_index ? compare_u64(a->last_index, b->last_index)
+                                          : compare_u64(a->id, b->id);
+}
+
+/* Extends the range by the segments from `next` on. Returns the first that does not connect. */
+static size_t extend(const struct archive_timeline *timeline, size_t next,
+                     struct archive_range *range)
+{
+    for (; next < timeline->segment_count; next++) {
+        const struct archive_segment *segment = &timeline->segments[next];
+        if (segment->first_index > range->last_index + 1) {
+            range->is_log_missing = !segment->is_start;
+            break;
+        }
+        if (segment->last_index > range->last_index) {
+            range->last_index = segment->last_index;
+            range->last_ms = segment->last_ms > range->last_ms ? segment->last_ms : range->last_ms;
+        }
+    }
+    return next;
+}
+
+static void find_ranges(struct archive_timeline *timeline)
+{
+    size_t next_segment = 0;
+    struct archive_range *range = NULL;
+    timeline->ranges = memory_zalloc((timeline->base_count + 1) * sizeof *timeline->ranges);
+    for (size_t i = 0; i < timeline->base_count; i++) {
+        const struct archive_base *base = &timeline->bases[i];
+        if (range != NULL && base->index <= range->last_index + 1) {
+            raise_to(&range->last_index, base->index);
+            range->last_ms = base->time_ms > range->last_ms ? base->time_ms : range->last_ms;
+            range->is_log_missing = false;
+        } else {
+            if (range != NULL) {
+                range->gap_last_index = base->index - 1;
+            }
+            range = &timeline->ranges[timeline->range_count++];
+            *range = (struct archive_range){.first_index = base->index,
+                                            .last_index = base->index,
+                                            .first_ms = base->time_ms,
+                                            .last_ms = base->time_ms};
+        }
+        next_segment = extend(timeline, next_segment, range);
+    }
+    if (range != NULL && range->last_index < timeline->last_index) {
+        range->gap_last_index = timeline->last_index;
+    }
+}
+
+/* The marker is not needed to restore, so losing it must not make an archive unreadable. */
+static bool check_marker(struct archive_store *store, bool has_timelines, struct error *error)
+{
+    struct buffer content = {0};
+    bool is_read = archive_store_get(store, NAME_MARKER, &content, error);
+    bool is_known = is_read && bytes_equal(buffer_bytes(&content), BYTES_LITERAL(MARKER_CONTENT));
+    buffer_free(&content);
+    if (is_read) {
+        return is_known || error_refuse(error, ERROR_NEWER,
+                                        "%s was written in a newer format: use a later release",
+                                        archive_store_name(store));
+    }
+    return error->kind == ERROR_DAMAGED &&
+           (has_timelines || error_refuse(error, ERROR_PRECONDITION, "%s is not a Holdfast archive",
+                                          archive_store_name(store)));
+}
+
+static bool load(struct archive_store *store, const struct archive_catalog *earlier,
+                 struct archive_catalog *catalog, struct error *error)
+{
+    struct loading loading = {.store = store, .catalog = catalog, .earlier = earlier};
+    *catalog = (struct archive_catalog){0};
+    if (!archive_store_list(store, FOLDER_TIMELINES, add_object, &loading, error) ||
+        !check_marker(store, catalog->timeline_count > 0, error)) {
+        return false;
+    }
+    for (size_t i = 0; i < catalog->timeline_count; i++) {
+        struct archive_timeline *timeline = &catalog->timelines[i];
+        array_sort(timeline->bases, timeline->base_count, sizeof *timeline->bases, compare_bases);
+        array_sort(timeline->segments, timeline->segment_count, sizeof *timeline->segments,
+                   compare_segments);
+        find_ranges(timeline);
+        raise_to(&catalog->last_index, timeline->last_index);
+    }
+    array_sort(catalog->timelines, catalog->timeline_count, sizeof *catalog->timelines,
+               compare_timelines);
+    return true;
+}
+
+static bool lacks_segments(const struct archive_catalog *catalog)
+{
+    for (size_t i = 0; i < catalog->timeline_count; i++) {
+        const struct archive_timeline *timeline = &catalog->timelines[i];
+        uint64_t reached = 0;
+        for (size_t at = 0; at < timeline->segment_count; at++) {
+            const struct archive_segment *segment = &timeline->segments[at];
+            if (at > 0 && !segment->is_start && segment->first_index > reached + 1) {
+                return true;
+            }
+            raise_to(&reached, segment->last_index);
+        }
+    }
+    return false;
+}
+
+/* A listing can miss a segment that is written meanwhile, and still show the next one. A second
+ * listing, cut off where the first one ended, has only the holes that are real. */
+bool archive_catalog_load(struct archive_store *store, struct archive_catalog *catalog,
+                          struct error *error)
+{
+    bool loaded = load(store, NULL, catalog, error);
+    if (loaded && lacks_segments(catalog)) {
+        struct archive_catalog first = *catalog;
+        loaded = load(store, &first, catalog, error);
+        archive_catalog_free(&first);
+    }
+    return loaded;
+}
+
+void archive_catalog_free(struct archive_catalog *catalog)
+{
+    for (size_t i = 0; i < catalog->timeline_count; i++) {
+        free(catalog->timelines[i].bases);
+        free(catalog->timelines[i].segments);
+        free(catalog->timelines[i].ranges);
+    }
+    free(catalog->timelines);
+    *catalog = (struct archive_catalog){0};
+}

@@ -1,0 +1,161 @@
+/*
+ * choose.c - finds the base backup and the entries that reach a target.
+ *
+ * Without a target, the point is the very end of the current timeline. If that cannot be reached,
+ * choosing fails rather than settle for less: the operator must decide to lose the rest.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "archive/catalog.h"
+
+/* Negative if the target is before the range, 0 if it is inside, positive if it is after. */
+static int locate(const struct archive_target *target, const struct archive_range *range)
+{
+    if (target->time_ms != 0) {
+        return (target->time_ms > range->last_ms) - (target->time_ms < range->first_ms);
+    }
+    return (target->index > range->last_index) - (target->index < range->first_index);
+}
+
+static bool choose_in(const struct archive_timeline *timeline, const struct archive_target *target,
+                      struct archive_point *point)
+{
+    for (size_t i = timeline->range_count; i-- > 0;) {
+        const struct archive_range *range = &timeline->ranges[i];
+        if (locate(target, range) != 0) {
+            continue;
+        }
+        *point = (struct archive_point){
+            .timeline = timeline,
+            .base = &timeline->bases[timeline->base_count - 1],
+            .last_index = target->time_ms != 0 ? range->last_index : target->index,
+            .until_ms = target->time_ms,
+        };
+        /* The range's own first base backup ends this loop at the latest. */
+        while (point->base->index > point->last_index ||
+               (target->time_ms != 0 && point->base->time_ms > target->time_ms)) {
+            point->base--;
+        }
+        return true;
+    }
+    return false;
+}
+
+static bool refuse(const struct archive_timeline *timeline, const struct archive_target *target,
+                   struct error *error)
+{
+    char wanted[64];
+    char time[ARCHIVE_TIME_TEXT_BYTES];
+    if (timeline->range_count == 0) {
+        return error_refuse(error, ERROR_ARGUMENT,
+                            "timeline %016" PRIx64 " has no complete base backup, so it cannot be "
+                            "restored; `holdfast archive list` shows the other timelines",
+                            timeline->id);
+    }
+    if (target->time_ms != 0) {
+        archive_time_text(target->time_ms, wanted);
+    } else {
+        snprintf(wanted, sizeof wanted, "index %" PRIu64, target->index);
+    }
+    const struct archive_range *range = &timeline->ranges[timeline->range_count - 1];
+    while (range > timeline->ranges && locate(target, range) < 0) {
+        range--;
+    }
+    if (locate(target, range) < 0) {
+        return error_refuse(error, ERROR_ARGUMENT,
+                            "%s is before the start of the archive: timeline %016" PRIx64
+                            " can be restored from %s (index %" PRIu64 ")",
+                            wanted, timeline->id, archive_time_text(range->first_ms, time),
+                            range->first_index);
+    }
+    archive_time_text(range->last_ms, time);
+    if (range->gap_last_index == 0 || target->index > timeline->last_index) {
+        return error_refuse(error, ERROR_ARGUMENT,
+                            "%s is after the end of the archive: timeline %016" PRIx64
+                            " can be restored up to %s (index %" PRIu64 ")",
+                            wanted, timeline->id, time, range->last_index);
+    }
+    return error_refuse(
+        error, range->is_log_missing ? ERROR_DAMAGED : ERROR_ARGUMENT,
+        "%s cannot be restored: timeline %016" PRIx64 " has a gap from index %" PRIu64
+        " to %" PRIu64 ", because %s. The last point before the gap is %s; to "
+        "restore it, use --until %" PRIu64,
+        wanted, timeline->id, range->last_index + 1, range->gap_last_index,
+        range->is_log_missing ? "a log segment is missing" : "the archiver fell behind", time,
+        range->last_index);
+}
+
+/* The latest timeline that begins at or before the target, or else the oldest. */
+static const struct archive_timeline *nearest(const struct archive_catalog *catalog,
+                                              const struct archive_target *target)
+{
+    const struct archive_timeline *found = &catalog->timelines[catalog->timeline_count - 1];
+    for (size_t i = catalog->timeline_count; i-- > 0;) {
+        if (catalog->timelines[i].range_count > 0) {
+            found = &catalog->timelines[i];
+            if (locate(target, &found->ranges[0]) >= 0) {
+                break;
+            }
+        }
+    }
+    return found;
+}
+
+bool archive_choose(const struct archive_catalog *catalog, const struct archive_target *target,
+                    struct archive_point *point, struct error *error)
+{
+    const struct archive_timeline *named = archive_catalog_find(catalog, target->timeline);
+    if (target->timeline != 0 && named == NULL) {
+        return error_refuse(error, ERROR_ARGUMENT,
+                            "the archive has no timeline %016" PRIx64
+                            "; `holdfast archive list` shows its timelines",
+                            target->timeline);
+    }
+    if (catalog->timeline_count == 0) {
+        return error_refuse(error, ERROR_ARGUMENT,
+                            "the archive is empty: it has no base backup yet");
+    }
+    if (named == NULL && catalog->timeline_count > 1 && catalog->timelines[0].sequence == 0) {
+        return error_refuse(error, ERROR_DAMAGED,
+                            "timeline %016" PRIx64 " has lost its origin object, so the latest "
+                            "timeline is unknown. Restore with --timeline. To repair the archive, "
+                            "restart the archiver if it archives that timeline; otherwise replace "
+                            "the object from a copy, or delete the timeline",
+                            catalog->timelines[0].id);
+    }
+    struct archive_target wanted = *target;
+    if (wanted.index == 0 && wanted.time_ms == 0) {
+        named = named != NULL ? named : &catalog->timelines[catalog->timeline_count - 1];
+        wanted.index = named->last_index;
+    }
+    if (named != NULL) {
+        return choose_in(named, &wanted, point) || refuse(named, &wanted, error);
+    }
+    for (size_t i = catalog->timeline_count; i-- > 0;) {
+        if (choose_in(&catalog->timelines[i], &wanted, point)) {
+            return true;
+        }
+    }
+    return refuse(nearest(catalog, &wanted), &wanted, error);
+}
+
+bool archive_point_use_earlier_base(struct archive_point *point)
+{
+    const struct archive_timeline *timeline = point->timeline;
+    if (point->base == timeline->bases) {
+        return false;
+    }
+    uint64_t reached = point->base[-1].index;
+    for (size_t i = 0; i < timeline->segment_count && reached < point->base->index; i++) {
+        const struct archive_segment *segment = &timeline->segments[i];
+        if (segment->first_index <= reached + 1 && segment->last_index > reached) {
+            reached = segment->last_index;
+        }
+    }
+    if (reached < point->base->index) {
+        return false;
+    }
+    point->base--;
+    return true;
+}

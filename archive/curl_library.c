@@ -1,0 +1,64 @@
+/*
+ * curl_library.c - see curl_library.h. The library is never unloaded.
+ */
+#include "curl_library.h"
+
+#include <dlfcn.h>
+#include <pthread.h>
+#include <string.h>
+
+#define LIBRARY "libcurl.so.4"
+/* Earlier versions sign some S3 requests incorrectly. */
+#define MIN_VERSION      0x075800
+#define MIN_VERSION_TEXT "7.88"
+
+static struct curl_library library;
+static struct error failure;
+
+/* ISO C does not convert object pointers to function pointers, but POSIX guarantees this. */
+static bool find(void *handle, const char *name, void *function)
+{
+    void *address = dlsym(handle, name);
+    memcpy(function, (void *)&address, sizeof address);
+    return address != NULL;
+}
+
+static void load(void)
+{
+    CURLcode (*global_init)(long flags);
+    curl_version_info_data *(*version_info)(CURLversion age);
+    void *handle = dlopen(LIBRARY, RTLD_NOW | RTLD_LOCAL);
+    bool found = handle != NULL && find(handle, "curl_global_init", (void *)&global_init) &&
+                 find(handle, "curl_version_info", (void *)&version_info) &&
+                 find(handle, "curl_easy_init", (void *)&library.init) &&
+                 find(handle, "curl_easy_reset", (void *)&library.reset) &&
+                 find(handle, "curl_easy_cleanup", (void *)&library.cleanup) &&
+                 find(handle, "curl_easy_setopt", (void *)&library.set) &&
+                 find(handle, "curl_easy_perform", (void *)&library.perform) &&
+                 find(handle, "curl_easy_getinfo", (void *)&library.info) &&
+                 find(handle, "curl_easy_strerror", (void *)&library.describe) &&
+                 find(handle, "curl_slist_append", (void *)&library.list_append) &&
+                 find(handle, "curl_slist_free_all", (void *)&library.list_free);
+    if (!found) {
+        error_refuse(&failure, ERROR_ARGUMENT,
+                     "cannot load libcurl, which is needed for buckets (%s): install libcurl4",
+                     dlerror());
+    } else if (version_info(CURLVERSION_FIRST)->version_num < MIN_VERSION) {
+        error_refuse(&failure, ERROR_ARGUMENT,
+                     "libcurl %s is too old for buckets: install " MIN_VERSION_TEXT " or later",
+                     version_info(CURLVERSION_FIRST)->version);
+    } else if (global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
+        error_set(&failure, "cannot initialize libcurl");
+    }
+}
+
+const struct curl_library *curl_library_load(struct error *error)
+{
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    pthread_once(&once, load);
+    if (failure.text[0] != '\0') {
+        *error = failure;
+        return NULL;
+    }
+    return &library;
+}

@@ -1,0 +1,27 @@
+/*
+ * curl_library.h - libcurl, loaded on first use. It brings about thirty other libraries, which
+ * would otherwise slow down the start of every `holdfast` command and be mapped into every node.
+ */
+#ifndef ARCHIVE_CURL_LIBRARY_H
+#define ARCHIVE_CURL_LIBRARY_H
+
+#include <curl/curl.h>
+
+#include "base/error.h"
+
+struct curl_library {
+    CURL *(*init)(void);
+    void (*reset)(CURL *handle);
+    void (*cleanup)(CURL *handle);
+    CURLcode (*set)(CURL *handle, CURLoption option, ...);
+    CURLcode (*perform)(CURL *handle);
+    CURLcode (*info)(CURL *handle, CURLINFO info, ...);
+    const char *(*describe)(CURLcode code);
+    struct curl_slist *(*list_append)(struct curl_slist *list, const char *text);
+    void (*list_free)(struct curl_slist *list);
+};
+
+/* Thread-safe. NULL if the library is not installed or is too old. */
+const struct curl_library *curl_library_load(struct error *error);
+
+#endif

@@ -1,0 +1,87 @@
+/*
+ * base.h - base backups in an archive. A manifest lists the files of a node's state. The files are
+ * stored in chunks that are named by their hash, so base backups share whatever is unchanged.
+ *
+ * Errors: as in store.h.
+ */
+#ifndef ARCHIVE_BASE_H
+#define ARCHIVE_BASE_H
+
+#include "archive/catalog.h"
+#include "base/hash.h"
+#include "base/limits.h"
+
+#define ARCHIVE_CHUNK_BYTES (8u << 20) /* of every chunk of a file but the last */
+
+struct archive_file {
+    char name[LIMIT_CHECKPOINT_NAME_BYTES + 1];
+    uint64_t size;
+    uint32_t crc;            /* CRC-32C of the whole file */
+    struct hash128 identity; /* from the node; equal for the same immutable file. 0: none */
+    struct hash128 *chunks;  /* archive_chunk_count(size) of them */
+};
+
+struct archive_manifest {
+    struct buffer description;  /* the node's, as in a plain backup (storage/backup.h) */
+    struct archive_file *files; /* in the description's order */
+    size_t file_count;
+};
+
+static inline size_t archive_chunk_count(uint64_t file_size)
+{
+    return (size_t)((file_size + ARCHIVE_CHUNK_BYTES - 1) / ARCHIVE_CHUNK_BYTES);
+}
+
+static inline size_t archive_chunk_size(uint64_t file_size, size_t chunk)
+{
+    uint64_t left = file_size - (uint64_t)chunk * ARCHIVE_CHUNK_BYTES;
+    return left < ARCHIVE_CHUNK_BYTES ? (size_t)left : ARCHIVE_CHUNK_BYTES;
+}
+
+/* The caller frees the manifest, also after a failure. */
+bool archive_manifest_load(struct archive_store *store, uint64_t timeline,
+                           const struct archive_base *base, struct archive_manifest *manifest,
+                           struct error *error);
+void archive_manifest_free(struct archive_manifest *manifest);
+
+/* Receives the bytes of all files in order. A piece is never empty, and never spans two files. */
+typedef bool (*archive_take_bytes)(void *context, struct bytes data, struct error *error);
+/* Downloads and verifies every file. */
+bool archive_base_read(struct archive_store *store, const struct archive_manifest *manifest,
+                       archive_take_bytes take, void *context, struct error *error);
+
+/* ---- chunks ---- */
+
+/* Replaces the contents of `data`. */
+bool archive_chunk_get(struct archive_store *store, struct hash128 hash, struct buffer *data,
+                       struct error *error);
+bool archive_chunk_put(struct archive_store *store, struct hash128 hash, struct bytes data,
+                       struct error *error);
+
+struct archive_chunk {
+    struct hash128 hash;
+    uint64_t size; /* of the object */
+    int64_t written_ms;
+    bool is_marked; /* for the caller's use */
+};
+
+struct archive_chunks {
+    struct archive_chunk *items; /* by hash */
+    size_t count;
+};
+
+/* The caller frees the list, also after a failure. */
+bool archive_chunks_list(struct archive_store *store, struct archive_chunks *chunks,
+                         struct error *error);
+void archive_chunks_free(struct archive_chunks *chunks);
+struct archive_chunk *archive_chunks_find(const struct archive_chunks *chunks, struct hash128 hash);
+/* Fails with ERROR_DAMAGED unless every chunk of the file is listed with the right size. */
+bool archive_chunks_have(const struct archive_chunks *chunks, const struct archive_file *file,
+                         struct error *error);
+
+/* Completes a base backup by storing its manifest, after checking that all its chunks exist. */
+bool archive_base_commit(struct archive_store *store, uint64_t timeline,
+                         const struct archive_base *base, const struct archive_manifest *manifest,
+                         struct error *error);
+
+#endif

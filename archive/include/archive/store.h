@@ -1,0 +1,55 @@
+/*
+ * store.h - the destination of an archive: named objects in a directory or an S3-compatible bucket.
+ *
+ * Objects are written once, atomically and durably, and are never modified. Each ends with a
+ * checksum of its name and content, which is added and verified here.
+ *
+ * Threads: one thread at a time per store; open one for each thread. All calls block.
+ * Errors: the message names the destination or the object. The kind is ERROR_ARGUMENT for an
+ * invalid destination or missing credentials, ERROR_DAMAGED for a missing, truncated or modified
+ * object, and ERROR_OTHER if the destination is unreachable, full, or denies access.
+ */
+#ifndef ARCHIVE_STORE_H
+#define ARCHIVE_STORE_H
+
+#include <stdatomic.h>
+
+#include "base/bytes.h"
+#include "base/error.h"
+
+#define ARCHIVE_NAME_BYTES    160         /* of an object's name, with the NUL */
+#define ARCHIVE_OBJECT_BYTES  (64u << 20) /* the largest object */
+#define ARCHIVE_TRAILER_BYTES 20          /* what an object takes beyond its content */
+
+struct archive_store;
+
+/* `destination` is a path or s3://BUCKET[/PREFIX]. A bucket is configured by the AWS_* environment
+ * variables and the credentials file. Does not access the destination. NULL on failure. */
+struct archive_store *archive_store_open(const char *destination, struct error *error);
+void archive_store_close(struct archive_store *store); /* NULL is allowed */
+const char *archive_store_name(const struct archive_store *store);
+/* Once another thread sets *cancelled, requests to a bucket fail within about a second. */
+void archive_store_cancel_on(struct archive_store *store, const atomic_bool *cancelled);
+
+/* Succeeds without writing if an intact object with this name exists. */
+bool archive_store_put(struct archive_store *store, const char *name, struct bytes content,
+                       struct error *error);
+/* Replaces the contents of `content`. */
+bool archive_store_get(struct archive_store *store, const char *name, struct buffer *content,
+                       struct error *error);
+/* Succeeds if there is no such object. */
+bool archive_store_remove(struct archive_store *store, const char *name, struct error *error);
+
+struct archive_object {
+    const char *name; /* in full; valid during the call */
+    uint64_t size;    /* including the trailer */
+    int64_t written_ms;
+};
+/* Returns false, with an error, to end the listing. */
+typedef bool (*archive_visit_object)(void *context, const struct archive_object *object,
+                                     struct error *error);
+/* Visits every object below `folder`, which is "" or ends with '/', in any order. */
+bool archive_store_list(struct archive_store *store, const char *folder, archive_visit_object visit,
+                        void *context, struct error *error);
+
+#endif

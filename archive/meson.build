@@ -1,0 +1,20 @@
+# The archive's format and destinations. `holdfast archive` writes it, and `holdfastd --restore` reads it.
+# libcurl is loaded only when a bucket is used (curl_library.h), so the build needs just its headers.
+archive_libraries = [base_dep, lz4, expat, openssl, threads, dependency('dl')]
+archive_lib = static_library('archive',
+  'base.c',
+  'catalog.c',
+  'choose.c',
+  'curl_library.c',
+  'directory.c',
+  'log.c',
+  'maintain.c',
+  'names.c',
+  's3.c',
+  's3_config.c',
+  's3_xml.c',
+  'store.c',
+  'verify.c',
+  include_directories: 'include',
+  dependencies: [archive_libraries, dependency('libcurl', version: '>=7.88').partial_dependency(compile_args: true, includes: true)])
+archive_dep = declare_dependency(link_with: archive_lib, include_directories: 'include', dependencies: archive_libraries)

@@ -1,0 +1,36 @@
+/*
+ * names.h - the names of an archive's objects. They carry everything that the catalog needs, so
+ * loading it takes one listing and no downloads.
+ *
+ * Each name_of function returns `name`. Each parse function accepts only what name_of produces.
+ */
+#ifndef ARCHIVE_NAMES_H
+#define ARCHIVE_NAMES_H
+
+#include "archive/catalog.h"
+#include "base/hash.h"
+
+#define NAME_MARKER      "holdfast-archive"
+#define MARKER_CONTENT   "Holdfast archive, format 1\n"
+#define FOLDER_TIMELINES "timelines/"
+#define FOLDER_CHUNKS    "chunks/"
+#define FOLDER_CHECKS    "checks/"
+#define FOLDER_TEMPORARY "tmp/"
+
+typedef char object_name[ARCHIVE_NAME_BYTES];
+
+const char *name_of_origin(const struct archive_timeline *timeline, object_name name);
+const char *name_of_base(uint64_t timeline, const struct archive_base *base, object_name name);
+const char *name_of_segment(uint64_t timeline, const struct archive_segment *segment,
+                            object_name name);
+const char *name_of_chunk(struct hash128 hash, object_name name);
+const char *name_of_check(int64_t time_ms, object_name name);
+
+bool parse_origin(const char *name, struct archive_timeline *timeline);
+bool parse_base(const char *name, uint64_t *timeline, struct archive_base *base);
+bool parse_segment(const char *name, uint64_t *timeline, struct archive_segment *segment);
+bool parse_chunk(const char *name, struct hash128 *hash);
+bool parse_check(const char *name, int64_t *time_ms);
+bool is_temporary_name(const char *name);
+
+#endif

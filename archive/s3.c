@@ -1,0 +1,387 @@
+/*
+ * s3.c - an archive in an S3-compatible bucket. It uses PutObject, GetObject, DeleteObject and
+ * ListObjectsV2; libcurl signs the requests. Every request is safe to retry. Redirects are not
+ * followed, so credentials are used with the configured endpoint only.
+ */
+#include <openssl/sha.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "backend.h"
+#include "curl_library.h"
+#include "s3_config.h"
+#include "s3_xml.h"
+
+#define CONNECT_SECONDS 10L
+#define STALL_SECONDS   30L /* with less than a kilobyte per second */
+#define ATTEMPTS        4
+#define FIRST_PAUSE_MS  100L
+
+enum {
+    HTTP_FORBIDDEN = 403,
+    HTTP_NOT_FOUND = 404,
+    HTTP_TIMEOUT = 408,
+    HTTP_CONFLICT = 409,
+    HTTP_PRECONDITION_FAILED = 412,
+    HTTP_TOO_MANY_REQUESTS = 429,
+    HTTP_SERVER_ERROR = 500,
+    HTTP_NOT_IMPLEMENTED = 501,
+    HTTP_INSUFFICIENT_STORAGE = 507,
+};
+
+struct s3 {
+    const struct curl_library *curl;
+    CURL *handle; /* keeps the connection open */
+    struct s3_config config;
+    bool lacks_conditional_put;
+};
+
+struct request {
+    const char *method;
+    const char *action; /* for messages */
+    const char *name;
+    const char *query; /* of a listing; NULL for an object */
+    struct bytes body;
+    bool is_conditional;
+
+    struct buffer response;
+    CURLcode code;
+    long status;
+    char failure[CURL_ERROR_SIZE];
+    struct s3_document document; /* if the status is an error */
+};
+
+/* ---- one request ---- */
+
+static size_t on_data(char *data, size_t size, size_t count, void *context)
+{
+    struct buffer *response = context;
+    if (size * count > ARCHIVE_OBJECT_BYTES - response->len) {
+        return 0;
+    }
+    buffer_append(response, data, size * count);
+    return size * count;
+}
+
+static bool is_cancelled(const struct archive_store *store)
+{
+    return store->cancelled != NULL && atomic_load(store->cancelled);
+}
+
+static int on_progress(void *context, curl_off_t a, curl_off_t b, curl_off_t c, curl_off_t d)
+{
+    (void)a;
+    (void)b;
+    (void)c;
+    (void)d;
+    return is_cancelled(context);
+}
+
+static const char *text_of(struct buffer *buffer)
+{
+    buffer_append(buffer, "", 1);
+    return (const char *)buffer->data;
+}
+
+static struct curl_slist *add_header(const struct s3 *s3, struct curl_slist *list, const char *text)
+{
+    return memory_require(s3->curl->list_append(list, text), strlen(text));
+}
+
+static struct curl_slist *make_headers(const struct s3 *s3, const struct request *request)
+{
+    unsigned char hash[SHA256_DIGEST_LENGTH];
+    struct buffer line = {0};
+    SHA256(request->body.data, request->body.len, hash);
+    buffer_printf(&line, "x-amz-content-sha256: ");
+    for (size_t i = 0; i < sizeof hash; i++) {
+        buffer_printf(&line, "%02x", hash[i]);
+    }
+    struct curl_slist *list = add_header(s3, NULL, text_of(&line));
+    if (s3->config.session_token != NULL) {
+        buffer_clear(&line);
+        buffer_printf(&line, "x-amz-security-token: %s", s3->config.session_token);
+        list = add_header(s3, list, text_of(&line));
+    }
+    if (request->body.len > 0) {
+        list = add_header(s3, list, "Content-Type: application/octet-stream");
+    }
+    if (request->is_conditional) {
+        list = add_header(s3, list, "If-None-Match: *");
+    }
+    buffer_free(&line);
+    return list;
+}
+
+static void configure(struct archive_store *store, struct request *request)
+{
+    const struct s3 *s3 = store->s3;
+    const struct curl_library *curl = s3->curl;
+    CURL *handle = s3->handle;
+    struct buffer text = {0};
+    if (request->query != NULL) {
+        buffer_printf(&text, "%s/?%s", s3->config.bucket_url, request->query);
+    } else {
+        buffer_printf(&text, "%s/%s%s", s3->config.bucket_url, s3->config.prefix, request->name);
+    }
+    curl->set(handle, CURLOPT_URL, text_of(&text));
+    buffer_clear(&text);
+    buffer_printf(&text, "aws:amz:%s:s3", s3->config.region);
+    curl->set(handle, CURLOPT_AWS_SIGV4, text_of(&text));
+    buffer_free(&text);
+    curl->set(handle, CURLOPT_USERNAME, s3->config.key_id);
+    curl->set(handle, CURLOPT_PASSWORD, s3->config.secret);
+    curl->set(handle, CURLOPT_CUSTOMREQUEST, request->method);
+    if (request->body.len > 0) {
+        curl->set(handle, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)request->body.len);
+        curl->set(handle, CURLOPT_POSTFIELDS, request->body.data);
+    }
+    if (s3->config.ca_bundle != NULL) {
+        curl->set(handle, CURLOPT_CAINFO, s3->config.ca_bundle);
+    }
+    curl->set(handle, CURLOPT_USERAGENT, "holdfast/" HOLDFAST_VERSION);
+    curl->set(handle, CURLOPT_NOSIGNAL, 1L);
+    curl->set(handle, CURLOPT_CONNECTTIMEOUT, CONNECT_SECONDS);
+    curl->set(handle, CURLOPT_LOW_SPEED_LIMIT, 1024L);
+    curl->set(handle, CURLOPT_LOW_SPEED_TIME, STALL_SECONDS);
+    curl->set(handle, CURLOPT_WRITEFUNCTION, on_data);
+    curl->set(handle, CURLOPT_WRITEDATA, &request->response);
+    curl->set(handle, CURLOPT_XFERINFOFUNCTION, on_progress);
+    curl->set(handle, CURLOPT_XFERINFODATA, store);
+    curl->set(handle, CURLOPT_NOPROGRESS, 0L);
+    curl->set(handle, CURLOPT_ERRORBUFFER, request->failure);
+}
+
+static bool has_succeeded(const struct request *request)
+{
+    return request->code == CURLE_OK && request->status / 100 == 2;
+}
+
+static void attempt(struct archive_store *store, struct request *request)
+{
+    const struct s3 *s3 = store->s3;
+    struct curl_slist *headers = make_headers(s3, request);
+    struct error ignored; /* an error response need not be XML */
+    buffer_clear(&request->response);
+    request->failure[0] = '\0';
+    request->status = 0;
+    request->document = (struct s3_document){0};
+    configure(store, request);
+    s3->curl->set(s3->handle, CURLOPT_HTTPHEADER, headers);
+    request->code = s3->curl->perform(s3->handle);
+    if (request->code == CURLE_OK) {
+        s3->curl->info(s3->handle, CURLINFO_RESPONSE_CODE, &request->status);
+    }
+    s3->curl->reset(s3->handle);
+    s3->curl->list_free(headers);
+    if (request->code == CURLE_OK && !has_succeeded(request)) {
+        (void)s3_xml_parse(buffer_bytes(&request->response), &request->document, NULL, NULL,
+                           &ignored);
+    }
+}
+
+static bool is_transient(const struct request *request)
+{
+    long status = request->status;
+    if (request->code != CURLE_OK) {
+        return request->code != CURLE_OPERATION_TIMEDOUT; /* that has taken long enough */
+    }
+    return status == HTTP_TIMEOUT || status == HTTP_CONFLICT || status == HTTP_TOO_MANY_REQUESTS ||
+           (status >= HTTP_SERVER_ERROR && status != HTTP_NOT_IMPLEMENTED &&
+            status != HTTP_INSUFFICIENT_STORAGE);
+}
+
+static const char *advice(const struct request *request)
+{
+    const char *code = request->document.code;
+    if (strcmp(code, "NoSuchBucket") == 0) {
+        return "; create the bucket first";
+    }
+    if (request->status == HTTP_INSUFFICIENT_STORAGE || strstr(code, "Quota") != NULL) {
+        return "; the destination is full: free some space, or lower --keep";
+    }
+    if (request->status == HTTP_FORBIDDEN) {
+        return "; check the credentials, their permissions and this machine's clock";
+    }
+    return request->status / 100 == 3 ? "; check AWS_REGION and AWS_ENDPOINT_URL" : "";
+}
+
+/* Returns false, with an error, unless the response has a 2xx status. */
+static bool perform(struct archive_store *store, struct request *request, struct error *error)
+{
+    attempt(store, request);
+    for (int i = 1; i < ATTEMPTS && is_transient(request) && !is_cancelled(store); i++) {
+        const struct timespec pause = {.tv_nsec = (FIRST_PAUSE_MS << (i - 1)) * 1000000};
+        nanosleep(&pause, NULL);
+        attempt(store, request);
+    }
+    if (request->code != CURLE_OK) {
+        return error_set(error, "cannot reach %s: %s", store->name,
+                         request->failure[0] != '\0' ? request->failure
+                                                     : store->s3->curl->describe(request->code));
+    }
+    const struct s3_document *document = &request->document;
+    return has_succeeded(request) ||
+           error_set(error, "cannot %s %s/%s: HTTP %ld %s%s%s%s%s", request->action, store->name,
+                     request->name, request->status, document->code,
+                     document->message[0] != '\0' ? " (" : "", document->message,
+                     document->message[0] != '\0' ? ")" : "", advice(request));
+}
+
+/* ---- objects ---- */
+
+/* A 404 from something other than S3, or for the bucket, says nothing about the object. */
+static bool is_absent(const struct request *request)
+{
+    return request->status == HTTP_NOT_FOUND && strcmp(request->document.code, "NoSuchKey") == 0;
+}
+
+static enum backend_result put(struct archive_store *store, const char *name, struct bytes object,
+                               struct error *error)
+{
+    struct request request = {.method = "PUT",
+                              .action = "write",
+                              .name = name,
+                              .body = object,
+                              .is_conditional = !store->s3->lacks_conditional_put};
+    bool stored = perform(store, &request, error);
+    /* Objects with the same name are interchangeable, so the condition is only a precaution. */
+    if (request.is_conditional && request.status == HTTP_NOT_IMPLEMENTED) {
+        store->s3->lacks_conditional_put = true;
+        request.is_conditional = false;
+        stored = perform(store, &request, error);
+    }
+    buffer_free(&request.response);
+    if (request.status == HTTP_PRECONDITION_FAILED) {
+        return BACKEND_EXISTS;
+    }
+    return stored ? BACKEND_OK : BACKEND_FAILED;
+}
+
+static enum backend_result get(struct archive_store *store, const char *name, struct buffer *object,
+                               struct error *error)
+{
+    struct request request = {.method = "GET", .action = "read", .name = name, .response = *object};
+    bool is_read = perform(store, &request, error);
+    *object = request.response;
+    if (is_absent(&request)) {
+        return BACKEND_NOT_FOUND;
+    }
+    return is_read ? BACKEND_OK : BACKEND_FAILED;
+}
+
+static bool remove_object(struct archive_store *store, const char *name, struct error *error)
+{
+    struct request request = {.method = "DELETE", .action = "remove", .name = name};
+    bool removed = perform(store, &request, error) || is_absent(&request);
+    buffer_free(&request.response);
+    return removed;
+}
+
+/* ---- listing ---- */
+
+struct listing {
+    const char *prefix;
+    archive_visit_object visit;
+    void *context;
+};
+
+static bool visit_key(void *context, const struct archive_object *key, struct error *error)
+{
+    const struct listing *listing = context;
+    size_t prefix_len = strlen(listing->prefix);
+    size_t len = strlen(key->name);
+    /* Consoles create an empty object for each "folder". */
+    if (len <= prefix_len || strncmp(key->name, listing->prefix, prefix_len) != 0 ||
+        key->name[len - 1] == '/') {
+        return true;
+    }
+    struct archive_object object = *key;
+    object.name += prefix_len;
+    return listing->visit(listing->context, &object, error);
+}
+
+static void append_encoded(struct buffer *out, const char *text)
+{
+    static const char unreserved[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~";
+    for (; *text != '\0'; text++) {
+        if (strchr(unreserved, *text) != NULL) {
+            buffer_append(out, text, 1);
+        } else {
+            buffer_printf(out, "%%%02X", (unsigned char)*text);
+        }
+    }
+}
+
+/* The parameters are sorted and encoded, because libcurl before 8.3 signs the query as it is. */
+static const char *make_query(struct buffer *query, const char *token, const char *prefix,
+                              const char *folder)
+{
+    buffer_clear(query);
+    if (token[0] != '\0') {
+        buffer_printf(query, "continuation-token=");
+        append_encoded(query, token);
+        buffer_printf(query, "&");
+    }
+    buffer_printf(query, "list-type=2&prefix=");
+    append_encoded(query, prefix);
+    append_encoded(query, folder);
+    return text_of(query);
+}
+
+static bool list(struct archive_store *store, const char *folder, archive_visit_object visit,
+                 void *context, struct error *error)
+{
+    struct listing listing = {store->s3->config.prefix, visit, context};
+    struct request request = {.method = "GET", .action = "list", .name = folder};
+    struct s3_document page = {.is_truncated = true};
+    struct buffer query = {0};
+    bool listed = true;
+    while (listed && page.is_truncated) {
+        char token[sizeof page.next_token];
+        memcpy(token, page.next_token, sizeof token);
+        request.query = make_query(&query, token, listing.prefix, folder);
+        listed = perform(store, &request, error) &&
+                 s3_xml_parse(buffer_bytes(&request.response), &page, visit_key, &listing, error);
+        bool is_stuck = page.next_token[0] == '\0' || strcmp(token, page.next_token) == 0;
+        if (listed && (!page.is_listing || (page.is_truncated && is_stuck))) {
+            listed = error_set(error, "cannot list %s: the response is not a ListObjectsV2 result",
+                               store->name);
+        }
+    }
+    buffer_free(&query);
+    buffer_free(&request.response);
+    return listed;
+}
+
+/* ---- opening and closing ---- */
+
+bool s3_open(struct archive_store *store, struct error *error)
+{
+    struct s3 *s3 = store->s3 = memory_zalloc(sizeof *s3);
+    if (!s3_config_load(store->name, &s3->config, error) ||
+        (s3->curl = curl_library_load(error)) == NULL) {
+        return false;
+    }
+    s3->handle = s3->curl->init();
+    return s3->handle != NULL || error_set(error, "cannot initialize libcurl");
+}
+
+static void close_store(struct archive_store *store)
+{
+    if (store->s3->handle != NULL) {
+        store->s3->curl->cleanup(store->s3->handle);
+    }
+    s3_config_free(&store->s3->config);
+    free(store->s3);
+}
+
+const struct backend_ops s3_backend = {
+    .put = put,
+    .get = get,
+    .remove = remove_object,
+    .list = list,
+    .close = close_store,
+};

@@ -1,0 +1,213 @@
+/*
+ * verify.c - reads a whole archive. A shared chunk is read once.
+ *
+ * An archiver may prune meanwhile, so an object that has disappeared counts as damage only if a
+ * fresh catalog still needs it.
+ */
+#include <inttypes.h>
+
+#include "archive/base.h"
+#include "archive/log.h"
+#include "archive/maintain.h"
+#include "names.h"
+
+struct verification {
+    struct archive_store *store;
+    struct archive_findings *findings;
+    struct archive_chunks chunks; /* marked once read */
+    struct buffer data;
+    struct archive_catalog fresh;
+};
+
+static void count_bytes(struct verification *run, uint64_t bytes)
+{
+    run->findings->bytes_read += bytes;
+    run->findings->progress(run->findings->context, run->findings->bytes_read);
+}
+
+static void report(struct verification *run, const struct error *damage)
+{
+    run->findings->damage_count++;
+    run->findings->damage(run->findings->context, damage->text);
+}
+
+static bool lists_base(const struct archive_timeline *timeline, const struct archive_base *base)
+{
+    for (size_t i = 0; i < timeline->base_count; i++) {
+        if (timeline->bases[i].index == base->index &&
+            timeline->bases[i].taken_ms == base->taken_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* True if the segment was removed because it is too old, or was merged into a longer one. */
+static bool is_superseded(const struct archive_timeline *timeline,
+                          const struct archive_segment *segment)
+{
+    bool is_covered = timeline->base_count > 0 && segment->last_index <= timeline->bases[0].index;
+    for (size_t i = 0; i < timeline->segment_count; i++) {
+        const struct archive_segment *other = &timeline->segments[i];
+        if (other->first_index == segment->first_index &&
+            other->last_index == segment->last_index && other->writer == segment->writer) {
+            return false;
+        }
+        is_covered |=
+            other->first_index <= segment->first_index && other->last_index >= segment->last_index;
+    }
+    return is_covered;
+}
+
+static bool is_pruned(const struct archive_catalog *catalog, uint64_t id,
+                      const struct archive_base *base, const struct archive_segment *segment)
+{
+    const struct archive_timeline *timeline = archive_catalog_find(catalog, id);
+    if (timeline == NULL) {
+        return false;
+    }
+    return base != NULL ? timeline->base_count > 0 && !lists_base(timeline, base)
+                        : is_superseded(timeline, segment);
+}
+
+/* Reading a base backup or a segment has failed with `error`. Returns false if that says nothing
+ * about the archive. */
+static bool note_failure(struct verification *run, uint64_t id, const struct archive_base *base,
+                         const struct archive_segment *segment, struct error *error)
+{
+    struct error damage = *error;
+    if (damage.kind != ERROR_DAMAGED) {
+        return false;
+    }
+    if (is_pruned(&run->fresh, id, base, segment)) {
+        return true;
+    }
+    archive_catalog_free(&run->fresh);
+    if (!archive_catalog_load(run->store, &run->fresh, error)) {
+        return false;
+    }
+    if (!is_pruned(&run->fresh, id, base, segment)) {
+        report(run, &damage);
+    }
+    return true;
+}
+
+/* ---- base backups ---- */
+
+static bool read_file(struct verification *run, const struct archive_file *file,
+                      struct error *error)
+{
+    if (!archive_chunks_have(&run->chunks, file, error)) {
+        return false;
+    }
+    for (size_t i = 0; i < archive_chunk_count(file->size); i++) {
+        struct archive_chunk *chunk = archive_chunks_find(&run->chunks, file->chunks[i]);
+        if (chunk->is_marked) {
+            continue;
+        }
+        if (!archive_chunk_get(run->store, chunk->hash, &run->data, error)) {
+            return false;
+        }
+        chunk->is_marked = true;
+        count_bytes(run, chunk->size);
+    }
+    return true;
+}
+
+static bool verify_base(struct verification *run, uint64_t id, const struct archive_base *base,
+                        struct error *error)
+{
+    struct archive_manifest manifest;
+    bool is_read = archive_manifest_load(run->store, id, base, &manifest, error);
+    for (size_t i = 0; is_read && i < manifest.file_count; i++) {
+        is_read = read_file(run, &manifest.files[i], error);
+    }
+    archive_manifest_free(&manifest);
+    if (!is_read) {
+        object_name name;
+        error_wrap(error, "base backup %s", name_of_base(id, base, name));
+    }
+    return is_read || note_failure(run, id, base, NULL, error);
+}
+
+/* ---- the log ---- */
+
+struct chain {
+    struct archive_link last; /* the furthest entry read so far */
+    struct archive_link previous;
+    uint64_t segment_last_index;
+};
+
+static bool check_entry(void *context, const struct archive_entry *entry, struct error *error)
+{
+    struct chain *chain = context;
+    struct archive_link link =
+        entry->index == chain->last.index ? archive_link_of(entry) : chain->previous;
+    if (link.index != 0 && link.index == chain->last.index &&
+        !archive_link_equal(link, chain->last)) {
+        return error_refuse(error, ERROR_DAMAGED,
+                            "two log segments disagree about entry %" PRIu64
+                            ": they are from different clusters",
+                            link.index);
+    }
+    if (entry->index == chain->segment_last_index && entry->index > chain->last.index) {
+        chain->last = archive_link_of(entry);
+    }
+    return true;
+}
+
+static bool verify_log(struct verification *run, const struct archive_timeline *timeline,
+                       struct error *error)
+{
+    struct chain chain = {0};
+    for (size_t i = 0; i < timeline->segment_count; i++) {
+        const struct archive_segment *segment = &timeline->segments[i];
+        if (segment->last_index <= chain.last.index) {
+            continue; /* a duplicate, which no restore reads */
+        }
+        chain.segment_last_index = segment->last_index;
+        if (!archive_segment_read(run->store, timeline->id, segment, &chain.previous, check_entry,
+                                  &chain, error) &&
+            !note_failure(run, timeline->id, NULL, segment, error)) {
+            return false;
+        }
+        count_bytes(run, segment->bytes);
+    }
+    return true;
+}
+
+static bool verify_timeline(struct verification *run, const struct archive_timeline *timeline,
+                            struct error *error)
+{
+    for (size_t i = 0; i < timeline->range_count; i++) {
+        const struct archive_range *range = &timeline->ranges[i];
+        struct error damage;
+        if (range->is_log_missing) {
+            error_set(&damage,
+                      "a log segment of timeline %016" PRIx64 " is missing: indexes %" PRIu64
+                      " to %" PRIu64 " cannot be restored",
+                      timeline->id, range->last_index + 1, range->gap_last_index);
+            report(run, &damage);
+        }
+    }
+    for (size_t i = 0; i < timeline->base_count; i++) {
+        if (!verify_base(run, timeline->id, &timeline->bases[i], error)) {
+            return false;
+        }
+    }
+    return verify_log(run, timeline, error);
+}
+
+bool archive_verify(struct archive_store *store, const struct archive_catalog *catalog,
+                    struct archive_findings *findings, struct error *error)
+{
+    struct verification run = {.store = store, .findings = findings};
+    bool is_read = archive_chunks_list(store, &run.chunks, error);
+    for (size_t i = 0; is_read && i < catalog->timeline_count; i++) {
+        is_read = verify_timeline(&run, &catalog->timelines[i], error);
+    }
+    archive_catalog_free(&run.fresh);
+    archive_chunks_free(&run.chunks);
+    buffer_free(&run.data);
+    return is_read;
+}

@@ -1,0 +1,3 @@
+module holdfast/bench/go_load
+
+go 1.19

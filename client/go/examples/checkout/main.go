@@ -1,0 +1,175 @@
+// Command checkout is an HTTP checkout service. It keeps no state of its own, and every request is safe to repeat.
+//
+//	HOLDFAST_ENDPOINTS=127.0.0.1:7070 PORT=8080 go run .
+//	curl -X PUT localhost:8080/orders/order-1 --json '{"lines": [{"sku": "TEAPOT", "quantity": 2}]}'
+//	curl -X POST localhost:8080/orders/order-1/pay
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"os"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/types/known/durationpb"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	holdfast "holdfast/client/go"
+	"holdfast/client/go/holdfastv1"
+)
+
+var errBadRequest = errors.New("bad request")
+
+type shop struct {
+	ledger *holdfast.Client
+}
+
+type cart struct {
+	Lines []*holdfastv1.Line `json:"lines"`
+}
+
+// refundEvent is what the payment provider sends. A real service verifies its signature first.
+type refundEvent struct {
+	ID      string             `json:"id"`
+	Created int64              `json:"created"` // Unix time
+	OrderID string             `json:"order_id"`
+	Lines   []*holdfastv1.Line `json:"lines"`
+}
+
+func (s shop) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	ctx := r.Context()
+	path := strings.Split(strings.TrimPrefix(r.URL.Path, "/"), "/")
+	is := func(method, collection string, length int) bool {
+		return r.Method == method && path[0] == collection && len(path) == length
+	}
+	var err error
+	body := map[string]any{"verdict": "OK"}
+	switch {
+	case is("GET", "stock", 2):
+		body, err = s.stock(ctx, path[1])
+	case is("PUT", "orders", 2):
+		err = s.hold(ctx, path[1], r.Body)
+	case is("POST", "orders", 3) && path[2] == "pay":
+		_, err = holdfast.Check(s.ledger.DeductAll(ctx, &holdfastv1.DeductRequest{OrderId: path[1]}))
+	case is("POST", "orders", 3) && path[2] == "cancel":
+		_, err = holdfast.Check(s.ledger.ReleaseAll(ctx, &holdfastv1.ReleaseRequest{OrderId: path[1]}))
+	case is("POST", "webhooks", 2) && path[1] == "refund":
+		err = s.refund(ctx, r.Body)
+	default:
+		http.NotFound(w, r)
+		return
+	}
+	respond(w, body, err)
+}
+
+func (s shop) stock(ctx context.Context, sku string) (map[string]any, error) {
+	// Without Check, an unknown SKU would look sold out.
+	reply, err := holdfast.Check(s.ledger.GetStock(ctx, &holdfastv1.GetStockRequest{Sku: sku}))
+	if err != nil {
+		return nil, err
+	}
+	return map[string]any{"sku": sku, "available": reply.Stock.Available}, nil
+}
+
+func (s shop) hold(ctx context.Context, orderID string, body io.Reader) error {
+	var order cart
+	if err := decode(body, &order); err != nil {
+		return err
+	}
+	request := &holdfastv1.ReserveRequest{OrderId: orderID, Lines: order.Lines, Ttl: durationpb.New(15 * time.Minute)}
+	_, err := holdfast.Check(s.ledger.Reserve(ctx, request))
+	return err
+}
+
+// refund returns the refunded lines to stock once, however often and however late the event is delivered.
+func (s shop) refund(ctx context.Context, body io.Reader) error {
+	var event refundEvent
+	if err := decode(body, &event); err != nil {
+		return err
+	}
+	if event.ID == "" || event.Created <= 0 {
+		return fmt.Errorf("%w: the event needs id and created", errBadRequest)
+	}
+	id, lateID := "refund:"+event.ID, "late-refund:"+event.ID
+	request := &holdfastv1.ReturnOrderRequest{
+		OrderId:     event.OrderID,
+		Lines:       event.Lines,
+		RequestId:   id,
+		RequestedAt: &timestamppb.Timestamp{Seconds: event.Created},
+	}
+	_, err := holdfast.Check(s.ledger.ReturnOrderLines(ctx, request))
+	if holdfast.VerdictOf(err) != holdfastv1.Verdict_REQUEST_EXPIRED {
+		return err
+	}
+
+	// The event is too old for its request id to detect a duplicate, but the order's history still can.
+	rows := s.ledger.ListHistoryIter(ctx, &holdfastv1.ListHistoryRequest{OrderId: event.OrderID})
+	for rows.Next() {
+		if applied := rows.Item().RequestId; applied == id || applied == lateID {
+			return nil
+		}
+	}
+	if rows.Err() != nil {
+		return rows.Err()
+	}
+	// The first id now stands for the refusal, so the late attempt needs its own.
+	request.RequestId, request.RequestedAt = lateID, nil
+	_, err = holdfast.Check(s.ledger.ReturnOrderLines(ctx, request))
+	return err
+}
+
+func decode(body io.Reader, value any) error {
+	if err := json.NewDecoder(io.LimitReader(body, 1<<20)).Decode(value); err != nil {
+		return fmt.Errorf("%w: %v", errBadRequest, err)
+	}
+	return nil
+}
+
+func respond(w http.ResponseWriter, body map[string]any, err error) {
+	status := http.StatusOK
+	var refusal *holdfast.VerdictError
+	switch {
+	case errors.As(err, &refusal):
+		status, body = http.StatusConflict, map[string]any{"verdict": refusal.Verdict.String()}
+		if strings.HasSuffix(refusal.Verdict.String(), "_NOT_FOUND") {
+			status = http.StatusNotFound
+		}
+	case errors.Is(err, errBadRequest), errors.Is(err, holdfast.ErrInvalid):
+		status, body = http.StatusBadRequest, map[string]any{"error": err.Error()}
+	case err != nil: // the caller repeats its request, which is safe even if the outcome is unknown
+		status, body = http.StatusServiceUnavailable, map[string]any{"error": err.Error()}
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(status)
+	if err := json.NewEncoder(w).Encode(body); err != nil {
+		log.Print(err)
+	}
+}
+
+func setting(name, fallback string) string {
+	if value := os.Getenv(name); value != "" {
+		return value
+	}
+	return fallback
+}
+
+func main() {
+	ledger, err := holdfast.Open(setting("HOLDFAST_ENDPOINTS", "127.0.0.1:7070"), holdfast.Options{})
+	if err != nil {
+		log.Fatal(err)
+	}
+	listener, err := net.Listen("tcp", "127.0.0.1:"+setting("PORT", "8080"))
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Printf("listening on http://%s\n", listener.Addr())
+	server := http.Server{Handler: shop{ledger}, ReadTimeout: 10 * time.Second}
+	log.Fatal(server.Serve(listener))
+}

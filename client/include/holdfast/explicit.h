@@ -1,0 +1,50 @@
+/*
+ * explicit.h - calls that leave nothing to a forgotten field, and checks of verdicts. Include
+ * holdfast.h instead; its rules for values, ownership and errors apply here too.
+ *
+ * An omitted member of hf_command is zero. For `line_count` that means all lines, and for
+ * SetStock's `quantity` an empty stock level. These calls make the program state what it means:
+ *
+ *     hf_request refund = HF_REQUEST(HF_RETURN_ORDER);
+ *     refund.command.order_id = "order-17";
+ *     hf_verdict verdict = hf_call_lines(client, &refund, lines, line_count, NULL, NULL);
+ */
+#ifndef HOLDFAST_EXPLICIT_H
+#define HOLDFAST_EXPLICIT_H
+
+#include "holdfast.h"
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* Returns whether the verdict is HF_OK. No verdict is 0, so `if (verdict)` is always true. */
+HF_API HF_MUST_CHECK bool hf_ok(hf_verdict verdict);
+
+/* Return the verdict of the read, or else that of the first item that was not found. hf_get_stocks
+ * and hf_sum_stock return HF_OK even if a SKU is unknown, and its quantities then read as 0. */
+HF_API HF_MUST_CHECK hf_verdict hf_stock_list_verdict(const hf_stock_list *list);
+HF_API HF_MUST_CHECK hf_verdict hf_stock_sums_verdict(const hf_stock_sums *sums);
+
+/* Like hf_call_request for HF_DEDUCT, HF_RELEASE, HF_RETURN_ORDER, HF_RECEIVE_TRANSFER,
+ * HF_OPEN_COUNT or HF_POST_COUNT, applied to these lines. Returns HF_INVALID_ARGUMENT if there are
+ * none, or if the request has lines of its own. */
+HF_API HF_MUST_CHECK hf_verdict hf_call_lines(hf_client *client, const hf_request *request,
+                                              const hf_line *lines, size_t line_count,
+                                              const hf_call_options *options, hf_result **out);
+
+/* The same, applied to all lines. Returns HF_INVALID_ARGUMENT if the request has lines. */
+HF_API HF_MUST_CHECK hf_verdict hf_call_all(hf_client *client, const hf_request *request,
+                                            const hf_call_options *options, hf_result **out);
+
+/* Like hf_call_request for HF_SET_STOCK, with this quantity. Returns HF_INVALID_ARGUMENT if the
+ * request has a quantity of its own. hf_set_stock is shorter if you need no other fields. */
+HF_API HF_MUST_CHECK hf_verdict hf_set_on_hand(hf_client *client, const hf_request *request,
+                                               int64_t on_hand, const hf_call_options *options,
+                                               hf_result **out);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif

@@ -1,0 +1,2 @@
+/** A throwaway Holdfast node for tests. */
+package holdfast.testing;

@@ -1,0 +1,78 @@
+/**
+ * An HTTP checkout service, with Express. It keeps no state of its own, and every request is safe to repeat.
+ *
+ *     npm install express
+ *     HOLDFAST_ENDPOINTS=127.0.0.1:7070 PORT=8080 node checkout.mjs
+ *     curl -X PUT localhost:8080/orders/order-1 --json '{"lines": [{"sku": "TEAPOT", "quantity": 2}]}'
+ *     curl -X POST localhost:8080/orders/order-1/pay
+ */
+import { assertOk, Client, HoldfastError, VerdictError } from "@holdfast/client";
+import express from "express";
+
+const OK = { verdict: "OK" };
+const ledger = new Client({ endpoints: process.env.HOLDFAST_ENDPOINTS, int64: "number" });
+
+/** Returns the refunded lines to stock once, however often and however late the event is delivered. */
+async function restock({ id, created, order_id: orderId, lines }) {
+  const [requestId, lateId] = [`refund:${id}`, `late-refund:${id}`];
+  let result = await ledger.returnOrderLines({ orderId, lines, requestId, requestedAt: new Date(created * 1000) });
+  if (result.verdict === "REQUEST_EXPIRED") {
+    // The event is too old for its request id to detect a duplicate, but the order's history still can.
+    for await (const row of ledger.listHistoryIter({ orderId })) {
+      if (row.requestId === requestId || row.requestId === lateId) return;
+    }
+    // The first id now stands for the refusal, so the late attempt needs its own.
+    result = await ledger.returnOrderLines({ orderId, lines, requestId: lateId });
+  }
+  assertOk(result);
+}
+
+const app = express().use(express.json());
+
+app.get("/stock/:sku", async (request, response) => {
+  // Without the check, an unknown SKU would look sold out.
+  const { stock } = assertOk(await ledger.getStock({ sku: request.params.sku }));
+  response.json({ sku: stock.sku, available: stock.available });
+});
+
+app.put("/orders/:id", async (request, response) => {
+  assertOk(await ledger.reserve({ orderId: request.params.id, lines: request.body?.lines, ttl: { seconds: 900 } }));
+  response.json(OK);
+});
+
+app.post("/orders/:id/pay", async (request, response) => {
+  assertOk(await ledger.deductAll({ orderId: request.params.id }));
+  response.json(OK);
+});
+
+app.post("/orders/:id/cancel", async (request, response) => {
+  assertOk(await ledger.releaseAll({ orderId: request.params.id }));
+  response.json(OK);
+});
+
+// A real service verifies the provider's signature first.
+app.post("/webhooks/refund", async (request, response) => {
+  const event = request.body ?? {};
+  if (typeof event.id !== "string" || event.id === "" || !Number.isInteger(event.created) || event.created <= 0) {
+    response.status(400).json({ error: "the event needs an id, and its Unix time in created" });
+    return;
+  }
+  await restock(event);
+  response.json(OK);
+});
+
+app.use((error, request, response, next) => {
+  if (error instanceof VerdictError) {
+    response.status(error.verdict.endsWith("_NOT_FOUND") ? 404 : 409).json({ verdict: error.verdict });
+  } else if (error instanceof HoldfastError) {
+    // After a 503 the caller repeats its request, which is safe even if the outcome is unknown.
+    response.status(error.kind === "invalid" ? 400 : 503).json({ error: error.message });
+  } else {
+    next(error);
+  }
+});
+
+const server = app.listen(Number(process.env.PORT ?? 8080), "127.0.0.1", (error) => {
+  if (error) throw error;
+  console.log(`listening on http://127.0.0.1:${server.address().port}`);
+});

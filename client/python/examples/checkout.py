@@ -1,0 +1,94 @@
+"""An HTTP checkout service, with Flask. It keeps no state of its own, and every request is safe to repeat.
+
+pip install flask
+HOLDFAST_ENDPOINTS=127.0.0.1:7070 PORT=8080 python checkout.py
+curl -X PUT localhost:8080/orders/order-1 --json '{"lines": [{"sku": "TEAPOT", "quantity": 2}]}'
+curl -X POST localhost:8080/orders/order-1/pay
+"""
+
+import datetime
+import os
+from typing import Any
+
+import flask
+from flask.typing import ResponseReturnValue
+from werkzeug.serving import make_server
+
+import holdfast
+
+OK = {"verdict": "OK"}
+
+
+def field(name: str, kind: type) -> Any:
+    """Returns a required field of the request's JSON body."""
+    body = flask.request.get_json()
+    value = body.get(name) if isinstance(body, dict) else None
+    if not isinstance(value, kind) or not value:
+        flask.abort(400, f"{name} is missing, empty or not of type {kind.__name__}")
+    return value
+
+
+def restock(ledger: holdfast.Client, event_id: str, created: datetime.datetime, order_id: str, lines: list[dict[str, Any]]) -> None:
+    """Returns the refunded lines to stock once, however often and however late the event is delivered."""
+    request_id, late_id = f"refund:{event_id}", f"late-refund:{event_id}"
+    result = ledger.return_order_lines(order_id=order_id, lines=lines, request_id=request_id, requested_at=created)
+    if result.verdict == holdfast.Verdict.REQUEST_EXPIRED:
+        # The event is too old for its request id to detect a duplicate, but the order's history still can.
+        if any(row.request_id in (request_id, late_id) for row in ledger.list_history_iter(order_id=order_id)):
+            return
+        # The first id now stands for the refusal, so the late attempt needs its own.
+        result = ledger.return_order_lines(order_id=order_id, lines=lines, request_id=late_id)
+    result.raise_for_verdict()
+
+
+def create_app(ledger: holdfast.Client) -> flask.Flask:
+    app = flask.Flask(__name__)
+
+    @app.get("/stock/<sku>")
+    def stock(sku: str) -> ResponseReturnValue:
+        # Without the check, an unknown SKU would look sold out.
+        return {"sku": sku, "available": ledger.get_stock(sku=sku).raise_for_verdict().stock.available}
+
+    @app.put("/orders/<order_id>")
+    def hold(order_id: str) -> ResponseReturnValue:
+        ledger.reserve(order_id=order_id, lines=field("lines", list), ttl=datetime.timedelta(minutes=15)).raise_for_verdict()
+        return OK
+
+    @app.post("/orders/<order_id>/pay")
+    def pay(order_id: str) -> ResponseReturnValue:
+        ledger.deduct_all(order_id=order_id).raise_for_verdict()
+        return OK
+
+    @app.post("/orders/<order_id>/cancel")
+    def cancel(order_id: str) -> ResponseReturnValue:
+        ledger.release_all(order_id=order_id).raise_for_verdict()
+        return OK
+
+    @app.post("/webhooks/refund")
+    def refund() -> ResponseReturnValue:
+        # A real service verifies the provider's signature first.
+        try:
+            created = datetime.datetime.fromtimestamp(field("created", int), datetime.timezone.utc)
+        except (ValueError, OverflowError, OSError):
+            flask.abort(400, "created is not a Unix time in seconds")
+        restock(ledger, field("id", str), created, field("order_id", str), field("lines", list))
+        return OK
+
+    @app.errorhandler(holdfast.VerdictError)
+    def refused(error: holdfast.VerdictError) -> ResponseReturnValue:
+        return {"verdict": error.verdict_name}, 404 if error.verdict_name.endswith("_NOT_FOUND") else 409
+
+    @app.errorhandler(holdfast.Error)
+    def failed(error: holdfast.Error) -> ResponseReturnValue:
+        # After a 503 the caller repeats its request, which is safe even if the outcome is unknown.
+        return {"error": str(error)}, 400 if isinstance(error, holdfast.Invalid) else 503
+
+    return app
+
+
+if __name__ == "__main__":
+    with holdfast.Client(os.environ.get("HOLDFAST_ENDPOINTS", "127.0.0.1:7070")) as client:
+        # In production, run create_app under a WSGI server such as gunicorn.
+        server = make_server("127.0.0.1", int(os.environ.get("PORT", "8080")), create_app(client), threaded=True)
+        print(f"listening on http://127.0.0.1:{server.server_port}", flush=True)
+        server.serve_forever()

@@ -1,0 +1,51 @@
+/*
+ * pager.c - see pager.h.
+ */
+#include "pager.h"
+
+#include "background.h"
+
+bool pager_begin(struct pager *pager, void *copy, size_t size, const void *given,
+                 const hf_call_options *options, bool has_visitor)
+{
+    struct error *error = background_last_error();
+    size_t given_size = given != NULL ? *(const size_t *)given : 0;
+    *pager = (struct pager){.verdict = HF_INVALID_ARGUMENT};
+    if (options != NULL) {
+        pager->options = *options;
+    }
+    if (!has_visitor) {
+        return error_set(error, "visit is NULL");
+    }
+    if (given_size < sizeof given_size) {
+        return error_set(error,
+                         "request is NULL or has no size; set its size to sizeof the struct");
+    }
+    if (!encode_copy_sized(copy, size, given, given_size, error)) {
+        return false;
+    }
+    *(size_t *)copy = size;
+    return true;
+}
+
+bool pager_take(struct pager *pager, void *page, hf_verdict verdict, const char *message,
+                uint64_t log_index)
+{
+    hf_free(pager->page);
+    pager->page = page;
+    pager->verdict = verdict;
+    if (verdict != HF_OK) {
+        return error_set(background_last_error(), "%s", message);
+    }
+    /* Another node may serve the next stale page, and must not be behind this one. */
+    if (pager->options.consistency == HF_STALE) {
+        pager->options.min_log_index = log_index;
+    }
+    return true;
+}
+
+hf_verdict pager_end(struct pager *pager)
+{
+    hf_free(pager->page);
+    return pager->verdict;
+}

@@ -1,0 +1,205 @@
+/*
+ * archive_check.c - `holdfast archive check DEST`: verifies every object, then has holdfastd
+ * restore the end of the current timeline into a temporary directory.
+ */
+#include <errno.h>
+#include <ftw.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdlib.h>
+
+#include "archive/maintain.h"
+#include "cli/subcommand.h"
+#include "commands/admin/backup_check.h"
+#include "open_archive.h"
+#include "output/readable.h"
+#include "output/table.h"
+#include "playground/playground_program.h"
+
+#define MAX_REPORTED 100
+
+static const char *program_option;
+static const char *scratch;
+static bool skips_restore;
+
+struct check {
+    struct verb *verb;
+    struct archive_findings findings;
+    struct archive_point point;
+    struct backup_facts facts;
+};
+
+/* ---- the objects ---- */
+
+static void report_damage(void *context, const char *message)
+{
+    const struct check *check = context;
+    progress_clear();
+    if (check->findings.damage_count <= MAX_REPORTED) {
+        verb_note(check->verb, "%s", message);
+    }
+}
+
+static void show_progress(void *context, uint64_t bytes_read)
+{
+    char size[READABLE_BYTES];
+    (void)context;
+    progress_line("%s verified", readable_size(bytes_read, size));
+}
+
+static bool verify_objects(struct check *check, struct archive_store *store,
+                           const struct archive_catalog *catalog)
+{
+    struct error error;
+    check->findings = (struct archive_findings){
+        .damage = report_damage, .progress = show_progress, .context = check};
+    bool is_read = archive_verify(store, catalog, &check->findings, &error);
+    size_t count = check->findings.damage_count;
+    progress_clear();
+    if (!is_read) {
+        return fail_with_archive_error(check->verb, &error);
+    }
+    if (count > 0) {
+        return verb_fail(check->verb, EXIT_CODE_REFUSED,
+                         "the archive is damaged (%zu %s). Replace the damaged objects from a "
+                         "copy, or delete them and the base backups named above, and restart the "
+                         "archiver, which then takes a new "
+                         "base backup if it needs one",
+                         count, readable_words(count, "problem", "problems"));
+    }
+    return archive_choose(catalog, &(struct archive_target){0}, &check->point, &error) ||
+           verb_fail(check->verb, EXIT_CODE_REFUSED, "%s", error.text);
+}
+
+/* ---- the trial restore ---- */
+
+static int remove_one(const char *path, const struct stat *status, int kind, struct FTW *place)
+{
+    (void)status;
+    (void)kind;
+    (void)place;
+    return remove(path);
+}
+
+static void outlast_signal(int number)
+{
+    (void)number;
+}
+
+static bool restore_into(struct check *check, char *program, char *destination, char *directory,
+                         struct error *error)
+{
+    char timeline[17];
+    char until[24];
+    snprintf(timeline, sizeof timeline, "%016" PRIx64, check->point.timeline->id);
+    snprintf(until, sizeof until, "%" PRIu64, check->point.last_index);
+    /* The node is never started, so nothing listens at its address. */
+    char *const argv[] = {
+        program,  "--restore", destination, "--timeline", timeline,         "--until",        until,
+        "--data", directory,   "--id",      "1",          "--peer-address", "127.0.0.1:7071", NULL};
+    /* Ctrl-C reaches holdfastd too. This process stays to remove the copy of the ledger. */
+    void (*before)(int) = signal(SIGINT, outlast_signal);
+    bool restored = backup_run_holdfastd(argv, &check->facts, error);
+    signal(SIGINT, before);
+    return restored;
+}
+
+static bool try_restore(struct check *check, char *program)
+{
+    struct verb *verb = check->verb;
+    const char *temporary = getenv("TMPDIR");
+    const char *parent = scratch != NULL                             ? scratch
+                         : temporary != NULL && temporary[0] != '\0' ? temporary
+                                                                     : "/var/tmp";
+    char directory[PATH_MAX];
+    struct error error;
+    snprintf(directory, sizeof directory, "%s/holdfast-check-XXXXXX", parent);
+    if (mkdtemp(directory) == NULL) {
+        return verb_fail(verb, EXIT_CODE_USAGE,
+                         "cannot create a directory in %s: %s; choose another with --scratch",
+                         parent, strerror(errno));
+    }
+    bool restored = restore_into(check, program, verb->arguments.operands[0], directory, &error);
+    if (nftw(directory, remove_one, 16, FTW_DEPTH | FTW_PHYS) != 0) {
+        verb_note(verb, "warning: cannot remove %s: %s", directory, strerror(errno));
+    }
+    return restored ||
+           verb_fail(verb, EXIT_CODE_REFUSED, "the trial restore failed: %s", error.text);
+}
+
+/* ---- the result ---- */
+
+static void put_result(struct json *json, const struct check *check, const char *timeline)
+{
+    json_object_begin(json);
+    json_field_text(json, "timeline", timeline);
+    json_field_uint(json, "log_index", check->point.last_index);
+    json_field_uint(json, "bytes", check->findings.bytes_read);
+    json_field_bool(json, "restored", !skips_restore);
+    json_field_text(json, "digest", check->facts.digest);
+    json_object_end(json);
+}
+
+static void print_result(const struct check *check)
+{
+    const struct archive_timeline *timeline = check->point.timeline;
+    char id[17];
+    char size[READABLE_BYTES];
+    char time[ARCHIVE_TIME_TEXT_BYTES];
+    snprintf(id, sizeof id, "%016" PRIx64, timeline->id);
+    if (check->verb->output == OUTPUT_JSON) {
+        PRINT_JSON(put_result, check, id);
+        return;
+    }
+    printf("All objects are intact (%s).\n", readable_size(check->findings.bytes_read, size));
+    printf("Timeline %s %s index %" PRIu64 " (%s).\n", id,
+           skips_restore ? "is complete up to" : "was restored and verified up to",
+           check->point.last_index,
+           archive_time_text(timeline->ranges[timeline->range_count - 1].last_ms, time));
+}
+
+static void check_archive(struct verb *verb, struct archive_store *store,
+                          const struct archive_catalog *catalog)
+{
+    struct check check = {.verb = verb};
+    char program[PATH_MAX];
+    struct error error;
+    if (!skips_restore &&
+        !playground_find_program(PLAYGROUND_HOLDFASTD, program_option, program, &error)) {
+        verb_fail(verb, EXIT_CODE_USAGE, "cannot try a restore: %s; or use --no-restore",
+                  error.text);
+        return;
+    }
+    if (!verify_objects(&check, store, catalog) ||
+        (!skips_restore && !try_restore(&check, program))) {
+        return;
+    }
+    print_result(&check);
+    if (!archive_check_record(store, clock_wall_ms(), &error)) {
+        verb_note(verb, "warning: the archiver's metrics will not show this check: %s", error.text);
+    }
+}
+
+static void run_check(struct verb *verb)
+{
+    with_archive(verb, check_archive);
+}
+
+const struct subcommand archive_check_subcommand = {
+    .name = "archive check",
+    .title = "Verify an archive and try to restore it",
+    .operands = "DEST",
+    .summary = "Verify the checksum and continuity of everything in an archive, then restore its "
+               "latest point into a temporary directory. No cluster is needed.",
+    .details = "The trial restore needs as much disk space as a node. A successful check is "
+               "recorded in the archive, for the archiver's metrics. The exit status is 1 if the "
+               "archive is damaged or cannot be restored, and 3 if it cannot be read.",
+    .examples = "holdfast archive check /mnt/backup/holdfast\n",
+    .options =
+        OPTIONS(FLAG_OPTION("no-restore", &skips_restore, "Verify the objects only"),
+                TEXT_OPTION("scratch", &scratch, "DIR", PATH_MAX / 2,
+                            "Where to restore (default: $TMPDIR, then /var/tmp)"),
+                TEXT_OPTION("holdfastd", &program_option, "PROGRAM", PATH_MAX,
+                            "Path to holdfastd (default: next to this program, then $PATH)")),
+    .run = run_check,
+};

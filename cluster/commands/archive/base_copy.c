@@ -1,0 +1,222 @@
+/*
+ * base_copy.c - see base_copy.h.
+ */
+#include "base_copy.h"
+
+#include <stdlib.h>
+
+#include "base/codec.h"
+
+#define BEGIN_TIMEOUT_MS 60000 /* the node first flushes its state */
+#define READ_TIMEOUT_MS  15000
+#define ATTEMPTS         25
+#define PAUSE_MS         200
+
+struct copying {
+    struct base_copy *copy;
+    hf_client *client;
+    hf_incremental_backup *begun;
+    struct archive_manifest manifest;
+    hf_skipped_file *skipped;
+    size_t skipped_count;
+    struct buffer pending; /* read from the node, and not yet part of a chunk */
+};
+
+static bool pause_briefly(const struct copying *copying)
+{
+    return archiver_sleep_until(copying->copy->archiver, archiver_now_ms() + PAUSE_MS);
+}
+
+/* The node's ledger time, once it has applied the backup's last entry, bounds that entry's time.
+ * The same reply shows whether the node belongs to the right cluster. */
+static bool find_time(struct copying *copying, struct error *error)
+{
+    struct base_copy *copy = copying->copy;
+    const hf_call_options options = {.timeout_ms = NODE_TIMEOUT_MS};
+    bool is_found = false;
+    bool may_retry = true;
+    for (int i = 0; !is_found && may_retry && i < ATTEMPTS && (i == 0 || pause_briefly(copying));
+         i++) {
+        hf_log *log;
+        if (hf_read_log(copying->client, copy->endpoint, 0, NULL, &options, &log) != HF_OK) {
+            may_retry = node_call_failed(copy->endpoint, log->verdict, log->message, error);
+        } else if (is_other_cluster(&copy->identity, copy->base.index, log) ||
+                   copy->base.index < copy->min_index) {
+            may_retry = error_set(error, "%s belongs to another cluster, or was rolled back",
+                                  copy->endpoint);
+        } else if (log->applied_index < copy->base.index) {
+            error_set(error, "%s has stopped applying entries", copy->endpoint);
+        } else {
+            copy->base.time_ms = log->ledger_time_ms;
+            is_found = true;
+        }
+        hf_free(log);
+    }
+    return is_found;
+}
+
+/* ---- files ---- */
+
+static bool read_part(struct copying *copying, uint32_t file, uint64_t offset, struct error *error)
+{
+    const hf_call_options options = {.timeout_ms = READ_TIMEOUT_MS};
+    const char *endpoint = copying->copy->endpoint;
+    for (int attempt = 1;; attempt++) {
+        hf_backup_part *part;
+        if (atomic_load(&copying->copy->archiver->is_stopping)) {
+            return error_set(error, "the archiver is stopping");
+        }
+        hf_verdict verdict =
+            hf_read_backup(copying->client, endpoint, copying->begun->backup.backup_id, file,
+                           offset, &options, &part);
+        if (verdict == HF_OK) {
+            buffer_append(&copying->pending, part->data, part->size);
+            copying->copy->bytes_read += part->size;
+        } else {
+            node_call_failed(endpoint, verdict, part->message, error);
+        }
+        hf_free(part);
+        bool is_transient = verdict == HF_UNREACHABLE || verdict == HF_OVERLOADED;
+        if (!is_transient || attempt == ATTEMPTS || !pause_briefly(copying)) {
+            return verdict == HF_OK;
+        }
+    }
+}
+
+static bool store_chunk(struct base_copy *copy, struct bytes data, struct hash128 *hash,
+                        struct error *error)
+{
+    *hash = hash128_of(data);
+    const struct archive_chunk *listed = archive_chunks_find(copy->chunks, *hash);
+    if (listed != NULL && listed->size == data.len + ARCHIVE_TRAILER_BYTES) {
+        return true;
+    }
+    if (!archive_chunk_put(copy->archiver->base_store, *hash, data, error)) {
+        copy->has_store_failed = true;
+        return false;
+    }
+    archiver_lock(copy->archiver)->base_bytes += data.len;
+    archiver_unlock(copy->archiver);
+    return true;
+}
+
+static bool copy_file(struct copying *copying, uint32_t number, struct error *error)
+{
+    struct archive_file *file = &copying->manifest.files[number];
+    struct buffer *pending = &copying->pending;
+    buffer_clear(pending);
+    for (size_t i = 0; i < archive_chunk_count(file->size); i++) {
+        size_t size = archive_chunk_size(file->size, i);
+        while (pending->len < size) {
+            if (!read_part(copying, number, (uint64_t)i * ARCHIVE_CHUNK_BYTES + pending->len,
+                           error)) {
+                return false;
+            }
+        }
+        if (!store_chunk(copying->copy, bytes_of(pending->data, size), &file->chunks[i], error)) {
+            return false;
+        }
+        file->crc = crc32c(file->crc, pending->data, size);
+        pending->len -= size;
+        memmove(pending->data, pending->data + size, pending->len);
+    }
+    return true;
+}
+
+static bool share_file(struct copying *copying, uint32_t number)
+{
+    const struct base_copy *copy = copying->copy;
+    struct archive_file *file = &copying->manifest.files[number];
+    struct error ignored; /* the file is copied again instead */
+    if (hash128_equal(file->identity, (struct hash128){0})) {
+        return false;
+    }
+    for (size_t i = 0; i < copy->previous->file_count; i++) {
+        const struct archive_file *earlier = &copy->previous->files[i];
+        if (hash128_equal(earlier->identity, file->identity) && earlier->size == file->size &&
+            archive_chunks_have(copy->chunks, earlier, &ignored)) {
+            file->crc = earlier->crc;
+            memcpy(file->chunks, earlier->chunks,
+                   archive_chunk_count(file->size) * sizeof *file->chunks);
+            copying->skipped[copying->skipped_count++] = (hf_skipped_file){number, file->crc};
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool copy_files(struct copying *copying, struct error *error)
+{
+    const hf_backup *backup = &copying->begun->backup;
+    struct archive_manifest *manifest = &copying->manifest;
+    manifest->files = memory_zalloc(backup->file_count * sizeof *manifest->files);
+    copying->skipped = memory_alloc(backup->file_count * sizeof *copying->skipped);
+    for (uint32_t i = 0; i < backup->file_count; i++) {
+        const hf_file_identity *identity = &copying->begun->identities[i];
+        struct reader in = reader_of(bytes_of(identity->bytes, sizeof identity->bytes));
+        struct archive_file *file = &manifest->files[manifest->file_count++];
+        snprintf(file->name, sizeof file->name, "%s", backup->files[i].name);
+        file->size = backup->files[i].size;
+        file->identity.low = read_u64(&in);
+        file->identity.high = read_u64(&in);
+        file->chunks = memory_zalloc((archive_chunk_count(file->size) + 1) * sizeof *file->chunks);
+        copying->copy->base.bytes += file->size;
+        if (!share_file(copying, i) && !copy_file(copying, i, error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* ---- the whole backup ---- */
+
+static bool finish(struct copying *copying, struct error *error)
+{
+    const hf_call_options options = {.timeout_ms = READ_TIMEOUT_MS};
+    const char *endpoint = copying->copy->endpoint;
+    hf_backup_part *part;
+    hf_verdict verdict =
+        hf_finish_incremental_backup(copying->client, endpoint, copying->begun->backup.backup_id,
+                                     copying->skipped, copying->skipped_count, &options, &part);
+    if (verdict == HF_OK) {
+        buffer_append(&copying->manifest.description, part->data, part->size);
+    } else {
+        node_call_failed(endpoint, verdict, part->message, error);
+    }
+    hf_free(part);
+    return verdict == HF_OK;
+}
+
+static bool copy_begun(struct copying *copying, struct error *error)
+{
+    struct base_copy *copy = copying->copy;
+    const hf_backup *backup = &copying->begun->backup;
+    copy->base = (struct archive_base){
+        .index = backup->log_index, .taken_ms = clock_wall_ms(), .node_id = backup->node_id};
+    if (!find_time(copying, error) || !copy_files(copying, error) || !finish(copying, error)) {
+        const hf_call_options options = {.timeout_ms = NODE_TIMEOUT_MS};
+        /* If this fails too, the backup expires on the node. */
+        (void)hf_abandon_backup(copying->client, copy->endpoint, backup->backup_id, &options);
+        return false;
+    }
+    copy->has_store_failed =
+        !archive_base_commit(copy->archiver->base_store, copy->identity.timeline, &copy->base,
+                             &copying->manifest, error);
+    return !copy->has_store_failed;
+}
+
+bool base_copy_run(struct base_copy *copy, struct error *error)
+{
+    const hf_call_options options = {.timeout_ms = BEGIN_TIMEOUT_MS};
+    struct copying copying = {.copy = copy, .client = copy->archiver->verb->client};
+    hf_verdict verdict =
+        hf_begin_incremental_backup(copying.client, copy->endpoint, &options, &copying.begun);
+    bool copied = verdict == HF_OK ? copy_begun(&copying, error)
+                                   : node_call_failed(copy->endpoint, verdict,
+                                                      copying.begun->backup.message, error);
+    hf_free(copying.begun);
+    archive_manifest_free(&copying.manifest);
+    free(copying.skipped);
+    buffer_free(&copying.pending);
+    return copied;
+}

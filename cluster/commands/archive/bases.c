@@ -1,0 +1,240 @@
+/*
+ * bases.c - reviews the archive at intervals, takes a base backup if one is due, and prunes.
+ *
+ * A base backup is due when the latest is older than --base-every, is incomplete, or does not
+ * connect to the end of the log. That one rule covers a new timeline, a gap, and lost objects.
+ */
+#include <inttypes.h>
+
+#include "archive/maintain.h"
+#include "base_copy.h"
+#include "output/readable.h"
+
+#define POLL_MS         100
+#define REVIEW_MS       (INT64_C(10) * 60 * 1000)
+#define FIRST_REVIEW_MS 30000 /* notices a second archiver soon after the start */
+#define FIRST_RETRY_MS  500
+#define MAX_RETRY_MS    30000
+/* Only the node of the previous base backup shares its files, so it is worth waiting for. */
+#define SAME_NODE_PATIENCE_MS 90000
+
+struct bases {
+    struct archiver *archiver;
+    struct archiver_state state; /* as of the start of the review */
+    struct archive_catalog catalog;
+    struct archive_manifest previous;
+    struct archive_chunks chunks;
+    uint64_t previous_node_id;
+    int64_t failing_since_ms; /* 0: the last review succeeded */
+};
+
+/* ---- reviewing ---- */
+
+static void warn_of_other_archiver(const struct bases *bases,
+                                   const struct archive_timeline *timeline)
+{
+    uint64_t since = bases->state.first_written_index;
+    for (size_t i = 0; since != 0 && i < timeline->segment_count; i++) {
+        const struct archive_segment *segment = &timeline->segments[i];
+        if (segment->writer != bases->archiver->writer && segment->first_index > since) {
+            verb_note(bases->archiver->verb,
+                      "warning: another archiver has written to %s since this one started. That "
+                      "is safe, but stores the log twice: stop one of them",
+                      archive_store_name(bases->archiver->base_store));
+            archiver_lock(bases->archiver)->first_written_index = 0;
+            archiver_unlock(bases->archiver);
+            return;
+        }
+    }
+}
+
+/* Leaves `base` empty if the latest base backup is damaged. */
+static bool load_latest_base(struct bases *bases, const struct archive_timeline *timeline,
+                             struct archive_base *base, struct error *error)
+{
+    const struct archive_base *latest = &timeline->bases[timeline->base_count - 1];
+    bases->previous_node_id = latest->node_id;
+    bool complete = archive_manifest_load(bases->archiver->base_store, timeline->id, latest,
+                                          &bases->previous, error);
+    if (!complete) {
+        archive_manifest_free(&bases->previous);
+    }
+    for (size_t i = 0; complete && i < bases->previous.file_count; i++) {
+        complete = archive_chunks_have(&bases->chunks, &bases->previous.files[i], error);
+    }
+    if (complete) {
+        *base = *latest;
+    } else if (error->kind == ERROR_DAMAGED) {
+        verb_note(bases->archiver->verb,
+                  "the base backup at index %" PRIu64 " is damaged, so a new one is taken: %s",
+                  latest->index, error->text);
+    }
+    return complete || error->kind == ERROR_DAMAGED;
+}
+
+static bool review(struct bases *bases, struct error *error)
+{
+    struct archive_store *store = bases->archiver->base_store;
+    uint64_t id = bases->state.identity.timeline;
+    struct archive_base base = {0};
+    int64_t checked_ms;
+    /* Chunks are written before their manifest, so they are listed after it. */
+    if (!archive_catalog_load(store, &bases->catalog, error) ||
+        !archive_chunks_list(store, &bases->chunks, error) ||
+        !archive_check_time(store, &checked_ms, error)) {
+        return false;
+    }
+    const struct archive_timeline *timeline = archive_catalog_find(&bases->catalog, id);
+    if (timeline == NULL) {
+        return error_set(error,
+                         "timeline %016" PRIx64 " has disappeared from %s; restart the archiver",
+                         id, archive_store_name(store));
+    }
+    if (timeline->base_count > 0 && !load_latest_base(bases, timeline, &base, error)) {
+        return false;
+    }
+    warn_of_other_archiver(bases, timeline);
+    uint64_t run_first_index = timeline_run_first_index(timeline);
+    if (timeline->last_index < bases->state.run_last_index) { /* the last segments are lost */
+        run_first_index = bases->state.run_last_index + 1;
+    }
+    struct archiver_state *state = archiver_lock(bases->archiver);
+    state->checked_ms = checked_ms;
+    if (state->identity.timeline == id) {
+        state->base = base;
+        state->run_first_index =
+            run_first_index > state->run_first_index ? run_first_index : state->run_first_index;
+        bases->state = *state;
+    }
+    archiver_unlock(bases->archiver);
+    return true;
+}
+
+/* ---- taking a base backup ---- */
+
+static bool is_base_due(const struct archiver *archiver, const struct archiver_state *state)
+{
+    return !archiver_has_base(state) ||
+           clock_wall_ms() - state->base.taken_ms >= archiver->base_every_ms;
+}
+
+static void note_base(struct bases *bases, const struct base_copy *copy)
+{
+    char size[READABLE_BYTES];
+    char copied[READABLE_BYTES];
+    struct archiver_state *state = archiver_lock(bases->archiver);
+    if (state->identity.timeline == copy->identity.timeline) {
+        state->base = copy->base;
+    }
+    archiver_unlock(bases->archiver);
+    verb_note(bases->archiver->verb,
+              "stored a base backup at index %" PRIu64 " from node %" PRIu64
+              ": %s, of which %s was copied",
+              copy->base.index, copy->base.node_id, readable_size(copy->base.bytes, size),
+              readable_size(copy->bytes_read, copied));
+}
+
+/* Tries the node of the previous base backup first. */
+static bool take_base(struct bases *bases, struct error *error)
+{
+    const struct sources *sources = &bases->state.sources;
+    bool is_patient = archiver_has_base(&bases->state) &&
+                      (bases->failing_since_ms == 0 ||
+                       archiver_now_ms() - bases->failing_since_ms < SAME_NODE_PATIENCE_MS);
+    error_set(error, "no node is reachable");
+    for (size_t i = 0; i < 2 * sources->count && !atomic_load(&bases->archiver->is_stopping); i++) {
+        const struct source *source = &sources->items[i % sources->count];
+        bool is_same = source->node_id == bases->previous_node_id;
+        if (source->node_id == 0 || is_same != (i < sources->count)) {
+            continue;
+        }
+        struct base_copy copy = {.archiver = bases->archiver,
+                                 .identity = bases->state.identity,
+                                 .min_index = bases->state.run_last_index,
+                                 .endpoint = source->endpoint,
+                                 .previous = &bases->previous,
+                                 .chunks = &bases->chunks};
+        if (base_copy_run(&copy, error)) {
+            note_base(bases, &copy);
+            return true;
+        }
+        if (copy.has_store_failed || (is_same && is_patient)) {
+            break;
+        }
+    }
+    return false;
+}
+
+/* ---- the thread ---- */
+
+static void prune(struct bases *bases, bool has_new_base)
+{
+    struct archiver *archiver = bases->archiver;
+    struct archive_pruned pruned;
+    struct error error;
+    if (has_new_base) {
+        archive_catalog_free(&bases->catalog);
+    }
+    if ((has_new_base && !archive_catalog_load(archiver->base_store, &bases->catalog, &error)) ||
+        !archive_prune(archiver->base_store, &bases->catalog, clock_wall_ms(), archiver->keep_ms,
+                       &pruned, &error)) {
+        archiver_task_failed(archiver, TASK_PRUNE, &error);
+        return;
+    }
+    archiver_task_succeeded(archiver, TASK_PRUNE);
+    if (pruned.bases > 0) {
+        verb_note(archiver->verb, "pruned %zu base %s and %zu log %s", pruned.bases,
+                  readable_words(pruned.bases, "backup", "backups"), pruned.segments,
+                  readable_words(pruned.segments, "segment", "segments"));
+    }
+}
+
+/* Prunes even if the base backup fails: a full destination may need the space. */
+static bool maintain(struct bases *bases, struct error *error)
+{
+    bool ok = review(bases, error);
+    if (ok) {
+        bool is_due = is_base_due(bases->archiver, &bases->state);
+        ok = !is_due || take_base(bases, error);
+        if (!atomic_load(&bases->archiver->is_stopping)) {
+            prune(bases, is_due && ok);
+        }
+    }
+    archive_catalog_free(&bases->catalog);
+    archive_manifest_free(&bases->previous);
+    archive_chunks_free(&bases->chunks);
+    return ok;
+}
+
+void *bases_run(void *argument)
+{
+    struct archiver *archiver = argument;
+    struct bases bases = {.archiver = archiver};
+    const struct archiver_state *state = &bases.state;
+    int64_t review_ms = archiver_now_ms() + FIRST_REVIEW_MS;
+    int64_t retry_ms = FIRST_RETRY_MS;
+    int64_t next_ms = 0;
+    while (archiver_sleep_until(archiver, next_ms)) {
+        struct error error;
+        next_ms = archiver_now_ms() + POLL_MS;
+        archiver_look(archiver, &bases.state);
+        bool is_ready = state->is_following && state->run_first_index != 0 &&
+                        state->sources.items[0].node_id != 0;
+        if (!is_ready || (!is_base_due(archiver, state) && archiver_now_ms() < review_ms)) {
+            continue;
+        }
+        if (maintain(&bases, &error)) {
+            archiver_task_succeeded(archiver, TASK_BASE);
+            bases.failing_since_ms = 0;
+            retry_ms = FIRST_RETRY_MS;
+            review_ms = archiver_now_ms() < review_ms ? review_ms : archiver_now_ms() + REVIEW_MS;
+        } else if (!atomic_load(&archiver->is_stopping)) {
+            archiver_task_failed(archiver, TASK_BASE, &error);
+            bases.failing_since_ms =
+                bases.failing_since_ms != 0 ? bases.failing_since_ms : archiver_now_ms();
+            next_ms = archiver_now_ms() + retry_ms;
+            retry_ms = 2 * retry_ms < MAX_RETRY_MS ? 2 * retry_ms : MAX_RETRY_MS;
+        }
+    }
+    return NULL;
+}

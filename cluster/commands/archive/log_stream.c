@@ -1,0 +1,419 @@
+/*
+ * log_stream.c - copies the log: at each interval, reads what is new from one node and stores it as
+ * a segment.
+ *
+ * Every reply must come from the same cluster, and must continue the last entry by index, term and
+ * checksum. While the destination fails, the same segment is retried and nothing more is read: the
+ * nodes retain the log. If they have all trimmed it, a new run starts at their current index, and
+ * bases.c takes a base backup for it.
+ *
+ * Small segments are stored a second time, merged, and pruning later removes the parts. A quiet
+ * cluster would otherwise leave one object per second.
+ */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "attach.h"
+
+#define FULL_BATCH_BYTES  (8u << 20)
+#define SMALL_BATCH_BYTES (1u << 20)
+#define MERGED_PARTS      256
+/* A node whose state is older than this is cut off from the leader, or far behind. */
+#define STALE_MS 3000
+/* How long to wait for an unreachable node that may still have entries that the others trimmed. */
+#define GAP_PATIENCE_MS 10000
+#define RETRY_MS        500
+#define REATTACH_MS     2000
+#define BUSY_ATTEMPTS   20
+#define BUSY_PAUSE_MS   25
+
+_Static_assert(FULL_BATCH_BYTES + LIMIT_REPLY_BYTES < ARCHIVE_SEGMENT_BYTES, "a batch must fit");
+
+struct stream {
+    struct archiver *archiver;
+    struct attachment attachment;
+    bool needs_attach;
+    bool has_streamed;
+    int64_t attached_ms;
+    char source[LIMIT_ADDRESS_BYTES + 1]; /* the last node that was up to date */
+    int64_t trimmed_since_ms;             /* 0: the log can be continued */
+
+    struct archive_batch batch; /* read, but not stored yet */
+    int64_t last_ms;            /* ledger time of the last entry read */
+    int64_t complete_ms;        /* monotonic: everything committed before this has been read */
+    bool is_caught_up;
+    struct archive_batch merged; /* the small segments since the last merged one */
+    size_t merged_parts;
+};
+
+/* In ascending order of what they say about the cluster: the highest is reported. */
+enum outcome { READ_FAILED, READ_STALE, READ_TRIMMED, READ_OTHER_CLUSTER, READ_OK };
+
+/* ---- reading from one node ---- */
+
+static hf_verdict read_log(struct stream *stream, const char *endpoint, uint64_t from_index,
+                           hf_log **log)
+{
+    const struct archiver *archiver = stream->archiver;
+    const hf_call_options options = {.timeout_ms = NODE_TIMEOUT_MS};
+    const hf_log_hold hold = {archiver_reader_id(archiver, &stream->attachment.identity),
+                              stream->batch.previous.index != 0 ? stream->batch.previous.index
+                                                                : from_index};
+    for (int attempt = 1;; attempt++) {
+        hf_verdict verdict =
+            hf_read_log(archiver->verb->client, endpoint, from_index, &hold, &options, log);
+        if (verdict != HF_OVERLOADED || attempt == BUSY_ATTEMPTS ||
+            !archiver_sleep_until(stream->archiver, archiver_now_ms() + BUSY_PAUSE_MS)) {
+            return verdict;
+        }
+        hf_free(*log);
+    }
+}
+
+static enum outcome check_reply(const struct stream *stream, const char *endpoint,
+                                uint64_t from_index, const hf_log *log, struct error *error)
+{
+    const struct attachment *attachment = &stream->attachment;
+    const struct archive_link *last = &stream->batch.last;
+    uint64_t known_index = last->index != 0 ? last->index : attachment->known_index;
+    if (log->verdict != HF_OK) {
+        node_call_failed(endpoint, log->verdict, log->message, error);
+        return READ_FAILED;
+    }
+    bool differs = last->index != 0 && log->previous_term != 0 &&
+                   (log->previous_term != last->term || log->previous_checksum != last->crc);
+    if (differs || is_other_cluster(&attachment->identity, known_index + 1, log)) {
+        refuse_other_cluster(stream->archiver, endpoint, log,
+                             cluster_id_of(log->cluster_id) == attachment->identity.timeline,
+                             error);
+        return READ_OTHER_CLUSTER;
+    }
+    if (log->applied_index < known_index || log->applied_index == 0) {
+        error_set(error,
+                  "%s is at index %" PRIu64 ", behind the archive (%" PRIu64
+                  "); see: holdfast cluster status",
+                  endpoint, log->applied_index, known_index);
+        return READ_STALE;
+    }
+    if (from_index != 0 && from_index < log->first_index && log->entry_count == 0) {
+        error_set(error, "%s has trimmed entry %" PRIu64 " from its log", endpoint, from_index);
+        return READ_TRIMMED;
+    }
+    return READ_OK;
+}
+
+static struct hash128 digest_of(const char *text)
+{
+    char high[17];
+    snprintf(high, sizeof high, "%.16s", text);
+    return (struct hash128){.high = strtoull(high, NULL, 16),
+                            .low = strtoull(text + strlen(high), NULL, 16)};
+}
+
+static void add_entries(struct stream *stream, uint64_t from_index, const hf_log *log)
+{
+    if (stream->batch.last.index == 0) {
+        stream->last_ms = log->ledger_time_ms; /* for a first entry that has no time of its own */
+    }
+    for (size_t i = 0; i < log->entry_count; i++) {
+        const hf_log_entry *read = &log->entries[i];
+        stream->last_ms = read->time_ms != 0 ? read->time_ms : stream->last_ms;
+        const struct archive_entry entry = {
+            .index = from_index + i,
+            .term = read->term,
+            .type = (uint8_t)read->type,
+            .time_ms = stream->last_ms,
+            .has_digest = from_index + i == log->applied_index,
+            .digest = digest_of(log->digest),
+            .data = bytes_of(read->data, read->size),
+        };
+        archive_batch_add(&stream->batch, &entry);
+    }
+}
+
+static enum outcome take_reply(struct stream *stream, const char *endpoint, uint64_t from_index,
+                               const hf_log *log, int64_t asked_ms, struct error *error)
+{
+    add_entries(stream, from_index, log);
+    stream->is_caught_up = stream->batch.last.index >= log->applied_index;
+    if (log->age_known) {
+        int64_t unread_ms = stream->is_caught_up ? 0 : log->ledger_time_ms - stream->last_ms;
+        int64_t complete_ms = asked_ms - (int64_t)log->age_ms - unread_ms;
+        stream->complete_ms = complete_ms > stream->complete_ms ? complete_ms : stream->complete_ms;
+    }
+    if (log->age_known && log->age_ms <= STALE_MS) {
+        snprintf(stream->source, sizeof stream->source, "%s", endpoint);
+        return READ_OK;
+    }
+    stream->source[0] = '\0';
+    error_set(error, "%s is not up to date with a leader; see: holdfast cluster status", endpoint);
+    return log->entry_count > 0 ? READ_OK : READ_STALE;
+}
+
+/* A new run starts with the last entry that the node has applied. */
+static enum outcome find_start(struct stream *stream, const char *endpoint, uint64_t *from_index,
+                               struct error *error)
+{
+    hf_log *log;
+    read_log(stream, endpoint, 0, &log);
+    enum outcome outcome = check_reply(stream, endpoint, 0, log, error);
+    *from_index = log->applied_index;
+    hf_free(log);
+    return outcome;
+}
+
+static enum outcome read_from(struct stream *stream, const char *endpoint, struct error *error)
+{
+    uint64_t from_index = stream->batch.last.index + 1;
+    enum outcome outcome =
+        stream->batch.last.index == 0 ? find_start(stream, endpoint, &from_index, error) : READ_OK;
+    if (outcome != READ_OK) {
+        return outcome;
+    }
+    hf_log *log;
+    int64_t asked_ms = archiver_now_ms();
+    read_log(stream, endpoint, from_index, &log);
+    outcome = check_reply(stream, endpoint, from_index, log, error);
+    if (outcome == READ_OK) {
+        outcome = take_reply(stream, endpoint, from_index, log, asked_ms, error);
+    }
+    hf_free(log);
+    return outcome;
+}
+
+/* ---- reading from any node ---- */
+
+static void start_new_run(struct stream *stream)
+{
+    uint64_t last_index = stream->batch.last.index;
+    verb_note(stream->archiver->verb,
+              "gap in the archive: the nodes no longer have the entries after %" PRIu64
+              ". Nothing between that entry and the next base backup, which starts now, can be "
+              "restored. To outlast longer outages, raise --held-log-bytes on the nodes",
+              last_index);
+    stream->attachment.known_index = last_index;
+    stream->trimmed_since_ms = 0;
+    archive_batch_reset(&stream->batch, (struct archive_link){0});
+    archiver_lock(stream->archiver)->gaps++;
+    archiver_unlock(stream->archiver);
+}
+
+static bool has_lost_entries(struct stream *stream, bool have_all_answered)
+{
+    if (stream->trimmed_since_ms == 0) {
+        stream->trimmed_since_ms = archiver_now_ms();
+    }
+    return stream->batch.count == 0 && stream->batch.last.index != 0 &&
+           (have_all_answered || archiver_now_ms() - stream->trimmed_since_ms >= GAP_PATIENCE_MS);
+}
+
+static bool read_from_any(struct stream *stream, struct error *error)
+{
+    struct archiver_state state;
+    char tried[sizeof stream->source];
+    unsigned seen = 0; /* a bit for each enum outcome */
+    archiver_look(stream->archiver, &state);
+    memcpy(tried, stream->source, sizeof tried);
+    for (size_t i = 0; i <= state.sources.count; i++) {
+        const char *endpoint = i == 0 ? tried : state.sources.items[i - 1].endpoint;
+        if (endpoint[0] == '\0' || (i > 0 && strcmp(endpoint, tried) == 0)) {
+            continue;
+        }
+        struct error why;
+        enum outcome outcome = read_from(stream, endpoint, &why);
+        if (outcome == READ_OK) {
+            stream->trimmed_since_ms = 0;
+            stream->has_streamed = true;
+            return true;
+        }
+        if (seen < 1u << outcome) {
+            *error = why;
+        }
+        seen |= 1u << outcome;
+        if (atomic_load(&stream->archiver->is_cancelled)) {
+            return false;
+        }
+    }
+    stream->source[0] = '\0';
+    stream->needs_attach |= (seen & 1u << READ_OTHER_CLUSTER) != 0;
+    /* Until a node has answered the first round, the other members are not known. */
+    bool have_all_answered = seen == 1u << READ_TRIMMED && state.sources.items[0].node_id != 0;
+    if ((seen & 1u << READ_TRIMMED) != 0 && has_lost_entries(stream, have_all_answered)) {
+        start_new_run(stream);
+        stream->is_caught_up = false;
+        return true;
+    }
+    return false;
+}
+
+/* ---- storing ---- */
+
+static bool put(struct stream *stream, const struct archive_batch *batch, struct error *error)
+{
+    struct archiver *archiver = stream->archiver;
+    struct archive_segment segment;
+    if (!archive_batch_put(archiver->log_store, stream->attachment.identity.timeline,
+                           archiver->writer, batch, &segment, error)) {
+        return false;
+    }
+    archiver_lock(archiver)->log_bytes += segment.bytes;
+    archiver_unlock(archiver);
+    return true;
+}
+
+/* If this fails, the parts simply stay. */
+static void store_merged(struct stream *stream)
+{
+    struct error error;
+    if (stream->merged_parts > 1 && !put(stream, &stream->merged, &error)) {
+        archiver_task_failed(stream->archiver, TASK_LOG, &error);
+    }
+    stream->merged_parts = 0;
+}
+
+static void merge(struct stream *stream)
+{
+    const struct archive_batch *batch = &stream->batch;
+    bool is_small = batch->entries.len < SMALL_BATCH_BYTES;
+    if (!is_small || !archive_link_equal(stream->merged.last, batch->previous)) {
+        store_merged(stream);
+    }
+    if (!is_small) {
+        return;
+    }
+    if (stream->merged_parts == 0) {
+        archive_batch_reset(&stream->merged, batch->previous);
+    }
+    archive_batch_append(&stream->merged, batch);
+    if (++stream->merged_parts == MERGED_PARTS || stream->merged.entries.len >= FULL_BATCH_BYTES) {
+        store_merged(stream);
+    }
+}
+
+static bool store_batch(struct stream *stream, struct error *error)
+{
+    struct archive_batch *batch = &stream->batch;
+    if (batch->count > 0 && !put(stream, batch, error)) {
+        return false;
+    }
+    struct archiver_state *state = archiver_lock(stream->archiver);
+    if (batch->count > 0) {
+        if (batch->previous.index == 0) {
+            state->run_first_index = batch->first_index;
+        }
+        if (state->first_written_index == 0) {
+            state->first_written_index = batch->first_index;
+        }
+        state->run_last_index = batch->last.index;
+        state->run_last_ms = batch->last_ms;
+    }
+    if (batch->last.index != 0 && stream->complete_ms > state->run_complete_ms) {
+        state->run_complete_ms = stream->complete_ms;
+    }
+    archiver_unlock(stream->archiver);
+    if (batch->count > 0) {
+        merge(stream);
+        archive_batch_reset(batch, batch->last);
+    }
+    return true;
+}
+
+/* ---- the thread ---- */
+
+static bool reattach(struct stream *stream, struct error *error)
+{
+    struct attachment found;
+    stream->attached_ms = archiver_now_ms();
+    if (!attach(stream->archiver, &found, error)) {
+        return false;
+    }
+    stream->needs_attach = false;
+    if (found.identity.timeline == stream->attachment.identity.timeline &&
+        found.identity.witness_incarnation == stream->attachment.identity.witness_incarnation) {
+        return true;
+    }
+    store_merged(stream);
+    stream->attachment = found;
+    stream->last_ms = found.last_ms;
+    stream->source[0] = '\0';
+    archive_batch_reset(&stream->batch, found.last);
+    /* Until a node says otherwise, the archive lags by the age of its last entry. */
+    int64_t age_ms = found.last.index != 0 ? clock_wall_ms() - found.last_ms : 0;
+    stream->complete_ms = archiver_now_ms() - (age_ms > 0 ? age_ms : 0);
+
+    struct archiver_state *state = archiver_lock(stream->archiver);
+    state->identity = found.identity;
+    state->run_first_index = found.run_first_index;
+    state->run_last_index = found.last.index;
+    state->run_last_ms = found.last_ms;
+    state->run_complete_ms = stream->complete_ms;
+    state->base = (struct archive_base){0};
+    state->has_successor = state->is_following = false;
+    state->cluster_index = state->durable_index = state->first_written_index = 0;
+    archiver_unlock(stream->archiver);
+    verb_note(stream->archiver->verb, "archiving timeline %016" PRIx64 " to %s",
+              found.identity.timeline, archive_store_name(stream->archiver->log_store));
+    return true;
+}
+
+static bool copy_once(struct stream *stream, struct error *error)
+{
+    struct archiver_state state;
+    if (stream->batch.count > 0 && !store_batch(stream, error)) {
+        return false;
+    }
+    archiver_look(stream->archiver, &state);
+    if (stream->attachment.identity.timeline == 0) {
+        if (!reattach(stream, error)) {
+            return false;
+        }
+    } else if ((stream->needs_attach || state.has_successor) &&
+               archiver_now_ms() - stream->attached_ms >= REATTACH_MS) {
+        /* If this fails, the current timeline goes on, or its nodes fail below. */
+        (void)reattach(stream, error);
+    }
+    bool is_read;
+    do {
+        is_read = read_from_any(stream, error);
+    } while (is_read && !stream->is_caught_up && stream->batch.entries.len < FULL_BATCH_BYTES &&
+             !atomic_load(&stream->archiver->is_cancelled));
+    archiver_lock(stream->archiver)->is_following = is_read && stream->batch.last.index != 0;
+    archiver_unlock(stream->archiver);
+    return store_batch(stream, error) && is_read;
+}
+
+/* A mistake in the setup ends the program. Later on it is retried, so that alerts keep working. */
+static bool is_fatal(const struct stream *stream, const struct error *error)
+{
+    return !stream->has_streamed &&
+           (error->kind == ERROR_PRECONDITION || error->kind == ERROR_NEWER);
+}
+
+void *log_stream_run(void *argument)
+{
+    struct archiver *archiver = argument;
+    struct stream stream = {.archiver = archiver};
+    /* One more round follows the signal to stop. */
+    for (bool is_last = false; !is_last;) {
+        struct error error = {0};
+        int64_t next_ms = archiver_now_ms() + archiver->interval_ms;
+        is_last = atomic_load(&archiver->is_stopping);
+        if (copy_once(&stream, &error)) {
+            archiver_task_succeeded(archiver, TASK_LOG);
+            next_ms = stream.is_caught_up ? next_ms : 0;
+        } else if (is_fatal(&stream, &error)) {
+            verb_fail(archiver->verb, EXIT_CODE_REFUSED, "%s", error.text);
+            archiver_stop(archiver);
+            break;
+        } else {
+            archiver_task_failed(archiver, TASK_LOG, &error);
+            next_ms = archiver_now_ms() + RETRY_MS;
+            is_last = atomic_load(&archiver->is_stopping);
+        }
+        archiver_sleep_until(archiver, next_ms);
+    }
+    archive_batch_free(&stream.batch);
+    archive_batch_free(&stream.merged);
+    atomic_store(&archiver->has_stream_ended, true);
+    return NULL;
+}

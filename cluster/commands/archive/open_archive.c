@@ -1,0 +1,27 @@
+/*
+ * open_archive.c - see open_archive.h.
+ */
+#include "open_archive.h"
+
+bool fail_with_archive_error(struct verb *verb, const struct error *error)
+{
+    enum exit_code code = error->kind == ERROR_DAMAGED ? EXIT_CODE_REFUSED
+                          : error->kind == ERROR_OTHER ? EXIT_CODE_UNREACHED
+                                                       : EXIT_CODE_USAGE;
+    return verb_fail(verb, code, "%s", error->text);
+}
+
+void with_archive(struct verb *verb, void (*use)(struct verb *verb, struct archive_store *store,
+                                                 const struct archive_catalog *catalog))
+{
+    struct error error;
+    struct archive_catalog catalog = {0};
+    struct archive_store *store = archive_store_open(verb->arguments.operands[0], &error);
+    if (store != NULL && archive_catalog_load(store, &catalog, &error)) {
+        use(verb, store, &catalog);
+    } else {
+        fail_with_archive_error(verb, &error);
+    }
+    archive_catalog_free(&catalog);
+    archive_store_close(store);
+}

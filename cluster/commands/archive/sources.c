@@ -1,0 +1,146 @@
+/*
+ * sources.c - asks every node for its position, in parallel and at intervals. The same call renews
+ * the log hold, on all nodes, so that any of them can take over as the source.
+ *
+ * Members are learned only from nodes of the cluster that is being archived, and are remembered
+ * while no node answers.
+ */
+#include <stdlib.h>
+
+#include "archiver.h"
+
+#define ROUND_MS 1000
+
+struct probe {
+    struct archiver *archiver;
+    struct source source;
+    hf_log_hold hold;
+    hf_log *log;       /* NULL unless the node has answered */
+    hf_status *status; /* likewise */
+};
+
+static void ask(void *item)
+{
+    struct probe *probe = item;
+    const hf_call_options options = {.timeout_ms = NODE_TIMEOUT_MS};
+    hf_client *client = probe->archiver->verb->client;
+    const char *endpoint = probe->source.endpoint;
+    if (hf_read_log(client, endpoint, 0, &probe->hold, &options, &probe->log) != HF_OK ||
+        hf_get_status(client, endpoint, &options, &probe->status) != HF_OK) {
+        hf_free(probe->log);
+        hf_free(probe->status);
+        probe->log = NULL;
+        probe->status = NULL;
+    }
+}
+
+static void add(struct sources *sources, const struct source *source)
+{
+    for (size_t i = 0; i < sources->count; i++) {
+        if (strcmp(sources->items[i].endpoint, source->endpoint) == 0) {
+            return;
+        }
+    }
+    if (sources->count < NODES_MOST && source->endpoint[0] != '\0') {
+        sources->items[sources->count++] = *source;
+    }
+}
+
+static bool is_member(const hf_status *authority, const char *endpoint)
+{
+    for (size_t i = 0; i < authority->member_count; i++) {
+        if (strcmp(authority->members[i].client_address, endpoint) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_members(struct sources *sources, const hf_status *authority)
+{
+    for (size_t i = 0; i < authority->member_count; i++) {
+        struct source source = {0};
+        bool is_known = false;
+        for (size_t other = 0; other < sources->count; other++) {
+            is_known |= sources->items[other].node_id == authority->members[i].node_id;
+        }
+        snprintf(source.endpoint, sizeof source.endpoint, "%s",
+                 authority->members[i].client_address);
+        if (!is_known) {
+            add(sources, &source);
+        }
+    }
+}
+
+/* Followers first, because the leader has the most work; nodes that did not answer last. */
+static int rank_of(const struct source *source)
+{
+    return source->node_id == 0 ? 2 : source->is_leader;
+}
+
+static void learn(struct archiver_state *state, struct probe *probes, size_t count)
+{
+    const hf_status *authority = NULL;
+    state->has_successor = false;
+    for (struct probe *probe = probes; probe < probes + count; probe++) {
+        const hf_log *log = probe->log;
+        bool is_ours =
+            log != NULL && !is_other_cluster(&state->identity, state->run_last_index, log);
+        probe->source.node_id = is_ours ? log->node_id : 0;
+        probe->source.is_leader = is_ours && probe->status->state == HF_SERVER_LEADER;
+        state->has_successor |=
+            log != NULL && probe->source.is_configured && state->identity.timeline != 0 &&
+            cluster_id_of(log->predecessor_cluster_id) == state->identity.timeline;
+        if (is_ours && log->applied_index > state->cluster_index) {
+            state->cluster_index = log->applied_index;
+        }
+        if (is_ours && !is_outsider(probe->status) &&
+            (authority == NULL || probe->status->commit_index > authority->commit_index)) {
+            authority = probe->status;
+        }
+    }
+    state->sources.count = 0;
+    for (int rank = 0; rank <= 2; rank++) {
+        for (const struct probe *probe = probes; probe < probes + count; probe++) {
+            const struct source *source = &probe->source;
+            if (rank_of(source) == rank && (source->is_configured || authority == NULL ||
+                                            is_member(authority, source->endpoint))) {
+                add(&state->sources, source);
+            }
+        }
+    }
+    if (authority != NULL) {
+        add_members(&state->sources, authority);
+    }
+}
+
+static void ask_all(struct archiver *archiver, struct probe *probes)
+{
+    struct archiver_state before;
+    archiver_look(archiver, &before);
+    size_t count = before.sources.count;
+    for (size_t i = 0; i < count; i++) {
+        probes[i] = (struct probe){
+            .archiver = archiver,
+            .source = before.sources.items[i],
+            .hold = {archiver_reader_id(archiver, &before.identity), before.run_last_index}};
+    }
+    nodes_ask_each(ask, probes, count, sizeof *probes);
+    learn(archiver_lock(archiver), probes, count);
+    archiver_unlock(archiver);
+    for (size_t i = 0; i < count; i++) {
+        hf_free(probes[i].log);
+        hf_free(probes[i].status);
+    }
+}
+
+void *sources_run(void *argument)
+{
+    struct archiver *archiver = argument;
+    struct probe *probes = memory_alloc(NODES_MOST * sizeof *probes);
+    do {
+        ask_all(archiver, probes);
+    } while (archiver_sleep_until(archiver, archiver_now_ms() + ROUND_MS));
+    free(probes);
+    return NULL;
+}

@@ -1,0 +1,115 @@
+/*
+ * report_pages.c - see report_pages.h.
+ */
+#include "report_pages.h"
+
+#include "output/readable.h"
+
+enum { TABLE_ROWS = 20 };
+
+struct report_options report_options = {.request.size = sizeof report_options.request};
+
+struct showing {
+    const struct report_view *view;
+    bool is_complete;
+};
+
+bool report_check_period(struct verb *verb)
+{
+    hf_v1_get_report_request *asked = &report_options.request;
+    return take_period(verb, &report_options.period, &asked->since_ms, &asked->until_ms);
+}
+
+static uint64_t wanted_rows(const struct report_output *output, const struct report_view *view)
+{
+    if (report_options.totals_only) {
+        return 0;
+    }
+    if (report_options.has_limit) {
+        return report_options.limit > 0 ? (uint64_t)report_options.limit : UINT64_MAX;
+    }
+    return output->table != NULL && !view->needs_all_rows ? TABLE_ROWS : UINT64_MAX;
+}
+
+static void write_row(struct report_output *output, const struct report_view *view,
+                      const hf_v1_report_row *row)
+{
+    report_text(output, view->kind == HF_V1_REPORT_KIND_ACCURACY ? row->count_id : row->sku);
+    view->write(output, row);
+    if (view->take != NULL) {
+        view->take(row);
+    }
+}
+
+static void write_end(struct report_output *output, const struct report_view *view,
+                      const hf_v1_get_report_response *page, uint64_t shown)
+{
+    char first[READABLE_BYTES];
+    char second[READABLE_BYTES];
+    if (output->table != NULL || report_options.totals_only) {
+        report_text(output, output->table != NULL ? "(total)" : "");
+        view->write(output, page->totals);
+    }
+    if (output->table != NULL) {
+        table_flush(output->table);
+        printf("\nPeriod: %s to %s\n", readable_local_time(page->since_ms, first),
+               readable_time(page->until_ms, second));
+        if (shown < page->row_count && !report_options.totals_only) {
+            printf("Showing %s of %s rows; --limit 0 shows all.\n",
+                   readable_number((int64_t)shown, first),
+                   readable_number((int64_t)page->row_count, second));
+        }
+        if (view->explain != NULL) {
+            view->explain(page);
+        }
+    }
+    if (page->incomplete_until_ms != 0) {
+        stdout_flush();
+        verb_note(output->verb,
+                  "%s only after %s, so the figures cover only that part of the period",
+                  view->kind == HF_V1_REPORT_KIND_ACCURACY ? "counts are retained"
+                                                           : "history is retained",
+                  readable_time(page->incomplete_until_ms, first));
+    }
+}
+
+static void write_pages(struct report_output *output, void *context)
+{
+    struct showing *showing = context;
+    const struct report_view *view = showing->view;
+    struct verb *verb = output->verb;
+    hf_v1_get_report_request *asked = &report_options.request;
+    struct pages pages = pages_of(verb, output->out);
+    uint64_t wanted = wanted_rows(output, view);
+    uint64_t shown = 0;
+    asked->kind = view->kind;
+    while (pages_next(&pages)) {
+        uint64_t left = wanted > shown ? wanted - shown : 1;
+        hf_v1_get_report_response *page;
+        asked->max_rows = left < LIMIT_REPORT_ROWS ? (int32_t)left : LIMIT_REPORT_ROWS;
+        asked->page_token = pages.token;
+        hf_verdict verdict =
+            VERB_CALL(verb, hf_v1_get_report(verb->client, asked, &verb->reading.options, &page));
+        if (!pages_take(&pages, verdict, page)) {
+            continue;
+        }
+        for (size_t i = 0; i < page->count && shown < wanted; i++, shown++) {
+            write_row(output, view, page->items[i]);
+        }
+        pages.more = pages.more && shown < wanted;
+        if (!pages.more) {
+            write_end(output, view, page, shown);
+            showing->is_complete = true;
+        } else if (output->table != NULL) {
+            table_flush(output->table);
+        }
+    }
+}
+
+bool report_show(struct verb *verb, const struct report_view *view)
+{
+    struct showing showing = {.view = view};
+    report_output_run(verb, view->columns, write_pages, &showing);
+    stdout_flush();
+    return showing.is_complete && verb->exit_code == EXIT_CODE_DONE;
+}

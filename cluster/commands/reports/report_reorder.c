@@ -1,0 +1,212 @@
+/*
+ * report_reorder.c - `holdfast report reorder`, which can apply the suggested policies as an import
+ * that `holdfast undo` reverts.
+ */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "commands/import/import_id.h"
+#include "commands/import/import_policy.h"
+#include "commands/import/import_send.h"
+#include "files/stock_keys.h"
+#include "output/readable.h"
+#include "report_pages.h"
+
+static const char *service_level;
+static bool apply;
+static bool force;
+
+/* The stock levels whose suggested policy differs from the current one. */
+static struct {
+    struct id_table levels;
+    struct buffer policies; /* a struct import_policy for each */
+    uint64_t sold_out;      /* by the suggested safety stock */
+    uint64_t refused;
+    int64_t run_ms;
+    struct verb *verb;
+} changes;
+
+static void write_row(struct report_output *output, const hf_v1_report_row *row)
+{
+    const hf_v1_reorder_advice *advice = row->reorder;
+    report_warehouse(output, row->warehouse);
+    report_real(output, advice->weekly_forecast);
+    report_int(output, row->available);
+    report_int(output, row->incoming);
+    report_int(output, advice->order_quantity);
+    report_int(output, advice->safety_stock);
+    report_int(output, advice->suggested_safety_stock);
+    report_int(output, advice->low_stock_threshold);
+    report_int(output, advice->suggested_low_stock_threshold);
+    report_real(output, advice->forecast_error);
+    report_real(output, advice->last_week_error);
+    report_text(output, row->name);
+}
+
+static void explain(const hf_v1_get_report_response *page)
+{
+    const hf_v1_reorder_advice *totals = page->totals->reorder;
+    char forecast[READABLE_BYTES];
+    char last_week[READABLE_BYTES];
+    printf("SAFETY and LOW AT are the suggested policy; --wide adds the current one.\n");
+    if (totals->forecast_error > 0 || totals->last_week_error > 0) {
+        printf("Error in units per week: %s for the forecast, %s for \"same as last week\".\n",
+               readable_decimal(totals->forecast_error, 1, forecast),
+               readable_decimal(totals->last_week_error, 1, last_week));
+    }
+}
+
+static void take_change(const hf_v1_report_row *row)
+{
+    const hf_v1_reorder_advice *advice = row->reorder;
+    int64_t more_withheld = advice->suggested_safety_stock - advice->safety_stock;
+    const struct import_policy policy = {
+        .low_stock_threshold = advice->suggested_low_stock_threshold,
+        .safety_stock = more_withheld != 0 ? advice->suggested_safety_stock : -1,
+        .backorder_limit = -1};
+    if (more_withheld == 0 && policy.low_stock_threshold == advice->low_stock_threshold) {
+        return;
+    }
+    uint32_t known = changes.levels.count;
+    /* A row can come twice if sales move it between pages. */
+    if (stock_keys_add(&changes.levels, bytes_of_string(row->sku), row->warehouse) == known) {
+        buffer_append(&changes.policies, &policy, sizeof policy);
+        changes.sold_out += row->available > 0 && more_withheld >= row->available;
+    }
+}
+
+static struct hash128 make_command(void *user, struct turn turn, hf_request *command)
+{
+    const struct import_policy *policies = (const void *)changes.policies.data;
+    hf_stock_key key = stock_keys_at(&changes.levels, (uint32_t)turn.item);
+    const int64_t parts[] = {changes.run_ms, key.warehouse};
+    (void)user;
+    command->command = (hf_command){.kind = HF_SET_POLICY,
+                                    .sku = key.sku,
+                                    .warehouse = key.warehouse,
+                                    .reason = "reorder report"};
+    import_policy_fill(policies[turn.item], command);
+    return hash128_of_pair(bytes_of(parts, sizeof parts), bytes_of_string(key.sku));
+}
+
+static bool settle(void *user, struct turn turn, const hf_result *result)
+{
+    hf_stock_key key = stock_keys_at(&changes.levels, (uint32_t)turn.item);
+    (void)user;
+    if (result->verdict != HF_OK && changes.refused++ == 0) {
+        verb_fail(changes.verb, EXIT_CODE_REFUSED,
+                  "the policy of %s in warehouse %" PRIu32 " was refused: %s: %s", key.sku,
+                  key.warehouse, hf_verdict_name(result->verdict), result->message);
+    }
+    return true;
+}
+
+static void apply_changes(struct verb *verb)
+{
+    char id[32];
+    if (changes.sold_out > 0 && !force) {
+        verb_fail(verb, EXIT_CODE_REFUSED,
+                  "safety stock is withheld from sale, and the suggested amounts would leave "
+                  "%" PRIu64 " stock %s with nothing available; nothing was changed. Use "
+                  "--keep-safety-stock to set only the thresholds, or --force",
+                  changes.sold_out, readable_words(changes.sold_out, "level", "levels"));
+        return;
+    }
+    if (changes.levels.count == 0) {
+        verb_note(verb, "all policies are already as suggested");
+        return;
+    }
+    changes.verb = verb;
+    changes.run_ms = clock_wall_ms();
+    snprintf(id, sizeof id, "reorder-%" PRId64, changes.run_ms);
+    bool can_undo = import_ledger_version(verb, IMPORT_ID_VERSION) >= IMPORT_ID_VERSION;
+    const struct sending sending = {.verb = verb,
+                                    .count = changes.levels.count,
+                                    .what = "policies",
+                                    .import_id = can_undo ? id : NULL,
+                                    .make = make_command,
+                                    .settle = settle};
+    if (sending_run(&sending)) {
+        verb_note(verb, "changed %" PRIu64 " of %" PRIu32 " policies",
+                  changes.levels.count - changes.refused, changes.levels.count);
+    }
+    if (can_undo) {
+        verb_note(verb, "to restore the previous policies, run: holdfast undo %s", id);
+    }
+}
+
+static bool check(struct verb *verb)
+{
+    if (service_level != NULL) {
+        char *end;
+        double percent = strtod(service_level, &end);
+        if (*end != '\0' || !(percent >= 50 && percent <= 99.99)) {
+            return verb_misused(verb, "--service-level must be a percentage from 50 to 99.99");
+        }
+        report_options.request.service_level = percent < 99.99 ? percent / 100 : 0.9999;
+    }
+    return report_check_period(verb);
+}
+
+static void run(struct verb *verb)
+{
+    static const struct report_column columns[] = {{"sku", "SKU"},
+                                                   {"warehouse", ">WAREHOUSE"},
+                                                   {"weekly_forecast", ">PER WEEK"},
+                                                   {"available", ">AVAILABLE"},
+                                                   {"incoming", ">INCOMING"},
+                                                   {"order_quantity", ">ORDER"},
+                                                   {"safety_stock", "+>SAFETY NOW"},
+                                                   {"suggested_safety_stock", ">SAFETY"},
+                                                   {"low_stock_threshold", "+>LOW AT NOW"},
+                                                   {"suggested_low_stock_threshold", ">LOW AT"},
+                                                   {"forecast_error", "+>ERROR"},
+                                                   {"last_week_error", "+>LAST WEEK'S ERROR"},
+                                                   {"name", "?~NAME"},
+                                                   {NULL, NULL}};
+    const struct report_view view = {.kind = HF_V1_REPORT_KIND_REORDER,
+                                     .columns = columns,
+                                     .write = write_row,
+                                     .explain = explain,
+                                     .take = apply ? take_change : NULL,
+                                     .needs_all_rows = apply};
+    if (report_show(verb, &view) && apply) {
+        apply_changes(verb);
+    }
+    id_table_free(&changes.levels);
+    buffer_free(&changes.policies);
+}
+
+const struct subcommand report_reorder_subcommand = {
+    .name = "report reorder",
+    .title = "Forecast demand; suggest orders and policies",
+    .operands = "[FILE]",
+    .summary = "Forecast the weekly demand for each stock level, and suggest an order quantity, a "
+               "safety stock and a low-stock threshold. The default period is the last 26 weeks.",
+    .details = "The forecast is an exponentially weighted average of weekly net sales, in which "
+               "the newest week counts 30 %. The threshold is the forecast for the lead time. The "
+               "safety stock covers the forecast's error at the service level.\n\n"
+               "Orders cannot reserve safety stock. To keep selling to the last unit, use "
+               "--keep-safety-stock, which adds that margin to the threshold "
+               "instead.\n\n" REPORT_FILE_HELP,
+    .examples = "holdfast report reorder --lead-time 14d\n"
+                "holdfast report reorder --keep-safety-stock --apply\n",
+    .options = OPTIONS(
+        REPORT_OPTIONS,
+        DURATION_OPTION("lead-time", &report_options.request.lead_time_ms, 1000,
+                        LIMIT_LEAD_TIME_DAYS *INT64_C(86400000),
+                        "Time from ordering to receiving (default: 7d)"),
+        TEXT_OPTION("service-level", &service_level, "PERCENT", 16,
+                    "Probability of not selling out during the lead time (default: 95)"),
+        FLAG_OPTION("keep-safety-stock", &report_options.request.keep_safety_stock,
+                    "Leave the safety stock as it is, and suggest only a threshold"),
+        FLAG_OPTION("apply", &apply, "Set the suggested policies of the listed stock levels",
+                    .excludes = "totals"),
+        FLAG_OPTION("force", &force,
+                    "Apply even if that leaves stock levels with nothing available",
+                    .requires = "apply")),
+    .timeout_ms = REPORT_TIMEOUT_MS,
+    .check = check,
+    .reads = true,
+    .run = run,
+};

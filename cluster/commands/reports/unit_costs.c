@@ -1,0 +1,120 @@
+/*
+ * unit_costs.c - see unit_costs.h.
+ */
+#include "unit_costs.h"
+
+#include <ctype.h>
+
+enum { DECIMALS = 6, SHOWN_DECIMALS = 2, WHOLE_DIGITS = 12 };
+enum { COLUMN_SKU, COLUMN_COST };
+
+static size_t count_digits(struct bytes text, size_t from)
+{
+    size_t end = from;
+    while (end < text.len && isdigit(text.data[end])) {
+        end++;
+    }
+    return end - from;
+}
+
+/* 12, 12.5 or 12,5. Further decimals, as spreadsheets store them, are rounded. */
+static bool read_cost(const struct table_file *file, uint64_t *cost, struct error *error)
+{
+    struct bytes text = table_file_text(file, COLUMN_COST);
+    size_t whole = count_digits(text, 0);
+    bool has_mark = whole < text.len && (text.data[whole] == '.' || text.data[whole] == ',');
+    size_t decimals = has_mark ? count_digits(text, whole + 1) : 0;
+    if (whole + decimals == 0 || whole > WHOLE_DIGITS || whole + has_mark + decimals != text.len) {
+        return table_file_refuse(file, COLUMN_COST, error,
+                                 "is not a cost; write it like 1234.50, without a sign, a "
+                                 "currency or thousands separators");
+    }
+    if (decimals == 3 && text.data[whole] == ',' && whole <= 3 && text.data[0] != '0') {
+        return table_file_refuse(file, COLUMN_COST, error,
+                                 "may have a decimal comma or a thousands separator; write it "
+                                 "with a decimal point, or without the comma");
+    }
+    *cost = 0;
+    for (size_t i = 0; i < whole; i++) {
+        *cost = 10 * *cost + (uint64_t)(text.data[i] - '0');
+    }
+    for (size_t i = 0; i < DECIMALS; i++) {
+        *cost = 10 * *cost + (i < decimals ? (uint64_t)(text.data[whole + 1 + i] - '0') : 0);
+    }
+    *cost += decimals > DECIMALS && text.data[whole + 1 + DECIMALS] >= '5';
+    return true;
+}
+
+static uint64_t cost_at(const struct unit_costs *costs, uint32_t number)
+{
+    return ((const uint64_t *)(const void *)costs->costs.data)[number];
+}
+
+static bool take_row(struct unit_costs *costs, const struct table_file *file, struct error *error)
+{
+    struct bytes sku;
+    uint64_t cost = 0;
+    uint32_t number;
+    if (table_file_text(file, COLUMN_COST).len == 0) {
+        return true;
+    }
+    if (!table_file_id(file, COLUMN_SKU, &sku, error) || !read_cost(file, &cost, error)) {
+        return false;
+    }
+    if (id_table_find(&costs->skus, sku, &number)) {
+        return cost_at(costs, number) == cost ||
+               table_file_refuse(file, COLUMN_SKU, error,
+                                 "has another cost in an earlier row; keep only one of them");
+    }
+    id_table_add(&costs->skus, sku);
+    buffer_append(&costs->costs, &cost, sizeof cost);
+    return true;
+}
+
+bool unit_costs_read(struct unit_costs *costs, const char *path, const struct table_form *form,
+                     struct error *error)
+{
+    const struct table_column columns[] = {
+        [COLUMN_SKU] = {.name = "sku", .also = COLUMN_NAMES("variant_sku")},
+        [COLUMN_COST] = {.name = "unit_cost", .also = COLUMN_NAMES("cost", "cost_per_item")},
+        {.name = NULL}};
+    struct table_file *file = table_file_open(path, columns, form, error);
+    enum table_outcome outcome = TABLE_FILE_FAILED;
+    while (file != NULL && (outcome = table_file_next(file, error)) == TABLE_FILE_ROW &&
+           take_row(costs, file, error)) {
+    }
+    table_file_close(file);
+    return outcome == TABLE_FILE_END;
+}
+
+bool unit_costs_find(const struct unit_costs *costs, const char *sku, money *cost)
+{
+    uint32_t number;
+    bool found = id_table_find(&costs->skus, bytes_of_string(sku), &number);
+    *cost = found ? cost_at(costs, number) : 0;
+    return found;
+}
+
+void unit_costs_free(struct unit_costs *costs)
+{
+    id_table_free(&costs->skus);
+    buffer_free(&costs->costs);
+}
+
+const char *money_text(money amount, char text[MONEY_TEXT_BYTES])
+{
+    char *at = text + MONEY_TEXT_BYTES - 1;
+    int decimals = DECIMALS;
+    for (; decimals > SHOWN_DECIMALS && amount % 10 == 0; decimals--) {
+        amount /= 10;
+    }
+    *at = '\0';
+    for (int digits = 0; digits <= decimals || amount > 0; digits++) {
+        if (digits == decimals) {
+            *--at = '.';
+        }
+        *--at = (char)('0' + (int)(amount % 10));
+        amount /= 10;
+    }
+    return at;
+}

@@ -1,0 +1,335 @@
+// The dialog behind every change: a form, a preview with the values before and after, and the result.
+//
+// A task describes its fields and turns their values into a plan. The dialog gives the plan its request ids when it
+// shows the preview, so confirming again after a failure cannot apply it twice. Invalid input and refusals return to
+// the form. A command that gets no reply is offered again in a notification, even after a reload.
+import { href } from "../address.js";
+import { CallError, forget, newCommand, send } from "../calls.js";
+import { el, fill } from "../dom.js";
+import { ledgerNow } from "../live.js";
+import { tell, warn } from "../notices.js";
+import { userName } from "../session.js";
+import { counted, nameText, word } from "../words.js";
+import { field, fieldRow, Slip, textOf, wordField } from "./fields.js";
+
+/** @typedef {import('../calls.js').Command} Command */
+/** @typedef {import('../calls.js').Outcome} Outcome */
+/** @typedef {import('../dom.js').Child} Child */
+/** A row of the preview: the subject, its current value, and its new value. @typedef {[Child | Child[], Child, Child]} Change */
+
+/**
+ * What a task is about to do.
+ * @typedef {object} Plan
+ * @property {import('../calls.js').Step[]} steps applied atomically
+ * @property {boolean} [independent] each step succeeds or is refused by itself instead
+ * @property {(outcome: Outcome) => boolean} [repeat] whether to send the steps again, for work that the ledger does in parts
+ * @property {string} words the label of the button: "Set to 12"
+ * @property {Change[]} changes
+ * @property {[string, string]} [heads] of the two values; default: Current, New
+ * @property {(string | false)[]} [cautions] consequences that the changes do not show
+ * @property {() => void} [onSend] called before each attempt by the user
+ * @property {(outcome: Outcome) => Child[]} done called on success; returns the notification
+ * @property {(outcome: Outcome) => string | false} [refused] explains a refusal better than the ledger's message
+ */
+
+/**
+ * @typedef {object} Task
+ * @property {string} title
+ * @property {string} [about] the subject in notifications; default: the title
+ * @property {Child[]} fields
+ * @property {string[]} reasons suggestions
+ * @property {string} [reason] the default; without one, the user must enter a reason
+ * @property {boolean} [wide]
+ * @property {(data: FormData) => Promise<Plan>} plan reads the current values; throws a Slip for invalid input
+ */
+
+const ACTOR_KEY = "holdfast.actor";
+const MAX_CHANGES_SHOWN = 200;
+const MAX_FAILED_LINES_SHOWN = 5;
+/** A node accepts 4 MiB, and 10,000 commands in a batch. */
+const MAX_REQUEST_BYTES = 4000000;
+const MAX_STEPS = 10000;
+
+/** Called whenever the ledger has answered a command. */
+let onChanged = () => {};
+
+/** @param {() => void} listener */
+export function whenChanged(listener) {
+  onChanged = listener;
+}
+
+/** Without access control, only local browsers can make changes. Say so before the form is filled in. */
+function remoteHint() {
+  const { hostname, port } = location;
+  return (
+    userName() === "" &&
+    !/^(127\..*|\[::1\]|(.*\.)?localhost)$/.test(hostname) &&
+    el(
+      "p",
+      { class: "caution" },
+      "Without access control, this node accepts changes only from a browser on its own machine. To make changes from here, run ",
+      el("code", {}, `ssh -L ${port}:127.0.0.1:${port} ${hostname}`),
+      ` and open http://127.0.0.1:${port}/`,
+    )
+  );
+}
+
+/** @param {CallError} error @param {Command} command */
+function failureText(error, command) {
+  return command.inDoubt
+    ? `This change could not be confirmed: ${error.message}. It is safe to retry: the change is applied only once.`
+    : `Nothing was changed: ${error.message}.`;
+}
+
+/** @param {Outcome} outcome */
+function refusalText({ message, failedLines }) {
+  const lines = failedLines
+    .slice(0, MAX_FAILED_LINES_SHOWN)
+    .map(({ sku, reason }) => `${nameText(sku)} (${word(reason)})`);
+  const more = failedLines.length > lines.length ? ", …" : "";
+  return `Refused: ${message}.${lines.length > 0 ? ` Affected: ${lines.join(", ")}${more}.` : ""}`;
+}
+
+/** Offers to retry a command that got no reply. @param {Command} command */
+export function offerAgain(command) {
+  const status = el("span", {}, "This change could not be confirmed.");
+  const again = el("button", { type: "button", onclick: () => retry() }, "Retry");
+  const drop = el("button", { type: "button", onclick: () => (forget(command), close()) }, "Dismiss");
+  const close = warn(el("strong", {}, command.words), " ", status, " ", again, " ", drop);
+  const retry = async () => {
+    again.disabled = drop.disabled = true;
+    try {
+      const outcome = await send(command, (error) => fill(status, `Request failed: ${error.message}. Retrying…`));
+      const isComplete = (outcome.results ?? [outcome]).every(({ verdict }) => verdict === "OK");
+      close();
+      (isComplete ? tell : warn)(el("strong", {}, command.words), `: ${outcome.message}.`);
+      onChanged();
+    } catch (error) {
+      fill(status, error instanceof CallError ? failureText(error, command) : String(error));
+      again.disabled = drop.disabled = false;
+    }
+  };
+}
+
+/** @param {Plan} plan */
+function previewTable({ changes, heads = ["Current", "New"] }) {
+  /** @param {Change} change */
+  const row = ([subject, before, after]) =>
+    el("tr", {}, el("th", { scope: "row" }, subject), el("td", {}, before), el("td", {}, after));
+  const head = el(
+    "tr",
+    {},
+    el("td"),
+    heads.map((text) => el("th", { scope: "col" }, text)),
+  );
+  const body = el("tbody", {}, changes.slice(0, MAX_CHANGES_SHOWN).map(row));
+  const showAll = () => {
+    changes.slice(MAX_CHANGES_SHOWN).forEach((change) => body.append(row(change)));
+    preview.focus();
+    more.remove();
+  };
+  const more = el("button", { type: "button", onclick: showAll }, `Show all ${counted(changes.length, "change")}`);
+  const preview = el(
+    "div",
+    { class: "scroll", tabindex: 0, role: "group", "aria-label": "Preview", hidden: changes.length === 0 },
+    el("table", { class: "changes" }, el("thead", {}, head), body),
+    changes.length > MAX_CHANGES_SHOWN && more,
+  );
+  return preview;
+}
+
+class TaskDialog {
+  /** The command that was sent and has no reply. @type {Command | null} */
+  #unanswered = null;
+  #isPlanning = false;
+  #isSending = false;
+
+  /** @param {Task} task */
+  constructor(task) {
+    this.task = task;
+    this.told = el("p", { class: "told", role: "alert" });
+    const actor = field("Your name", "actor", {
+      required: true,
+      value: userName() || localStorage.getItem(ACTOR_KEY),
+      autocomplete: "name",
+    });
+    actor.hidden = userName() !== ""; // the history records the authenticated user
+    this.form = el(
+      "form",
+      { onsubmit: (event) => this.#plan(event) },
+      remoteHint(),
+      task.fields,
+      fieldRow(wordField("Reason", "reason", task.reasons, { required: true, value: task.reason }), actor),
+      field("Remark", "remark", { placeholder: "Optional" }),
+      el(
+        "footer",
+        {},
+        el("button", { type: "button", onclick: () => this.dialog.close() }, "Close"),
+        el("button", { class: "first" }, "Continue"),
+      ),
+    );
+    this.preview = el("form", { class: "preview", hidden: true });
+    this.dialog = el(
+      "dialog",
+      { class: task.wide && "wide", "aria-labelledby": "task-title", onclose: () => this.#end() },
+      el("h2", { id: "task-title" }, task.title),
+      this.told,
+      this.form,
+      this.preview,
+    );
+    document.body.append(this.dialog);
+    this.dialog.showModal();
+  }
+
+  #end() {
+    this.dialog.remove();
+    if (!this.#isSending) {
+      this.#leave();
+    }
+  }
+
+  /** Hands an unanswered command over to a notification. */
+  #leave() {
+    if (this.#unanswered?.inDoubt) {
+      offerAgain(this.#unanswered);
+    } else if (this.#unanswered) {
+      forget(this.#unanswered);
+    }
+    this.#unanswered = null;
+  }
+
+  /** @param {string} text */
+  #complain(text) {
+    fill(
+      this.told,
+      text.split("\n").map((line) => el("span", {}, line)),
+    );
+    this.told.scrollIntoView({ block: "nearest" });
+  }
+
+  /** @param {Event} event */
+  async #plan(event) {
+    event.preventDefault();
+    if (this.#isPlanning) {
+      return;
+    }
+    this.#isPlanning = true;
+    fill(this.told);
+    const data = new FormData(this.form);
+    try {
+      this.#showPreview(await this.task.plan(data), data);
+      localStorage.setItem(ACTOR_KEY, textOf(data, "actor"));
+    } catch (error) {
+      if (!(error instanceof Slip || error instanceof CallError)) {
+        throw error;
+      }
+      this.#complain(error instanceof Slip ? error.message : `Could not load the current values: ${error.message}.`);
+    } finally {
+      this.#isPlanning = false;
+    }
+  }
+
+  /** @param {Plan} plan @param {FormData} data */
+  #showPreview(plan, data) {
+    const audit = { actor: textOf(data, "actor"), reason: textOf(data, "reason"), remark: textOf(data, "remark") };
+    const steps = plan.steps.map(({ method, request }) => ({ method, request: { ...request, ...audit } }));
+    const words = `${this.task.about ?? this.task.title}: ${plan.words}`;
+    const makeCommand = () => newCommand(steps, plan.independent ?? false, words, ledgerNow());
+    const job = { plan, makeCommand, command: makeCommand() };
+    if (steps.length > MAX_STEPS || new Blob([JSON.stringify(job.command.request)]).size > MAX_REQUEST_BYTES) {
+      throw new Slip(
+        `${counted(steps.length, "change")} do not fit into one request. Apply them in parts, or use the holdfast command.`,
+      );
+    }
+    const back = el("button", { type: "button", onclick: () => this.#back() }, "Back");
+    const apply = el("button", { class: "first" }, plan.words);
+    fill(
+      this.preview,
+      previewTable(plan),
+      (plan.cautions ?? []).map((text) => text && el("p", { class: "caution" }, text)),
+      el("p", { class: "audit" }, `Reason: ${audit.reason}${audit.remark && `, ${audit.remark}`}. By ${audit.actor}.`),
+      el("footer", {}, back, apply),
+    );
+    this.preview.onsubmit = (event) => {
+      event.preventDefault();
+      back.disabled = apply.disabled = true;
+      void this.#send(job).finally(() => (back.disabled = apply.disabled = false));
+    };
+    this.form.hidden = true;
+    this.preview.hidden = false;
+    apply.focus();
+  }
+
+  #back() {
+    this.#leave();
+    this.preview.hidden = true;
+    this.form.hidden = false;
+    fill(this.told);
+    const first = [...this.form.querySelectorAll("input")].find((input) => input.checkVisibility());
+    first?.focus();
+    first?.select();
+  }
+
+  /** @param {{plan: Plan, command: Command, makeCommand: () => Command}} job `command` is the next one to send */
+  async #send(job) {
+    /** @param {CallError} error */
+    const onWait = (error) =>
+      fill(this.told, el("span", { class: "waits" }, `Request failed: ${error.message}. Retrying…`));
+    fill(this.told);
+    this.#isSending = true;
+    job.plan.onSend?.();
+    try {
+      let outcome = await send((this.#unanswered = job.command), onWait);
+      while (outcome.verdict === "OK" && job.plan.repeat?.(outcome)) {
+        job.command = job.makeCommand();
+        outcome = await send((this.#unanswered = job.command), onWait);
+      }
+      this.#unanswered = null;
+      onChanged();
+      this.#answer(outcome, job.plan, job.command);
+    } catch (error) {
+      if (!(error instanceof CallError)) {
+        throw error;
+      }
+      this.#fail(failureText(error, job.command), job.command);
+    } finally {
+      this.#isSending = false;
+      if (!this.dialog.open) {
+        this.#leave();
+      }
+    }
+  }
+
+  /** @param {Outcome} outcome @param {Plan} plan @param {Command} command */
+  #answer(outcome, plan, command) {
+    if (outcome.verdict === "OK") {
+      this.dialog.close();
+      const isRetry = outcome.replayed && command.inDoubt;
+      tell(
+        ...plan.done(outcome),
+        isRetry && " An earlier attempt had already succeeded, so the change was applied only once.",
+      );
+    } else if (outcome.verdict === "AWAITS_APPROVAL") {
+      this.dialog.close();
+      const link = el("a", { href: href(["approvals"]) }, "another person must approve it");
+      tell(el("strong", {}, command.words), " is pending: ", link, ". Nothing has changed yet.");
+    } else {
+      this.#back();
+      this.#fail(plan.refused?.(outcome) || refusalText(outcome), command);
+    }
+  }
+
+  /** Reports in the dialog, or in a notification if it was closed meanwhile. @param {string} text @param {Command} command */
+  #fail(text, command) {
+    if (this.dialog.open) {
+      this.#complain(text);
+    } else if (this.#unanswered === null || !command.inDoubt) {
+      warn(el("strong", {}, command.words), ` ${text}`);
+    }
+  }
+}
+
+/** @param {Task} task */
+export function openTask(task) {
+  new TaskDialog(task);
+}

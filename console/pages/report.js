@@ -1,0 +1,168 @@
+// A report: its filters, key figures, charts and rows. reports/kinds.js describes each.
+import { href } from "../address.js";
+import { CallError } from "../calls.js";
+import { el, fill } from "../dom.js";
+import { filterForm, warehouseChoice } from "../filter.js";
+import { warn } from "../notices.js";
+import { heading, primaryAction, section } from "../page.js";
+import { applySuggestions, countClass } from "../reports/actions.js";
+import { DayChart, tile } from "../reports/charts.js";
+import { kinds } from "../reports/kinds.js";
+import { incompleteNotice, periodChoice, periodOf } from "../reports/period.js";
+import { readReport, readReportRows } from "../reports/reader.js";
+import { Selection } from "../selection.js";
+import { Table } from "../table.js";
+import { number } from "../words.js";
+
+/** @typedef {import('../address.js').Address} Address */
+/** @typedef {import('../messages.d.ts').GetReportResponse} Report */
+/** @typedef {import('../messages.d.ts').ReportRow} Row */
+
+const ROWS = 1000;
+const MAX_EXPORTED_ROWS = 100000;
+const USUAL_DAYS = 30;
+/** The filters that stay when another report is chosen. */
+const SHARED = ["days", "since", "until", "warehouse", "sku"];
+
+/** @param {Row} row */
+const rowKey = (row) => `${row.warehouse} ${row.countId || row.sku}`;
+
+/** @param {Address} address @param {string} current */
+function tabs(address, current) {
+  const links = Object.entries(kinds).map(([name, { title }]) =>
+    el("a", { "aria-current": name === current && "page" }, title),
+  );
+  const update = () => {
+    const query = Object.fromEntries(SHARED.map((name) => [name, address.query.get(name) ?? ""]));
+    Object.keys(kinds).forEach((name, i) => (links[i].href = href(["reports", name], query)));
+  };
+  return { node: el("nav", { class: "tabs", "aria-label": "Reports" }, links), update };
+}
+
+/** @param {object} request */
+async function exportedRows(request) {
+  const { rows, isComplete } = await readReportRows(request, MAX_EXPORTED_ROWS);
+  if (!isComplete) {
+    warn(
+      `Only the first ${number(rows.length)} rows were exported. Use `,
+      el("code", {}, "holdfast report"),
+      " to export all rows.",
+    );
+  }
+  return rows;
+}
+
+/** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
+export function reportPage(address, again) {
+  const name = Object.hasOwn(kinds, address.path[1] ?? "") ? address.path[1] : "best-sellers";
+  const kind = kinds[name];
+  const { query } = address;
+  const request = () => ({
+    kind: kind.kind,
+    warehouse: Number(query.get("warehouse") ?? 0),
+    skuPrefix: query.get("sku") ?? "",
+    ...(kind.days && Number(query.get("days") ?? kind.days) === kind.days ? {} : periodOf(address, USUAL_DAYS)),
+    ...kind.request?.(query),
+  });
+  /** @type {Selection<Row>} */
+  const selection = new Selection(rowKey, (count) =>
+    fill(apply, count > 0 ? `Apply ${number(count)} selected` : "Apply suggestions"),
+  );
+  const apply = primaryAction("Apply suggestions", "a", () => applySuggestions(request(), selection.rows));
+  const task =
+    name === "reorder" ? apply : name === "abc" && primaryAction("Open cycle count", "c", () => countClass(request()));
+  const table = new Table(
+    name,
+    name === "reorder" ? [selection.column, ...kind.columns] : kind.columns,
+    rowKey,
+    "Nothing to show for this period.",
+  );
+  table.everything = () => exportedRows(request());
+
+  const prefix = {
+    name: "sku",
+    type: "search",
+    class: "finder",
+    value: query.get("sku"),
+    maxlength: 255,
+    autocapitalize: "off",
+  };
+  const filter = filterForm(address, again, [
+    ...periodChoice(address, kind.days ?? USUAL_DAYS),
+    warehouseChoice(address),
+    ...(kind.controls?.(address) ?? []),
+    el("input", { ...prefix, placeholder: "SKU starts with", "aria-label": "SKU starts with" }),
+  ]);
+  const menu = tabs(address, name);
+  const daily = kind.daily && new DayChart(kind.daily.series);
+  const dailyCard = daily && section(kind.daily?.title, [], daily.node);
+  const [status, tiles, charts, rest] = [
+    el("div", { role: "status" }),
+    el("div", { class: "tiles" }),
+    el("div", { class: "columns" }),
+    el("p", { class: "note" }),
+  ];
+  const content = el("div", { hidden: true }, tiles, charts, section("All rows", [table.finder], table.node, rest));
+  /** @type {Report | undefined} */
+  let shown;
+  let shownRequest = "";
+
+  /** @param {Report} report */
+  async function show(report) {
+    await table.show(report.rows);
+    selection.keep(report.rows);
+    fill(status, incompleteNotice(report));
+    fill(
+      tiles,
+      report.totals && kind.tiles(report.totals, report).map(([label, value, note]) => tile(label).show(value, note)),
+    );
+    fill(
+      charts,
+      dailyCard,
+      kind.charts(report, query).map(([title, chart]) => section(title, [], chart)),
+    );
+    fill(
+      rest,
+      report.nextPageToken &&
+        `These are the first ${number(ROWS)} of ${number(report.rowCount)} rows. The export has the others too.`,
+    );
+    content.hidden = false;
+    daily?.show(report.days);
+  }
+
+  return {
+    title: kind.title,
+    node: el(
+      "div",
+      {},
+      heading("Reports", table.saver, task),
+      menu.node,
+      el("div", { class: "toolbar" }, filter),
+      el("p", { class: "note" }, kind.about),
+      status,
+      content,
+    ),
+    async refresh(signal) {
+      const asked = { ...request(), maxRows: ROWS };
+      menu.update();
+      if (JSON.stringify(asked) !== shownRequest) {
+        fill(status, el("p", { class: "note busy" }, "Calculating…"));
+        shown = undefined;
+      }
+      try {
+        const report = await readReport(asked, signal);
+        shownRequest = JSON.stringify(asked);
+        if (report !== shown) {
+          await show((shown = report));
+        }
+      } catch (error) {
+        if (!(error instanceof CallError) || error.isPassing) {
+          throw error;
+        }
+        content.hidden = true;
+        shownRequest = "";
+        fill(status, el("p", { class: "trouble bad" }, `This report cannot be shown: ${error.message}.`));
+      }
+    },
+  };
+}

@@ -1,0 +1,152 @@
+// One search for SKUs, names, barcodes, orders and transfers. Every lookup uses an index of the ledger.
+import { href, stockHref } from "../address.js";
+import { CallError, read } from "../calls.js";
+import { itemColumn } from "../columns.js";
+import { el, fill } from "../dom.js";
+import { hasItems } from "../items.js";
+import { heading, section } from "../page.js";
+import { readAll } from "../paging.js";
+import { Table } from "../table.js";
+import { warehouseName } from "../warehouse_names.js";
+import { name } from "../words.js";
+import { itemsColumn, orderColumns, stateMark } from "./orders.js";
+import { closedTransfer, transferColumns } from "./transfers.js";
+
+/** @typedef {import('../messages.d.ts').Order} Order */
+/** @typedef {import('../messages.d.ts').StockSum} StockSum */
+/** @typedef {import('../messages.d.ts').TransferOnItsWay} Transfer */
+
+const MAX_SKUS = 30;
+const MAX_ID_BYTES = 255;
+
+/** What the user's role does not cover, or the node cannot search for, is not found. @template T @param {Promise<T>} lookup */
+async function ifPossible(lookup) {
+  try {
+    return await lookup;
+  } catch (error) {
+    if (error instanceof CallError && ["permission_denied", "invalid_argument"].includes(error.code)) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+/** @param {string} text */
+const isSearchable = (text) => text.trim() !== "" && new TextEncoder().encode(text).length <= MAX_ID_BYTES;
+
+/** @param {string} method @param {string} part @param {object} request @param {AbortSignal} [signal] @returns {Promise<string[]>} */
+async function skusOf(method, part, request, signal) {
+  const found = await ifPossible(readAll(method, part, request, 2 * MAX_SKUS, signal));
+  return found?.rows.map(({ sku }) => sku) ?? [];
+}
+
+/** @param {object} request @param {AbortSignal} [signal] */
+const itemSkus = async (request, signal) => (hasItems() ? skusOf("SearchItems", "items", request, signal) : []);
+
+/** @param {string[]} skus @param {AbortSignal} [signal] @returns {Promise<StockSum[]>} */
+async function sumsOf(skus, signal) {
+  /** @type {import('../messages.d.ts').SumStockResponse | undefined} */
+  const reply = skus.length > 0 ? await ifPossible(read("SumStock", { skus }, signal)) : undefined;
+  return reply?.sums.map((sum, i) => ({ ...sum, sku: skus[i] })) ?? [];
+}
+
+/** @param {string} orderId @param {AbortSignal} [signal] */
+async function findOrder(orderId, signal) {
+  /** @type {import('../messages.d.ts').GetOrderResponse | undefined} */
+  const reply = await ifPossible(read("GetOrder", { orderId }, signal));
+  return reply?.order;
+}
+
+/** @param {string} transferId @param {AbortSignal} [signal] */
+async function findTransfer(transferId, signal) {
+  /** @type {import('../messages.d.ts').GetTransferResponse | undefined} */
+  const reply = await ifPossible(read("GetTransfer", { transferId }, signal));
+  return reply?.transfer ?? ifPossible(closedTransfer(transferId, signal));
+}
+
+/** Ids are case-sensitive, but people type them in lower case. @param {string} text */
+const spellings = (text) => [...new Set([text, text.trim(), text.trim().toUpperCase(), text.trim().toLowerCase()])];
+
+/** The address of the SKU, barcode, order or transfer that is exactly this text, in that order. @param {string} text */
+export async function exactMatch(text) {
+  if (!isSearchable(text)) {
+    return undefined;
+  }
+  const [barcoded, order, transfer] = await Promise.all([
+    itemSkus({ barcode: text }),
+    findOrder(text),
+    findTransfer(text),
+  ]);
+  const [own, byBarcode] = await sumsOf(barcoded.length === 1 ? [text, barcoded[0]] : [text]);
+  const sum = own?.verdict === "OK" ? own : byBarcode;
+  return sum ? stockHref(sum.sku, 0) : order ? href(["order", text]) : transfer && href(["transfer", text]);
+}
+
+/** @param {string} text @param {AbortSignal} signal */
+async function findSkus(text, signal) {
+  const lists = await Promise.all([
+    itemSkus({ barcode: text }, signal),
+    ...spellings(text).map((skuPrefix) => skusOf("ListStock", "stocks", { skuPrefix, retiredToo: true }, signal)),
+    /[\p{L}\p{N}]/u.test(text) ? itemSkus({ query: text }, signal) : [],
+  ]);
+  const skus = [...new Set(lists.flat())];
+  const hasMore = skus.length > MAX_SKUS || lists.some((list) => list.length === 2 * MAX_SKUS);
+  return { sums: await sumsOf(skus.slice(0, MAX_SKUS), signal), hasMore };
+}
+
+/** @type {import('../table.js').Column<StockSum>[]} */
+const skuColumns = [
+  itemColumn,
+  {
+    head: "Stocked in",
+    value: ({ places }) => places.map(({ stock }) => warehouseName(stock?.warehouse ?? 1)).join(", ") || "nowhere",
+  },
+  { head: "Available", kind: "number", main: true, value: (sum) => sum.available },
+  { head: "On hand", kind: "number", value: (sum) => sum.onHand },
+  { head: "Incoming", kind: "number", quiet: true, value: (sum) => sum.incoming },
+];
+
+/** @param {import('../address.js').Address} address @returns {import('../page.js').Page} */
+export function searchPage(address) {
+  const [id, ...others] = orderColumns();
+  const state = { head: "Status", value: (/** @type {Order} */ order) => order.state, show: stateMark };
+  const skus = new Table("SKUs", skuColumns, (sum) => sum.sku, "");
+  const orders = new Table("Orders", [id, state, itemsColumn, ...others], (order) => order.orderId, "");
+  const transfers = new Table("Transfers", Object.values(transferColumns), (transfer) => transfer.transferId, "");
+  const tables = [skus, orders, transfers];
+  const sections = ["SKUs", "Orders", "Transfers"].map((title, i) => section(title, [], tables[i].node));
+  const summary = el("p", { class: "note", role: "status" });
+  sections.forEach((each) => (each.hidden = true));
+  return {
+    title: "Search",
+    node: el("div", {}, heading("Search"), summary, sections),
+    async refresh(signal) {
+      const text = address.query.get("q") ?? "";
+      const ids = isSearchable(text) ? spellings(text) : [];
+      const [found, foundOrders, foundTransfers] = await Promise.all([
+        ids.length > 0 ? findSkus(text, signal) : { sums: [], hasMore: false },
+        Promise.all(ids.map((each) => findOrder(each, signal))),
+        Promise.all(ids.map((each) => findTransfer(each, signal))),
+      ]);
+      await Promise.all([
+        skus.show(found.sums),
+        orders.show(foundOrders.flatMap((order) => order ?? [])),
+        transfers.show(foundTransfers.flatMap((transfer) => transfer ?? [])),
+      ]);
+      signal.throwIfAborted();
+      sections.forEach((each, i) => (each.hidden = tables[i].rows.length === 0));
+      const advice =
+        "Enter the start of a SKU or of a word in a name, or a whole barcode, order id or transfer reference.";
+      const more = found.hasMore && " Only the first SKUs are shown. Type more to narrow the search.";
+      const isEmpty = sections.every((each) => each.hidden);
+      fill(
+        summary,
+        text === ""
+          ? advice
+          : isEmpty
+            ? ["Nothing matches “", name(text), `”. ${advice}`]
+            : ["Results for “", name(text), "”.", more],
+      );
+    },
+  };
+}

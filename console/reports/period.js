@@ -1,0 +1,76 @@
+// The period of a report: whole days in the browser's time zone.
+import { el } from "../dom.js";
+import { ledgerNow } from "../live.js";
+import { dayText, time } from "../words.js";
+
+/** @typedef {import('../address.js').Address} Address */
+
+const CUSTOM = "custom";
+
+/** The start of a day. @param {number | string} when @param {number} offset in days */
+function midnight(when, offset) {
+  const date = new Date(when);
+  const start = new Date(date.getFullYear(), date.getMonth(), date.getDate() + offset);
+  return Number.isNaN(start.getTime()) ? undefined : start.toISOString();
+}
+
+/** The `since` and `until` of a request. @param {Address} address @param {number} usualDays */
+export function periodOf({ query }, usualDays) {
+  if (query.get("days") === CUSTOM) {
+    return { since: midnight(`${query.get("since")}T12:00`, 0), until: midnight(`${query.get("until")}T12:00`, 1) };
+  }
+  return { since: midnight(ledgerNow(), 1 - (Number(query.get("days")) || usualDays)) };
+}
+
+/** Controls for filterForm. @param {Address} address @param {number} usualDays */
+export function periodChoice({ query }, usualDays) {
+  const chosen = query.get("days") ?? "";
+  const days = [...new Set([7, 30, 90, 365, usualDays, Number(chosen) || usualDays])].sort((a, b) => a - b);
+  /** @param {string} name @param {string} label @param {number} usual */
+  const date = (name, label, usual) =>
+    el("input", {
+      type: "date",
+      name,
+      "aria-label": label,
+      value: query.get(name) ?? dayText(usual),
+      max: dayText(ledgerNow()),
+    });
+  const dates = [
+    date("since", "First day", ledgerNow() - (usualDays - 1) * 86400000),
+    date("until", "Last day", ledgerNow()),
+  ];
+  /** Disabled fields stay out of the address. @param {string} value */
+  const offerDates = (value) => dates.forEach((input) => (input.hidden = input.disabled = value !== CUSTOM));
+  offerDates(chosen);
+  const select = el(
+    "select",
+    { name: "days", "aria-label": "Period", oninput: ({ target }) => offerDates(target.value) },
+    days.map((count) =>
+      el(
+        "option",
+        { value: count, selected: count === (Number(chosen) || usualDays) && chosen !== CUSTOM },
+        `Last ${count} days`,
+      ),
+    ),
+    el("option", { value: CUSTOM, selected: chosen === CUSTOM }, "Choose dates…"),
+  );
+  return [select, ...dates];
+}
+
+/** Says so if the period reaches beyond the retained history. @param {import('../messages.d.ts').GetReportResponse} report */
+export function incompleteNotice({ incompleteUntil }) {
+  return (
+    incompleteUntil &&
+    el(
+      "p",
+      { class: "trouble warn" },
+      el(
+        "span",
+        {},
+        "This period reaches beyond the retained history. The figures cover only the time after ",
+        time(incompleteUntil),
+        ".",
+      ),
+    )
+  );
+}

@@ -1,0 +1,124 @@
+// Tasks on master data: items and warehouses.
+import { readNow } from "../calls.js";
+import {
+  checkField,
+  field,
+  fieldRow,
+  positiveQuantityOf,
+  quantityField,
+  Slip,
+  textOf,
+  wordField,
+} from "../forms/fields.js";
+import { openTask } from "../forms/task_dialog.js";
+import { warehouseName, warehouses } from "../warehouse_names.js";
+import { nameText } from "../words.js";
+
+/** @typedef {import('../forms/task_dialog.js').Change} Change */
+/** @typedef {import('../messages.d.ts').Item} Item */
+/** @typedef {import('../messages.d.ts').Warehouse} Warehouse */
+/** @typedef {Record<string, unknown>} Values */
+
+/**
+ * The fields that the user has edited. The others are not sent, so they cannot undo someone else's change.
+ * @param {Record<string, string>} labels by field name
+ * @param {Values} shown what the form started with
+ * @param {Values} current
+ * @param {Values} wanted
+ */
+function edits(labels, shown, current, wanted) {
+  const names = Object.keys(labels).filter((name) => wanted[name] !== (shown[name] ?? ""));
+  /** @param {unknown} value */
+  const text = (value) => (typeof value === "boolean" ? (value ? "yes" : "no") : String(value || "none"));
+  return {
+    fields: Object.fromEntries(names.map((name) => [name, wanted[name]])),
+    changes: names.map((name) => /** @type {Change} */ ([labels[name], text(current[name]), text(wanted[name])])),
+  };
+}
+
+/** @param {string} sku @param {Item | undefined} shown */
+export function editItem(sku, shown) {
+  openTask({
+    title: `Edit item ${nameText(sku)}`,
+    fields: [
+      field("Name", "name", { value: shown?.name, autofocus: true }),
+      field("Barcode", "barcode", { value: shown?.barcode }),
+    ],
+    reasons: ["EDIT"],
+    reason: "EDIT",
+    async plan(data) {
+      /** @type {import('../messages.d.ts').GetItemResponse} */
+      const { item } = await readNow("GetItem", { sku });
+      const wanted = { name: textOf(data, "name"), barcode: textOf(data, "barcode") };
+      const { fields, changes } = edits({ name: "Name", barcode: "Barcode" }, { ...shown }, { ...item }, wanted);
+      if (changes.length === 0) {
+        throw new Slip("There are no changes to save.");
+      }
+      return {
+        steps: [{ method: "PutItem", request: { sku, ...fields } }],
+        words: "Save item",
+        changes,
+        done: () => [`Item ${nameText(sku)} was saved.`],
+      };
+    },
+  });
+}
+
+const WAREHOUSE_LABELS = {
+  name: "Name",
+  kind: "Kind",
+  address: "Address",
+  contact: "Contact",
+  enabled: "Accepts orders",
+};
+
+/** @param {Partial<Warehouse>} shown @param {FormData} data @returns {Promise<import('../forms/task_dialog.js').Plan>} */
+async function planWarehouse(shown, data) {
+  const number = shown.warehouse ?? positiveQuantityOf(data, "number", "Number");
+  /** @type {import('../messages.d.ts').GetWarehouseResponse} */
+  const { warehouse } = await readNow("GetWarehouse", { warehouse: number });
+  if (warehouse && shown.warehouse === undefined) {
+    throw new Slip(`The number ${number} belongs to ${warehouseName(number)}. Choose another number.`);
+  }
+  const texts = Object.keys(WAREHOUSE_LABELS).map((name) => [name, textOf(data, name)]);
+  const wanted = { ...Object.fromEntries(texts), enabled: data.has("enabled") };
+  const { fields, changes } = edits(
+    WAREHOUSE_LABELS,
+    { enabled: true, ...shown },
+    { enabled: true, ...warehouse },
+    wanted,
+  );
+  if (changes.length === 0) {
+    throw new Slip("There are no changes to save.");
+  }
+  return {
+    steps: [{ method: "PutWarehouse", request: { warehouse: number, ...fields } }],
+    words: "Save warehouse",
+    changes,
+    cautions: [
+      fields.enabled === false && "Its stock goes off sale. Existing orders can still be shipped or released.",
+    ],
+    done: () => [`${wanted.name || `Warehouse ${number}`} was saved.`],
+  };
+}
+
+/** @param {Partial<Warehouse>} [shown] omit it to register a new warehouse */
+export function editWarehouse(shown = {}) {
+  const next = Math.max(0, ...warehouses().map(({ warehouse }) => warehouse)) + 1;
+  openTask({
+    title: shown.warehouse ? `Edit ${warehouseName(shown.warehouse)}` : "Add warehouse",
+    fields: [
+      field("Name", "name", { value: shown.name, autofocus: true }),
+      fieldRow(
+        !shown.warehouse && quantityField("Number", "number", { value: next }),
+        wordField("Kind", "kind", ["WAREHOUSE", "STORE", "RETURNS"], { value: shown.kind }),
+      ),
+      field("Address", "address", { value: shown.address }),
+      field("Contact", "contact", { value: shown.contact }),
+      checkField("Accepts orders", "enabled", shown.enabled ?? true),
+    ],
+    reasons: ["EDIT"],
+    reason: "EDIT",
+    plan: (data) => planWarehouse(shown, data),
+  });
+}

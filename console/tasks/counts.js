@@ -1,0 +1,226 @@
+// Tasks of a count: open it, submit counted quantities, post the differences, or cancel it.
+import { href } from "../address.js";
+import { readNow } from "../calls.js";
+import { el } from "../dom.js";
+import { checkField, field, fieldRow, radioField, Slip, textOf } from "../forms/fields.js";
+import { LineEditor } from "../forms/lines.js";
+import { openTask } from "../forms/task_dialog.js";
+import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
+import { itemLabel, loadItems } from "../items.js";
+import { readAll } from "../paging.js";
+import { warehouseName } from "../warehouse_names.js";
+import { counted, name, nameText, number } from "../words.js";
+import { levelsNow, shift, suggestId } from "./levels.js";
+
+/** @typedef {import('../forms/task_dialog.js').Change} Change */
+/** @typedef {import('../forms/task_dialog.js').Plan} Plan */
+/** @typedef {import('../messages.d.ts').Count} Count */
+/** @typedef {import('../messages.d.ts').CountedLine} CountedLine */
+
+/** A preview reads no more lines than this. */
+const MAX_LINES_READ = 100000;
+
+/** @param {string} countId */
+const countLink = (countId) => el("a", { href: href(["count", countId]) }, name(countId));
+
+/** @param {string} countId @param {string} which @param {number} [count] @returns {Promise<{rows: CountedLine[], next: string}>} */
+const readLines = (countId, which, count = MAX_LINES_READ) =>
+  readAll("ListCountLines", "lines", { countId, which }, count);
+
+/** The linearizable read also brings this node up to date for the lines. @param {string} countId */
+async function openCountNow(countId) {
+  /** @type {import('../messages.d.ts').GetCountResponse} */
+  const { count } = await readNow("GetCount", { countId });
+  if (count?.state !== "OPEN") {
+    throw new Slip("This count is no longer open.");
+  }
+  return count;
+}
+
+/* ---- open ---- */
+
+export const countIdField = () => field("Name of the count", "id", { required: true, value: suggestId("count") });
+
+/**
+ * @param {string} countId @param {number} warehouse
+ * @param {string[] | null} skus null: the whole warehouse
+ * @param {boolean} strict
+ * @returns {Promise<Plan>}
+ */
+export async function planCount(countId, warehouse, skus, strict) {
+  if (skus?.length === 0) {
+    throw new Slip("There are no SKUs to count.");
+  }
+  const levels = await levelsNow((skus ?? []).map((sku) => ({ sku, warehouse })));
+  const missing = skus?.find((_, i) => levels[i] === undefined);
+  if (missing !== undefined) {
+    throw new Slip(
+      `${nameText(missing)} is not stocked in ${warehouseName(warehouse)}. Remove it, or choose another warehouse.`,
+    );
+  }
+  /** @type {Change[]} */
+  const lines = (skus ?? []).map((sku) => [itemLabel(sku), "", "to count"]);
+  return {
+    steps: [{ method: "OpenCount", request: { countId, warehouse, strict, lines: skus?.map((sku) => ({ sku })) } }],
+    words: skus ? `Open count of ${counted(skus.length, "SKU")}` : "Open count",
+    changes: [[`Count of ${skus ? "some" : "all"} SKUs in ${warehouseName(warehouse)}`, "", "open"], ...lines],
+    done() {
+      location.hash = href(["count", countId]);
+      return ["Count ", countLink(countId), " is open. Sales continue while you count."];
+    },
+    refused: ({ verdict }) =>
+      verdict === "ALREADY_EXISTS" && `There is already a count named ${nameText(countId)}. Choose another name.`,
+  };
+}
+
+export function openCount() {
+  const editor = new LineEditor({ withoutQuantities: true });
+  const scope = radioField("What to count", "scope", [
+    ["all", "Whole warehouse"],
+    ["some", "Selected SKUs"],
+  ]);
+  editor.node.hidden = true;
+  scope.addEventListener(
+    "input",
+    (event) => (editor.node.hidden = /** @type {HTMLInputElement} */ (event.target).value === "all"),
+  );
+  openTask({
+    title: "Open a count",
+    wide: true,
+    fields: [
+      fieldRow(countIdField(), warehouseField("Warehouse", "warehouse")),
+      scope,
+      editor.node,
+      checkField("Require a recount if a SKU moves after it was counted", "strict"),
+    ],
+    reasons: ["CYCLE_COUNT", "YEAR_END", "SPOT_CHECK"],
+    reason: "CYCLE_COUNT",
+    async plan(data) {
+      const skus = textOf(data, "scope") === "all" ? null : (await editor.lines()).map(({ sku }) => sku);
+      return planCount(textOf(data, "id"), await warehouseOf(data, "warehouse"), skus, data.has("strict"));
+    },
+  });
+}
+
+/* ---- submit ---- */
+
+/** @param {string} countId @param {LineEditor} editor @param {boolean} add @returns {Promise<Plan>} */
+async function planSubmission(countId, editor, add) {
+  const lines = await editor.lines();
+  if (lines.length === 0) {
+    throw new Slip("Scan or enter at least one SKU first.");
+  }
+  const { openedAt = "" } = await openCountNow(countId);
+  const earlier = new Map((await readLines(countId, "COUNTED")).rows.map((line) => [line.sku, line]));
+  const replaced = add ? 0 : lines.filter(({ sku }) => earlier.has(sku)).length;
+  return {
+    // Each line has the time of its own scan, so that sales since then are not taken for differences.
+    steps: lines.map(({ sku, quantity, at }) => ({
+      method: "SubmitCount",
+      request: {
+        countId,
+        lines: [{ sku, quantity }],
+        add,
+        countedAt: at > Date.parse(openedAt) ? new Date(at).toISOString() : openedAt,
+      },
+    })),
+    words: `Submit ${counted(lines.length, "SKU")}`,
+    heads: ["Counted before", "Counted"],
+    changes: lines.map(({ sku, quantity }) => {
+      const before = earlier.get(sku)?.counted;
+      return [itemLabel(sku), before === undefined ? "" : number(before), number(quantity + (add ? (before ?? 0) : 0))];
+    }),
+    cautions: [
+      replaced > 0 &&
+        `This replaces the earlier quantity of ${counted(replaced, "SKU")}. For a second shelf, go back and choose to add.`,
+    ],
+    done() {
+      editor.remove(lines.map(({ sku }) => sku));
+      return [`Submitted ${counted(lines.length, "SKU")} to count `, countLink(countId), "."];
+    },
+  };
+}
+
+/** @param {string} countId @param {LineEditor} editor */
+export function submitCount(countId, editor) {
+  openTask({
+    title: `Submit to count ${nameText(countId)}`,
+    about: `Count ${nameText(countId)}`,
+    fields: [checkField("Add to quantities that were submitted before, as for a second shelf", "add")],
+    reasons: ["COUNT", "RECOUNT"],
+    reason: "COUNT",
+    plan: (data) => planSubmission(countId, editor, data.has("add")),
+  });
+}
+
+/* ---- close ---- */
+
+/** @param {string} countId @returns {Promise<Plan>} */
+async function planPosting(countId) {
+  const { totals } = await openCountNow(countId);
+  if (!totals?.counted) {
+    throw new Slip("Nothing has been counted yet. Submit quantities, or cancel the count.");
+  }
+  const [all, uncounted] = await Promise.all([readLines(countId, "COUNTED"), readLines(countId, "TO_COUNT", 1000)]);
+  const unposted = all.rows.filter((line) => !line.posted);
+  const stale = unposted.filter((line) => line.stale).map(({ sku }) => nameText(sku));
+  if (stale.length > 0) {
+    throw new Slip(
+      `Count these SKUs again first, because their stock changed after counting: ${stale.slice(0, 20).join(", ")}${stale.length > 20 ? ", …" : "."}`,
+    );
+  }
+  const different = unposted.filter((line) => line.difference !== 0);
+  const short = different.filter((line) => line.onHand + line.difference < line.reserved);
+  await loadItems(different.map(({ sku }) => sku));
+  return {
+    steps: [{ method: "PostCount", request: { countId } }],
+    repeat: ({ count }) => count !== undefined && count.posted < count.counted,
+    words: `Post ${counted(different.length, "difference")}`,
+    heads: ["On hand", "New"],
+    changes: different.map((line) => shift(itemLabel(line.sku), line.onHand, Math.max(line.difference, -line.onHand))),
+    cautions: [
+      all.next !== "" && `This preview covers only the first ${number(MAX_LINES_READ)} counted SKUs.`,
+      uncounted.rows.length > 0 &&
+        `${uncounted.next ? "More than " : ""}${counted(uncounted.rows.length, "SKU was", "SKUs were")} not counted, and will not be changed.`,
+      short.length > 0 && `${counted(short.length, "stock level")} will have fewer units than orders have reserved.`,
+      "Posting closes the count.",
+    ],
+    done: () => ["Count ", countLink(countId), " was posted."],
+    refused: ({ verdict }) =>
+      verdict === "NOT_APPROVED" &&
+      "A large difference must be posted by someone other than the person who counted it.",
+  };
+}
+
+/** @param {string} countId */
+export function postCount(countId) {
+  openTask({
+    title: `Post count ${nameText(countId)}`,
+    about: `Count ${nameText(countId)}`,
+    fields: [],
+    reasons: ["COUNT"],
+    reason: "COUNT",
+    plan: () => planPosting(countId),
+  });
+}
+
+/** @param {string} countId */
+export function cancelCount(countId) {
+  openTask({
+    title: `Cancel count ${nameText(countId)}`,
+    about: `Count ${nameText(countId)}`,
+    fields: [],
+    reasons: ["MISTAKE", "POSTPONED"],
+    async plan() {
+      const { totals } = await openCountNow(countId);
+      const unposted = (totals?.counted ?? 0) - (totals?.posted ?? 0);
+      return {
+        steps: [{ method: "CancelCount", request: { countId } }],
+        words: "Cancel count",
+        changes: [["Status", "open", "cancelled"]],
+        cautions: [unposted > 0 && `The counted quantities of ${counted(unposted, "SKU")} will not be posted.`],
+        done: () => ["Count ", countLink(countId), " was cancelled."],
+      };
+    },
+  });
+}

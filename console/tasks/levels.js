@@ -1,0 +1,91 @@
+// What the tasks' previews share: the current stock levels, and rows that show a quantity before and after.
+import { stockHref } from "../address.js";
+import { readNow } from "../calls.js";
+import { el } from "../dom.js";
+import { itemLabel, loadItems } from "../items.js";
+import { chunks } from "../paging.js";
+import { inWarehouse } from "../warehouse_names.js";
+import { change, name, number } from "../words.js";
+
+/** @typedef {import('../dom.js').Child} Child */
+/** @typedef {import('../forms/task_dialog.js').Change} Change */
+/** @typedef {import('../messages.d.ts').Stock} Stock */
+/** @typedef {{sku: string, warehouse: number}} Key */
+
+/** @param {Key} key */
+export const keyText = ({ sku, warehouse }) => `${warehouse} ${sku}`;
+
+/** Reads stock levels linearizably, with their names. Undefined: not stocked. @param {Key[]} keys */
+export async function levelsNow(keys) {
+  /** @type {(Stock | undefined)[]} */
+  const levels = [];
+  for (const some of chunks(keys)) {
+    /** @type {import('../messages.d.ts').BatchGetStockResponse} */
+    const { stocks } = await readNow("BatchGetStock", { keys: some.map(({ sku, warehouse }) => ({ sku, warehouse })) });
+    levels.push(...stocks.map(({ stock }) => stock));
+  }
+  await loadItems(keys.map(({ sku }) => sku));
+  return levels;
+}
+
+/** @param {Key} key */
+export async function levelNow(key) {
+  return (await levelsNow([key]))[0];
+}
+
+/** The subject of a preview row. @param {Key} key @param {string} what such as "On hand" */
+export function subject(key, what) {
+  return [itemLabel(key.sku), el("small", {}, `${what}${inWarehouse(key.warehouse)}`)];
+}
+
+/** @param {Child | Child[]} label @param {number} before @param {number} by @returns {Change} */
+export function shift(label, before, by) {
+  return [label, number(before), by === 0 ? number(before) : `${number(before + by)} (${change(by)})`];
+}
+
+/** @param {{quantity: number}[]} lines */
+export function unitsOf(lines) {
+  return lines.reduce((sum, { quantity }) => sum + quantity, 0);
+}
+
+/** Adds up the lines of each stock level. @param {(Key & {quantity: number})[]} lines */
+export function byLevel(lines) {
+  /** @type {Map<string, Key & {quantity: number}>} */
+  const sums = new Map();
+  for (const { sku, warehouse, quantity } of lines) {
+    const key = keyText({ sku, warehouse });
+    sums.set(key, { sku, warehouse, quantity: quantity + (sums.get(key)?.quantity ?? 0) });
+  }
+  return [...sums.values()];
+}
+
+/**
+ * Rows for one quantity of some stock levels.
+ * @param {(Key & {quantity: number})[]} lines
+ * @param {'onHand' | 'incoming' | 'damaged' | 'inspection'} part
+ * @param {1 | -1} sign
+ */
+export async function shifts(lines, part, sign) {
+  const labels = { onHand: "On hand", incoming: "Incoming", damaged: "Damaged", inspection: "In inspection" };
+  const sums = byLevel(lines);
+  const levels = await levelsNow(sums);
+  return sums.map((line, i) => shift(subject(line, labels[part]), levels[i]?.[part] ?? 0, sign * line.quantity));
+}
+
+/** The notification for a command on one stock level. @param {import('../calls.js').Outcome} outcome @returns {Child[]} */
+export function levelNotice({ stock }) {
+  if (stock === undefined) {
+    return ["Done."];
+  }
+  return [
+    el("a", { href: stockHref(stock.sku, stock.warehouse) }, name(stock.sku)),
+    `${inWarehouse(stock.warehouse)}: ${number(stock.onHand)} on hand now, ${number(stock.available)} available.`,
+  ];
+}
+
+/** An id that people can read out, such as "count-20260131-7f3a". @param {string} prefix */
+export function suggestId(prefix) {
+  const now = new Date();
+  const day = now.getFullYear() * 10000 + (now.getMonth() + 1) * 100 + now.getDate();
+  return `${prefix}-${day}-${crypto.getRandomValues(new Uint16Array(1))[0].toString(16).padStart(4, "0")}`;
+}

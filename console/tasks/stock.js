@@ -1,0 +1,304 @@
+// Tasks on the quantity of one stock level: add, set, adjust, mark, and approve or reject a pending adjustment.
+import { href, stockHref } from "../address.js";
+import { readNow } from "../calls.js";
+import { el } from "../dom.js";
+import {
+  field,
+  fieldRow,
+  positiveQuantityOf,
+  quantityField,
+  quantityOf,
+  radioField,
+  selectField,
+  Slip,
+  textOf,
+} from "../forms/fields.js";
+import { openTask } from "../forms/task_dialog.js";
+import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
+import { inWarehouse } from "../warehouse_names.js";
+import { change, counted, name, nameText, number } from "../words.js";
+import { levelNotice, levelNow, shift } from "./levels.js";
+
+/** @typedef {import('../forms/task_dialog.js').Plan} Plan */
+/** @typedef {import('../messages.d.ts').Stock} Stock */
+/** @typedef {import('../messages.d.ts').WaitingAdjustment} WaitingAdjustment */
+/** @typedef {import('./levels.js').Key} Key */
+
+/** @param {Stock | undefined} stock @param {number} onHand */
+export const sellableWith = (stock, onHand) => Math.max(0, onHand - (stock?.damaged ?? 0) - (stock?.inspection ?? 0));
+
+/** The ledger's `available` for another sellable quantity. @param {Key} key @param {Stock | undefined} stock @param {number} sellable */
+async function availableWith({ warehouse }, stock, sellable) {
+  /** @type {import('../messages.d.ts').GetWarehouseResponse} */
+  const response = await readNow("GetWarehouse", { warehouse });
+  const taken = stock ? stock.reserved + stock.safetyStock + stock.backordered : 0;
+  return response.warehouse?.enabled === false ? 0 : Math.max(0, sellable - taken);
+}
+
+/** @param {Key} key @param {string} verb */
+export function titleOf(key, verb) {
+  const about = `${nameText(key.sku)}${inWarehouse(key.warehouse)}`;
+  return { title: `${verb} ${about}`, about };
+}
+
+/** @param {Key} key */
+async function existingLevel(key) {
+  const stock = await levelNow(key);
+  if (stock === undefined) {
+    throw new Slip("This SKU is not stocked in this warehouse. Use Set to add it.");
+  }
+  return stock;
+}
+
+/** @param {Stock | undefined} stock @param {number} missing */
+function overcommitCaution(stock, missing) {
+  return (
+    missing > 0 &&
+    `Orders have reserved ${number(stock?.reserved ?? 0)}. Stock would be overcommitted by ${counted(missing, "unit")}.`
+  );
+}
+
+/* ---- set ---- */
+
+/** @param {Key} key @param {Stock | undefined} stock @param {number} onHand @returns {Promise<Plan>} */
+async function planSet(key, stock, onHand) {
+  if (stock?.onHand === onHand && !stock.retired) {
+    throw new Slip(`The quantity on hand is already ${number(onHand)}.`);
+  }
+  const sellable = sellableWith(stock, onHand);
+  const missing = Math.max(0, (stock?.reserved ?? 0) - sellable);
+  const advice = "Your change was not saved. Review it and try again.";
+  return {
+    steps: [
+      { method: "SetStock", request: { ...key, onHand, expectedVersion: stock?.version ?? 0, force: missing > 0 } },
+    ],
+    words: `Set to ${number(onHand)}${missing > 0 ? " anyway" : ""}`,
+    changes: [
+      ["On hand", stock ? number(stock.onHand) : "not stocked", number(onHand)],
+      ["Available", stock ? number(stock.available) : "", number(await availableWith(key, stock, sellable))],
+    ],
+    cautions: [overcommitCaution(stock, missing)],
+    done: levelNotice,
+    refused: ({ verdict, stock: now }) =>
+      verdict === "VERSION_MISMATCH" || verdict === "ALREADY_EXISTS"
+        ? `The stock level changed while you were editing: ${number(now?.onHand ?? 0)} on hand now. ${advice}`
+        : verdict === "BELOW_RESERVED" && `Orders have now reserved ${number(now?.reserved ?? 0)}. ${advice}`,
+  };
+}
+
+/** @param {Key} key @param {Stock | undefined} shown */
+export function setStock(key, shown) {
+  openTask({
+    ...titleOf(key, "Set"),
+    fields: [
+      quantityField("On hand", "onHand", {
+        autofocus: true,
+        placeholder: shown && `Currently ${number(shown.onHand)}`,
+      }),
+    ],
+    reasons: ["COUNT", "CORRECTION", "NEW"],
+    plan: async (data) => planSet(key, await levelNow(key), quantityOf(data, "onHand", "On hand")),
+  });
+}
+
+export function addSku() {
+  openTask({
+    title: "Add SKU",
+    fields: [
+      field("SKU", "sku", { required: true, autofocus: true, autocapitalize: "off" }),
+      fieldRow(warehouseField("Warehouse", "warehouse"), quantityField("On hand", "onHand")),
+    ],
+    reasons: ["NEW"],
+    reason: "NEW",
+    async plan(data) {
+      const key = { sku: textOf(data, "sku"), warehouse: await warehouseOf(data, "warehouse") };
+      const onHand = quantityOf(data, "onHand", "On hand");
+      const stock = await levelNow(key);
+      const { about } = titleOf(key, "");
+      if (stock && !stock.retired) {
+        throw new Slip(
+          `${about} already exists, with ${number(stock.onHand)} on hand. Open it, and use Set or Adjust.`,
+        );
+      }
+      return {
+        ...(await planSet(key, stock, onHand)),
+        words: `Add ${about}`,
+        done(outcome) {
+          location.hash = stockHref(key.sku, key.warehouse);
+          return levelNotice(outcome);
+        },
+      };
+    },
+  });
+}
+
+/* ---- adjust ---- */
+
+/** @param {Stock} stock */
+const incomingText = (stock) =>
+  `An open delivery or transfer has ${counted(stock.incoming, "unit")} of this SKU. If these are its units, receive it instead, or they will be booked twice.`;
+
+/** @param {Key} key @param {FormData} data @returns {Promise<Plan>} */
+async function planAdjust(key, data) {
+  const units = positiveQuantityOf(data, "units", "Quantity");
+  const by = textOf(data, "way") === "take" ? -units : units;
+  const stock = await existingLevel(key);
+  if (stock.onHand + by < 0) {
+    throw new Slip(`Only ${number(stock.onHand)} on hand.`);
+  }
+  const available = stock.retired ? 0 : await availableWith(key, stock, sellableWith(stock, stock.onHand + by));
+  const mayDouble = by > 0 && stock.incoming > 0;
+  // No expected version: the movement is true regardless of the sales since the preview.
+  return {
+    steps: [{ method: "AdjustStock", request: { ...key, change: by } }],
+    words: `${by > 0 ? "Add" : "Remove"} ${number(units)}${mayDouble ? " anyway" : ""}`,
+    changes: [shift("On hand", stock.onHand, by), ["Available", number(stock.available), number(available)]],
+    cautions: [mayDouble && incomingText(stock)],
+    done: levelNotice,
+    refused: ({ verdict, stock: now }) =>
+      verdict === "INSUFFICIENT_STOCK" &&
+      now !== undefined &&
+      `Not enough unreserved stock: ${number(now.onHand)} on hand, ${number(now.reserved)} reserved. Nothing was removed. To record a lower quantity anyway, use Set.`,
+  };
+}
+
+/** @param {Stock} stock */
+export function adjustStock(stock) {
+  const key = { sku: stock.sku, warehouse: stock.warehouse };
+  const leave = (/** @type {Event} */ event) => /** @type {Element} */ (event.target).closest("dialog")?.close();
+  const link = el("a", { href: href(["transfers"], key), onclick: leave }, "Show its deliveries");
+  openTask({
+    ...titleOf(key, "Adjust"),
+    fields: [
+      stock.incoming > 0 && el("p", { class: "caution" }, incomingText(stock), " ", link),
+      radioField("Add or remove", "way", [
+        ["add", "Add"],
+        ["take", "Remove"],
+      ]),
+      quantityField("Quantity", "units", { autofocus: true }),
+    ],
+    reasons: ["RECEIVE", "RETURN", "FOUND", "DAMAGE", "LOST", "ADJUST"],
+    plan: (data) => planAdjust(key, data),
+  });
+}
+
+/* ---- conditions ---- */
+
+/** @type {[string, string][]} */
+export const conditions = [
+  ["SELLABLE", "Sellable"],
+  ["DAMAGED", "Damaged"],
+  ["INSPECTION", "In inspection"],
+  ["DISCARD", "Written off"],
+];
+
+/** The fields of a request for a choice from `conditions`. @param {string} choice */
+export const conditionFields = (choice) => (choice === "DISCARD" ? { discard: true } : { condition: choice });
+
+/** @param {Key} key @param {FormData} data @returns {Promise<Plan>} */
+async function planMark(key, data) {
+  const quantity = positiveQuantityOf(data, "units", "Quantity");
+  const [from, to] = [textOf(data, "from"), textOf(data, "to")];
+  if (from === to) {
+    throw new Slip("The units are already in this condition. Choose another one.");
+  }
+  const stock = await existingLevel(key);
+  const labels = Object.fromEntries(conditions);
+  /** @type {Record<string, number>} */
+  const units = { SELLABLE: stock.sellable, DAMAGED: stock.damaged, INSPECTION: stock.inspection };
+  if (units[from] < quantity) {
+    throw new Slip(`Only ${counted(units[from], "unit is", "units are")} ${labels[from].toLowerCase()}.`);
+  }
+  const sellable = stock.sellable + (to === "SELLABLE" ? quantity : from === "SELLABLE" ? -quantity : 0);
+  const missing = from === "SELLABLE" ? Math.max(0, stock.reserved - sellable) : 0;
+  return {
+    steps: [
+      {
+        method: "MarkStock",
+        request: { ...key, quantity, fromCondition: from, ...conditionFields(to), force: missing > 0 },
+      },
+    ],
+    words:
+      to === "DISCARD" ? `Write off ${number(quantity)}` : `Mark ${number(quantity)} as ${labels[to].toLowerCase()}`,
+    changes: [
+      shift(labels[from], units[from], -quantity),
+      to === "DISCARD" ? shift("On hand", stock.onHand, -quantity) : shift(labels[to], units[to], quantity),
+      ["Available", number(stock.available), number(stock.retired ? 0 : await availableWith(key, stock, sellable))],
+    ],
+    cautions: [overcommitCaution(stock, missing)],
+    done: levelNotice,
+  };
+}
+
+/** @param {Key} key */
+export function markStock(key) {
+  openTask({
+    ...titleOf(key, "Change the condition of"),
+    fields: [
+      quantityField("Quantity", "units", { autofocus: true }),
+      fieldRow(selectField("From", "from", conditions.slice(0, 3)), selectField("To", "to", conditions, "DAMAGED")),
+    ],
+    reasons: ["DAMAGE", "INSPECTED", "REPAIRED", "EXPIRED"],
+    plan: (data) => planMark(key, data),
+  });
+}
+
+/* ---- pending adjustments ---- */
+
+/** @param {WaitingAdjustment} waiting @returns {Promise<Plan>} */
+async function planApproval(waiting) {
+  const stock = await levelNow(waiting);
+  const onHand = Math.max(0, (stock?.onHand ?? 0) + waiting.change);
+  return {
+    steps: [{ method: "ApproveAdjustment", request: { adjustment: waiting.adjustment } }],
+    words: `Approve ${change(waiting.change)}`,
+    changes: [
+      ["On hand", stock ? number(stock.onHand) : "not stocked", number(onHand)],
+      [
+        "Available",
+        stock ? number(stock.available) : "",
+        number(await availableWith(waiting, stock, sellableWith(stock, onHand))),
+      ],
+    ],
+    // The reply to a retry has no stock level.
+    done: (outcome) => [`Approved ${change(waiting.change)}. `, ...(outcome.stock ? levelNotice(outcome) : [])],
+    refused: ({ verdict }) =>
+      verdict === "NOT_APPROVED"
+        ? `${waiting.actor} requested this adjustment, so another person must approve it.`
+        : verdict === "ADJUSTMENT_NOT_FOUND" &&
+          "This adjustment is no longer pending. It was approved or rejected, or it expired.",
+  };
+}
+
+/** @param {WaitingAdjustment} waiting */
+function requestText({ actor, change: by, reason, remark }) {
+  return el("p", {}, name(actor), ` requested ${change(by)}: ${[reason, remark].filter(Boolean).join(", ")}`);
+}
+
+/** @param {WaitingAdjustment} waiting */
+export function approveAdjustment(waiting) {
+  openTask({
+    ...titleOf(waiting, "Approve adjustment for"),
+    fields: [requestText(waiting)],
+    reasons: ["CHECKED", "COUNTED AGAIN"],
+    plan: () => planApproval(waiting),
+  });
+}
+
+/** @param {WaitingAdjustment} waiting */
+export function rejectAdjustment(waiting) {
+  openTask({
+    ...titleOf(waiting, "Reject adjustment for"),
+    fields: [requestText(waiting)],
+    reasons: ["MISCOUNTED", "MISTAKE", "DONE OTHERWISE"],
+    plan: async () => ({
+      steps: [{ method: "RejectAdjustment", request: { adjustment: waiting.adjustment } }],
+      words: `Reject ${change(waiting.change)}`,
+      changes: [["Status", "pending", "rejected"]],
+      done: () => [
+        el("a", { href: stockHref(waiting.sku, waiting.warehouse) }, name(waiting.sku)),
+        ": adjustment rejected.",
+      ],
+    }),
+  });
+}

@@ -1,0 +1,281 @@
+// Tasks on goods in motion: expect a delivery, move or ship stock, receive a transfer, and cancel the rest of it.
+import { href } from "../address.js";
+import { readNow } from "../calls.js";
+import { el } from "../dom.js";
+import { field, fieldRow, radioField, Slip, textOf, timeOf } from "../forms/fields.js";
+import { LineEditor, quantityGrid } from "../forms/lines.js";
+import { openTask } from "../forms/task_dialog.js";
+import { usualWarehouses, warehouseField, warehouseOf } from "../forms/warehouse_field.js";
+import { inWarehouse, warehouseName } from "../warehouse_names.js";
+import { counted, name, nameText, number } from "../words.js";
+import { keyText, levelsNow, shift, shifts, subject, suggestId, unitsOf } from "./levels.js";
+
+/** @typedef {import('../forms/task_dialog.js').Plan} Plan */
+/** @typedef {import('../messages.d.ts').Line} Line */
+/** @typedef {import('../messages.d.ts').TransferOnItsWay} Transfer */
+/** @typedef {import('./levels.js').Key} Key */
+
+/** @param {string} transferId */
+const transferLink = (transferId) => el("a", { href: href(["transfer", transferId]) }, name(transferId));
+
+/** @param {Line[]} lines @param {number} warehouse */
+const at = (lines, warehouse) => lines.map((line) => ({ ...line, warehouse }));
+
+/** @param {Key | undefined} key @param {boolean} acceptsNew */
+function editorFor(key, acceptsNew) {
+  return new LineEditor({ acceptsNew, entries: key && [{ sku: key.sku, quantity: "1", at: 0 }] });
+}
+
+/** @param {LineEditor} editor @param {number} warehouse @returns {Promise<Line[]>} */
+async function linesOf(editor, warehouse) {
+  const lines = (await editor.lines()).filter(({ quantity }) => quantity > 0);
+  if (lines.length === 0) {
+    throw new Slip("Add at least one SKU with a quantity.");
+  }
+  return lines.map(({ sku, quantity }) => ({ sku, warehouse, quantity }));
+}
+
+/** @param {string} transferId @returns {Pick<Plan, 'refused'>} */
+const duplicateId = (transferId) => ({
+  refused: ({ verdict }) =>
+    verdict === "ALREADY_EXISTS" && `${nameText(transferId)} is already in transit. Choose another reference.`,
+});
+
+/* ---- expect ---- */
+
+/** @param {LineEditor} editor @param {FormData} data @returns {Promise<Plan>} */
+async function planDelivery(editor, data) {
+  const transferId = textOf(data, "id");
+  const toWarehouse = await warehouseOf(data, "to");
+  const lines = await linesOf(editor, toWarehouse);
+  const levels = await levelsNow(lines);
+  const unknown = lines.filter((_, i) => levels[i] === undefined).map(({ sku }) => nameText(sku));
+  const request = {
+    transferId,
+    toWarehouse,
+    fromOutside: true,
+    expectedAt: timeOf(data, "expected"),
+    lines: at(lines, 0),
+  };
+  return {
+    steps: [{ method: "ShipTransfer", request }],
+    words: `Expect ${counted(unitsOf(lines), "unit")}`,
+    changes: lines.map((line, i) => shift(subject(line, "Incoming"), levels[i]?.incoming ?? 0, line.quantity)),
+    cautions: [
+      unknown.length > 0 &&
+        `Not yet stocked${inWarehouse(toWarehouse)}, and added by this delivery: ${unknown.join(", ")}.`,
+    ],
+    done: () => ["Delivery ", transferLink(transferId), " is expected."],
+    ...duplicateId(transferId),
+  };
+}
+
+/** @param {Key} [key] the first line */
+export function expectDelivery(key) {
+  const editor = editorFor(key, true);
+  openTask({
+    title: "Expect a delivery",
+    wide: true,
+    fields: [
+      fieldRow(
+        field("Reference", "id", { required: true, autofocus: true, placeholder: "Purchase order number" }),
+        warehouseField("To", "to", key?.warehouse),
+        field("Expected on", "expected", { type: "date" }),
+      ),
+      editor.node,
+    ],
+    reasons: ["PURCHASE", "REORDER"],
+    reason: "PURCHASE",
+    plan: (data) => planDelivery(editor, data),
+  });
+}
+
+/* ---- move and ship ---- */
+
+/** @param {LineEditor} editor @param {FormData} data @returns {Promise<Plan>} */
+async function planMove(editor, data) {
+  const [from, toWarehouse] = [await warehouseOf(data, "from"), await warehouseOf(data, "to")];
+  if (from === toWarehouse) {
+    throw new Slip("The source and the destination are the same. Choose another destination.");
+  }
+  const lines = await linesOf(editor, from);
+  const levels = await levelsNow(lines);
+  lines.forEach(({ sku, quantity }, i) => {
+    const available = levels[i]?.availableIfEnabled ?? 0;
+    if (available < quantity) {
+      throw new Slip(`${nameText(sku)}: only ${number(available)} available in ${warehouseName(from)}.`);
+    }
+  });
+  const isShipped = textOf(data, "way") === "ship";
+  const arrivals = await shifts(at(lines, toWarehouse), isShipped ? "incoming" : "onHand", 1);
+  const changes = lines.flatMap((line, i) => [
+    shift(subject(line, "On hand"), levels[i]?.onHand ?? 0, -line.quantity),
+    arrivals[i],
+  ]);
+  const units = counted(unitsOf(lines), "unit");
+  if (!isShipped) {
+    return {
+      steps: [{ method: "Transfer", request: { lines, toWarehouse } }],
+      words: `Move ${units}`,
+      changes,
+      done: () => [`Moved ${units} to ${warehouseName(toWarehouse)}.`],
+    };
+  }
+  const transferId = textOf(data, "id") || suggestId("transfer");
+  return {
+    steps: [
+      { method: "ShipTransfer", request: { transferId, lines, toWarehouse, expectedAt: timeOf(data, "expected") } },
+    ],
+    words: `Ship ${units}`,
+    changes,
+    done: () => ["Transfer ", transferLink(transferId), ` is in transit to ${warehouseName(toWarehouse)}.`],
+    ...duplicateId(transferId),
+  };
+}
+
+/** @param {Key} [key] the first line */
+export function moveStock(key) {
+  const editor = editorFor(key, false);
+  const from = key?.warehouse ?? usualWarehouses()[0];
+  const shipment = fieldRow(
+    field("Reference", "id", { value: suggestId("transfer") }),
+    field("Expected on", "expected", { type: "date" }),
+  );
+  const way = radioField("When the units arrive", "way", [
+    ["move", "Move now"],
+    ["ship", "Ship, and receive later"],
+  ]);
+  shipment.hidden = true;
+  way.addEventListener(
+    "input",
+    (event) => (shipment.hidden = /** @type {HTMLInputElement} */ (event.target).value !== "ship"),
+  );
+  const to = usualWarehouses().find((warehouse) => warehouse !== from) ?? from + 1;
+  openTask({
+    title: "Move stock",
+    wide: true,
+    fields: [
+      way,
+      fieldRow(warehouseField("From", "from", from), warehouseField("To", "to", to)),
+      shipment,
+      editor.node,
+    ],
+    reasons: ["REPLENISH", "REBALANCE"],
+    reason: "REPLENISH",
+    plan: (data) => planMove(editor, data),
+  });
+}
+
+/* ---- receive ---- */
+
+/** @param {string} transferId */
+async function transferNow(transferId) {
+  /** @type {import('../messages.d.ts').GetTransferResponse} */
+  const { transfer } = await readNow("GetTransfer", { transferId });
+  if (transfer === undefined) {
+    throw new Slip("Nothing is in transit any longer. This transfer was received or cancelled meanwhile.");
+  }
+  return transfer;
+}
+
+/** @param {string} transferId @param {{line: Line, values: number[]}[]} entered arrived and damaged units @returns {Promise<Plan>} */
+async function planReceipt(transferId, entered) {
+  const transfer = await transferNow(transferId);
+  const inTransit = new Map(transfer.lines.map((line) => [keyText(line), line.quantity]));
+  for (const {
+    line,
+    values: [arrived, damaged],
+  } of entered) {
+    const left = inTransit.get(keyText(line)) ?? 0;
+    if (arrived > left) {
+      throw new Slip(
+        `${nameText(line.sku)}: only ${number(left)} in transit. Receive those, and book the surplus with Adjust.`,
+      );
+    }
+    if (damaged > arrived) {
+      throw new Slip(
+        `${nameText(line.sku)}: ${number(damaged)} damaged, but only ${number(arrived)} arrived. Arrived includes the damaged units.`,
+      );
+    }
+  }
+  /** @param {(values: number[]) => number} pick */
+  const part = (pick) =>
+    entered.map(({ line, values }) => ({ ...line, quantity: pick(values) })).filter(({ quantity }) => quantity > 0);
+  const arrived = part(([all]) => all);
+  const damaged = part(([, bad]) => bad);
+  if (arrived.length === 0) {
+    throw new Slip("Enter the quantity that arrived for at least one SKU.");
+  }
+  const receipts = [{ lines: part(([all, bad]) => all - bad) }, { lines: damaged, condition: "DAMAGED" }];
+  const rest = unitsOf(transfer.lines) - unitsOf(arrived);
+  const units = counted(unitsOf(arrived), "unit");
+  return {
+    steps: receipts
+      .filter(({ lines }) => lines.length > 0)
+      .map((receipt) => ({ method: "ReceiveTransfer", request: { transferId, ...receipt } })),
+    words: `Receive ${units}`,
+    changes: [
+      ...(await shifts(at(arrived, transfer.toWarehouse), "onHand", 1)),
+      ...(await shifts(at(damaged, transfer.toWarehouse), "damaged", 1)),
+    ],
+    cautions: [
+      rest > 0 && `${counted(rest, "unit stays", "units stay")} in transit. Receive or cancel the rest later.`,
+    ],
+    done: () => [
+      `Received ${units} of `,
+      transferLink(transferId),
+      rest > 0 ? `. ${number(rest)} still in transit.` : ". It is complete.",
+    ],
+  };
+}
+
+/** @param {Transfer} transfer */
+export function receiveTransfer({ transferId, lines, fromOutside, toWarehouse }) {
+  const inputs = [
+    { name: "arrived", head: "Arrived", isFull: true },
+    { name: "damaged", head: "Of which damaged", isFull: false },
+  ];
+  const grid = quantityGrid(
+    lines,
+    "In transit",
+    inputs,
+    fromOutside ? undefined : (line) => `From ${warehouseName(line.warehouse)}`,
+  );
+  openTask({
+    title: `Receive ${nameText(transferId)}${inWarehouse(toWarehouse)}`,
+    about: nameText(transferId),
+    wide: true,
+    fields: [grid.node],
+    reasons: ["RECEIVE"],
+    reason: "RECEIVE",
+    plan: async (data) => planReceipt(transferId, grid.read(data)),
+  });
+}
+
+/** @param {Transfer} transfer */
+export function cancelTransfer({ transferId, fromOutside }) {
+  openTask({
+    title: `Cancel the rest of ${nameText(transferId)}`,
+    about: nameText(transferId),
+    fields: [
+      radioField("What became of the units", "fate", [
+        ["back", fromOutside ? "No longer expected" : "Back at the source"],
+        ["lost", "Lost in transit"],
+      ]),
+    ],
+    reasons: ["SHORT_SHIPPED", "CANCELLED", "LOST"],
+    async plan(data) {
+      const { lines, toWarehouse } = await transferNow(transferId);
+      const lost = textOf(data, "fate") === "lost";
+      return {
+        steps: [{ method: "CancelTransfer", request: { transferId, lost } }],
+        words: `${lost ? "Write off" : "Cancel"} ${counted(unitsOf(lines), "unit")}`,
+        changes: [
+          ...(await shifts(at(lines, toWarehouse), "incoming", -1)),
+          ...(await shifts(lost || fromOutside ? [] : lines, "onHand", 1)),
+        ],
+        done: () => [transferLink(transferId), " is closed."],
+      };
+    },
+  });
+}

@@ -1,0 +1,112 @@
+// Undoing an import. The ledger does not list imports, so the browser remembers those that it has made.
+import { newId } from "../calls.js";
+import { field, textOf } from "../forms/fields.js";
+import { openTask } from "../forms/task_dialog.js";
+import { ledgerNow } from "../live.js";
+import { readAll } from "../paging.js";
+import { counted, nameText, number } from "../words.js";
+import { levelsNow, shift, subject } from "./levels.js";
+import { policyParts } from "./policies.js";
+
+/** @typedef {import('../forms/task_dialog.js').Change} Change */
+/** @typedef {import('../messages.d.ts').HistoryRow} HistoryRow */
+/** @typedef {import('../messages.d.ts').Stock} Stock */
+/** @typedef {{importId: string, title: string, changes: number, at: number, undone: boolean}} Import */
+
+const STORAGE_KEY = "holdfast.imports";
+const MAX_REMEMBERED = 50;
+/** The browser's estimate of the ledger's time may be this far ahead. */
+const CLOCK_MARGIN_MS = 10000;
+const MAX_HISTORY_PAGES = 30;
+
+export const newImportId = () => newId().slice(-16);
+
+/** Newest first. @returns {Import[]} */
+export function rememberedImports() {
+  return JSON.parse(localStorage.getItem(STORAGE_KEY) ?? "[]");
+}
+
+/** @param {Import[]} imports */
+const store = (imports) => localStorage.setItem(STORAGE_KEY, JSON.stringify(imports.slice(0, MAX_REMEMBERED)));
+
+/** Call it before sending, so that the id is not lost with the reply. @param {string} importId @param {string} title @param {number} changes */
+export function rememberImport(importId, title, changes) {
+  const imports = rememberedImports();
+  if (!imports.some((each) => each.importId === importId)) {
+    store([{ importId, title, changes, at: ledgerNow(), undone: false }, ...imports]);
+  }
+}
+
+/** The import's history rows. They follow each other closely, so the search ends at the first page without any. @param {Import} made */
+async function rowsOf({ importId, at }) {
+  /** @type {HistoryRow[]} */
+  const found = [];
+  const request = { allSkus: true, since: new Date(at - CLOCK_MARGIN_MS).toISOString() };
+  let token = "";
+  for (let pages = 0; pages < MAX_HISTORY_PAGES; pages++) {
+    const { rows, next } = await readAll("ListHistory", "rows", request, 1000, undefined, token);
+    const own = rows.filter((row) => row.importId === importId);
+    found.push(...own);
+    token = next;
+    if (next === "" || (own.length === 0 && found.length > 0)) {
+      break;
+    }
+  }
+  return found;
+}
+
+/** What undoing a history row is expected to do. @param {HistoryRow} row @param {Stock} stock @returns {Change[]} */
+function reversal(row, stock) {
+  if (row.op === "SET") {
+    const isSuperseded = Date.parse(stock.observedAt ?? "") > Date.parse(row.time ?? "");
+    const label = subject(row, "On hand");
+    return [
+      isSuperseded
+        ? [label, number(stock.onHand), "stays: set or counted since"]
+        : shift(label, stock.onHand, Math.max(-row.onHandChange, -stock.onHand)),
+    ];
+  }
+  return policyParts
+    .filter(({ part }) => row.op === "POLICY" && row[`${part}Before`] !== row[part] && stock[part] === row[part])
+    .map(({ part, label }) => [subject(row, label), number(stock[part]), number(row[`${part}Before`])]);
+}
+
+/** @param {string} importId @returns {Promise<import('../forms/task_dialog.js').Plan>} */
+async function planUndo(importId) {
+  const made = rememberedImports().find((each) => each.importId === importId);
+  const rows = made && !made.undone ? await rowsOf(made) : [];
+  const levels = await levelsNow(rows);
+  return {
+    steps: [{ method: "UndoImport", request: { importId } }],
+    repeat: ({ undo }) => !undo?.done,
+    words: "Undo import",
+    changes: rows.flatMap((row, i) => (levels[i] ? reversal(row, levels[i]) : [])),
+    cautions: [
+      rows.length === 0 && `The changes of import ${nameText(importId)} cannot be listed here.`,
+      "Sales and other movements since the import are kept. Stock levels that were set or counted since keep their quantity.",
+    ],
+    done({ undo }) {
+      store(rememberedImports().map((each) => (each.importId === importId ? { ...each, undone: true } : each)));
+      const skipped =
+        Number(undo?.skipped) > 0 && ` ${number(undo?.skipped ?? 0)} could not be restored, and kept their quantity.`;
+      return [`The import was undone: ${counted(undo?.restored ?? 0, "stock level")} restored.`, skipped];
+    },
+    refused: ({ verdict }) =>
+      verdict === "IMPORT_NOT_FOUND" &&
+      "This import cannot be undone. Its id is unknown, it changed nothing, or it is older than the order retention.",
+  };
+}
+
+/** @param {Import} [made] omit it to ask for an id */
+export function undoImport(made) {
+  openTask({
+    title: made ? `Undo ${made.title}` : "Undo an import",
+    wide: true,
+    fields: [
+      !made && field("Import id", "id", { required: true, placeholder: "From the history, or from holdfast import" }),
+    ],
+    reasons: ["UNDO"],
+    reason: "UNDO",
+    plan: (data) => planUndo(made?.importId ?? textOf(data, "id").trim()),
+  });
+}

@@ -1,0 +1,75 @@
+/**
+ * Recognizes the Medusa workflows whose calls mean more than they say.
+ *
+ * A fulfillment lowers the stock and then reduces the reservations; cancelling one raises the stock and then reserves
+ * it again. In Holdfast each pair is one atomic step. So in these workflows and their compensations, the adjustment
+ * only notes its location, and the change of the reservation moves the stock.
+ */
+import { CHECKOUT_WORKFLOW } from "../stock/checkouts";
+import type { Cause } from "../stock/reservations";
+
+/** The part of Medusa's context that identifies a step: "WORKFLOW:TRANSACTION:STEP:ACTION". */
+interface StepContext {
+  idempotencyKey?: string | undefined;
+}
+
+export interface Adjustment {
+  inventoryItemId: string;
+  locationId: string;
+}
+
+/** Each with its hook. The shop's own code in a hook makes ordinary calls. */
+const FULFILLMENT_WORKFLOWS = new Map([
+  ["create-order-fulfillment", "fulfillmentCreated"],
+  ["cancel-order-fulfillment", "orderFulfillmentCanceled"],
+]);
+const CHECKOUT_HOOKS = ["validate", "beforePaymentAuthorization", "orderCreated"];
+/** Medusa does not report the end of a run, so the oldest ones are dropped. */
+const REMEMBERED_RUNS = 10_000;
+
+function parse({ idempotencyKey = "" }: StepContext) {
+  const [workflow = "", ...rest] = idempotencyKey.split(":");
+  const step = rest.at(-2) ?? "";
+  const hook = FULFILLMENT_WORKFLOWS.get(workflow);
+  return { workflow, step, transaction: rest.slice(0, -2).join(":"), fulfills: hook !== undefined && step !== hook };
+}
+
+/** The reason for an adjustment in the ledger's history. */
+export function reasonOf(context: StepContext): string {
+  return parse(context).workflow === "confirm-return-receive" ? "RETURN" : "ADJUST";
+}
+
+export class Workflows {
+  readonly #adjustments = new Map<string, Adjustment[]>();
+
+  /** Returns whether the adjustments are left to the change of the reservations. */
+  defer(context: StepContext, adjustments: Adjustment[]): boolean {
+    const { workflow, transaction, fulfills } = parse(context);
+    if (fulfills) {
+      this.#adjustments.set(`${workflow}:${transaction}`, adjustments);
+      const [oldest] = this.#adjustments.keys();
+      if (oldest !== undefined && this.#adjustments.size > REMEMBERED_RUNS) {
+        this.#adjustments.delete(oldest);
+      }
+    }
+    return fulfills;
+  }
+
+  causeOf(context: StepContext): Cause {
+    const { workflow, transaction, step, fulfills } = parse(context);
+    if (!fulfills) {
+      return workflow === CHECKOUT_WORKFLOW && !CHECKOUT_HOOKS.includes(step) ? { checkoutId: transaction } : {};
+    }
+    const adjustments = this.#adjustments.get(`${workflow}:${transaction}`) ?? [];
+    return {
+      movesStockAt: ({ id, itemId, locationId }) => {
+        const locations = adjustments.filter((each) => each.inventoryItemId === itemId).map((each) => each.locationId);
+        const location = locations.includes(locationId) ? locationId : locations[0];
+        if (location === undefined) {
+          throw new Error(`${workflow} changed reservation ${id} without adjusting its stock in this process`);
+        }
+        return location;
+      },
+    };
+  }
+}

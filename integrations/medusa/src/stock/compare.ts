@@ -1,0 +1,154 @@
+/** Compares Medusa with Holdfast. Holdfast is right about quantities, and Medusa about which reservations exist. */
+import { assertOk } from "@holdfast/client";
+import { PAGE, pages } from "./database";
+import { lockHolds, orderPrefix, readOrder, unitsNeeded } from "./holds";
+import { isCurrent, quantitiesOf, readStocks, refreshCopy } from "./levels";
+import { allLevels, placeOf } from "./links";
+import { lockReservations, recordChanges } from "./reservations";
+import { settleReservations } from "./settle";
+import { ACTOR, StockError, type Shop } from "./shop";
+
+export interface Difference {
+  kind: "not-imported" | "missing-stock" | "stale-copy" | "reservation" | "hold" | "orphan";
+  /** The id of the inventory level, the reservation, or for an orphan the Holdfast order. */
+  id: string;
+  message: string;
+}
+
+async function* compareLevels(shop: Shop): AsyncGenerator<Difference> {
+  for await (const page of allLevels(shop.db)) {
+    for (const { id, itemId, locationId } of page.filter(({ place }) => place === null)) {
+      const message = `item ${itemId} at location ${locationId} is not in Holdfast; run holdfast-medusa import`;
+      yield { kind: "not-imported", id, message };
+    }
+    const levels = page.filter(({ place }) => place !== null);
+    const stocks = await readStocks(shop, levels.map(placeOf));
+    for (const [index, level] of levels.entries()) {
+      const name = `SKU ${placeOf(level).sku} in warehouse ${placeOf(level).warehouse}`;
+      const actual = stocks[index] && quantitiesOf(stocks[index]);
+      if (actual === undefined) {
+        const message = `Holdfast has no ${name}; check the endpoints, or create it with holdfast stock set`;
+        yield { kind: "missing-stock", id: level.id, message };
+      } else if (!isCurrent(level, actual)) {
+        const copy = `Medusa's copy has ${level.stocked} and ${level.reserved}`;
+        const message = `${name} has ${actual.stocked} stocked and ${actual.reserved} reserved; ${copy}`;
+        yield { kind: "stale-copy", id: level.id, message };
+      }
+    }
+  }
+}
+
+/** Finds reservations that were changed without the module. */
+async function* compareReservations({ db }: Shop): AsyncGenerator<Difference> {
+  const rows = await db.query<{ id: string; wanted: number; held: number; warehouse: number | null }>(
+    `with wanted as (
+       select r.id, r.quantity, l.warehouse from reservation_item r
+       left join holdfast_level l using (inventory_item_id, location_id) where r.deleted_at is null),
+     held as (
+       select reservation_id as id, sum(quantity) as quantity, warehouse from holdfast_hold
+       group by reservation_id, warehouse)
+     select id, coalesce(wanted.quantity, 0)::float8 as wanted, coalesce(held.quantity, 0)::float8 as held,
+       warehouse::float8
+     from wanted full join held using (id, warehouse)
+     where coalesce(wanted.quantity, 0) <> coalesce(held.quantity, 0) order by id, warehouse`,
+  );
+  for (const { id, wanted, held, warehouse } of rows) {
+    const where = warehouse === null ? "at a level that is not imported" : `in warehouse ${warehouse}`;
+    yield { kind: "reservation", id, message: `Medusa reserves ${wanted} ${where}; its holds have ${held}` };
+  }
+}
+
+/** Finds orders that were changed without the module, and changes that have not reached Holdfast. */
+async function* compareHolds(shop: Shop): AsyncGenerator<Difference> {
+  const fetch = (after: string): Promise<{ id: string }[]> =>
+    shop.db.query("select order_id as id from holdfast_hold where order_id > ? order by 1 limit ?", after, PAGE);
+  for await (const page of pages(fetch)) {
+    for (const { id } of page) {
+      yield* await shop.db.transaction(async (transaction): Promise<Difference[]> => {
+        const [hold] = await lockHolds(transaction, "order_id = ?", id);
+        if (hold === undefined) {
+          return [];
+        }
+        const order = await readOrder(shop, id);
+        const needed = unitsNeeded(hold, order);
+        if (!hold.pending && order.open === needed && (needed === 0 || order.confirmed)) {
+          return [];
+        }
+        const state = hold.problem ?? (hold.pending ? "a change is pending" : "the order was changed in Holdfast");
+        const message = `needs ${needed} of SKU ${hold.sku}, and order ${id} holds ${order.open}; ${state}`;
+        return [{ kind: "hold", id: hold.reservationId, message }];
+      });
+    }
+  }
+}
+
+/** Finds this shop's confirmed orders that no reservation owns, for example after a database restore. */
+async function* findOrphans(shop: Shop): AsyncGenerator<Difference> {
+  const prefix = await orderPrefix(shop.db);
+  for await (const { orderId, lines } of shop.ledger.listOrdersIter({ confirmedOnly: true, pageSize: 1000 })) {
+    if (!orderId.startsWith(prefix)) {
+      continue;
+    }
+    // An order is confirmed after its row is committed, and closed before its row is deleted. So an order that is
+    // still open after its row was found missing is an orphan, also in a running shop.
+    const owners = await shop.db.query("select 1 from holdfast_hold where order_id = ?", orderId);
+    const open = owners.length === 0 ? (await readOrder(shop, orderId)).open : 0;
+    if (open > 0) {
+      yield { kind: "orphan", id: orderId, message: `holds ${open} of SKU ${lines[0]?.sku} for no reservation` };
+    }
+  }
+}
+
+async function collect(...sources: AsyncGenerator<Difference>[]): Promise<Difference[]> {
+  const differences = [];
+  for (const source of sources) {
+    for await (const difference of source) {
+      differences.push(difference);
+    }
+  }
+  return differences;
+}
+
+export function compare(shop: Shop): Promise<Difference[]> {
+  return collect(compareLevels(shop), compareReservations(shop), compareHolds(shop), findOrphans(shop));
+}
+
+/** Gives reservations the holds that they should have. Medusa's ids sort by age, so the oldest get stock first. */
+async function repairReservations(shop: Shop, differences: Difference[]): Promise<void> {
+  for (const id of [...new Set(differences.map((difference) => difference.id))].sort()) {
+    try {
+      await shop.db.transaction(async (transaction) => {
+        const gone = { id, itemId: "", locationId: "", quantity: 0, allowBackorder: false };
+        const [reservation = gone] = await lockReservations(transaction, "id", [id]);
+        await recordChanges(shop, transaction, [reservation], [], { existing: true });
+        await transaction.query("update holdfast_hold set due_at = now() where reservation_id = ?", id);
+      });
+    } catch (error) {
+      if (!(error instanceof StockError)) {
+        throw error;
+      }
+      shop.log.warn(`Cannot hold reservation ${id}: ${error.message}`);
+    }
+    await settleReservations(shop, [id]);
+  }
+}
+
+/** Holds the reservations that have no holds yet. */
+export async function importReservations(shop: Shop): Promise<void> {
+  await repairReservations(shop, await collect(compareReservations(shop)));
+}
+
+/** Repairs what it can of these differences. It never changes on_hand to match Medusa's copy. */
+export async function repair(shop: Shop, differences: Difference[]): Promise<void> {
+  for (const { id } of differences.filter(({ kind }) => kind === "orphan")) {
+    assertOk(await shop.ledger.releaseAll({ orderId: id, actor: ACTOR, reason: "REPAIR" }));
+  }
+  const reservations = differences.filter(({ kind }) => kind === "reservation" || kind === "hold");
+  await repairReservations(shop, reservations);
+  // A release may have freed the units that an older reservation was just refused.
+  await settleReservations(
+    shop,
+    reservations.map(({ id }) => id),
+  );
+  await refreshCopy(shop);
+}

@@ -1,0 +1,40 @@
+/** The background tasks. Every Medusa process runs them; row locks keep the processes apart. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { releaseAbandoned } from "./checkouts";
+import { refreshCopy } from "./levels";
+import { settleDue } from "./settle";
+import { messageOf, type Shop } from "./shop";
+
+const POLL_SECONDS = 2;
+
+async function repeat(shop: Shop, signal: AbortSignal, name: string, seconds: number, task: () => Promise<void>) {
+  let failing = false;
+  while (!signal.aborted) {
+    try {
+      await task();
+      failing = false;
+    } catch (error) {
+      if (!failing) {
+        shop.log.warn(`Holdfast: cannot ${name}: ${messageOf(error)}. Retrying every ${seconds} s.`);
+      }
+      failing = true;
+    }
+    // The promise is rejected only by the signal.
+    await sleep(seconds * 1000, undefined, { signal, ref: false }).catch(() => undefined);
+  }
+}
+
+/** Starts the tasks, and returns a function that stops them. */
+export function startWorker(shop: Shop): () => Promise<void> {
+  const controller = new AbortController();
+  const { signal } = controller;
+  const tasks = Promise.all([
+    repeat(shop, signal, "send pending reservations", POLL_SECONDS, () => settleDue(shop, signal)),
+    repeat(shop, signal, "check for interrupted checkouts", POLL_SECONDS, () => releaseAbandoned(shop)),
+    repeat(shop, signal, "refresh the inventory levels", shop.settings.refreshSeconds, () => refreshCopy(shop)),
+  ]);
+  return async () => {
+    controller.abort();
+    await tasks;
+  };
+}

@@ -1,0 +1,122 @@
+/** A shop for each test: a real node, and PostgreSQL (PGlite) with the columns of Medusa's tables that the module uses. */
+import { after } from "node:test";
+import { PGlite } from "@electric-sql/pglite";
+import { assertOk, HoldfastError } from "@holdfast/client";
+import { startNode } from "@holdfast/client/testing";
+import { createLevels } from "../dist/stock/levels.js";
+import { findLevels } from "../dist/stock/links.js";
+import { lockReservations, recordChanges } from "../dist/stock/reservations.js";
+import { CREATE_TABLES, DROP_TABLES } from "../dist/stock/schema.js";
+import { settleReservations } from "../dist/stock/settle.js";
+import { openShop } from "../dist/stock/shop.js";
+
+const MEDUSA_TABLES = {
+  inventory_item: "id text, sku text",
+  inventory_level: `id text, inventory_item_id text, location_id text, stocked_quantity numeric, updated_at timestamptz,
+    reserved_quantity numeric default 0, raw_stocked_quantity jsonb, raw_reserved_quantity jsonb`,
+  reservation_item: `id text, inventory_item_id text, location_id text, line_item_id text, quantity numeric,
+    allow_backorder boolean`,
+  stock_location: "id text",
+  workflow_execution: "workflow_id text, transaction_id text, state text",
+  order_item: "item_id text, order_id text",
+  order_payment_collection: "order_id text, payment_collection_id text",
+  payment_session: "payment_collection_id text, status text",
+};
+
+const postgres = await PGlite.create();
+for (const [table, columns] of Object.entries(MEDUSA_TABLES)) {
+  await postgres.exec(`create table ${table} (${columns}, deleted_at timestamptz)`);
+}
+await postgres.exec(CREATE_TABLES.join(";"));
+after(() => postgres.close());
+
+function databaseOf(connection) {
+  return {
+    async query(sql, ...parameters) {
+      let number = 0;
+      const numbered = sql.replaceAll("?", () => `$${++number}`);
+      return (await connection.query(numbered, parameters)).rows;
+    },
+    transaction: (work) => connection.transaction((transaction) => work(databaseOf(transaction))),
+  };
+}
+
+export async function until(condition) {
+  while (!(await condition())) {
+    await new Promise((resolve) => setTimeout(resolve, 50));
+  }
+}
+
+/** Items are named by their SKU. The locations "berlin" and "hamburg" become warehouses 1 and 2. */
+export async function testShop(context, options = {}) {
+  await postgres.exec([`truncate ${Object.keys(MEDUSA_TABLES).join()}`, DROP_TABLES, ...CREATE_TABLES].join(";"));
+  const node = await startNode();
+  const db = databaseOf(postgres);
+  const warnings = [];
+  const all = { endpoints: node.address, timeoutMs: 120_000, holdSeconds: 3600, ...options };
+  const shop = openShop(db, all, { warn: (message) => warnings.push(message) });
+  const { ledger } = shop;
+  context.after(async () => {
+    ledger.close();
+    await node.stop();
+  });
+
+  const fixture = {
+    ...shop,
+    warnings,
+
+    /** Adds a level to Medusa's tables only. */
+    async insertLevel(sku, stocked, location = "berlin", item = sku) {
+      await db.query(
+        "insert into inventory_item select ?::text, ? where not exists (select from inventory_item where id = ?)",
+        ...[item, sku, item],
+      );
+      await db.query("insert into inventory_level values (?, ?, ?, ?)", `${item}@${location}`, item, location, stocked);
+      return findLevels(db, [`${item}@${location}`]);
+    },
+
+    async addLevel(...args) {
+      const levels = await fixture.insertLevel(...args);
+      await db.transaction((transaction) => createLevels(shop, transaction, levels));
+      return levels;
+    },
+
+    /** Runs a statement on reservations as the service does, up to the commit. */
+    commit: (ids, sql, cause = {}) =>
+      db.transaction(async (transaction) => {
+        const before = await lockReservations(transaction, "id", ids);
+        await transaction.query(sql);
+        const created = ids.filter((id) => !before.some((reservation) => reservation.id === id));
+        return recordChanges(shop, transaction, before, created, cause);
+      }),
+
+    change: async (...args) => settleReservations(shop, await fixture.commit(...args)),
+    reserve: (id, sku, quantity, cause) => fixture.change([id], insert(id, sku, quantity), cause),
+    update: (id, set, cause) => fixture.change([id], `update reservation_item set ${set} where id = '${id}'`, cause),
+
+    /** Returns [on hand, reserved, confirmed]. */
+    async stock(sku, warehouse = 1) {
+      const { stock } = assertOk(await ledger.getStock({ sku, warehouse }));
+      return [stock.onHand, stock.reserved, stock.confirmed];
+    },
+
+    orderOf: async (id) => (await db.query("select * from holdfast_hold where reservation_id = ?", id))[0].order_id,
+
+    /** Returns a shop whose client fails in one method: before it sends the request, or after it was executed. */
+    failing(method, kind) {
+      const fail = async (request) => {
+        if (kind === "unknown") {
+          await ledger[method](request);
+        }
+        throw new HoldfastError(kind, "no node answered");
+      };
+      const get = (target, name) => (name === method ? fail : target[name].bind(target));
+      return { ...shop, ledger: new Proxy(ledger, { get }) };
+    },
+  };
+  return fixture;
+}
+
+export function insert(id, sku, quantity, backorder = false) {
+  return `insert into reservation_item values ('${id}', '${sku}', 'berlin', 'line-${id}', ${quantity}, ${backorder})`;
+}

@@ -1,0 +1,5 @@
+// One process runs all files, so that they share a database and a node.
+import "./levels.mjs";
+import "./reservations.mjs";
+import "./commands.mjs";
+import "./workflows.mjs";

@@ -1,0 +1,193 @@
+/*
+ * audit_balances.c - compares records that are stored far apart, in bounded memory and without a
+ * read for each.
+ *
+ * Orders and transfers must add up to what their stock levels say, and records must have their
+ * expiry and purge rows. Each such fact is hashed to one of AUDIT_BUCKETS balances: one side adds
+ * it with a weight taken from the hash, and the other subtracts it. In a sound state all balances
+ * end at 0. Otherwise the audit runs again, and checks the facts of the unbalanced buckets one by
+ * one, in order to name them.
+ *
+ * Whether a stock level exists is answered by a Bloom filter. It overlooks a reference to a missing
+ * level about once in 200 times, and more often beyond 16 million levels. A level that was lost is
+ * also reported by its history, by its open orders and by the digest.
+ */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "audit_run.h"
+
+enum {
+    FILTER_LEVELS_PER_WORD = 4,
+    FILTER_MIN_WORDS = 512,
+    FILTER_MAX_WORDS = 4 << 20, /* 32 MiB */
+    FILTER_BITS_PER_LEVEL = 5,
+};
+
+static size_t bucket_of(struct hash128 hash)
+{
+    return hash.high % AUDIT_BUCKETS;
+}
+
+bool audit_select_suspects(const struct audit_run *run, bool suspects[AUDIT_BUCKETS])
+{
+    uint64_t levels_per_bucket = run->audit->stocks / AUDIT_BUCKETS + 1;
+    uint64_t levels = 0;
+    for (size_t i = 0; i < AUDIT_BUCKETS; i++) {
+        suspects[i] = run->balances[i] != 0 && levels < AUDIT_SUSPECT_LEVELS;
+        levels += suspects[i] ? levels_per_bucket : 0;
+    }
+    return levels > 0;
+}
+
+/* ---- rows ---- */
+
+static void add_row(struct audit_run *run, struct hash128 hash, uint64_t times)
+{
+    run->balances[bucket_of(hash)] += times * (hash.low | 1);
+}
+
+bool audit_due_row(struct audit_run *run, const struct ledger_key *row, const char *what,
+                   struct bytes id, struct error *error)
+{
+    struct hash128 hash = hash128_of(bytes_of(row->data, row->len));
+    add_row(run, hash, 1);
+    return !run->suspects[bucket_of(hash)] || audit_row(run, row, what, id, error);
+}
+
+void audit_due_row_found(struct audit_run *run, struct bytes value)
+{
+    bool is_valid = bytes_equal(value, bytes_of(ledger_row_mark, sizeof ledger_row_mark)) ||
+                    audit_is_order_summary(run, buffer_bytes(&run->full_key), value);
+    add_row(run, hash128_of(buffer_bytes(&run->full_key)), is_valid ? UINT64_MAX : 2);
+}
+
+/* ---- stock levels ---- */
+
+static uint64_t weigh(struct hash128 hash, struct level_units units)
+{
+    const uint64_t parts[] = {units.held, units.confirmed, units.waiting, units.incoming};
+    uint64_t sum = 0;
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+        if (parts[i] != 0) {
+            const uint64_t seed[] = {hash.low, hash.high, i};
+            sum += parts[i] * (hash128_of(bytes_of(seed, sizeof seed)).low | 1);
+        }
+    }
+    return sum;
+}
+
+static uint64_t *filter_word(const struct audit_run *run, struct hash128 hash)
+{
+    return &run->filter[(hash.high >> 32) * run->filter_words >> 32];
+}
+
+static uint64_t filter_bits(struct hash128 hash)
+{
+    uint64_t bits = 0;
+    for (unsigned i = 0; i < FILTER_BITS_PER_LEVEL; i++) {
+        bits |= UINT64_C(1) << (hash.low >> (6 * i) & 63);
+    }
+    return bits;
+}
+
+void audit_expect_levels(struct audit_run *run, uint64_t count)
+{
+    uint64_t words = FILTER_MIN_WORDS + count / FILTER_LEVELS_PER_WORD;
+    run->filter_words = words < FILTER_MAX_WORDS ? words : FILTER_MAX_WORDS;
+    run->filter = memory_zalloc(run->filter_words * sizeof *run->filter);
+}
+
+void audit_level_found(struct audit_run *run, struct bytes key, const struct stock_record *stock)
+{
+    struct hash128 hash = hash128_of(key);
+    const struct level_units units = {(uint64_t)stock->reserved, (uint64_t)stock->confirmed,
+                                      (uint64_t)stock->backordered, (uint64_t)stock->incoming};
+    *filter_word(run, hash) |= filter_bits(hash);
+    run->balances[bucket_of(hash)] -= weigh(hash, units);
+    if (run->suspects[bucket_of(hash)]) {
+        run->levels = array_grow(run->levels, &run->level_capacity, run->level_count + 1,
+                                 sizeof *run->levels);
+        run->levels[run->level_count++] =
+            (struct suspect_level){.key_at = run->keys.len, .key_len = key.len, .stated = units};
+        buffer_append_bytes(&run->keys, key);
+    }
+}
+
+static struct bytes key_of(const struct audit_run *run, const struct suspect_level *level)
+{
+    return bytes_of(run->keys.data + level->key_at, level->key_len);
+}
+
+static struct suspect_level *find_suspect(const struct audit_run *run, struct bytes key)
+{
+    uint32_t low = 0;
+    for (uint32_t high = run->level_count; low < high;) {
+        uint32_t middle = low + (high - low) / 2;
+        int order = bytes_compare(key_of(run, &run->levels[middle]), key);
+        if (order == 0) {
+            return &run->levels[middle];
+        }
+        if (order < 0) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return NULL;
+}
+
+bool audit_refer_to_level(struct audit_run *run, struct bytes sku, uint32_t warehouse,
+                          struct level_units units)
+{
+    struct ledger_key stock;
+    struct bytes key = ledger_key_bytes(ledger_key_stock(&stock, sku, warehouse));
+    struct hash128 hash = hash128_of(key);
+    run->balances[bucket_of(hash)] += weigh(hash, units);
+    if (!run->suspects[bucket_of(hash)]) {
+        return (filter_bits(hash) & ~*filter_word(run, hash)) == 0;
+    }
+    struct suspect_level *level = find_suspect(run, key);
+    if (level != NULL) {
+        level->summed.held += units.held;
+        level->summed.confirmed += units.confirmed;
+        level->summed.waiting += units.waiting;
+        level->summed.incoming += units.incoming;
+    }
+    return level != NULL;
+}
+
+static void compare(struct audit_run *run, struct bytes key, const char *name, uint64_t stated,
+                    const char *source, uint64_t summed)
+{
+    struct bytes sku;
+    uint32_t warehouse;
+    if (stated != summed && ledger_key_read_stock(key, &sku, &warehouse)) {
+        audit_violation(run, "stock %.*s@%" PRIu32 ": %s %" PRIu64 ", %s %" PRIu64, (int)sku.len,
+                        (const char *)sku.data, warehouse, name, stated, source, summed);
+    }
+}
+
+void audit_balances(struct audit_run *run)
+{
+    for (uint32_t i = 0; i < run->level_count; i++) {
+        struct bytes key = key_of(run, &run->levels[i]);
+        const struct level_units *stated = &run->levels[i].stated;
+        const struct level_units *summed = &run->levels[i].summed;
+        compare(run, key, "reserved", stated->held, "orders hold", summed->held);
+        compare(run, key, "confirmed", stated->confirmed, "confirmed orders hold",
+                summed->confirmed);
+        compare(run, key, "backordered", stated->waiting, "backorders total", summed->waiting);
+        compare(run, key, "incoming", stated->incoming, "transfers total", summed->incoming);
+    }
+    size_t unexamined = 0;
+    for (size_t i = 0; i < AUDIT_BUCKETS; i++) {
+        unexamined += run->balances[i] != 0 && !run->suspects[i];
+    }
+    if (unexamined > 0) {
+        audit_violation(run,
+                        "at least %zu more stock levels or index rows do not match the records "
+                        "that refer to them",
+                        unexamined);
+    }
+}

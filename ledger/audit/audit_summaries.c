@@ -1,0 +1,120 @@
+/*
+ * audit_summaries.c - the summaries from which ledger version 4 purges must describe their records.
+ * A wrong one would corrupt the digest, but only when it is due.
+ *
+ * Both sides of each comparison are sums of hashes, so nothing is looked up.
+ */
+#include "audit_run.h"
+
+#include "queries/changes.h"
+#include "records/purge_row.h"
+#include "records/store_access.h"
+
+static bool has_summaries(const struct audit_run *run)
+{
+    return run->clock.ledger_version >= LEDGER_VERSION_SHELF;
+}
+
+static struct hash128 hash_at_hand(const struct audit_run *run, struct bytes value)
+{
+    return hash128_of_pair(buffer_bytes(&run->full_key), value);
+}
+
+/* ---- history ---- */
+
+void audit_change_summary(struct audit_run *run, struct bytes record)
+{
+    struct audit_summaries *sums = &run->summaries;
+    struct change_reader reader = change_reader_of(record);
+    struct change change;
+    struct ledger_position first = {0};
+    while (ledger_read_change(&reader, &change)) {
+        first = first.index == 0 ? change.at : first;
+    }
+    if (!reader.has_summary) {
+        return;
+    }
+    if (!has_summaries(run) || reader.summary.last_ms < sums->last_ms ||
+        reader.summary.last_ms > run->clock.time_ms) {
+        audit_violation(run, "a summary in the change feed has an impossible time or version");
+    }
+    sums->rows_from = sums->rows_from.index == 0 ? first : sums->rows_from;
+    sums->rows_end = reader.next;
+    sums->last_ms = reader.summary.last_ms;
+    sums->rows = hash128_add(sums->rows, reader.summary.rows_hash);
+}
+
+void audit_summarized_row(struct audit_run *run, struct ledger_position at, struct bytes value)
+{
+    struct audit_summaries *sums = &run->summaries;
+    if (!ledger_position_is_before(at, sums->rows_from) &&
+        ledger_position_is_before(at, sums->rows_end)) {
+        sums->rows = hash128_subtract(sums->rows, hash_at_hand(run, value));
+    }
+}
+
+/* ---- orders ---- */
+
+static struct hash128 weigh(struct bytes row_key, struct order_summary summary)
+{
+    const uint64_t parts[] = {summary.hash.low, summary.hash.high, summary.bytes};
+    return hash128_of_pair(row_key, bytes_of(parts, sizeof parts));
+}
+
+void audit_closed_order(struct audit_run *run, const struct ledger_key *row, struct bytes value)
+{
+    if (has_summaries(run)) {
+        const struct order_summary summary = {hash_at_hand(run, value), (uint32_t)value.len};
+        run->summaries.orders =
+            hash128_add(run->summaries.orders, weigh(bytes_of(row->data, row->len), summary));
+    }
+}
+
+bool audit_is_order_summary(const struct audit_run *run, struct bytes row_key, struct bytes value)
+{
+    int64_t when_ms;
+    enum ledger_kind kind;
+    struct bytes id;
+    struct order_summary summary;
+    return has_summaries(run) && order_summary_decode(value, &summary) &&
+           row_key.data[0] == LEDGER_KIND_PURGE &&
+           ledger_key_read_purge(bytes_of(row_key.data + 1, row_key.len - 1), &when_ms, &kind,
+                                 &id) &&
+           kind == LEDGER_KIND_ORDER;
+}
+
+/* A row from before the upgrade has no summary, so its order is read to balance the sum. */
+bool audit_order_summary(struct audit_run *run, struct bytes key, struct bytes value,
+                         struct error *error)
+{
+    int64_t when_ms;
+    enum ledger_kind kind;
+    struct bytes id;
+    struct order_summary summary;
+    if (!has_summaries(run) || !ledger_key_read_purge(key, &when_ms, &kind, &id) ||
+        kind != LEDGER_KIND_ORDER) {
+        return true;
+    }
+    if (!order_summary_decode(value, &summary)) {
+        struct ledger_key order;
+        enum store_result result = run->store.ops->get(run->store.store, kind, id, &value, error);
+        if (result != STORE_FOUND) {
+            return result != STORE_ERROR; /* the count of purge rows reports it */
+        }
+        summary.hash = ledger_record_hash(ledger_key_order(&order, id), value);
+        summary.bytes = (uint32_t)value.len;
+    }
+    run->summaries.orders =
+        hash128_subtract(run->summaries.orders, weigh(buffer_bytes(&run->full_key), summary));
+    return true;
+}
+
+void audit_summary_sums(struct audit_run *run)
+{
+    if (!hash128_equal(run->summaries.rows, (struct hash128){0})) {
+        audit_violation(run, "the summaries in the change feed do not match the history");
+    }
+    if (!hash128_equal(run->summaries.orders, (struct hash128){0})) {
+        audit_violation(run, "the summaries in the purge rows do not match the orders");
+    }
+}

@@ -1,0 +1,166 @@
+/*
+ * report.h - reports on sales, turnover, reordering and counts. docs/guides/reports.md defines the
+ * figures.
+ *
+ * A report is computed from the stock levels, their history and the counts, and stores nothing. It
+ * may read millions of records, so it runs on a frozen view, off the thread that applies entries.
+ * Memory: one page of rows, and for ABC classes 8 bytes for each SKU that sold.
+ * Errors: ERROR_ARGUMENT for an invalid request; any other error is the store's, or a break's.
+ */
+#ifndef LEDGER_REPORT_H
+#define LEDGER_REPORT_H
+
+#include "ledger/ledger.h"
+
+/* As ReportKind in ledger.proto. */
+enum report_kind {
+    REPORT_BEST_SELLERS = 1,
+    REPORT_TURNOVER,
+    REPORT_ABC,
+    REPORT_REORDER,
+    REPORT_ACCURACY,
+    REPORT_RATES,
+    REPORT_OVERVIEW,
+};
+
+#define REPORT_WEEK_MS (7 * SETTING_DAY_MS)
+
+/* A member that is 0 or empty has the default of GetReportRequest. */
+struct report_request {
+    enum report_kind kind;
+    uint32_t warehouse;
+    struct bytes sku_prefix;
+    int64_t now_ms;
+    int64_t since_ms;
+    int64_t until_ms;
+    uint32_t max_rows;
+    struct bytes cursor;
+    bool ascending;
+    char abc_class;
+    int64_t lead_time_ms;
+    double service_level;
+    bool keep_safety_stock;
+};
+
+/* The figures of several stock levels or counts are the sums of their figures. A sum that does not
+ * fit stays at INT64_MAX. */
+#define REPORT_INTEGERS(X)                                                                         \
+    X(sold)                                                                                        \
+    X(returned)                                                                                    \
+    X(on_hand)                                                                                     \
+    X(ended_hold_units)                                                                            \
+    X(expired_units)                                                                               \
+    X(available)                                                                                   \
+    X(incoming)                                                                                    \
+    X(stock_levels)                                                                                \
+    X(low_levels)                                                                                  \
+    X(sold_out_levels)                                                                             \
+    X(safety_stock)                                                                                \
+    X(low_stock_threshold)                                                                         \
+    X(suggested_safety_stock)                                                                      \
+    X(suggested_low_stock_threshold)                                                               \
+    X(order_quantity)                                                                              \
+    X(counted_lines)                                                                               \
+    X(exact_lines)                                                                                 \
+    X(units_over)                                                                                  \
+    X(units_short)
+#define REPORT_REALS(X)                                                                            \
+    X(average_on_hand)                                                                             \
+    X(daily_sales) /* net, over the part of the period in which the stock level existed */         \
+    X(on_sale_ms)                                                                                  \
+    X(sold_out_ms)                                                                                 \
+    X(weekly_forecast)                                                                             \
+    X(forecast_error)                                                                              \
+    X(last_week_error)
+
+struct report_figures {
+#define X(name) int64_t name;
+    REPORT_INTEGERS(X)
+#undef X
+#define X(name) double name;
+    REPORT_REALS(X)
+#undef X
+};
+
+static inline int64_t report_net_sold(const struct report_figures *figures)
+{
+    return figures->sold - figures->returned;
+}
+
+/* 0 unless both are positive. */
+static inline double report_ratio(double part, double whole)
+{
+    return part > 0 && whole > 0 ? part / whole : 0;
+}
+
+static inline double report_turnover(const struct report_figures *figures)
+{
+    return report_ratio((double)report_net_sold(figures), figures->average_on_hand);
+}
+
+static inline double report_stock_out_rate(const struct report_figures *figures)
+{
+    return report_ratio(figures->sold_out_ms, figures->on_sale_ms);
+}
+
+/* The place of a row: the highest rank first, then by id and warehouse. */
+struct report_key {
+    double rank;
+    uint32_t warehouse;
+    uint8_t id_len;
+    uint8_t id[LIMIT_ID_BYTES]; /* a SKU or a count id */
+};
+
+static inline struct bytes report_key_id(const struct report_key *key)
+{
+    return bytes_of(key->id, key->id_len);
+}
+
+struct report_row {
+    struct report_key key;
+    char abc_class; /* 0 in other reports */
+    struct report_figures figures;
+};
+
+struct report_rows {
+    struct report_row *items;
+    uint32_t count;
+};
+
+struct report_day {
+    int64_t sold;
+    int64_t returned;
+    int64_t expired_units;
+};
+
+struct report_class {
+    uint64_t skus;
+    int64_t net_sold;
+};
+
+enum { REPORT_CLASSES = 3 };
+
+struct report {
+    int64_t since_ms;
+    int64_t until_ms;
+    int64_t incomplete_until_ms; /* 0: the whole period is retained */
+    struct report_rows page;
+    struct buffer next_cursor; /* empty on the last page */
+    uint64_t row_count;
+    struct report_figures totals;
+    struct report_day *days;
+    uint32_t day_count;
+    struct report_class classes[REPORT_CLASSES];
+    struct report_rows low_stock;
+};
+
+/* `breaks` may be NULL. Free the report whether or not the call succeeds. */
+bool ledger_report(struct ledger *ledger, const struct report_request *request,
+                   const struct ledger_breaks *breaks, struct report *report, struct error *error);
+void report_free(struct report *report);
+
+/* Sums the current figures of all stock levels. It reads no history. */
+bool ledger_count_levels(struct ledger *ledger, const struct ledger_breaks *breaks,
+                         struct report_figures *totals, struct error *error);
+
+#endif

@@ -1,0 +1,68 @@
+/*
+ * abc.c - a SKU is in class A if the SKUs that sold more than it have less than 80 % of all sales,
+ * and in class B if they have less than 95 %.
+ */
+#include "reports/abc.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "reports/scan.h"
+
+static const double percent_before_next_class[REPORT_CLASSES - 1] = {80, 95};
+
+void abc_add(struct abc *abc, int64_t net_sold)
+{
+    abc->skus++;
+    if (net_sold > 0 && ++abc->selling_skus <= LIMIT_ABC_SKUS) {
+        buffer_append(&abc->sales, &net_sold, sizeof net_sold);
+    }
+}
+
+static int compare_descending(const void *a, const void *b)
+{
+    int64_t first = *(const int64_t *)a;
+    int64_t second = *(const int64_t *)b;
+    return (first < second) - (first > second);
+}
+
+bool abc_decide(struct abc *abc, struct report_class classes[REPORT_CLASSES], struct error *error)
+{
+    if (abc->selling_skus > LIMIT_ABC_SKUS) {
+        return error_refuse(error, ERROR_ARGUMENT,
+                            "more than %d SKUs were sold in the period; narrow the report with a "
+                            "SKU prefix, a warehouse or a shorter period",
+                            LIMIT_ABC_SKUS);
+    }
+    int64_t *sales = (void *)abc->sales.data;
+    size_t count = (size_t)abc->selling_skus;
+    double total = 0;
+    if (count > 0) {
+        qsort(sales, count, sizeof *sales, compare_descending);
+    }
+    for (size_t i = 0; i < count; i++) {
+        total += (double)sales[i];
+    }
+    for (int k = 0; k < REPORT_CLASSES - 1; k++) {
+        double before = 0;
+        abc->minimum[k] = INT64_MAX;
+        for (size_t i = 0; i < count && 100 * before < percent_before_next_class[k] * total; i++) {
+            abc->minimum[k] = sales[i];
+            before += (double)sales[i];
+        }
+    }
+    abc->is_decided = true;
+    classes[REPORT_CLASSES - 1].skus = abc->skus - abc->selling_skus;
+    for (size_t i = 0; i < count; i++) {
+        struct report_class *sum = &classes[abc_class_of(abc, sales[i]) - 'A'];
+        sum->skus++;
+        report_add(&sum->net_sold, sales[i]);
+    }
+    return true;
+}
+
+char abc_class_of(const struct abc *abc, int64_t net_sold)
+{
+    assert(abc->is_decided);
+    return (char)(net_sold >= abc->minimum[0] ? 'A' : net_sold >= abc->minimum[1] ? 'B' : 'C');
+}

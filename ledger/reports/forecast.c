@@ -1,0 +1,88 @@
+/*
+ * forecast.c - simple exponential smoothing of weekly net sales, and the textbook reorder point:
+ * the demand during the lead time, plus a safety stock for the forecast's error.
+ */
+#include "reports/forecast.h"
+
+#include <math.h>
+
+#define SMOOTHING             0.3 /* the weight of the newest week */
+#define DEFAULT_SERVICE_LEVEL 0.95
+enum { EVALUATED_WEEKS = 8 };
+
+/* The quantile of the standard normal distribution, for a probability of at least 0.5. */
+static double normal_quantile(double probability)
+{
+    double low = 0;
+    double high = 8;
+    for (int i = 0; i < 50; i++) {
+        double middle = (low + high) / 2;
+        *(erfc(-middle / sqrt(2)) / 2 < probability ? &low : &high) = middle;
+    }
+    return low;
+}
+
+struct reorder_rule reorder_rule_of(const struct report_request *request)
+{
+    int64_t lead_ms = request->lead_time_ms != 0 ? request->lead_time_ms : REPORT_WEEK_MS;
+    return (struct reorder_rule){
+        .lead_weeks = (double)lead_ms / (double)REPORT_WEEK_MS,
+        .deviations = normal_quantile(request->service_level > 0 ? request->service_level
+                                                                 : DEFAULT_SERVICE_LEVEL),
+        .keep_safety_stock = request->keep_safety_stock,
+    };
+}
+
+/* Rounds to the nearest unit, so that a dying demand ends at 0. */
+static int64_t to_units(double amount)
+{
+    return (int64_t)round(fmin(amount, (double)LIMIT_QUANTITY));
+}
+
+static double demand(int64_t net_sold)
+{
+    return net_sold > 0 ? (double)net_sold : 0;
+}
+
+/* Sets the forecast and its errors, and returns the standard deviation of a week's demand. */
+static double forecast(const int64_t *weeks, uint32_t week_count, struct report_figures *figures)
+{
+    uint32_t predicted = week_count - 1;
+    uint32_t evaluated = predicted < EVALUATED_WEEKS ? predicted : EVALUATED_WEEKS;
+    double level = demand(weeks[predicted]);
+    double variance = 0;
+    for (uint32_t week = predicted; week-- > 0;) {
+        double error = demand(weeks[week]) - level;
+        variance += error * error / predicted;
+        if (week < evaluated) {
+            figures->forecast_error += fabs(error) / evaluated;
+            figures->last_week_error +=
+                fabs(demand(weeks[week]) - demand(weeks[week + 1])) / evaluated;
+        }
+        level += SMOOTHING * error;
+    }
+    figures->weekly_forecast = level;
+    /* Independent buyers vary at least this much (Poisson), however few weeks there are. */
+    return sqrt(fmax(variance, level));
+}
+
+void reorder_advise(const struct reorder_rule *rule, const struct stock_record *stock,
+                    const int64_t *weeks, uint32_t week_count, struct report_figures *figures)
+{
+    double deviation = forecast(weeks, week_count, figures);
+    int64_t safety = to_units(rule->deviations * deviation * sqrt(rule->lead_weeks));
+    int64_t reorder_point = to_units(figures->weekly_forecast * rule->lead_weeks + (double)safety);
+    int64_t withheld = rule->keep_safety_stock ? stock->safety_stock : safety;
+    int64_t position =
+        stock_sellable(stock) - stock->reserved - stock->backordered + stock->incoming;
+    figures->safety_stock = stock->safety_stock;
+    figures->low_stock_threshold = stock->low_stock_threshold;
+    figures->suggested_safety_stock = withheld;
+    /* The threshold applies to `available`, which excludes the safety stock. */
+    figures->suggested_low_stock_threshold =
+        reorder_point > withheld ? reorder_point - withheld : 0;
+    if (position <= reorder_point) {
+        figures->order_quantity =
+            to_units((double)(reorder_point - position) + figures->weekly_forecast);
+    }
+}

@@ -1,0 +1,321 @@
+/*
+ * report.c - settles the period, runs a scan, and turns its results into ranked rows.
+ *
+ * Nothing is kept between pages: each one repeats the scan. The cursor holds the period and the key
+ * of the last row.
+ */
+#include <math.h>
+#include <stdlib.h>
+
+#include "base/codec.h"
+#include "reports/abc.h"
+#include "reports/forecast.h"
+#include "reports/ranking.h"
+#include "reports/scan.h"
+
+enum { DEFAULT_DAYS = 30, DEFAULT_REORDER_WEEKS = 26, LOW_STOCK_ROWS = 20, REPORT_CURSOR = 'r' };
+
+struct builder {
+    const struct report_request *request;
+    struct report *report;
+    struct report_scan scan;
+    struct report_key after;
+    struct ranking page;
+    struct ranking low_stock;
+    struct abc abc;
+    struct reorder_rule rule;
+    struct buffer sku; /* whose stock levels are being summed */
+    struct report_figures sku_figures;
+};
+
+static void add_figures(struct report_figures *sum, const struct report_figures *figures)
+{
+#define X(name) report_add(&sum->name, figures->name);
+    REPORT_INTEGERS(X)
+#undef X
+#define X(name) sum->name += figures->name;
+    REPORT_REALS(X)
+#undef X
+}
+
+/* ---- rows ---- */
+
+/* Returns whether the report has a row for these figures, and sets its rank. The rank must depend
+ * only on the period: otherwise a sale between two pages could make a row miss both. */
+static bool rank_row(enum report_kind kind, const struct report_figures *figures, double *rank)
+{
+    bool has_sales = figures->sold > 0 || figures->returned > 0;
+    *rank = (double)report_net_sold(figures);
+    switch (kind) {
+    case REPORT_BEST_SELLERS:
+    case REPORT_OVERVIEW:
+        return has_sales;
+    case REPORT_ABC:
+        return has_sales || figures->stock_levels > 0;
+    case REPORT_TURNOVER:
+        *rank = report_turnover(figures);
+        return has_sales || figures->average_on_hand > 0;
+    case REPORT_REORDER:
+        *rank = 0 - report_ratio((double)figures->on_hand, figures->weekly_forecast);
+        return figures->weekly_forecast > 0;
+    case REPORT_ACCURACY:
+        *rank = (double)(figures->counted_lines - figures->exact_lines);
+        return true;
+    case REPORT_RATES:
+        *rank = report_stock_out_rate(figures);
+        return figures->sold_out_ms > 0 || figures->expired_units > 0;
+    }
+    return false;
+}
+
+static void offer_row(struct builder *builder, struct bytes id, uint32_t warehouse,
+                      const struct report_figures *figures)
+{
+    const struct report_request *request = builder->request;
+    double rank;
+    if (!rank_row(request->kind, figures, &rank)) {
+        return;
+    }
+    if (request->kind == REPORT_ABC && !builder->abc.is_decided) {
+        abc_add(&builder->abc, report_net_sold(figures));
+    }
+    if (request->abc_class != 0 &&
+        (!builder->abc.is_decided ||
+         abc_class_of(&builder->abc, report_net_sold(figures)) != request->abc_class)) {
+        return;
+    }
+    builder->report->row_count++;
+    ranking_offer(&builder->page, request->ascending ? -rank : rank, id, warehouse, figures);
+}
+
+static void end_sku(struct builder *builder)
+{
+    if (builder->sku.len > 0) {
+        offer_row(builder, buffer_bytes(&builder->sku), builder->request->warehouse,
+                  &builder->sku_figures);
+    }
+    buffer_clear(&builder->sku);
+    builder->sku_figures = (struct report_figures){0};
+}
+
+/* A forecast uses the whole weeks in which the level existed, or else the part of one week. */
+static void advise(const struct builder *builder, struct scanned *level)
+{
+    const struct report_scan *scan = &builder->scan;
+    int64_t weeks = (scan->until_ms - level->since_ms) / REPORT_WEEK_MS;
+    if (!level->stock->retired && level->since_ms < scan->until_ms) {
+        reorder_advise(&builder->rule, level->stock, scan->weeks, weeks > 0 ? (uint32_t)weeks : 1,
+                       &level->figures);
+    }
+}
+
+static void visit(void *context, struct scanned *scanned)
+{
+    struct builder *builder = context;
+    enum report_kind kind = builder->request->kind;
+    const struct report_figures *figures = &scanned->figures;
+    if (kind == REPORT_REORDER) {
+        advise(builder, scanned);
+    }
+    add_figures(&builder->report->totals, figures);
+    if (kind == REPORT_REORDER || kind == REPORT_ACCURACY) {
+        offer_row(builder, scanned->id, scanned->warehouse, figures);
+        return;
+    }
+    if (kind == REPORT_OVERVIEW && figures->low_levels + figures->sold_out_levels > 0) {
+        ranking_offer(&builder->low_stock, (double)report_net_sold(figures), scanned->id,
+                      scanned->warehouse, figures);
+    }
+    if (!bytes_equal(scanned->id, buffer_bytes(&builder->sku))) {
+        end_sku(builder);
+        buffer_append_bytes(&builder->sku, scanned->id);
+    }
+    add_figures(&builder->sku_figures, figures);
+}
+
+static bool scan_rows(struct builder *builder)
+{
+    builder->report->totals = (struct report_figures){0};
+    bool scanned = builder->request->kind == REPORT_ACCURACY ? report_scan_counts(&builder->scan)
+                                                             : report_scan_levels(&builder->scan);
+    end_sku(builder);
+    return scanned;
+}
+
+/* Classes are known only after a scan, so the rows of one class take a second scan. */
+static bool classify(struct builder *builder)
+{
+    builder->scan.days = NULL;
+    return abc_decide(&builder->abc, builder->report->classes, builder->scan.error) &&
+           (builder->request->abc_class == 0 || scan_rows(builder));
+}
+
+/* ---- the cursor and the period ---- */
+
+static uint8_t order_code(const struct report_request *request)
+{
+    return (uint8_t)(2 * request->kind + request->ascending);
+}
+
+static void write_cursor(const struct report_request *request, struct report *report)
+{
+    const struct report_key *last = &report->page.items[report->page.count - 1].key;
+    struct buffer *out = &report->next_cursor;
+    uint64_t rank_bits;
+    memcpy(&rank_bits, &last->rank, sizeof rank_bits);
+    write_u8(out, REPORT_CURSOR);
+    write_u8(out, order_code(request));
+    write_i64(out, report->since_ms);
+    write_i64(out, report->until_ms);
+    write_u64(out, rank_bits);
+    write_u32(out, last->warehouse);
+    write_bytes16(out, report_key_id(last));
+}
+
+static bool read_cursor(struct builder *builder)
+{
+    struct report *report = builder->report;
+    struct report_key *after = &builder->after;
+    struct reader in = reader_of(builder->request->cursor);
+    bool is_ours = read_u8(&in) == REPORT_CURSOR && read_u8(&in) == order_code(builder->request);
+    report->since_ms = read_i64(&in);
+    report->until_ms = read_i64(&in);
+    uint64_t rank_bits = read_u64(&in);
+    memcpy(&after->rank, &rank_bits, sizeof rank_bits);
+    after->warehouse = read_u32(&in);
+    struct bytes id = read_bytes16(&in);
+    if (!is_ours || !reader_finished(&in) || id.len == 0 || id.len > LIMIT_ID_BYTES ||
+        !isfinite(after->rank) || report->since_ms < 0 || report->until_ms > LIMIT_DUE_MS) {
+        return error_refuse(
+            builder->scan.error, ERROR_ARGUMENT,
+            "invalid page token for this report; omit it to start from the first page");
+    }
+    after->id_len = (uint8_t)id.len;
+    memcpy(after->id, id.data, id.len);
+    builder->page.after = after;
+    return true;
+}
+
+static bool settle_period(struct builder *builder)
+{
+    const struct report_request *request = builder->request;
+    struct report *report = builder->report;
+    int64_t normal_ms = request->kind == REPORT_REORDER ? DEFAULT_REORDER_WEEKS * REPORT_WEEK_MS
+                                                        : DEFAULT_DAYS * SETTING_DAY_MS;
+    bool ends_now = request->until_ms == 0 || request->until_ms > request->now_ms;
+    report->until_ms = ends_now ? request->now_ms + 1 : request->until_ms;
+    report->since_ms = request->since_ms != 0         ? request->since_ms
+                       : report->until_ms > normal_ms ? report->until_ms - normal_ms
+                                                      : 0;
+    if (request->cursor.len > 0 && !read_cursor(builder)) {
+        return false;
+    }
+    if (report->since_ms >= report->until_ms) {
+        return error_refuse(builder->scan.error, ERROR_ARGUMENT,
+                            "the period is empty: since must be earlier than until, and than now");
+    }
+    return report->until_ms - report->since_ms <= LIMIT_REPORT_DAYS * SETTING_DAY_MS ||
+           error_refuse(builder->scan.error, ERROR_ARGUMENT,
+                        "the period is longer than %d days; choose a later start",
+                        LIMIT_REPORT_DAYS);
+}
+
+static uint32_t spans_in(const struct report *report, int64_t span_ms)
+{
+    return (uint32_t)((report->until_ms - report->since_ms + span_ms - 1) / span_ms);
+}
+
+/* Limits the scan to what is retained, so that averages and rates are right for that part. */
+static void prepare_scan(struct builder *builder)
+{
+    const struct report_request *request = builder->request;
+    struct report *report = builder->report;
+    struct report_scan *scan = &builder->scan;
+    if (request->kind == REPORT_ACCURACY) {
+        int64_t purged_ms = request->now_ms - LEDGER_COUNT_RETENTION_MS;
+        report->incomplete_until_ms = report->since_ms <= purged_ms ? purged_ms : 0;
+    } else {
+        report->incomplete_until_ms =
+            ledger_incomplete_until_ms(scan->ledger, true, report->since_ms);
+    }
+    int64_t retained_ms = report->incomplete_until_ms + 1;
+    scan->until_ms = report->until_ms;
+    scan->since_ms = retained_ms > report->since_ms ? retained_ms : report->since_ms;
+    scan->since_ms = scan->since_ms < scan->until_ms ? scan->since_ms : scan->until_ms;
+    if (request->kind == REPORT_REORDER) {
+        builder->rule = reorder_rule_of(request);
+        scan->week_count = spans_in(report, REPORT_WEEK_MS);
+        scan->weeks = memory_zalloc(scan->week_count * sizeof *scan->weeks);
+    } else if (request->kind != REPORT_ACCURACY) {
+        report->day_count = spans_in(report, SETTING_DAY_MS);
+        report->days = memory_zalloc(report->day_count * sizeof *report->days);
+        scan->days = report->days;
+        scan->days_since_ms = report->since_ms;
+    }
+}
+
+/* ---- the interface ---- */
+
+bool ledger_report(struct ledger *ledger, const struct report_request *request,
+                   const struct ledger_breaks *breaks, struct report *report, struct error *error)
+{
+    *report = (struct report){0};
+    struct builder builder = {
+        .request = request,
+        .report = report,
+        .scan = {.ledger = ledger,
+                 .warehouse = request->warehouse,
+                 .sku_prefix = request->sku_prefix,
+                 .visit = visit,
+                 .context = &builder,
+                 .breaks = breaks,
+                 .error = error},
+        .page.size = request->max_rows != 0 ? request->max_rows : DEFAULT_PAGE_ROWS,
+        .low_stock.size = LOW_STOCK_ROWS,
+    };
+    if (!settle_period(&builder)) {
+        return false;
+    }
+    prepare_scan(&builder);
+    bool done = scan_rows(&builder) && (request->kind != REPORT_ABC || classify(&builder));
+    report->page = ranking_finish(&builder.page);
+    report->low_stock = ranking_finish(&builder.low_stock);
+    for (uint32_t i = 0; i < report->page.count && builder.abc.is_decided; i++) {
+        struct report_row *row = &report->page.items[i];
+        row->abc_class = abc_class_of(&builder.abc, report_net_sold(&row->figures));
+    }
+    if (builder.page.offered > report->page.count) {
+        write_cursor(request, report);
+    }
+    free(builder.scan.weeks);
+    buffer_free(&builder.abc.sales);
+    buffer_free(&builder.sku);
+    return done;
+}
+
+void report_free(struct report *report)
+{
+    free(report->page.items);
+    free(report->low_stock.items);
+    free(report->days);
+    buffer_free(&report->next_cursor);
+}
+
+static void add_level(void *context, struct scanned *level)
+{
+    add_figures(context, &level->figures);
+}
+
+bool ledger_count_levels(struct ledger *ledger, const struct ledger_breaks *breaks,
+                         struct report_figures *totals, struct error *error)
+{
+    int64_t after_last_ms = ledger_time_ms(ledger) + 1;
+    *totals = (struct report_figures){0};
+    return report_scan_levels(&(struct report_scan){.ledger = ledger,
+                                                    .since_ms = after_last_ms,
+                                                    .until_ms = after_last_ms,
+                                                    .visit = add_level,
+                                                    .context = totals,
+                                                    .breaks = breaks,
+                                                    .error = error});
+}

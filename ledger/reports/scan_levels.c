@@ -1,0 +1,273 @@
+/*
+ * scan_levels.c - computes the figures of each stock level for a period.
+ *
+ * Stock levels and their history rows have the same key order. The scan copies a batch of levels,
+ * then reads their history in one sequential pass, which is much cheaper than a seek for each
+ * level. It seeks only to pass a run of rows that it does not need.
+ *
+ * Each row says what the level had before it, so it closes an interval in which on_hand and
+ * available were constant. The first row after the period, or else the level's own record, closes
+ * the last interval. No row from before the period is needed.
+ */
+#include <stdlib.h>
+
+#include "commands/admin/warehouse.h"
+#include "queries/history.h"
+#include "reports/scan.h"
+
+enum {
+    BATCH_LEVELS = 1024,
+    SKIPPED_BEFORE_SEEK = 16,
+    HISTORY_KEY_SUFFIX = 8 + 4, /* index and sub, after the key of the stock level */
+};
+
+struct batch_level {
+    struct ledger_key key;
+    struct bytes sku; /* in `key` */
+    uint32_t warehouse;
+    struct stock_record stock;
+};
+
+struct level_scan {
+    struct report_scan *scan;
+    uint64_t first_index; /* no earlier entry is in the period */
+    struct batch_level *levels;
+    uint32_t count;
+    uint32_t at;            /* the level whose history is being read */
+    uint32_t skipped;       /* consecutive rows that were not needed */
+    struct scanned current; /* of levels[at] */
+    int64_t covered_ms;     /* the end of its last closed interval */
+    double unit_ms;         /* the integral of its on_hand over time */
+};
+
+/* ---- one stock level ---- */
+
+static void begin_level(struct level_scan *walk)
+{
+    const struct report_scan *scan = walk->scan;
+    const struct batch_level *level = &walk->levels[walk->at];
+    int64_t created_ms = level->stock.created_ms;
+    walk->covered_ms = created_ms > scan->since_ms ? created_ms : scan->since_ms;
+    walk->unit_ms = 0;
+    walk->current = (struct scanned){.id = level->sku,
+                                     .warehouse = level->warehouse,
+                                     .stock = &level->stock,
+                                     .since_ms = walk->covered_ms};
+    for (uint32_t i = 0; i < scan->week_count; i++) {
+        scan->weeks[i] = 0;
+    }
+}
+
+static void close_interval(struct level_scan *walk, int64_t end_ms, int64_t on_hand,
+                           int64_t available)
+{
+    if (end_ms <= walk->covered_ms) {
+        return;
+    }
+    double length_ms = (double)(end_ms - walk->covered_ms);
+    walk->covered_ms = end_ms;
+    walk->unit_ms += length_ms * (double)on_hand;
+    if (!walk->current.stock->retired) {
+        walk->current.figures.on_sale_ms += length_ms;
+        walk->current.figures.sold_out_ms += available > 0 ? 0 : length_ms;
+    }
+}
+
+/* Rows from before ledger version 4 do not have it. The current safety stock stands in for theirs.
+ */
+static int64_t available_before(const struct history_record *row, const struct stock_record *stock)
+{
+    return row->has_available ? row->available_before
+                              : row->on_hand_before - row->reserved_before -
+                                    row->backordered_before - stock->safety_stock;
+}
+
+static void add_row(struct level_scan *walk, const struct history_record *row)
+{
+    const struct report_scan *scan = walk->scan;
+    struct report_figures *figures = &walk->current.figures;
+    int64_t units = history_units(row);
+    const struct report_day change = {.sold = row->op == HISTORY_DEDUCT ? units : 0,
+                                      .returned = row->op == HISTORY_RETURN ? units : 0,
+                                      .expired_units = row->op == HISTORY_EXPIRE ? units : 0};
+    report_add(&figures->sold, change.sold);
+    report_add(&figures->returned, change.returned);
+    report_add(&figures->expired_units, change.expired_units);
+    if (row->op == HISTORY_DEDUCT || row->op == HISTORY_RELEASE || row->op == HISTORY_EXPIRE) {
+        report_add(&figures->ended_hold_units, row->reserved_before - row->reserved_after +
+                                                   row->backordered_before -
+                                                   row->backordered_after);
+    }
+    if (scan->days != NULL) {
+        struct report_day *day = &scan->days[(row->time_ms - scan->days_since_ms) / SETTING_DAY_MS];
+        report_add(&day->sold, change.sold);
+        report_add(&day->returned, change.returned);
+        report_add(&day->expired_units, change.expired_units);
+    }
+    if (scan->week_count > 0) {
+        report_add(&scan->weeks[(scan->until_ms - 1 - row->time_ms) / REPORT_WEEK_MS],
+                   change.sold - change.returned);
+    }
+}
+
+/* Visits the current level, which had these quantities at the end of the period, and begins the
+ * next one. */
+static void end_level(struct level_scan *walk, int64_t on_hand, int64_t available)
+{
+    const struct report_scan *scan = walk->scan;
+    const struct stock_record *stock = walk->current.stock;
+    struct report_figures *figures = &walk->current.figures;
+    close_interval(walk, scan->until_ms, on_hand, available);
+    if (walk->current.since_ms < scan->until_ms) {
+        double existed_ms = (double)(scan->until_ms - walk->current.since_ms);
+        double days = existed_ms / (double)SETTING_DAY_MS;
+        figures->on_hand = on_hand;
+        figures->average_on_hand = walk->unit_ms / existed_ms;
+        figures->daily_sales = (double)report_net_sold(figures) / (days > 1 ? days : 1);
+    }
+    figures->available = stock_available(stock);
+    figures->incoming = stock->incoming;
+    figures->stock_levels = !stock->retired;
+    figures->sold_out_levels = !stock->retired && stock_available_if_enabled(stock) == 0;
+    figures->low_levels = stock_is_low(stock) && figures->sold_out_levels == 0;
+    scan->visit(scan->context, &walk->current);
+    if (++walk->at < walk->count) {
+        begin_level(walk);
+    }
+}
+
+static void end_level_without_later_rows(struct level_scan *walk)
+{
+    const struct stock_record *stock = walk->current.stock;
+    end_level(walk, stock->on_hand, stock_available_if_enabled(stock));
+}
+
+/* ---- the history of a batch ---- */
+
+static bool visit_row(void *context, struct bytes key, struct bytes value)
+{
+    struct level_scan *walk = context;
+    struct report_scan *scan = walk->scan;
+    struct history_record row;
+    struct bytes sku;
+    uint32_t warehouse;
+    uint64_t index;
+    uint32_t sub;
+    if (!ledger_key_read_history(key, &sku, &warehouse, &index, &sub)) {
+        return report_scan_check(scan, ledger_contradiction(scan->error, "invalid history key"));
+    }
+    struct bytes level_key = bytes_of(key.data, key.len - HISTORY_KEY_SUFFIX);
+    int order = 0;
+    while (walk->at < walk->count &&
+           (order = bytes_compare(ledger_key_bytes(&walk->levels[walk->at].key), level_key)) < 0) {
+        end_level_without_later_rows(walk);
+    }
+    if (walk->at == walk->count || !report_scan_step(scan)) {
+        return false;
+    }
+    if (order > 0 || index < walk->first_index) {
+        return ++walk->skipped < SKIPPED_BEFORE_SEEK;
+    }
+    walk->skipped = 0;
+    if (!report_scan_check(scan, history_record_decode(value, &row, scan->error))) {
+        return false;
+    }
+    int64_t available = available_before(&row, walk->current.stock);
+    if (row.time_ms >= scan->until_ms) {
+        end_level(walk, row.on_hand_before, available);
+    } else if (row.time_ms >= scan->since_ms) {
+        close_interval(walk, row.time_ms, row.on_hand_before, available);
+        add_row(walk, &row);
+    }
+    return true;
+}
+
+/* Reads on from the current level, until the batch ends or a seek is due. */
+static void read_history(struct level_scan *walk)
+{
+    struct report_scan *scan = walk->scan;
+    const struct ledger_store *store = &scan->ledger->store;
+    const struct batch_level *first = &walk->levels[walk->at];
+    const struct batch_level *last = &walk->levels[walk->count - 1];
+    struct ledger_key from;
+    struct ledger_key to;
+    ledger_key_history(&from, first->sku, first->warehouse, walk->first_index, 0);
+    ledger_key_history_end(&to, last->sku, last->warehouse);
+    walk->skipped = 0;
+    report_scan_check(scan,
+                      store->ops->scan(store->store, LEDGER_KIND_HISTORY, ledger_key_bytes(&from),
+                                       ledger_key_bytes(&to), visit_row, walk, scan->error));
+    while (!scan->failed && walk->skipped < SKIPPED_BEFORE_SEEK && walk->at < walk->count) {
+        end_level_without_later_rows(walk);
+    }
+}
+
+static void scan_batch(struct level_scan *walk)
+{
+    struct report_scan *scan = walk->scan;
+    struct ledger *ledger = scan->ledger;
+    for (uint32_t i = 0; i < walk->count && ledger->has_disabled_warehouse; i++) {
+        walk->levels[i].stock.disabled = ledger_is_disabled(ledger, walk->levels[i].warehouse);
+    }
+    report_scan_check(scan, ledger_take_error(ledger, scan->error));
+    walk->at = 0;
+    begin_level(walk);
+    while (!scan->failed && walk->at < walk->count) {
+        if (walk->current.stock->updated_ms < scan->since_ms) {
+            end_level_without_later_rows(walk);
+        } else {
+            read_history(walk);
+        }
+    }
+}
+
+/* ---- batches ---- */
+
+static bool copy_level(void *context, struct bytes key, struct bytes value)
+{
+    struct level_scan *walk = context;
+    struct report_scan *scan = walk->scan;
+    struct batch_level *level = &walk->levels[walk->count];
+    if (!ledger_key_read_stock(key, &level->sku, &level->warehouse)) {
+        return report_scan_check(scan,
+                                 ledger_contradiction(scan->error, "invalid stock level key"));
+    }
+    if (!bytes_begin_with(level->sku, scan->sku_prefix) || !report_scan_step(scan)) {
+        return false;
+    }
+    if (scan->warehouse != 0 && level->warehouse != scan->warehouse) {
+        return true;
+    }
+    level->sku.data = ledger_key_bytes(ledger_key_of(&level->key, LEDGER_KIND_STOCK, key)).data;
+    return report_scan_check(scan, stock_record_decode(value, &level->stock, scan->error)) &&
+           ++walk->count < BATCH_LEVELS;
+}
+
+bool report_scan_levels(struct report_scan *scan)
+{
+    const struct ledger_store *store = &scan->ledger->store;
+    struct time_place place = ledger_time_place(scan->ledger, scan->since_ms);
+    if (!ledger_place_in_changes(scan->ledger, &place, scan->error)) {
+        return false;
+    }
+    struct level_scan walk = {.scan = scan,
+                              .first_index = place.before + 1,
+                              .levels = memory_alloc(BATCH_LEVELS * sizeof *walk.levels)};
+    struct buffer from = {0};
+    buffer_append_bytes(&from, scan->sku_prefix);
+    do {
+        walk.count = 0;
+        report_scan_check(scan,
+                          store->ops->scan(store->store, LEDGER_KIND_STOCK, buffer_bytes(&from),
+                                           bytes_of(NULL, 0), copy_level, &walk, scan->error));
+        if (!scan->failed && walk.count > 0) {
+            scan_batch(&walk);
+            buffer_clear(&from);
+            buffer_append_bytes(&from, ledger_key_bytes(&walk.levels[walk.count - 1].key));
+            write_u8(&from, 0);
+        }
+    } while (!scan->failed && walk.count == BATCH_LEVELS);
+    buffer_free(&from);
+    free(walk.levels);
+    return !scan->failed;
+}

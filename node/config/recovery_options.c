@@ -1,0 +1,117 @@
+/*
+ * recovery_options.c - the options that qualify --restore and --force-new-cluster; see options.h.
+ */
+#include <ctype.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "option_table.h"
+#include "options.h"
+
+/* Reads exactly `count` digits and advances *text. Returns -1 if they are not there. */
+static int read_digits(const char **text, int count)
+{
+    int value = 0;
+    for (int i = 0; i < count; i++, (*text)++) {
+        if (!isdigit((unsigned char)**text)) {
+            return -1;
+        }
+        value = value * 10 + (**text - '0');
+    }
+    return value;
+}
+
+/* Reads one of the separators and two digits. Returns -1 if they are not there. */
+static int read_field(const char **text, const char *separators)
+{
+    if (**text == '\0' || strchr(separators, **text) == NULL) {
+        return -1;
+    }
+    (*text)++;
+    return read_digits(text, 2);
+}
+
+/* Digits beyond milliseconds are dropped. */
+static int read_fraction_ms(const char **text)
+{
+    int ms = 0;
+    if (**text == '.' && isdigit((unsigned char)(*text)[1])) {
+        (*text)++;
+        for (int scale = 100; isdigit((unsigned char)**text); (*text)++, scale /= 10) {
+            ms += (**text - '0') * scale;
+        }
+    }
+    return ms;
+}
+
+/* `zone` is "Z" or an offset such as "+01:00". */
+static bool read_offset(const char *zone, time_t *seconds)
+{
+    *seconds = 0;
+    if (strcmp(zone, "Z") == 0) {
+        return true;
+    }
+    time_t sign = zone[0] == '-' ? -1 : 1;
+    int hours = read_field(&zone, "+-");
+    int minutes = read_field(&zone, ":");
+    *seconds = sign * (hours * 60 + minutes) * 60;
+    return hours >= 0 && hours < 24 && minutes >= 0 && minutes < 60 && *zone == '\0';
+}
+
+/* RFC 3339, with optional seconds. Without a zone, it is this machine's local time. */
+static bool read_time(const char *text, int64_t *time_ms)
+{
+    struct tm fields = {.tm_year = read_digits(&text, 4) - 1900, .tm_isdst = -1};
+    fields.tm_mon = read_field(&text, "-") - 1;
+    fields.tm_mday = read_field(&text, "-");
+    fields.tm_hour = read_field(&text, "T ");
+    fields.tm_min = read_field(&text, ":");
+    fields.tm_sec = *text == ':' ? read_field(&text, ":") : 0;
+    int ms = read_fraction_ms(&text);
+    time_t offset = 0;
+    if (*text != '\0' && !read_offset(text, &offset)) {
+        return false;
+    }
+    /* Both functions normalize fields that are out of range, which reveals them. */
+    struct tm normal = fields;
+    time_t seconds = *text != '\0' ? timegm(&normal) - offset : mktime(&normal);
+    *time_ms = (int64_t)seconds * 1000 + ms;
+    return seconds > 0 && normal.tm_mon == fields.tm_mon && normal.tm_mday == fields.tm_mday &&
+           normal.tm_hour == fields.tm_hour && normal.tm_min == fields.tm_min &&
+           normal.tm_sec == fields.tm_sec;
+}
+
+static bool take_until(struct node_options *options, const struct told *told, struct error *error)
+{
+    const char *text = told->value[OPTION_UNTIL];
+    if (text == NULL) {
+        return true;
+    }
+    size_t digits = strspn(text, "0123456789");
+    if (text[digits] == '\0' && digits <= 18) {
+        options->until_index = strtoull(text, NULL, 10);
+    }
+    return options->until_index != 0 || read_time(text, &options->until_ms) ||
+           error_set(error,
+                     "%s: '%s' is neither a log index nor a time such as 2026-11-20T07:35:00Z",
+                     told->where[OPTION_UNTIL], text);
+}
+
+bool options_take_restore_point(struct node_options *options, const struct told *told,
+                                struct error *error)
+{
+    static const enum option_name of_restore[] = {OPTION_UNTIL, OPTION_TIMELINE,
+                                                  OPTION_DROP_TOKENS};
+    for (size_t i = 0; i < sizeof of_restore / sizeof of_restore[0]; i++) {
+        if (options->restore == NULL && told->value[of_restore[i]] != NULL) {
+            return error_set(error, "%s requires --restore", told->where[of_restore[i]]);
+        }
+    }
+    if (options->restore == NULL && options->force_new_cluster == NULL &&
+        told->value[OPTION_ABOVE_INDEX] != NULL) {
+        return error_set(error, "%s requires --restore or --force-new-cluster",
+                         told->where[OPTION_ABOVE_INDEX]);
+    }
+    return take_until(options, told, error) &&
+           options_take_switch(told, OPTION_DROP_TOKENS, &options->drop_tokens, error);
+}

@@ -1,0 +1,68 @@
+/*
+ * log_holds.c - see log_holds.h. The limits are checked only when a snapshot trims the log, so the
+ * log can exceed them by one snapshot interval.
+ */
+#include "log_holds.h"
+
+#include <inttypes.h>
+
+#include "core/core.h"
+
+void log_holds_set(struct core *core, uint64_t holder, uint64_t first_index)
+{
+    struct log_hold *holds = core->log_holds.holds;
+    struct log_hold *slot = &holds[0];
+    for (size_t i = 0; i < LIMIT_LOG_HOLDS; i++) {
+        if (holds[i].holder == holder) {
+            slot = &holds[i];
+            break;
+        }
+        slot = holds[i].renewed_ms < slot->renewed_ms ? &holds[i] : slot;
+    }
+    *slot = (struct log_hold){holder, first_index, core_now_ms(core)};
+}
+
+/* NULL if the hold may stay. */
+static const char *reason_to_drop(const struct core *core, const struct log_hold *hold)
+{
+    uint64_t last_index = log_store_last_index(core->log);
+    uint64_t all = last_index + 1 - log_store_first_index(core->log);
+    uint64_t held = last_index + 1 - hold->first_index;
+    if (disk_watch_is_low(core->disk_watch)) {
+        return "the disk is nearly full";
+    }
+    if (damage_find(core, DAMAGE_LOG_SEGMENT) != NULL) {
+        return "a log segment is damaged";
+    }
+    if (held >= LIMIT_HELD_LOG_ENTRIES) {
+        return "it is too many entries behind";
+    }
+    /* An estimate, until the entries before the hold have been trimmed. */
+    uint64_t held_bytes = log_store_disk_bytes(core->log) * held / all;
+    return held_bytes >= core->config.held_log_bytes ? "the log has reached --held-log-bytes"
+                                                     : NULL;
+}
+
+uint64_t log_holds_limit_trim(struct core *core, uint64_t up_to)
+{
+    uint64_t limit = up_to;
+    for (size_t i = 0; i < LIMIT_LOG_HOLDS; i++) {
+        struct log_hold *hold = &core->log_holds.holds[i];
+        if (hold->first_index > up_to || hold->first_index < log_store_first_index(core->log)) {
+            continue;
+        }
+        const char *reason = reason_to_drop(core, hold);
+        if (reason == NULL) {
+            limit = hold->first_index - 1 < limit ? hold->first_index - 1 : limit;
+            continue;
+        }
+        struct error message;
+        error_set(&message,
+                  "no longer retaining the log from entry %" PRIu64 " for an archiver, because %s; "
+                  "check that `holdfast archive` is running and can reach its destination",
+                  hold->first_index, reason);
+        core->env.warn(core->env.context, "archiver_behind", message.text);
+        *hold = (struct log_hold){0};
+    }
+    return limit;
+}

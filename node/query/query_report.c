@@ -1,0 +1,223 @@
+/*
+ * query_report.c - GetReport: validates the request, and turns the ledger's report into a reply.
+ */
+#include "ledger/item.h"
+#include "ledger/report.h"
+#include "page_token.h"
+#include "query_parts.h"
+#include "requests/reply.h"
+#include "requests/reply_parts.h"
+
+_Static_assert((int)REPORT_OVERVIEW == (int)HOLDFAST__V1__REPORT_KIND__REPORT_KIND_OVERVIEW,
+               "the kinds are those of the API");
+
+static bool read_lead_time(const Google__Protobuf__Duration *lead_time, int64_t *ms,
+                           struct error *error)
+{
+    *ms = 0;
+    return lead_time == NULL ||
+           (proto_duration_from(lead_time->seconds, lead_time->nanos, "lead_time", ms, error) &&
+            ((*ms > 0 && *ms <= LIMIT_LEAD_TIME_DAYS * SETTING_DAY_MS) ||
+             error_set(error, "lead_time must be more than 0 and at most %d days",
+                       LIMIT_LEAD_TIME_DAYS)));
+}
+
+bool query_check_get_report(const void *decoded, struct error *error)
+{
+    const Holdfast__V1__GetReportRequest *request = decoded;
+    int kind = (int)request->kind;
+    const char *abc_class = request->abc_class;
+    bool has_service_level = !(request->service_level >= 0 && request->service_level <= 0);
+    int64_t lead_time_ms;
+    if (kind < REPORT_BEST_SELLERS || kind > REPORT_OVERVIEW) {
+        return error_set(error, "kind %d is not a report that this node knows", kind);
+    }
+    if (request->max_rows < 0 || request->max_rows > LIMIT_REPORT_ROWS) {
+        return error_set(error, "max_rows is %d: 0 to %d are allowed", (int)request->max_rows,
+                         LIMIT_REPORT_ROWS);
+    }
+    if (abc_class[0] != '\0' &&
+        (kind != REPORT_ABC || abc_class[0] < 'A' || abc_class[0] > 'C' || abc_class[1] != '\0')) {
+        return error_set(error, "abc_class must be A, B or C, and applies only to the ABC report");
+    }
+    if (kind != REPORT_REORDER &&
+        (request->lead_time != NULL || has_service_level || request->keep_safety_stock)) {
+        return error_set(error, "lead_time, service_level and keep_safety_stock apply only to the "
+                                "reorder report");
+    }
+    if (has_service_level && !(request->service_level >= 0.5 && request->service_level <= 0.9999)) {
+        return error_set(error, "service_level is %g: 0.5 to 0.9999 are allowed",
+                         request->service_level);
+    }
+    if ((request->since != NULL && query_time_ms(request->since) == 0) ||
+        (request->until != NULL && query_time_ms(request->until) == 0)) {
+        return error_set(error, "since and until must be after 1970; omit them for the defaults");
+    }
+    return read_lead_time(request->lead_time, &lead_time_ms, error);
+}
+
+/* ---- rows ---- */
+
+static Holdfast__V1__ReorderAdvice *reply_advice(struct arena *arena,
+                                                 const struct report_figures *figures)
+{
+    Holdfast__V1__ReorderAdvice *advice = NEW_MESSAGE(arena, reorder_advice);
+    advice->weekly_forecast = figures->weekly_forecast;
+    advice->safety_stock = figures->safety_stock;
+    advice->low_stock_threshold = figures->low_stock_threshold;
+    advice->suggested_safety_stock = figures->suggested_safety_stock;
+    advice->suggested_low_stock_threshold = figures->suggested_low_stock_threshold;
+    advice->order_quantity = figures->order_quantity;
+    advice->forecast_error = figures->forecast_error;
+    advice->last_week_error = figures->last_week_error;
+    return advice;
+}
+
+static Holdfast__V1__CountAccuracy *reply_accuracy(struct arena *arena,
+                                                   const struct report_figures *figures)
+{
+    Holdfast__V1__CountAccuracy *accuracy = NEW_MESSAGE(arena, count_accuracy);
+    accuracy->lines = (uint64_t)figures->counted_lines;
+    accuracy->exact_lines = (uint64_t)figures->exact_lines;
+    accuracy->accuracy = report_ratio((double)figures->exact_lines, (double)figures->counted_lines);
+    accuracy->units_over = figures->units_over;
+    accuracy->units_short = figures->units_short;
+    return accuracy;
+}
+
+static Holdfast__V1__ReportRow *reply_figures(struct arena *arena, enum report_kind kind,
+                                              const struct report_figures *figures)
+{
+    Holdfast__V1__ReportRow *row = NEW_MESSAGE(arena, report_row);
+    row->sold = figures->sold;
+    row->returned = figures->returned;
+    row->net_sold = report_net_sold(figures);
+    row->on_hand = figures->on_hand;
+    row->average_on_hand = figures->average_on_hand;
+    row->turnover = report_turnover(figures);
+    if (row->net_sold > 0 && figures->daily_sales > 0) {
+        row->cover_case = HOLDFAST__V1__REPORT_ROW__COVER_DAYS_OF_COVER;
+        row->days_of_cover = (double)figures->on_hand / figures->daily_sales;
+    }
+    row->stock_out_rate = report_stock_out_rate(figures);
+    row->ended_hold_units = figures->ended_hold_units;
+    row->expired_units = figures->expired_units;
+    row->expiry_rate = report_ratio((double)row->expired_units, (double)row->ended_hold_units);
+    row->available = figures->available;
+    row->incoming = figures->incoming;
+    row->stock_levels = (uint64_t)figures->stock_levels;
+    row->low_levels = (uint64_t)figures->low_levels;
+    row->sold_out_levels = (uint64_t)figures->sold_out_levels;
+    row->reorder = kind == REPORT_REORDER ? reply_advice(arena, figures) : NULL;
+    row->accuracy = kind == REPORT_ACCURACY ? reply_accuracy(arena, figures) : NULL;
+    return row;
+}
+
+static bool reply_rows(struct query_run *run, enum report_kind kind, const struct report_rows *rows,
+                       Holdfast__V1__ReportRow ***messages, size_t *count)
+{
+    *count = rows->count;
+    *messages = must_alloc(run->arena, (rows->count + 1) * sizeof(Holdfast__V1__ReportRow *));
+    for (uint32_t i = 0; i < rows->count; i++) {
+        const struct report_row *row = &rows->items[i];
+        struct bytes id = report_key_id(&row->key);
+        Holdfast__V1__ReportRow *message = reply_figures(run->arena, kind, &row->figures);
+        struct item_record item;
+        bool has_item = false;
+        if (kind != REPORT_ACCURACY &&
+            !ledger_get_item(run->ledger, id, &item, &has_item, run->error)) {
+            return false;
+        }
+        *(kind == REPORT_ACCURACY ? &message->count_id : &message->sku) = copy_text(run->arena, id);
+        message->name = has_item ? copy_text(run->arena, item.name) : message->name;
+        message->warehouse = row->key.warehouse;
+        message->abc_class = copy_text(run->arena, bytes_of(&row->abc_class, row->abc_class != 0));
+        (*messages)[i] = message;
+    }
+    return true;
+}
+
+/* ---- the reply ---- */
+
+static void reply_days(struct arena *arena, const struct report *report,
+                       Holdfast__V1__GetReportResponse *response)
+{
+    response->n_days = report->day_count;
+    response->days = must_alloc(arena, (report->day_count + 1) * sizeof(Holdfast__V1__ReportDay *));
+    for (uint32_t i = 0; i < report->day_count; i++) {
+        Holdfast__V1__ReportDay *day = NEW_MESSAGE(arena, report_day);
+        day->since = timestamp(arena, report->since_ms + i * SETTING_DAY_MS);
+        day->sold = report->days[i].sold;
+        day->returned = report->days[i].returned;
+        day->expired_units = report->days[i].expired_units;
+        response->days[i] = day;
+    }
+}
+
+static void reply_classes(struct arena *arena, const struct report *report,
+                          Holdfast__V1__GetReportResponse *response)
+{
+    response->n_classes = REPORT_CLASSES;
+    response->classes = must_alloc(arena, REPORT_CLASSES * sizeof(Holdfast__V1__ReportClass *));
+    for (int i = 0; i < REPORT_CLASSES; i++) {
+        Holdfast__V1__ReportClass *sum = NEW_MESSAGE(arena, report_class);
+        sum->abc_class = copy_text(arena, bytes_of(&"ABC"[i], 1));
+        sum->skus = report->classes[i].skus;
+        sum->net_sold = report->classes[i].net_sold;
+        response->classes[i] = sum;
+    }
+}
+
+static bool reply_report(struct query_run *run, const struct report_request *request,
+                         const struct report *report)
+{
+    Holdfast__V1__GetReportResponse response = HOLDFAST__V1__GET_REPORT_RESPONSE__INIT;
+    if (!reply_rows(run, request->kind, &report->page, &response.rows, &response.n_rows) ||
+        !reply_rows(run, request->kind, &report->low_stock, &response.low_stock,
+                    &response.n_low_stock)) {
+        return false;
+    }
+    if (report->next_cursor.len > 0) {
+        response.next_page_token =
+            page_token_encode(run->arena, buffer_bytes(&report->next_cursor));
+    }
+    response.log_index = run->applied_index;
+    response.age = run->age;
+    response.incomplete_until = timestamp(run->arena, report->incomplete_until_ms);
+    response.since = timestamp(run->arena, report->since_ms);
+    response.until = timestamp(run->arena, report->until_ms);
+    response.row_count = report->row_count;
+    response.totals = reply_figures(run->arena, request->kind, &report->totals);
+    response.totals->warehouse = request->warehouse;
+    reply_days(run->arena, report, &response);
+    if (request->kind == REPORT_ABC) {
+        reply_classes(run->arena, report, &response);
+    }
+    reply_pack(run->response, &response.base);
+    return true;
+}
+
+bool query_run_get_report(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__GetReportRequest *message = decoded;
+    struct report_request request = {
+        .kind = (enum report_kind)message->kind,
+        .warehouse = message->warehouse,
+        .sku_prefix = bytes_of_string(message->sku_prefix),
+        .now_ms = run->now_ms,
+        .since_ms = query_time_ms(message->since),
+        .until_ms = query_time_ms(message->until),
+        .max_rows = (uint32_t)message->max_rows,
+        .cursor = page_token_decode(run->arena, message->page_token),
+        .ascending = message->ascending,
+        .abc_class = message->abc_class[0],
+        .service_level = message->service_level,
+        .keep_safety_stock = message->keep_safety_stock,
+    };
+    struct report report = {0};
+    bool done = read_lead_time(message->lead_time, &request.lead_time_ms, run->error) &&
+                ledger_report(run->ledger, &request, run->breaks, &report, run->error) &&
+                reply_report(run, &request, &report);
+    report_free(&report);
+    return done;
+}

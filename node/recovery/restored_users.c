@@ -1,0 +1,60 @@
+/*
+ * restored_users.c - see restored_users.h.
+ */
+#include "restored_users.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+
+#include "holdfast/v1/ledger.pb-c.h"
+
+/* As `holdfast user` names it. */
+static void append_role(struct buffer *line, enum ledger_role role)
+{
+    const ProtobufCEnumValue *value =
+        protobuf_c_enum_descriptor_get_value(&holdfast__v1__grant__role__descriptor, (int)role);
+    for (const char *c = value != NULL ? value->name : "unknown"; *c != '\0'; c++) {
+        buffer_printf(line, "%c", tolower((unsigned char)*c));
+    }
+}
+
+static void append_grants(struct buffer *line, const struct ledger_grants *grants)
+{
+    struct ledger_grant each[LIMIT_GRANTS];
+    uint32_t count = ledger_grants_read(grants, each) ? grants->count : 0;
+    for (uint32_t i = 0; i < count; i++) {
+        buffer_printf(line, "%s", i > 0 ? ", " : "");
+        append_role(line, each[i].role);
+        if (each[i].warehouse != 0) {
+            buffer_printf(line, " in warehouse %" PRIu32, each[i].warehouse);
+        }
+        if (each[i].sku_prefix.len > 0) {
+            buffer_printf(line, " on %.*s*", (int)each[i].sku_prefix.len,
+                          (const char *)each[i].sku_prefix.data);
+        }
+    }
+    buffer_printf(line, "%s", count == 0 ? "no roles" : "");
+}
+
+static bool list_user(void *context, const struct user_record *user, struct bytes cursor)
+{
+    struct restored_users *users = context;
+    struct buffer *line = &users->lines;
+    (void)cursor;
+    buffer_printf(line, "user            %.*s: ", (int)user->name.len,
+                  (const char *)user->name.data);
+    append_grants(line, &user->grants);
+    buffer_printf(line, "; %s", user->token_count > 0 ? "tokens" : "no tokens");
+    for (uint32_t i = 0; i < user->token_count; i++) {
+        buffer_printf(line, " %.*s", TOKEN_ID_DIGITS, (const char *)user->tokens[i].hash.data);
+    }
+    buffer_printf(line, "\n");
+    users->user_count++;
+    users->token_count += user->token_count;
+    return true;
+}
+
+bool restored_users_list(struct ledger *ledger, struct restored_users *users, struct error *error)
+{
+    return ledger_list_users(ledger, bytes_of(NULL, 0), list_user, users, error);
+}

@@ -1,0 +1,217 @@
+/*
+ * log_service.c - only entries that this node has applied are returned, so they are committed and
+ * durable. The node's position is noted before the log is read, so the digest, the ledger time and
+ * the age in a reply all describe its applied index.
+ *
+ * The entries are read from the log's files in the thread pool. An archiver asks about once a
+ * second, so the event loop does nothing for it per entry but encode the reply.
+ */
+#include "log_service.h"
+
+#include <stdlib.h>
+
+#include "holdfast/v1/cluster.pb-c.h"
+#include "member_view.h"
+#include "requests/proto_time.h"
+
+#define RECORDS_PER_READ 512
+
+struct log_read {
+    struct pool_work work; /* first */
+    struct log_service *service;
+    struct rpc_call *call;
+    uint64_t from_index;
+    struct ledger_facts facts;
+    bool has_age;
+    uint64_t age_ms;
+
+    /* Written in the pool. */
+    uint64_t previous_term;
+    uint32_t previous_checksum;
+    struct buffer entries; /* of Holdfast__V1__LogEntry, whose data is not set yet */
+    size_t count;
+    struct buffer data; /* of all entries */
+    bool ok;
+    struct error error;
+};
+
+/* ---- in the pool ---- */
+
+static int64_t time_of(const struct log_record *record)
+{
+    struct ledger_entry_reader reader;
+    struct error ignored; /* the entry has been applied, so it is valid */
+    return record->type == ENTRY_COMMAND && ledger_entry_open(&reader, record->data, &ignored)
+               ? reader.header.time_ms
+               : 0;
+}
+
+static bool is_full(const struct log_read *read)
+{
+    return read->data.len >= LIMIT_READ_LOG_BYTES || read->count == LIMIT_READ_LOG_ENTRIES;
+}
+
+static void add_record(struct log_read *read, const struct log_record *record)
+{
+    if (record->index < read->from_index) {
+        read->previous_term = record->term;
+        read->previous_checksum = crc32c(0, record->data.data, record->data.len);
+        return;
+    }
+    Holdfast__V1__LogEntry entry = HOLDFAST__V1__LOG_ENTRY__INIT;
+    entry.term = record->term;
+    entry.type = record->type;
+    entry.time_ms = time_of(record);
+    entry.data.len = record->data.len;
+    buffer_append(&read->entries, &entry, sizeof entry);
+    buffer_append_bytes(&read->data, record->data);
+    read->count++;
+}
+
+static void read_entries(struct pool_work *work)
+{
+    struct log_read *read = (struct log_read *)work;
+    struct log_store *log = read->service->requests->core->log;
+    struct log_record records[RECORDS_PER_READ];
+    struct buffer memory = {0};
+    uint64_t last = read->facts.applied_index;
+    uint64_t next = read->from_index - (read->from_index > log_store_first_index(log));
+    read->ok = true;
+    while (next <= last && !is_full(read)) {
+        size_t wanted =
+            last - next < RECORDS_PER_READ ? (size_t)(last - next) + 1 : RECORDS_PER_READ;
+        size_t count =
+            log_store_read(log, next, wanted, LIMIT_READ_LOG_BYTES, records, &memory, &read->error);
+        if (count == 0) {
+            read->ok = log_store_is_trimmed(log, next); /* the reply's first_index shows that */
+            break;
+        }
+        for (size_t i = 0; i < count && !is_full(read); i++, next++) {
+            add_record(read, &records[i]);
+        }
+    }
+    buffer_free(&memory);
+}
+
+/* ---- the reply ---- */
+
+static void attach_entries(struct log_read *read, Holdfast__V1__ReadLogResponse *response)
+{
+    Holdfast__V1__LogEntry *entries = (Holdfast__V1__LogEntry *)(void *)read->entries.data;
+    size_t offset = 0;
+    response->n_entries = read->count;
+    response->entries = memory_alloc((read->count + 1) * sizeof *response->entries);
+    for (size_t i = 0; i < read->count; i++) {
+        entries[i].data.data = entries[i].data.len > 0 ? read->data.data + offset : NULL;
+        offset += entries[i].data.len;
+        response->entries[i] = &entries[i];
+    }
+}
+
+static void reply(struct log_read *read)
+{
+    const struct core *core = read->service->requests->core;
+    const struct applier *applier = &core->applier;
+    char digest[DIGEST_TEXT_BYTES];
+    Google__Protobuf__Timestamp ledger_time;
+    Google__Protobuf__Duration age;
+    Holdfast__V1__Registration *nodes = memory_alloc((applier->node_count + 1) * sizeof *nodes);
+    Holdfast__V1__ReadLogResponse response = HOLDFAST__V1__READ_LOG_RESPONSE__INIT;
+    response.cluster_id = (char *)(uintptr_t)read->service->guard->cluster;
+    response.predecessor_cluster_id = (char *)(uintptr_t)read->service->guard->predecessor;
+    response.node_id = core->config.id;
+    response.first_index = log_store_first_index(core->log);
+    response.applied_index = read->facts.applied_index;
+    response.digest = digest_text(digest, read->facts.digest);
+    response.ledger_time = proto_time_to(&ledger_time, read->facts.time_ms);
+    response.age = read->has_age ? proto_duration_to(&age, read->age_ms) : NULL;
+    response.previous_term = read->previous_term;
+    response.previous_checksum = read->previous_checksum;
+    response.n_registrations = applier->node_count;
+    response.registrations =
+        memory_alloc((applier->node_count + 1) * sizeof *response.registrations);
+    for (size_t i = 0; i < applier->node_count; i++) {
+        holdfast__v1__registration__init(&nodes[i]);
+        nodes[i].node_id = applier->nodes[i].id;
+        nodes[i].incarnation = applier->nodes[i].incarnation;
+        response.registrations[i] = &nodes[i];
+    }
+    attach_entries(read, &response);
+    requests_reply(read->call, &response.base);
+    free((void *)response.entries);
+    free((void *)response.registrations);
+    free(nodes);
+}
+
+static void read_done(struct pool_work *work)
+{
+    struct log_read *read = (struct log_read *)work;
+    struct core *core = read->service->requests->core;
+    read->service->is_reading = false;
+    if (read->ok) {
+        reply(read);
+    } else {
+        if (read->error.kind == ERROR_DAMAGED && core_is_working(core)) {
+            /* A copy for an archive is no reason to stop, even if trimming cannot repair this. */
+            (void)damage_report_log_read(core, &read->error);
+        }
+        rpc_call_fail(read->call, RPC_FAILED_PRECONDITION, "cannot read the log: %s",
+                      read->error.text);
+    }
+    buffer_free(&read->entries);
+    buffer_free(&read->data);
+    free(read);
+    core_work_ended(core);
+}
+
+static void start_reading(const struct log_read *noted)
+{
+    struct log_service *service = noted->service;
+    struct error error;
+    if (service->is_reading) {
+        rpc_call_set_not_overload(noted->call);
+        rpc_call_fail(noted->call, RPC_RESOURCE_EXHAUSTED,
+                      "another client is reading the log of this node; try again");
+        return;
+    }
+    struct log_read *read = memory_copy(noted, sizeof *noted);
+    read->work = (struct pool_work){read_entries, read_done};
+    service->is_reading = core_work_start(service->requests->core, &read->work, &error);
+    if (!service->is_reading) {
+        rpc_call_fail(read->call, RPC_UNAVAILABLE, "cannot read the log: %s", error.text);
+        free(read);
+    }
+}
+
+void log_service_read(void *context, struct rpc_call *call, struct bytes message)
+{
+    struct log_service *service = context;
+    struct core *core = service->requests->core;
+    const Holdfast__V1__ReadLogRequest *request = requests_decode(
+        service->requests, call, &holdfast__v1__read_log_request__descriptor, message);
+    if (request == NULL) {
+        return;
+    }
+    if (request->retain_from_index != 0 && request->reader_id == 0) {
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "retain_from_index requires a reader_id");
+        return;
+    }
+    if (request->retain_from_index != 0) {
+        log_holds_set(core, request->reader_id, request->retain_from_index);
+    }
+    if (!core_is_working(core) || !core_has_usable_state(core)) {
+        rpc_call_fail(call, RPC_UNAVAILABLE,
+                      "this node is stopping or repairing its state: use another node");
+        return;
+    }
+    struct log_read read = {.service = service,
+                            .call = call,
+                            .from_index = request->from_index,
+                            .facts = core->applier.facts};
+    read.has_age = core_state_age(core, &read.age_ms);
+    if (read.from_index == 0) {
+        reply(&read);
+    } else {
+        start_reading(&read);
+    }
+}

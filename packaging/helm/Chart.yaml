@@ -1,0 +1,6 @@
+apiVersion: v2
+name: holdfast
+description: Holdfast, a replicated stock ledger
+type: application
+version: 0.2.0
+appVersion: 0.2.0

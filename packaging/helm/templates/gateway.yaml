@@ -1,0 +1,88 @@
+{{- if .Values.gateway.enabled }}
+{{- $name := printf "%s-gateway" .Release.Name }}
+{{- $gateway := .Values.gateway -}}
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  labels: {app: {{ $name }}}
+spec:
+  selector: {app: {{ $name }}}
+  ports:
+    - {name: clients, port: 7060}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ $name }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: {{ $name }}}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $name }}
+  labels: {app: {{ $name }}}
+spec:
+  replicas: {{ $gateway.replicas }}
+  selector:
+    matchLabels: {app: {{ $name }}}
+  template:
+    metadata:
+      {{- include "holdfast.podMetadata" (list . $name) | nindent 6 }}
+    spec:
+      {{- include "holdfast.pod" . | nindent 6 }}
+      {{- include "holdfast.spreading" (list . $name) | nindent 6 }}
+      containers:
+        - name: gateway
+          {{- include "holdfast.container" . | nindent 10 }}
+          command: [holdfast-gateway]
+          {{- with $gateway.envSecret }}
+          envFrom:
+            - secretRef: {name: {{ quote . }}}
+          {{- end }}
+          env:
+            {{- include "holdfast.clientVariables" (list . "gateway" "HOLDFAST_GATEWAY_") | nindent 12 }}
+            - {name: HOLDFAST_GATEWAY_ADDRESS, value: '0.0.0.0:7060'}
+            - name: HOLDFAST_GATEWAY_HOST_NAMES
+              value: >-
+                {{ $name }}, {{ $name }}.$(NAMESPACE), {{ $name }}.$(NAMESPACE).svc, {{ $name }}.$(NAMESPACE).svc.$(CLUSTER_DOMAIN)
+                {{- with get $gateway.options "host-names" }}, {{ . }}{{ end }}
+            {{- if .Values.access.adminTokenSecret }}
+            - {name: HOLDFAST_GATEWAY_ACCESS, value: 'on'}
+            {{- end }}
+            {{- if $gateway.tlsSecret }}
+            - {name: HOLDFAST_GATEWAY_TLS, value: require}
+            - {name: HOLDFAST_GATEWAY_SERVER_CERT, value: /etc/holdfast/tls/tls.crt}
+            - {name: HOLDFAST_GATEWAY_SERVER_KEY, value: /etc/holdfast/tls/tls.key}
+            {{- end }}
+            {{- include "holdfast.options" (list "HOLDFAST_GATEWAY_" (omit $gateway.options "host-names")) | indent 12 }}
+          ports:
+            - {name: clients, containerPort: 7060}
+          readinessProbe:
+            httpGet: {path: /health, port: clients, scheme: {{ empty $gateway.tlsSecret | ternary "HTTP" "HTTPS" }}}
+            periodSeconds: 2
+          livenessProbe:
+            tcpSocket: {port: clients}
+            periodSeconds: 10
+            failureThreshold: 6
+          resources: {{ toJson $gateway.resources }}
+          {{- $secrets := dict "tls" $gateway.tlsSecret "files" $gateway.filesSecret }}
+          volumeMounts:
+            {{- include "holdfast.clientMounts" (list . "gateway") | indent 12 }}
+            {{- range $volume, $secret := $secrets }}
+            {{- if $secret }}
+            - {name: {{ $volume }}, mountPath: /etc/holdfast/{{ $volume }}, readOnly: true}
+            {{- end }}
+            {{- end }}
+      volumes:
+        {{- include "holdfast.clientVolumes" (list . "gateway") | indent 8 }}
+        {{- range $volume, $secret := $secrets }}
+        {{- if $secret }}
+        - name: {{ $volume }}
+          secret: {secretName: {{ quote $secret }}, defaultMode: 288} # 0440
+        {{- end }}
+        {{- end }}
+{{- end }}

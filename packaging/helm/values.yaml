@@ -1,0 +1,72 @@
+# docs/operating/kubernetes.md describes how to create the Secrets that these values name.
+
+image:
+  repository: holdfast
+  tag: "" # default: the chart's appVersion
+  pullPolicy: IfNotPresent
+  pullSecrets: [] # names of Secrets
+
+# The number of node pods. Changing it does not change the cluster's members; see "Scaling" in the manual.
+replicas: 3
+clusterDomain: cluster.local
+
+storage:
+  size: 20Gi
+  className: "" # default: the cluster's default class. Choose one with low sync latency.
+
+# A node's memory budget is half of the limit, unless the option `memory` is set. Request at least the budget.
+resources:
+  requests: {cpu: "1", memory: 1Gi}
+  limits: {memory: 2Gi}
+
+# preferred: spread pods over zones if possible. required: leave a pod pending rather than unbalance the zones.
+zoneSpreading: preferred
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
+
+# Options of holdfastd(8), such as {log-level: debug}.
+options: {}
+# A Secret with files that options refer to, such as jwt-keys. It is mounted at /etc/holdfast/files.
+filesSecret: ""
+
+tls:
+  # A Secret with ca.crt, tls.crt and tls.key for the nodes. Setting it enables TLS.
+  secret: ""
+  # To enable TLS on a running cluster, upgrade three times: accept, dial, require.
+  mode: require
+
+access:
+  # A Secret whose key `token` is the admin token. Setting it enables access control.
+  adminTokenSecret: ""
+
+gateway:
+  enabled: false
+  replicas: 2
+  tokenSecret: "" # key `token`: of a user with the roles sell and stock. Required with access control.
+  tlsSecret: "" # tls.crt and tls.key. Setting it makes the gateway require TLS from its clients.
+  options: {} # of holdfast-gateway(8)
+  envSecret: "" # environment variables, such as HOLDFAST_GATEWAY_BROKER_URL
+  filesSecret: "" # mounted at /etc/holdfast/files, for options such as events
+  resources:
+    requests: {cpu: 250m, memory: 128Mi}
+    limits: {memory: 1Gi}
+
+archive:
+  enabled: false
+  destination: "" # s3://BUCKET/PREFIX, or a directory under /archive
+  claimName: "" # your PersistentVolumeClaim, mounted at /archive. The chart never creates or deletes it.
+  envSecret: "" # environment variables, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
+  tokenSecret: "" # key `token`: of a user with the role backup. Required with access control.
+  extraArgs: [] # such as [--keep, 30d]
+  resources:
+    requests: {cpu: 100m, memory: 128Mi}
+    limits: {memory: 2Gi}
+
+# While this is enabled, no node runs, and a Job restores the first node's volume. It uses archive.claimName and
+# archive.envSecret.
+restore:
+  enabled: false
+  from: "" # an archive or a backup; default: archive.destination
+  until: "" # a time or a log index; default: the end of the archive
+  extraArgs: [] # such as [--timeline, ID]

@@ -1,0 +1,66 @@
+"""Makes installed programs independent of every system library except glibc.
+
+The libraries that they link or load are copied, unmodified, to lib/holdfast. Each program finds them through DT_RPATH,
+which, unlike DT_RUNPATH, also applies to the dependencies of those libraries.
+"""
+
+import os
+import re
+import shutil
+from collections.abc import Sequence
+from pathlib import Path
+
+import notices
+from common import ReleaseError, run
+
+LIBRARIES = "lib/holdfast"
+CA_LIBRARY = "packaging/release/libholdfast-ca.so"  # in the build directory
+
+
+def linked_libraries(binary: Path) -> dict[str, Path]:
+    """Returns the direct and indirect dependencies, by the name under which they are loaded."""
+    listed = dict(re.findall(r"^\s*(\S+) => (\S+)", run("env", "-u", "LD_LIBRARY_PATH", "ldd", binary), re.MULTILINE))
+    for name, path in listed.items():
+        if not path.startswith("/"):
+            raise ReleaseError(f"{binary.name} needs {name}, which is not installed. Run ./dev build.")
+    return {name: Path(path) for name, path in listed.items()}
+
+
+def needed_libraries(binary: Path) -> dict[str, Path]:
+    """Returns the dependencies outside glibc. A library that the file only names is one that it loads with dlopen."""
+    needed = linked_libraries(binary)
+    named = {name.decode() for name in re.findall(rb"(lib[\w+-]+\.so\.\d+)\0", binary.read_bytes())}
+    for name in sorted(named - needed.keys()):
+        if binary.name.startswith(name):  # a library's own name
+            continue
+        path = Path(run("cc", f"-print-file-name={name}").strip())
+        if not path.is_absolute():
+            raise ReleaseError(f"{binary.name} loads {name}, which is not installed. Run ./dev build.")
+        needed |= {name: path} | linked_libraries(path)
+    return {name: path for name, path in needed.items() if notices.package_of(path) != "libc6"}
+
+
+def oldest_glibc(binaries: Sequence[Path]) -> str:
+    """Returns the newest glibc version that any of the files requires."""
+    required = re.findall(r"Name: GLIBC_(\d+)\.(\d+)", run("readelf", "--version-info", "--wide", *binaries))
+    return "{}.{}".format(*max((int(major), int(minor)) for major, minor in required))
+
+
+def add_libraries(tree: Path, build: Path, compiled_in: Sequence[notices.Notice]) -> str:
+    """Bundles what the files in bin/ and lib/ of `tree` need, with notices. Returns the oldest glibc that runs them."""
+    programs = sorted(tree.glob("bin/*"))
+    binaries = programs + [path for path in tree.glob("lib/*.so.*") if not path.is_symlink()]
+    libraries = {name: path for binary in binaries for name, path in needed_libraries(binary).items()}
+    directory = tree / LIBRARIES
+    directory.mkdir(parents=True)
+    for name, path in libraries.items():
+        shutil.copyfile(path, directory / name)
+    ca_library = Path(shutil.copy(build / CA_LIBRARY, directory))
+    run("strip", "--strip-debug", ca_library, *binaries)
+    for program in programs:
+        run("patchelf", "--add-needed", ca_library.name, program)
+    for binary in binaries:
+        run("patchelf", "--force-rpath", "--set-rpath", f"$ORIGIN/{os.path.relpath(directory, binary.parent)}", binary)
+    packages = {notices.package_of(path) for path in libraries.values()}
+    notices.write(tree / "share/doc/holdfast", [*compiled_in, *map(notices.of_package, packages)])
+    return oldest_glibc([*binaries, *directory.iterdir()])

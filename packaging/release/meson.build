@@ -1,0 +1,2 @@
+# Not installed: bundle.py adds it to the programs of a release.
+release_ca_certificates = shared_library('holdfast-ca', 'ca_certificates.c')

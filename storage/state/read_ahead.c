@@ -1,0 +1,192 @@
+/*
+ * read_ahead.c - a few windows, each with all records of one kind from a key up to its last record.
+ * A seek that no window covers replaces the one that was used least recently.
+ */
+#include "read_ahead.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "base/codec.h"
+#include "ledger/store.h"
+
+/* One for each queue of the ledger, and some for readers of the change feed. */
+#define WINDOWS        8
+#define WINDOW_BYTES   (32u << 10)
+#define WINDOW_RECORDS 256u
+/* Most holds end before they expire, so many tombstones lie between two expiry rows. */
+#define WINDOW_EXPIRY_RECORDS 32u
+
+struct read_ahead_window {
+    struct buffer from;    /* empty: the window is unused */
+    struct buffer records; /* keys and values, each after its length */
+    uint32_t starts[WINDOW_RECORDS];
+    size_t count;
+    bool is_last; /* the files have no later record of this kind */
+    uint64_t used;
+};
+
+struct read_ahead {
+    rocksdb_t *db;
+    rocksdb_readoptions_t *options;
+    uint64_t seeks;
+    struct read_ahead_window windows[WINDOWS];
+};
+
+struct read_ahead *read_ahead_new(rocksdb_t *db)
+{
+    struct read_ahead *ahead = memory_zalloc(sizeof *ahead);
+    ahead->db = db;
+    ahead->options = rocksdb_readoptions_create();
+    rocksdb_readoptions_set_total_order_seek(ahead->options, 1);
+    return ahead;
+}
+
+void read_ahead_free(struct read_ahead *ahead)
+{
+    for (size_t i = 0; i < WINDOWS; i++) {
+        buffer_free(&ahead->windows[i].from);
+        buffer_free(&ahead->windows[i].records);
+    }
+    rocksdb_readoptions_destroy(ahead->options);
+    free(ahead);
+}
+
+void read_ahead_forget(struct read_ahead *ahead)
+{
+    for (size_t i = 0; i < WINDOWS; i++) {
+        buffer_clear(&ahead->windows[i].from);
+    }
+}
+
+bool read_ahead_has_kind(uint8_t kind)
+{
+    return kind == LEDGER_KIND_EXPIRY || kind == LEDGER_KIND_PURGE || kind == LEDGER_KIND_CHANGES;
+}
+
+/* ---- windows ---- */
+
+static struct reader record_at(const struct read_ahead_window *window, size_t place)
+{
+    size_t start = window->starts[place];
+    return reader_of(bytes_of(window->records.data + start, window->records.len - start));
+}
+
+static struct bytes key_at(const struct read_ahead_window *window, size_t place)
+{
+    struct reader record = record_at(window, place);
+    return read_bytes32(&record);
+}
+
+static bool covers(const struct read_ahead_window *window, struct bytes key)
+{
+    return window->from.len > 0 && window->from.data[0] == key.data[0] &&
+           bytes_compare(buffer_bytes(&window->from), key) <= 0 &&
+           (window->is_last || bytes_compare(key, key_at(window, window->count - 1)) <= 0);
+}
+
+static void copy_record(struct read_ahead_window *window, const rocksdb_iterator_t *iterator)
+{
+    size_t len;
+    window->starts[window->count++] = (uint32_t)window->records.len;
+    const char *data = rocksdb_iter_key(iterator, &len);
+    write_bytes32(&window->records, bytes_of(data, len));
+    data = rocksdb_iter_value(iterator, &len);
+    write_bytes32(&window->records, bytes_of(data, len));
+}
+
+/* Reads the cursor's window from its `from` on. After a failure it is unused and empty. */
+static void fill(struct read_ahead_cursor *cursor)
+{
+    struct read_ahead *ahead = cursor->owner;
+    struct read_ahead_window *window = cursor->window;
+    uint8_t kind = window->from.data[0];
+    size_t limit = kind == LEDGER_KIND_EXPIRY ? WINDOW_EXPIRY_RECORDS : WINDOW_RECORDS;
+    const char next_kind = (char)(kind + 1);
+    rocksdb_readoptions_set_iterate_upper_bound(ahead->options, &next_kind, 1);
+    rocksdb_iterator_t *iterator = rocksdb_create_iterator(ahead->db, ahead->options);
+    rocksdb_iter_seek(iterator, (const char *)window->from.data, window->from.len);
+    buffer_clear(&window->records);
+    window->count = 0;
+    /* At least two records, however large: a window may begin with the last of the previous one. */
+    while (rocksdb_iter_valid(iterator) && window->count < limit &&
+           (window->records.len < WINDOW_BYTES || window->count < 2)) {
+        copy_record(window, iterator);
+        rocksdb_iter_next(iterator);
+    }
+    window->is_last = !rocksdb_iter_valid(iterator);
+    rocksdb_iter_get_error(iterator, &cursor->failure);
+    rocksdb_iter_destroy(iterator);
+    rocksdb_readoptions_set_iterate_upper_bound(ahead->options, NULL, 0);
+    if (cursor->failure != NULL) {
+        buffer_clear(&window->from);
+        window->count = 0;
+    }
+}
+
+/* ---- cursors ---- */
+
+static void show(struct read_ahead_cursor *cursor, size_t place)
+{
+    cursor->place = place;
+    cursor->is_valid = place < cursor->window->count;
+    if (cursor->is_valid) {
+        struct reader record = record_at(cursor->window, place);
+        cursor->key = read_bytes32(&record);
+        cursor->value = read_bytes32(&record);
+        cursor->is_valid = bytes_compare(cursor->key, cursor->end) < 0;
+    }
+}
+
+static size_t count_below(const struct read_ahead_window *window, struct bytes key)
+{
+    size_t low = 0;
+    size_t high = window->count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (bytes_compare(key_at(window, middle), key) < 0) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+void read_ahead_seek(struct read_ahead *ahead, struct bytes from, struct bytes end,
+                     struct read_ahead_cursor *cursor)
+{
+    assert(from.len > 0 && read_ahead_has_kind(from.data[0]));
+    struct read_ahead_window *oldest = &ahead->windows[0];
+    *cursor = (struct read_ahead_cursor){.owner = ahead, .end = end};
+    for (size_t i = 0; i < WINDOWS && cursor->window == NULL; i++) {
+        struct read_ahead_window *window = &ahead->windows[i];
+        oldest = window->used < oldest->used ? window : oldest;
+        cursor->window = covers(window, from) ? window : NULL;
+    }
+    if (cursor->window == NULL) {
+        cursor->window = oldest;
+        buffer_clear(&oldest->from);
+        buffer_append_bytes(&oldest->from, from);
+        fill(cursor);
+    }
+    cursor->window->used = ++ahead->seeks;
+    show(cursor, count_below(cursor->window, from));
+}
+
+void read_ahead_next(struct read_ahead_cursor *cursor)
+{
+    assert(cursor->is_valid);
+    struct read_ahead_window *window = cursor->window;
+    if (cursor->place + 1 < window->count || window->is_last) {
+        show(cursor, cursor->place + 1);
+        return;
+    }
+    /* The next window begins with the current key, where the next scan may begin as well. */
+    buffer_clear(&window->from);
+    buffer_append_bytes(&window->from, cursor->key);
+    fill(cursor);
+    bool has_current =
+        window->count > 0 && bytes_equal(key_at(window, 0), buffer_bytes(&window->from));
+    show(cursor, has_current);
+}

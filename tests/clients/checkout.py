@@ -1,0 +1,196 @@
+"""The cases that the example of every client library passes: a small HTTP checkout service.
+
+docs/guides/clients.md describes its requests.
+"""
+
+import concurrent.futures
+import http.client
+import json
+import subprocess
+import time
+from collections.abc import Sequence
+from typing import Any
+
+import harness
+from driver import USERS_ENVIRONMENT
+from harness import HOLDFASTD_NEXT, seconds, wait_until
+from holdfast.v1 import ledger_pb2 as pb
+
+from cluster import Client, get_stock, line, set_stock
+
+Answer = tuple[int, Any]
+OK = (200, {"verdict": "OK"})
+LONG_AGO = 3 * 24 * 3600  # seconds; request ids are kept for one day
+
+
+def refused(status: int, verdict: str) -> Answer:
+    return status, {"verdict": verdict}
+
+
+def lines(sku: str, quantity: int) -> list[dict[str, object]]:
+    return [{"sku": sku, "quantity": quantity}]
+
+
+class Shop:
+    """The service, on a single node whose clock is three days behind until `catch_up`."""
+
+    def __init__(self, test: harness.TestCase, command: Sequence[object]) -> None:
+        self.test = test
+        self.cluster = test.new_cluster(1, program=HOLDFASTD_NEXT)
+        (self.node,) = self.cluster.nodes
+        self.clock = self.cluster.directory / "clock"
+        self.clock.write_text(f"{-LONG_AGO * 1000}\n")
+        self.node.environment = {"HOLDFAST_TEST_CLOCK_FILE": str(self.clock), "HOLDFAST_TEST_SAME_VERSION": "1"}
+        self.cluster.start()
+        self.ledger = Client([self.cluster.endpoints])
+        test.addCleanup(self.ledger.close)
+        environment = {**USERS_ENVIRONMENT, "HOLDFAST_ENDPOINTS": self.cluster.endpoints, "PORT": "0"}
+        log = self.cluster.directory / "service.log"
+        with log.open("w") as file:
+            process = harness.spawn(command, stdout=subprocess.PIPE, stderr=file, text=True, env=environment)
+        test.enterContext(process)
+        test.addCleanup(process.kill)
+        announced = process.stdout.readline()
+        test.assertRegex(announced, r"^listening on http://127\.0\.0\.1:\d+$", log.read_text())
+        self.port = int(announced.rpartition(":")[2])
+
+    def catch_up(self) -> None:
+        """A sole voter steps its clock only when it starts."""
+        self.node.terminate()
+        self.clock.write_text("0\n")
+        self.node.start()
+        self.cluster.wait_ready()
+
+    def request(self, method: str, path: str, body: object = None) -> Answer:
+        """Repeats the request after a 503, as the service asks its callers to."""
+        text = body if body is None or isinstance(body, str) else json.dumps(body)
+        deadline = time.monotonic() + seconds(20)
+        while True:
+            connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=seconds(20))
+            try:
+                connection.request(method, path, text, {"Content-Type": "application/json"} if text else {})
+                response = connection.getresponse()
+                content = response.read()
+            finally:
+                connection.close()
+            if response.status != 503 or time.monotonic() > deadline:
+                return response.status, json.loads(content) if content.startswith(b"{") else content
+
+    def expect(self, answer: Answer, method: str, path: str, body: object = None) -> None:
+        self.test.assertEqual(self.request(method, path, body), answer, (method, path, body))
+
+    def expect_status(self, status: int, method: str, path: str, body: object = None) -> None:
+        answer = self.request(method, path, body)
+        self.test.assertEqual(answer[0], status, (method, path, body, answer))
+
+    def stock_up(self, sku: str, on_hand: int) -> None:
+        self.test.assertEqual(self.ledger.call("SetStock", set_stock(sku, on_hand, f"stock-{sku}")).verdict, pb.OK)
+
+    def expect_stock(self, sku: str, on_hand: int, reserved: int = 0) -> None:
+        stock = self.ledger.call("GetStock", get_stock(sku)).stock
+        self.test.assertEqual((stock.on_hand, stock.reserved), (on_hand, reserved))
+
+    def sell(self, sku: str, quantity: int) -> str:
+        """Stocks 10 units of a new SKU and sells some. Returns the order's id."""
+        order = f"order-{sku}"
+        self.stock_up(sku, 10)
+        self.expect(OK, "PUT", f"/orders/{order}", {"lines": lines(sku, quantity)})
+        self.expect(OK, "POST", f"/orders/{order}/pay")
+        return order
+
+
+def event(event_id: str, order: str, refunded: object, age: int = 0) -> dict[str, object]:
+    return {"id": event_id, "created": int(time.time()) - age, "order_id": order, "lines": refunded}
+
+
+def orders_are_held_paid_and_cancelled_once(shop: Shop) -> None:
+    shop.stock_up("TEAPOT", 10)
+    for _ in range(2):
+        shop.expect(OK, "PUT", "/orders/paid", {"lines": lines("TEAPOT", 2)})
+        shop.expect(OK, "PUT", "/orders/cancelled", {"lines": lines("TEAPOT", 3)})
+    shop.expect((200, {"sku": "TEAPOT", "available": 5}), "GET", "/stock/TEAPOT")
+    for _ in range(2):
+        shop.expect(OK, "POST", "/orders/paid/pay")
+        shop.expect(OK, "POST", "/orders/cancelled/cancel")
+    shop.expect_stock("TEAPOT", 8)
+    shop.expect(refused(409, "ORDER_RELEASED"), "POST", "/orders/cancelled/pay")
+    shop.expect(refused(409, "ORDER_DEDUCTED"), "POST", "/orders/paid/cancel")
+
+
+def refusals_are_reported(shop: Shop) -> None:
+    shop.stock_up("MUG", 0)
+    shop.expect((200, {"sku": "MUG", "available": 0}), "GET", "/stock/MUG")
+    shop.expect(refused(404, "SKU_NOT_FOUND"), "GET", "/stock/UNKNOWN")
+    shop.expect(refused(409, "INSUFFICIENT_STOCK"), "PUT", "/orders/mugs", {"lines": lines("MUG", 1)})
+    shop.expect(refused(404, "ORDER_NOT_FOUND"), "POST", "/orders/unknown/pay")
+    shop.expect_status(404, "GET", "/nothing")
+
+
+def invalid_requests_change_nothing(shop: Shop) -> None:
+    order = shop.sell("BOWL", 4)
+    for body in ("{", "[]", {}, {"lines": []}, {"lines": lines("BOWL", -1)}):
+        shop.expect_status(400, "PUT", "/orders/invalid", body)
+    complete = event("evt-invalid", order, lines("BOWL", 1))
+    incomplete = [{name: value for name, value in complete.items() if name != left_out} for left_out in complete]
+    for body in ("{", *incomplete, {**complete, "lines": []}, {**complete, "lines": None}, {**complete, "id": ""}):
+        shop.expect_status(400, "POST", "/webhooks/refund", body)
+    shop.expect_stock("BOWL", 6)
+
+
+def a_repeated_refund_restocks_once(shop: Shop) -> None:
+    order = shop.sell("PLATE", 5)
+    first = event("evt-1", order, lines("PLATE", 1))
+    for body in (first, first, event("evt-2", order, lines("PLATE", 1)), first):
+        shop.expect(OK, "POST", "/webhooks/refund", body)
+    shop.expect_stock("PLATE", 7)
+    too_many = event("evt-3", order, lines("PLATE", 4))
+    shop.expect(refused(409, "QUANTITY_EXCEEDS_OPEN"), "POST", "/webhooks/refund", too_many)
+
+
+def a_refund_that_first_arrives_after_days_restocks_once(shop: Shop) -> None:
+    order = shop.sell("SPOON", 5)
+    late = event("evt-late", order, lines("SPOON", 1), age=LONG_AGO)
+    with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        answers = list(pool.map(lambda _: shop.request("POST", "/webhooks/refund", late), range(4)))
+    shop.test.assertEqual(answers, [OK] * 4)
+    shop.expect(OK, "POST", "/webhooks/refund", late)
+    shop.expect_stock("SPOON", 6)
+
+
+def a_refund_that_is_repeated_after_days_restocks_once(shop: Shop) -> None:
+    """Begins three days ago, and ends at the present."""
+    shop.stock_up("FORK", 10)
+    sale = pb.DeductNowRequest(order_id="forks", lines=[line("FORK", 5)])
+    shop.test.assertEqual(shop.ledger.call("DeductNow", sale).verdict, pb.OK)
+
+    def refund(request_id: str, quantity: int, **fields: object) -> int:
+        request = pb.ReturnOrderRequest(order_id="forks", lines=[line("FORK", quantity)], **fields)
+        request.request_id = request_id
+        return int(shop.ledger.call("ReturnOrder", request).verdict)
+
+    timely = event("evt-timely", "forks", lines("FORK", 1), age=LONG_AGO)
+    shop.expect(OK, "POST", "/webhooks/refund", timely)
+    # This one was already late at its first delivery.
+    late = event("evt-delayed", "forks", lines("FORK", 1), age=2 * LONG_AGO)
+    shop.test.assertEqual(refund("late-refund:evt-delayed", 1), pb.OK)
+    shop.expect_stock("FORK", 7)
+
+    shop.catch_up()
+
+    def is_purged(request_id: str) -> bool:
+        return refund(request_id, 2, requested_at={"seconds": timely["created"]}) == pb.REQUEST_EXPIRED
+
+    wait_until(lambda: is_purged("refund:evt-timely") and is_purged("late-refund:evt-delayed"), "ids are purged", 30)
+    for body in (timely, late, timely, late):
+        shop.expect(OK, "POST", "/webhooks/refund", body)
+    shop.expect_stock("FORK", 7)
+
+
+def run(test: harness.TestCase, command: Sequence[object]) -> None:
+    shop = Shop(test, command)
+    a_refund_that_is_repeated_after_days_restocks_once(shop)
+    orders_are_held_paid_and_cancelled_once(shop)
+    refusals_are_reported(shop)
+    invalid_requests_change_nothing(shop)
+    a_repeated_refund_restocks_once(shop)
+    a_refund_that_first_arrives_after_days_restocks_once(shop)

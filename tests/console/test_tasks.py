@@ -1,0 +1,708 @@
+#!/usr/bin/python3
+"""A stock keeper's tasks in Chromium. Each runs with a mouse on a desktop, on a phone, and by keyboard alone.
+
+The first reply to every command is lost, so each task also shows that its change is applied exactly once. Every form
+and preview is checked with axe-core, in light colours on the desktop and in dark ones on the phone. All cases share one
+browser and one node, and each has its own SKUs.
+"""
+
+import datetime
+import itertools
+import json
+import pathlib
+import sys
+import unittest
+import urllib.request
+import uuid
+from typing import Any, ClassVar
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
+
+import browser
+import harness
+from user import User, axe_source
+
+from cluster import Cluster
+
+if browser.PROGRAM is None:
+    harness.skip_program("Chromium is missing: apt-get install chromium, or name it in HOLDFAST_CHROMIUM")
+
+HAMBURG, MUNICH = 1, 2
+numbers = itertools.count(100)
+
+
+class Shared:
+    chromium: browser.Browser
+    address: str
+
+
+def call(method: str, service: str = "Ledger", **request: object) -> Any:
+    url = f"http://{Shared.address}/holdfast.v1.{service}/{method}"
+    sent = urllib.request.Request(url, json.dumps(request).encode(), {"Content-Type": "application/json"})
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(sent, timeout=harness.seconds(10)) as reply:
+        return json.load(reply)
+
+
+def ledger_time() -> float:
+    return datetime.datetime.fromisoformat(call("Status", "Cluster")["ledgerTime"]).timestamp()
+
+
+def command(method: str, verdict: str = "OK", **request: object) -> None:
+    result = call(method, requestId=str(uuid.uuid4()), **request)
+    if result["verdict"] != verdict:
+        raise AssertionError(f"{method}: {result}")
+
+
+def level(sku: str, *parts: str, warehouse: int = HAMBURG) -> list[int]:
+    stock = call("GetStock", sku=sku, warehouse=warehouse)["stock"]
+    return [stock[part] for part in parts or ("onHand",)]
+
+
+def lines(*pairs: tuple[str, int], warehouse: int = 0) -> list[dict[str, object]]:
+    return [{"sku": sku, "quantity": quantity, "warehouse": warehouse} for sku, quantity in pairs]
+
+
+def setUpModule() -> None:  # noqa: N802
+    axe_source()
+    cluster = Cluster(1, election_timeout_ms=1000)
+    unittest.addModuleCleanup(cluster.stop)
+    cluster.start()
+    Shared.address = cluster.nodes[0].client_address
+    Shared.chromium = browser.Browser()
+    unittest.addModuleCleanup(Shared.chromium.close)
+    command("PutWarehouse", warehouse=HAMBURG, name="Hamburg")
+    command("PutWarehouse", warehouse=MUNICH, name="Munich")
+
+
+class Case(harness.TestCase):
+    """One tab for all cases of a class."""
+
+    screen: ClassVar[dict[str, Any]] = {"width": 1280, "height": 800}
+    has_pointer = True
+    user: User
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.user = User(Shared.chromium.open(f"http://{Shared.address}/#/settings", **cls.screen), cls.has_pointer)
+        cls.addClassCleanup(cls.user.page.close)
+        cls.user.sees("Settings", "main h1")
+        cls.user.lose_first_replies()
+        cls.user.keep_notices()
+        cls.user.page.run("localStorage.setItem('holdfast.actor', 'Ann')")
+
+    def setUp(self) -> None:
+        self.page = self.user.page
+        self.page.run("window.notices = []; document.querySelector('dialog')?.close()")
+        self.tag = f"T{next(numbers)}"
+        self.pot, self.mug, self.barcode = f"{self.tag}-POT", f"{self.tag}-MUG", f"4006381333{self.tag[1:]}"
+        # The name comes first: the open page may look it up, and cache it, as soon as there is stock.
+        command("PutItem", sku=self.pot, name="Red teapot", barcode=self.barcode)
+        command("SetStock", sku=self.pot, onHand=20)
+        command("SetStock", sku=self.mug, onHand=50)
+
+    def tearDown(self) -> None:
+        complaints = [each for each in self.page.complaints if "ERR_CONNECTION_RESET" not in each]
+        self.page.complaints.clear()
+        self.assertEqual(complaints, [])
+
+    def check_accessibility(self) -> None:
+        if self.has_pointer:  # the keyboard's screen is the same as the desktop's
+            self.assertEqual(self.user.problems(), [])
+
+    def preview(self, *texts: str) -> None:
+        self.page.wait("document.querySelector('dialog[open]')")
+        self.check_accessibility()
+        self.user.sent.clear()
+        self.user.press("Continue", "dialog")
+        for text in texts:
+            self.user.sees(text, "dialog .preview")
+        self.check_accessibility()
+        self.assertEqual(self.user.sent, [], "a preview changes nothing")
+
+    def apply(self, button: str, notice: str) -> None:
+        self.user.press(button, "dialog .preview")
+        self.assertIn(notice, self.page.wait("window.notices.shift()"))
+        self.page.wait("!document.querySelector('dialog')")
+        self.assertEqual(self.user.sent[1], {**self.user.sent[0], "resent": True})
+
+    def refused(self, problem: str) -> None:
+        self.user.press("Continue", "dialog")
+        self.user.sees(problem, "dialog .told")
+
+    def sheet(self, text: str | bytes) -> pathlib.Path:
+        path: pathlib.Path = harness.WORK.new("sheet") / f"{self.tag}.csv"
+        path.write_bytes(text.encode() if isinstance(text, str) else text)
+        return path
+
+    def column(self, position: int) -> str:
+        """A JavaScript expression for the texts of a column of the last table, joined by commas."""
+        rows = "[...[...document.querySelectorAll('main tbody')].at(-1).rows]"
+        return f"{rows}.map((row) => row.cells[{position}].textContent).join()"
+
+
+class Desktop(Case):
+    def test_a_delivery_is_expected_and_received_in_part_and_damaged(self) -> None:
+        user, po = self.user, f"{self.tag}-PO"
+        user.visit("#/transfers", "Expect delivery")
+        user.press("Expect delivery")
+        user.fill(id=po)
+        user.scan(self.barcode, self.mug)
+        user.type(f"[aria-label='Quantity of {self.pot}']", 10)
+        user.type(f"[aria-label='Quantity of {self.mug}']", 6)
+        self.preview(f"{self.pot} Red teapot Incoming in Hamburg 0 10 (+10)")
+        self.apply("Expect 16 units", "is expected")
+        self.assertEqual(level(self.pot, "onHand", "incoming"), [20, 10])
+
+        user.visit(f"#/transfer/{po}", "Receive")
+        user.press("Receive")
+        user.type(f"[aria-label='Arrived: {self.pot}']", 7)
+        user.type(f"[aria-label='Of which damaged: {self.pot}']", 2)
+        self.preview("On hand in Hamburg 20 27 (+7)", "Damaged in Hamburg 0 2 (+2)", "3 units stay in transit")
+        self.apply("Receive 13 units", "3 still in transit")
+        self.assertEqual(level(self.pot, "onHand", "damaged", "incoming") + level(self.mug), [27, 2, 3, 56])
+
+        user.sees("partly received")
+        user.press("Cancel the rest")
+        user.fill(reason="SHORT_SHIPPED")
+        self.preview("Incoming in Hamburg 3 0")
+        self.apply("Cancel 3 units", "is closed")
+        self.assertEqual(level(self.pot, "onHand", "incoming"), [27, 0])
+
+    def test_adjust_warns_of_an_open_delivery(self) -> None:
+        user, po = self.user, f"{self.tag}-PO"
+        command("ShipTransfer", transferId=po, fromOutside=True, toWarehouse=HAMBURG, lines=lines((self.pot, 12)))
+        user.visit(f"#/stock/{self.pot}", "Adjust")
+        user.press("Adjust")
+        user.fill(units=12, reason="RECEIVE")
+        self.preview("booked twice", "Add 12 anyway")
+        user.press("Back", "dialog")
+        user.press("Show its deliveries", "dialog")
+        user.sees(f"Transfers of {self.pot}")
+        self.page.wait(f"{self.column(0)} === '{po}'")
+
+    def test_stock_is_moved_and_shipped(self) -> None:
+        user = self.user
+        user.visit(f"#/stock/{self.pot}", "Move")
+        user.press("Move")
+        user.type(f"[aria-label='Quantity of {self.pot}']", 4)
+        self.preview("On hand in Hamburg 20 16", "On hand in Munich 0 4")
+        self.apply("Move 4 units", "Moved 4 units to Munich")
+        self.assertEqual(level(self.pot) + level(self.pot, warehouse=MUNICH), [16, 4])
+
+        user.press("Move")
+        user.choose("Ship")
+        user.select("from", "Munich")
+        user.select("to", "Hamburg")
+        user.scan(self.barcode, self.barcode)
+        self.preview("On hand in Munich 4 1", "Incoming in Hamburg 0 3")
+        self.apply("Ship 3 units", "in transit to Hamburg")
+        self.assertEqual(level(self.pot, "onHand", "incoming") + level(self.pot, warehouse=MUNICH), [16, 3, 1])
+
+    def test_an_order_is_extended_confirmed_shipped_and_returned(self) -> None:
+        user = self.user
+        command("Reserve", orderId=self.tag, lines=lines((self.pot, 5), (self.mug, 2)), ttl="3600s")
+        user.visit(f"#/order/{self.tag}", "Extend")
+        user.press("Extend")
+        user.fill(duration=48)
+        self.preview("Hold expires")
+        self.apply("Extend hold", "is held until")
+        expiry = datetime.datetime.fromisoformat(call("GetOrder", orderId=self.tag)["order"]["expiresAt"])
+        self.assertAlmostEqual(expiry.timestamp() - ledger_time(), 48 * 3600, delta=3600)
+
+        user.press("Confirm")
+        self.preview("Status active confirmed")
+        self.apply("Confirm order", "was confirmed")
+        self.assertEqual(level(self.pot, "confirmed"), [5])
+
+        user.press("Ship")
+        user.type(f"[aria-label='Ship: {self.mug}']", 1)
+        self.preview("On hand in Hamburg 20 15", "1 unit stays held")
+        self.apply("Ship 6 units", "has shipped 6 units")
+
+        user.press("Take return")
+        user.type(f"[aria-label='Returned: {self.pot}']", 2)
+        user.select("condition", "In inspection")
+        self.preview("On hand in Hamburg 15 17 (+2)", "In inspection in Hamburg 0 2")
+        self.apply("Return 2 units", "Returned 2 units")
+        self.assertEqual(
+            level(self.pot, "onHand", "inspection") + level(self.mug, "onHand", "reserved"), [17, 2, 49, 1]
+        )
+
+    def test_an_order_is_cancelled(self) -> None:
+        command("Reserve", orderId=self.tag, lines=lines((self.pot, 5)))
+        command("Deduct", orderId=self.tag, lines=lines((self.pot, 2)))
+        self.user.visit(f"#/order/{self.tag}", "Cancel order")
+        self.user.press("Cancel order")
+        self.user.fill(reason="CUSTOMER_CANCELLED")
+        self.preview("Held by this order in Hamburg 3 0", "On hand in Hamburg 18 20")
+        self.apply("Cancel order", "was cancelled")
+        self.assertEqual(level(self.pot, "onHand", "reserved"), [20, 0])
+
+    def test_a_count_is_opened_scanned_reviewed_and_posted(self) -> None:
+        user = self.user
+        user.visit("#/counts", "Open count")
+        user.press("Open count")
+        user.fill(id=self.tag)
+        user.choose("Selected SKUs")
+        user.scan(self.pot, self.mug)
+        self.preview("Count of some SKUs in Hamburg")
+        self.apply("Open count of 2 SKUs", "is open")
+
+        user.sees("0 of 2")
+        user.scan(self.barcode, self.barcode, "0000", self.barcode, self.mug)
+        user.sees("“0000” is not a known SKU or barcode")
+        user.type(f"[aria-label='Quantity of {self.mug}']", 50)
+        self.check_accessibility()
+        user.press("Submit 2 SKUs")
+        self.preview("Red teapot 3")
+        self.apply("Submit 2 SKUs", "Submitted 2 SKUs")
+
+        user.choose("Differences", "main")
+        self.page.wait(f"{self.column(3)} === '\u221217'")
+        user.press("Review and post")
+        self.preview("Red teapot 20 3 (\u221217)")
+        self.apply("Post 1 difference", "was posted")
+        self.assertEqual(level(self.pot) + level(self.mug), [3, 50])
+        self.assertEqual(call("GetCount", countId=self.tag)["count"]["state"], "POSTED")
+
+    def test_a_sheet_is_imported_and_undone(self) -> None:
+        user, new = self.user, f"{self.tag}-NEW"
+        rows = f'{self.pot};Hamburg;35;4;\r\n{self.mug};;50;;\r\n{new};munich;8;;"Jug; ""large"""\r\n'
+        user.visit("#/import", "Choose a file")
+        user.choose_file("Choose a file", self.sheet(f"\ufeffArticle;Location;Qty;Minimum;Name\r\n{rows}"))
+        user.select("column-sku", "Article")
+        user.select("column-lowStockThreshold", "Minimum")
+        self.preview("On hand in Hamburg 20 35 (+15)", "threshold in Hamburg 0 4", "On hand in Munich new 8")
+        self.apply("Apply 4 changes", "Imported 4 changes")
+        self.assertEqual(level(self.pot, "onHand", "lowStockThreshold") + level(new, warehouse=MUNICH), [35, 4, 8])
+        self.assertEqual(call("GetItem", sku=new)["item"]["name"], 'Jug; "large"')
+
+        command("DeductNow", orderId=self.tag, lines=lines((self.pot, 3)))
+        user.sees(f"{self.tag}.csv")
+        user.press("Undo", "main tbody tr:first-child")
+        self.preview("On hand in Hamburg 32 17", "threshold in Hamburg 4 0")
+        self.apply("Undo import", "2 stock levels restored")
+        self.assertEqual(level(self.pot, "onHand", "lowStockThreshold") + level(new, warehouse=MUNICH), [17, 0, 0])
+
+    def test_many_policies_are_edited_at_once(self) -> None:
+        user = self.user
+        user.visit(f"#/stocks?sku={self.tag}-", "Red teapot")
+        user.press("Edit policies")
+        user.fill(lowStockThreshold=5, reason="SEASON")
+        self.preview(f"{self.mug} Low-stock threshold in Hamburg 0 5")
+        self.apply("Save 2 policies", "2 policies were saved")
+
+        user.tick(f"[aria-label='Select {self.pot}']")
+        user.press("Edit 1 policy")
+        user.fill(safetyStock=20, reason="SEASON")
+        self.preview("leaves nothing for sale in 1 stock level")
+        self.apply("Save policy", "0 available")
+        parts = ("lowStockThreshold", "safetyStock")
+        self.assertEqual(level(self.pot, *parts) + level(self.mug, *parts), [5, 20, 5, 0])
+
+    def test_an_item_is_edited_and_units_are_marked(self) -> None:
+        user = self.user
+        user.visit(f"#/stock/{self.pot}", "Edit item")
+        user.press("Edit item")
+        user.fill(name="<b>Blue</b> teapot")
+        self.preview("Name Red teapot <b>Blue</b> teapot")
+        self.apply("Save item", "was saved")
+        user.sees("<b>Blue</b> teapot · Hamburg", "main h1")
+        self.assertEqual(call("GetItem", sku=self.pot)["item"]["barcode"], self.barcode)
+
+        user.press("Condition")
+        user.fill(units=3, reason="DAMAGE")
+        self.preview("Damaged 0 3", "Available 20 17")
+        self.apply("Mark 3 as damaged", "17 available")
+        self.assertEqual(level(self.pot, "onHand", "damaged"), [20, 3])
+
+    def test_a_warehouse_is_added_and_edited(self) -> None:
+        user, number = self.user, next(numbers)
+        user.visit("#/warehouses", "Munich")
+        user.press("Add warehouse")
+        user.fill(name=f"Store {number}", number=number)
+        self.preview(f"Name none Store {number}")
+        self.apply("Save warehouse", "was saved")
+        user.sees(f"Store {number}")
+        user.press("Edit", "main tbody tr:last-child")
+        user.tick("dialog [name=enabled]")
+        self.preview("Accepts orders yes no", "goes off sale")
+        self.apply("Save warehouse", "was saved")
+        saved = call("GetWarehouse", warehouse=number)["warehouse"]
+        self.assertEqual((saved["name"], saved["enabled"]), (f"Store {number}", False))
+
+    def test_a_cycle_count_is_opened_from_an_abc_class(self) -> None:
+        user = self.user
+        command("DeductNow", orderId=self.tag, lines=lines((self.pot, 1), (self.mug, 40)))
+        user.visit(f"#/reports/abc?sku={self.tag}-", "Class A 1 SKU 40 units sold")
+        user.press("Open cycle count")
+        user.fill(id=self.tag)
+        self.preview(f"{self.mug} to count")
+        self.apply("Open count of 1 SKU", "is open")
+        to_count = call("ListCountLines", countId=self.tag, which="TO_COUNT")["lines"]
+        self.assertEqual([line["sku"] for line in to_count], [self.mug])
+
+        user.press("Cancel count")
+        user.fill(reason="POSTPONED")
+        self.preview("Status open cancelled")
+        self.apply("Cancel count", "was cancelled")
+        self.assertEqual(call("GetCount", countId=self.tag)["count"]["state"], "CANCELLED")
+
+    def test_reorder_suggestions_are_applied(self) -> None:
+        user = self.user
+        command("DeductNow", orderId=self.tag, lines=lines((self.pot, 4), (self.mug, 9)))
+        user.visit(f"#/reports/reorder?sku={self.tag}-&buffer=threshold", "Red teapot")
+        user.press("Apply suggestions")
+        self.preview("Low-stock threshold in Hamburg 0")
+        previewed = self.page.run(
+            "[...document.querySelectorAll('dialog .changes tbody tr')].map((row) => "
+            "[row.querySelector('.name').textContent, Number(row.cells[2].textContent.replaceAll(',', ''))])"
+        )
+        self.apply("Save 2 policies", "You can undo this")
+        self.assertEqual(dict(previewed), {sku: level(sku, "lowStockThreshold")[0] for sku in (self.pot, self.mug)})
+        self.assertGreater(min(dict(previewed).values()), 0)
+        self.assertEqual(level(self.pot, "safetyStock"), [0])
+
+    def test_one_search_finds_skus_names_barcodes_orders_and_transfers(self) -> None:
+        user, order, truck = self.user, f"order-{self.tag}", f"truck-{self.tag}"
+        command("PutItem", sku=self.mug, name=f"Mug of {self.tag}x clay")
+        command("Reserve", orderId=order, lines=lines((self.pot, 1)))
+        command("ShipTransfer", transferId=truck, toWarehouse=MUNICH, lines=lines((self.pot, 1)))
+        user.visit("#/counts", "Counts")
+        searches = ((f"{self.tag}-p".lower(), self.pot), (f"clay {self.tag}x", self.mug), (self.barcode, self.pot))
+        for text, found in (*searches, (order, order), (truck, truck)):
+            user.type("#search input", text)
+            user.sees(f"Results for “{text}”")
+            links = self.page.run("[...document.querySelectorAll('main tbody a')].map((link) => link.textContent)")
+            self.assertEqual(links, [found])
+        for text, title in ((truck, f"Transfer {truck}"), (order, f"Order {order}"), (self.barcode, self.pot)):
+            user.type("#search input", text)
+            user.sees(f"Results for “{text}”")
+            self.page.press("Enter")
+            user.sees(title, "main h1")
+
+    def test_the_menu_leads_to_a_pending_approval(self) -> None:
+        user = self.user
+        command("ChangeSettings", largestAdjustment=10, largerAdjustmentsWait=True)
+        self.addCleanup(command, "ChangeSettings", largestAdjustment=0, largerAdjustmentsWait=False)
+        command("AdjustStock", "AWAITS_APPROVAL", sku=self.pot, change=30, reason="FOUND", actor="Tom")
+        user.visit("#/overview", "Pending approvals 1")
+        if self.screen["width"] < 600:
+            self.assertEqual(self.page.run("document.querySelector('#pages').checkVisibility()"), False)
+            user.press("Menu", "#top")
+        user.sees("Approvals 1 pending", "#pages")
+        self.check_accessibility()
+        user.press("Approvals", "#pages")
+        user.sees("Approvals", "main h1")
+        user.sees("Red teapot")
+        self.check_accessibility()
+        user.press("Approve", "main tbody")
+        user.fill(reason="CHECKED")
+        self.preview("On hand 20 50")
+        self.apply("Approve +30", "Approved +30")
+        self.assertEqual(level(self.pot), [50])
+        self.page.wait("document.querySelector('#pages .badge').hidden")
+
+
+class Phone(Desktop):
+    screen: ClassVar[dict[str, Any]] = {"width": 360, "height": 740, "dark": True}
+
+
+class Keyboard(Desktop):
+    has_pointer = False
+
+
+class Guards(Case):
+    """Invalid input, and changes that others make meanwhile."""
+
+    def check_accessibility(self) -> None:
+        """The tasks check these dialogs."""
+
+    def start_import(self, text: str | bytes) -> None:
+        self.page.run("document.querySelector('dialog')?.close()")
+        self.user.visit("#/import", "Choose a file")
+        self.user.choose_file("Choose a file", self.sheet(text))
+
+    def test_a_sheet_with_problems_changes_nothing(self) -> None:
+        rows = (
+            f"{self.pot},1,1",
+            f'{self.mug},"1,000",1',
+            "5.36E+05,1,1",
+            f"{self.pot},2,1",
+            "A,1,Rome",
+            "B,1,1,7",
+            ",3,1",
+        )
+        self.start_import("sku,on_hand,warehouse\n" + "\n".join(rows))
+        self.refused("The file has 6 problems")
+        for problem in (
+            "Row 3: On hand: “1,000” is ambiguous",
+            "Row 4: SKU: “5.36E+05” looks like a converted number",
+            f"Row 5: {self.pot} is also in row 2",
+            "Row 6: No warehouse is named “Rome”",
+            "Row 7: It has more cells than the header",
+            "Row 8: The SKU is missing",
+        ):
+            self.user.sees(problem, "dialog .told")
+        self.assertEqual(level(self.pot), [20])
+
+    def test_a_file_that_is_no_sheet_is_refused(self) -> None:
+        for content, problem in (
+            (b"sku,on_hand\nCAF\xc9,1\n", "not valid UTF-8"),
+            (b"PK\x03\x04", "is a workbook"),
+            (b'sku,on_hand\n"A,1\nB,2\n', "Row 2 has a misplaced or unclosed quote"),
+            (b"sku,on_hand\n", "has no rows"),
+            (b"sku,on_hand\n" + b"A,1\n" * 10001, "more than 10,000 rows"),
+        ):
+            self.start_import(content)
+            self.user.sees(problem)
+
+    def test_an_import_does_not_overwrite_a_sale_since_the_preview(self) -> None:
+        self.start_import(f"sku\ton_hand\n{self.pot}\t30\n{self.mug}\t60\n".encode("utf-16"))
+        self.preview("20 30")
+        command("DeductNow", orderId=self.tag, lines=lines((self.pot, 1)))
+        self.apply("Apply 2 changes", "1 change was not applied")
+        self.user.sees("The quantity changed after the preview")
+        self.assertEqual(level(self.pot) + level(self.mug), [19, 60])
+
+    def test_an_edited_export_skips_what_was_sold_since(self) -> None:
+        formula = f"{self.tag}-X "
+        command("SetStock", sku=formula, onHand=20)
+        path = self.sheet("")
+        exported = harness.holdfast("export", "stock", path, "--sku-prefix", f"{self.tag}-", endpoints=Shared.address)
+        self.assertEqual(exported.returncode, 0, exported.stderr)
+        command("DeductNow", orderId=self.tag, lines=lines((self.mug, 1)))
+        self.start_import(path.read_text().replace(",1,20,", ",1,25,"))
+        self.preview("1 row is skipped")
+        self.apply("Apply 2 changes", "Imported 2 changes")
+        self.assertEqual(level(self.pot) + level(formula) + level(self.mug), [25, 25, 49])
+
+    def test_a_sheet_with_a_time_keeps_the_sales_since(self) -> None:
+        moment = int(ledger_time()) + 2  # the field takes whole seconds
+        harness.wait_until(lambda: ledger_time() > moment + 0.01, "the sheet's time has passed")
+        command("DeductNow", orderId=self.tag, lines=lines((self.pot, 3)))
+        self.start_import(f"sku,on_hand\n{self.pot},30\n")
+        local = f"new Date({moment}000).toLocaleString('sv').replace(' ', 'T')"
+        self.page.wait(f"document.querySelector('dialog [name=asOf]').value = {local}")
+        self.preview("are added to these quantities")
+        self.apply("Apply 1 change", "Imported 1 change")
+        self.assertEqual(level(self.pot), [27])
+
+    def test_scans_survive_a_reload_and_a_later_sale_is_no_difference(self) -> None:
+        user = self.user
+        command("OpenCount", countId=self.tag, lines=[{"sku": self.pot}])
+        user.visit(f"#/count/{self.tag}", "Enter quantities")
+        user.scan(self.barcode)
+        user.type(f"[aria-label='Quantity of {self.pot}']", 19)
+        draft = f"localStorage[Object.keys(localStorage).find((key) => key.endsWith(' {self.tag}'))]"
+        scanned_ms = self.page.run(f"JSON.parse({draft})[0].at")
+        harness.wait_until(lambda: ledger_time() * 1000 > scanned_ms + 10, "the time of the scan has passed")
+        command("DeductNow", orderId=self.tag, lines=lines((self.pot, 5)))
+        self.page.run("void (window.isOld = true)")
+        self.page.call("Page.reload")
+        self.page.wait("!window.isOld && document.querySelector('main h1')")
+        user.keep_notices()
+        user.press("Submit 1 SKU")
+        self.preview("Red teapot 19")
+        self.apply("Submit 1 SKU", "Submitted")
+        user.press("Review and post")
+        self.preview("15 14 (\u22121)")
+        self.apply("Post 1 difference", "was posted")
+        self.assertEqual(level(self.pot), [14])
+
+    def test_a_scan_outside_of_the_scan_field_is_not_misread(self) -> None:
+        command("OpenCount", countId=self.tag, lines=[{"sku": self.pot}])
+        self.user.visit(f"#/count/{self.tag}", "Enter quantities")
+        for key in (*self.barcode, "Enter"):  # digits are shortcuts on other pages
+            self.page.press(key)
+        self.user.type(f"[aria-label='Quantity of {self.pot}']", self.barcode)
+        self.user.press("Submit 1 SKU")
+        self.refused("looks like a barcode")
+
+    def test_a_large_import_is_previewed_and_undone_whole(self) -> None:
+        skus = [f"{self.tag}-{number:04d}" for number in range(1100)]  # the ledger undoes 1,000 at a time
+        self.start_import("sku,qty\n" + "".join(f"{sku},7\n" for sku in skus))
+        self.preview("1,100 stock levels are new")
+        self.user.press("Show all 1,100 changes", "dialog")
+        self.user.sees(skus[-1], "dialog .preview")
+        self.apply("Apply 1,100 changes", "Imported 1,100 changes")
+        self.assertEqual(level(skus[0]) + level(skus[-1]), [7, 7])
+        self.user.sees(f"{self.tag}.csv")
+        self.user.press("Undo", "main tbody tr:first-child")
+        self.preview("Show all 1,100 changes")
+        self.apply("Undo import", "1,100 stock levels restored")
+        self.assertEqual(level(skus[0]) + level(skus[-1]), [0, 0])
+
+    def test_a_second_shelf_is_added(self) -> None:
+        command("OpenCount", countId=self.tag, lines=[{"sku": self.pot}])
+        command("SubmitCount", countId=self.tag, lines=lines((self.pot, 12)))
+        self.user.visit(f"#/count/{self.tag}", "Enter quantities")
+        self.user.scan(self.barcode, self.barcode)
+        self.user.press("Submit 1 SKU")
+        self.preview("Red teapot 12 2", "replaces the earlier quantity")
+        self.user.press("Back", "dialog")
+        self.user.tick("dialog [name=add]")
+        self.preview("Red teapot 12 14")
+        self.apply("Submit 1 SKU", "Submitted")
+        self.assertEqual(call("ListCountLines", countId=self.tag)["lines"][0]["counted"], 14)
+
+    def test_a_receipt_is_all_or_nothing(self) -> None:
+        user = self.user
+        command("ShipTransfer", transferId=self.tag, fromOutside=True, toWarehouse=HAMBURG, lines=lines((self.pot, 10)))
+        user.visit(f"#/transfer/{self.tag}", "Receive")
+        user.press("Receive")
+        user.fill(arrived0=11)
+        self.refused("only 10 in transit")
+        user.fill(arrived0=3, damaged0=4)
+        self.refused("4 damaged, but only 3 arrived")
+        user.fill(arrived0=10)
+        self.preview("20 30")
+        command("ReceiveTransfer", transferId=self.tag, lines=lines((self.pot, 1)))
+        user.press("Receive 10 units", "dialog")
+        user.sees("Refused", "dialog .told")
+        self.assertEqual(level(self.pot, "onHand", "damaged", "incoming"), [21, 0, 9])
+
+    def test_a_move_needs_available_units_and_another_warehouse(self) -> None:
+        command("Reserve", orderId=self.tag, lines=lines((self.pot, 15)))
+        self.user.visit(f"#/stock/{self.pot}", "Move")
+        self.user.press("Move")
+        self.user.type(f"[aria-label='Quantity of {self.pot}']", 6)
+        self.refused("only 5 available in Hamburg")
+        self.user.select("to", "Hamburg")
+        self.refused("The source and the destination are the same")
+
+    def test_cancelling_does_not_restock_what_shipped_after_the_preview(self) -> None:
+        command("Reserve", orderId=self.tag, lines=lines((self.pot, 5)))
+        self.user.visit(f"#/order/{self.tag}", "Cancel order")
+        self.user.press("Cancel order")
+        self.user.fill(reason="NOT_PAID")
+        self.preview("Held by this order")
+        command("Deduct", orderId=self.tag)
+        self.user.press("Cancel order", "dialog .preview")
+        self.user.sees("Refused", "dialog .told")
+        self.assertEqual(level(self.pot), [15])
+
+    def test_a_late_payment_confirms_a_released_order(self) -> None:
+        command("Reserve", orderId=self.tag, lines=lines((self.pot, 5)))
+        command("Release", orderId=self.tag)
+        self.user.visit(f"#/order/{self.tag}", "Confirm")
+        self.user.press("Confirm")
+        self.preview("reserved again if they are still available")
+        self.apply("Confirm order", "was confirmed")
+        self.assertEqual(level(self.pot, "reserved", "confirmed"), [5, 5])
+
+
+class Pages(Case):
+    def stock_shop(self) -> int:
+        """Fills a new warehouse with sales, a return, low stock, a count, a delivery and a paid order."""
+        warehouse = next(numbers)
+        for sku, on_hand in ((self.pot, 20), (self.mug, 50)):
+            command("SetStock", sku=sku, warehouse=warehouse, onHand=on_hand)
+        command("SetPolicy", sku=self.mug, warehouse=warehouse, lowStockThreshold=20)
+        command("DeductNow", orderId=self.tag, lines=lines((self.pot, 20), (self.mug, 36), warehouse=warehouse))
+        command("ReturnOrder", orderId=self.tag, lines=lines((self.mug, 6), warehouse=warehouse))
+        command("Reserve", orderId=f"{self.tag}-paid", confirm=True, lines=lines((self.mug, 2), warehouse=warehouse))
+        command("OpenCount", countId=self.tag, warehouse=warehouse)
+        command("SubmitCount", countId=self.tag, lines=lines((self.pot, 0), (self.mug, 17)))
+        command("PostCount", countId=self.tag)
+        delivery = {"fromOutside": True, "toWarehouse": warehouse, "expectedAt": "2020-01-01T00:00:00Z"}
+        command("ShipTransfer", transferId=f"{self.tag}-PO", lines=lines((self.pot, 40)), **delivery)
+        return warehouse
+
+    def exported(self) -> list[str]:
+        self.page.run(
+            """window.saved = undefined;
+            URL.createObjectURL = (blob) => (blob.text().then((text) => (window.saved = text)), 'javascript:');
+            void (HTMLAnchorElement.prototype.click = function () { this.download || HTMLElement.prototype.click.call(this) })"""
+        )
+        self.user.press("Export CSV")
+        return list(self.page.wait("window.saved").splitlines())
+
+    def test_the_overview_shows_what_needs_attention(self) -> None:
+        warehouse = self.stock_shop()
+        self.user.visit(f"#/overview?warehouse={warehouse}", "Net units sold 50 6 returned")
+        for text in (
+            "Low stock 1 of 2 stock levels Sold out 1",
+            "Open deliveries 1 1 overdue Orders to ship 1",
+            "56 sold 6 returned Whole period",
+            f"{self.mug} 30 {self.pot} Red teapot 20",
+            "15 left",
+            f"{self.tag}-PO",
+            f"{self.tag}-paid",
+            "Node 1 leader",
+        ):
+            self.user.sees(text)
+        command("ReturnOrder", orderId=self.tag, lines=lines((self.pot, 1), warehouse=warehouse))
+        self.user.sees("Net units sold 49", timeout=300)  # the slower the node, the longer the page rests
+        self.user.press("Low stock", "main .tiles")
+        self.page.wait(f"location.hash === '#/stocks?show=low&warehouse={warehouse}'")
+
+    def test_reports_show_and_export_the_numbers_of_the_node(self) -> None:
+        where = f"warehouse={self.stock_shop()}"
+        self.user.visit(f"#/reports/best-sellers?{where}", "Net units sold 50")
+        rows = [f"{self.mug},,30,36,6,15", f"{self.pot},Red teapot,20,20,0,0"]
+        self.assertEqual(self.exported(), ["sku,name,net_sold,sold,returned,available", *rows])
+        self.user.press("Accuracy", "main .tabs")
+        self.user.sees("Accuracy 50.0% 1 of 2 lines matched Units missing 3")
+        self.assertNotIn("retained history", self.page.text("main"))
+        self.user.select("days", "Choose dates…", "main")
+        self.page.wait("location.hash.includes('until=') && !document.querySelector('main .busy')")
+        self.user.sees("Accuracy 50.0%")
+        self.user.select("days", "Last 365 days", "main")
+        self.user.sees("This period reaches beyond the retained history")
+        self.user.visit(
+            f"#/reports/best-sellers?{where}&days=custom&since=2021-03-01&until=2021-03-31", "Net units sold 0"
+        )
+
+    def test_a_list_is_sorted_and_filtered_across_its_pages(self) -> None:
+        skus = [f"{self.tag}-{number:03d}" for number in range(250)]
+        commands = [{"setStock": {"sku": sku, "onHand": 1000 + i}} for i, sku in enumerate(skus)]
+        call("Execute", commands=commands, atomic=True, requestId=self.tag)
+        self.user.visit(f"#/stocks?sku={self.tag}-", "Next page")
+        self.user.press("On hand", "main thead")
+        self.page.wait(f"{self.column(1)}.startsWith('{self.pot},{self.mug},{skus[0]},')")
+        self.user.press("On hand", "main thead")
+        self.page.wait(f"{self.column(1)}.startsWith('{skus[249]},{skus[248]},')")
+        self.assertEqual([row.split(",")[0] for row in self.exported()[1:]], [*reversed(skus), self.mug, self.pot])
+        self.user.press("Show more (52 left)")
+        self.user.sees("Red teapot")
+
+        self.user.visit("#/changes", "Next page")
+        self.user.type("main .finder", f"teapot {self.tag}-")
+        self.page.wait(f"{self.column(1)} === '{self.pot} Red teapot'")
+
+    def test_every_page_is_accessible_in_both_widths_and_colours(self) -> None:
+        where = f"warehouse={self.stock_shop()}"
+        pages = {
+            f"overview?{where}": "15 left",
+            f"stocks?{where}": "Red teapot",
+            f"stock/{self.mug}?{where}": "return",
+            f"orders?sku={self.mug}": "confirmed",
+            f"order/{self.tag}": "deduct",
+            f"transfers?sku={self.pot}": "overdue",
+            f"transfer/{self.tag}-PO": "Red teapot",
+            "counts": "posted",
+            f"count/{self.tag}": "Red teapot",
+            f"changes?{where}": "Red teapot",
+            f"search?q={self.tag}": "Red teapot",
+            "import": "from this browser.",
+            "warehouses": "Munich",
+            "nodes": "Commit index",
+            "settings": "default ttl",
+        } | {
+            f"reports/{name}?{where}": "All rows"
+            for name in ("best-sellers", "turnover", "abc", "reorder", "accuracy", "rates")
+        }
+        self.addCleanup(self.page.resize, **self.screen)
+        for address, text in pages.items():
+            self.user.visit(f"#/{address}", text)
+            for width, colours in ((360, "dark"), (1280, "light")):
+                with self.subTest(address, width=width):
+                    self.page.resize(width, 800)
+                    self.page.set_colours(colours)
+                    self.page.wait(f"matchMedia('(width: {width}px) and (prefers-color-scheme: {colours})').matches")
+                    self.assertEqual(self.user.problems(), [])
+
+
+if __name__ == "__main__":
+    harness.main()

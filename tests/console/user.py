@@ -1,0 +1,180 @@
+"""A user of the console, who has either a pointer or only a keyboard. Tests name controls by their visible text."""
+
+import functools
+import json
+import pathlib
+import sys
+from typing import Any
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "interop"))
+
+import browser
+
+import tools
+
+AXE = "axe-core@4.10.3"
+MAX_TAB_STOPS = 300
+MAX_CHECKS = 5
+# Returns the problems, and whether the page changed during the check.
+CHECK = """(async () => {
+  const scope = document.querySelector('dialog[open]') ?? document.documentElement;
+  let hasChanged = false;
+  const observer = new MutationObserver(() => (hasChanged = true));
+  observer.observe(document.body, {subtree: true, childList: true});
+  const found = await axe.run(scope, {resultTypes: ['violations'], preload: false}).then(
+    ({violations}) => violations
+      .filter(({impact}) => impact === 'serious' || impact === 'critical')
+      .flatMap(({id, nodes}) => nodes.map(({html}) => `${id}: ${html}`)),
+    (error) => [String(error)],
+  );
+  observer.disconnect();
+  return [scope.scrollWidth > scope.clientWidth ? [...found, 'it scrolls sideways'] : found, hasChanged];
+})()"""
+COMMANDS = (
+    "Execute SetStock AdjustStock MarkStock SetPolicy PutItem PutWarehouse ApproveAdjustment RejectAdjustment "
+    "Transfer ShipTransfer ReceiveTransfer CancelTransfer OpenCount SubmitCount PostCount CancelCount UndoImport "
+    "Confirm Extend Deduct Release Cancel ReturnOrder"
+)
+
+
+@functools.cache
+def axe_source() -> str:
+    return (tools.npm_with(AXE) / "axe-core" / "axe.min.js").read_text()
+
+
+class User:
+    def __init__(self, page: browser.Page, has_pointer: bool) -> None:
+        self.page = page
+        self.has_pointer = has_pointer
+        self.sent: list[dict[str, Any]] = []
+
+    def lose_first_replies(self) -> None:
+        """From now on the node executes each command, but its reply arrives only when the console retries."""
+
+        def on_reply(params: dict[str, Any]) -> None:
+            request = json.loads(params["request"]["postData"])
+            self.sent.append(request)
+            if request.get("resent"):
+                self.page.send("Fetch.continueRequest", requestId=params["requestId"])
+            else:
+                self.page.send("Fetch.failRequest", requestId=params["requestId"], errorReason="ConnectionReset")
+
+        patterns = [{"urlPattern": f"*.Ledger/{name}", "requestStage": "Response"} for name in COMMANDS.split()]
+        self.page.on["Fetch.requestPaused"] = on_reply
+        self.page.call("Fetch.enable", patterns=patterns)
+
+    def visit(self, address: str, text: str) -> None:
+        """Opens a page anew, and waits until it shows this text."""
+        self.page.run(
+            f"""document.querySelector('main h1').dataset.left = true;
+            history.replaceState(null, '', '#/left');
+            void (location.hash = {json.dumps(address)})"""
+        )
+        self.page.wait("document.querySelector('main h1:not([data-left])')")
+        self.sees(text)
+
+    def sees(self, text: str, selector: str = "main", timeout: int = 60) -> None:
+        """Waits for a text. Line breaks and cell borders count as spaces."""
+        shown = f"{browser.find(selector)}.innerText.replace(/\\s+/g, ' ')"
+        self.page.wait(f"{shown}.includes({json.dumps(text)})", timeout)
+
+    def keep_notices(self) -> None:
+        """Moves each notification out of the way, and keeps its text in `window.notices`: it would expire by itself."""
+        self.page.run(
+            """window.notices = [];
+            new MutationObserver(() => [...document.querySelector('#notices').children].forEach((notice) => {
+              window.notices.push(notice.textContent);
+              notice.remove();
+            })).observe(document.querySelector('#notices'), {childList: true})"""
+        )
+
+    def _tab_to(self, target: str) -> None:
+        """Presses Tab or Shift+Tab until the element that this expression finds has the focus."""
+        direction = f"""(() => {{
+          const target = {target};
+          const position = document.activeElement.compareDocumentPosition(target);
+          return position === 0 ? 'here' : position & Node.DOCUMENT_POSITION_FOLLOWING ? 'ahead' : 'behind';
+        }})()"""
+        for _ in range(MAX_TAB_STOPS):
+            where = self.page.wait(direction)
+            if where == "here":
+                return
+            self.page.press("Tab", browser.SHIFT if where == "behind" else 0)
+        raise AssertionError(f"the keyboard does not reach {target}")
+
+    def activate(self, selector: str, text: str = "", key: str = "Enter") -> None:
+        if self.has_pointer:
+            self.page.click(selector, text)
+        else:
+            self._tab_to(browser.find(selector, text))
+            self.page.press(key)
+
+    def press(self, text: str, within: str = "main") -> None:
+        """Activates the button or link that has this text."""
+        self.activate(f"{within} :is(button, a)", text)
+
+    def tick(self, selector: str) -> None:
+        self.activate(selector, key=" ")
+
+    def _focus(self, selector: str) -> None:
+        if self.has_pointer:
+            self.page.click(selector)
+        else:
+            self._tab_to(browser.find(selector))
+
+    def type(self, selector: str, text: object) -> None:
+        self._focus(selector)
+        self.page.run("document.activeElement.select()")
+        self.page.write(str(text))
+
+    def fill(self, **fields: object) -> None:
+        for name, value in fields.items():
+            self.type(f"dialog [name={name}]", value)
+
+    def scan(self, *codes: str) -> None:
+        """Types each code and Enter without a pause, as a barcode scanner does."""
+        self._focus("[name=scan]")
+        for code in codes:
+            self.page.write(code)
+            self.page.press("Enter")
+
+    def select(self, name: str, text: str, within: str = "dialog") -> None:
+        """Chooses an option with the arrow keys: a headless browser has no popup to click in."""
+        target = browser.find(f"{within} select[name={name}]")
+        if self.has_pointer:
+            self.page.wait(f"({target}.focus(), true)")
+        else:
+            self._tab_to(target)
+        options, chosen = self.page.run(f"[[...{target}.options].map(({{text}}) => text), {target}.selectedIndex]")
+        steps = options.index(text) - chosen
+        for _ in range(abs(steps)):
+            self.page.press("ArrowDown" if steps > 0 else "ArrowUp")
+
+    def choose(self, text: str, within: str = "dialog") -> None:
+        """Chooses a radio button."""
+        label = browser.find(f"{within} .choice label", text)
+        if self.has_pointer:
+            self.page.click(f"{within} .choice label", text)
+            return
+        self._tab_to(f"{label}.parentNode.querySelector(':checked')")
+        for _ in range(self.page.run(f"{label}.parentNode.elements.length")):
+            if not self.page.run(f"{label}.control.checked"):
+                self.page.press("ArrowDown")
+
+    def choose_file(self, button: str, path: pathlib.Path) -> None:
+        opened: list[dict[str, Any]] = []
+        self.page.on["Page.fileChooserOpened"] = opened.append
+        self.page.call("Page.setInterceptFileChooserDialog", enabled=True)
+        self.press(button)
+        self.page.wait_for(lambda: opened, "the file chooser opens")
+        self.page.call("DOM.setFileInputFiles", files=[str(path)], backendNodeId=opened[0]["backendNodeId"])
+
+    def problems(self) -> list[str]:
+        """The serious findings of axe-core in the open dialog or else the page, and whether either is too wide."""
+        if not self.page.run("'axe' in window"):
+            self.page.run(axe_source() + "; undefined")
+        for _ in range(MAX_CHECKS):
+            found, has_changed = self.page.run(CHECK)
+            if not (found and has_changed):  # axe-core misjudges elements that a live update removes while it runs
+                break
+        return list(found)

@@ -1,0 +1,171 @@
+#!/usr/bin/python3
+"""`holdfast report`, and the metric that counts stock levels. tests/reports checks the figures themselves."""
+
+import csv
+import io
+import json
+import re
+import urllib.request
+
+import harness  # first: it finds grpcio and the stubs
+from command import REFUSED, USAGE, ClusterCase
+from harness import WORK, seconds, wait_until
+
+
+class Reports(ClusterCase):
+    def batch(self, *lines):
+        self.holdfast("batch", "-", input="".join(f"{line}\n" for line in lines))
+
+    def shop(self, prefix):
+        """Three SKUs that sold 80, 15 and 5 units, net. Returns the option that selects them."""
+        self.batch(*(f"stock set {prefix}{name} 100" for name in "abc"))
+        self.batch(f"item put {prefix}a --name =Apple", f"order sell {prefix} {prefix}a=90 {prefix}b=15 {prefix}c=5")
+        self.holdfast("order", "return", prefix, f"{prefix}a=10")
+        return "--sku-prefix", prefix
+
+    def rows(self, report, *arguments):
+        return self.json_lines("report", report, *arguments)
+
+    def policy(self, sku):
+        stock = self.json_line("stock", "get", sku)["stock"]
+        return stock["safety_stock"], stock["low_stock_threshold"]
+
+    def test_table_csv_json_and_api_agree(self):
+        mine = self.shop("same-")
+        rows = self.rows("best-sellers", *mine)
+        self.assertEqual(
+            rows[0], {"sku": "same-a", "sold": 90, "returned": 10, "net_sold": 80, "available": 20, "name": "=Apple"}
+        )
+        self.assertEqual([row["net_sold"] for row in rows], [80, 15, 5])
+        url = f"http://{self.cluster.leader().client_address}/holdfast.v1.Ledger/GetReport?kind=REPORT_KIND_BEST_SELLERS&skuPrefix=same-"
+        with urllib.request.urlopen(url, timeout=seconds(10)) as reply:
+            self.assertEqual([row["netSold"] for row in json.load(reply)["rows"]], [80, 15, 5])
+        sheet = list(csv.DictReader(io.StringIO(self.holdfast("report", "best-sellers", "-", *mine).stdout)))
+        self.assertEqual([(row["net_sold"], row["name"]) for row in sheet], [("80", "'=Apple"), ("15", ""), ("5", "")])
+        table = self.holdfast("report", "best-sellers", "--limit", "1", *mine).stdout
+        self.assertRegex(table, r"same-a +90 +10 +80 +20 +=Apple\n\(total\) +110 +10 +100 +200\n")
+        self.assertIn("Showing 1 of 3 rows", table)
+        self.assertEqual([row["net_sold"] for row in self.rows("best-sellers", "--totals", *mine)], [100])
+        slowest = self.rows("turnover", "--ascending", *mine)[0]
+        self.assertEqual((slowest["sku"], slowest["days_of_cover"]), ("same-c", 19))
+
+    def test_an_export_follows_all_pages(self):
+        path = WORK.new("reports") / "many.csv"
+        skus = [f"many-{number:04}" for number in range(5001)]
+        self.holdfast("import", "-", input="sku,on_hand\n" + "".join(f"{sku},1\n" for sku in skus))
+        self.holdfast("report", "abc", path, "--sku-prefix", "many-")
+        self.assertEqual([row["sku"] for row in csv.DictReader(io.StringIO(path.read_text("utf-8-sig")))], skus)
+
+    def test_a_cycle_count_of_a_class_and_its_accuracy(self):
+        mine = self.shop("abc-")
+        self.assertEqual([row["abc_class"] for row in self.rows("abc", *mine)], ["A", "B", "C"])
+        opening = ("report", "abc", "--class", "B", "--open-count")
+        self.assertIn("--warehouse", self.holdfast(*opening, "week", *mine, status=USAGE).stderr)
+        self.assertIn(
+            "no count was opened", self.holdfast(*opening, "week", "--warehouse", "9", *mine, status=REFUSED).stderr
+        )
+        self.holdfast(*opening, "week", "--warehouse", "1", *mine)
+        missing = self.holdfast("count", "show", "week", "--to-count").stdout
+        self.assertEqual(re.findall(r"abc-\w", missing), ["abc-b"])
+        self.holdfast("count", "submit", "week", "abc-b=83")
+        self.holdfast("count", "post", "week")
+        self.assertEqual(
+            self.rows("accuracy", *mine),
+            [
+                {
+                    "count_id": "week",
+                    "warehouse": 1,
+                    "lines": 1,
+                    "exact_lines": 0,
+                    "accuracy": 0,
+                    "units_over": 0,
+                    "units_short": 2,
+                }
+            ],
+        )
+
+    def test_reorder_applies_its_suggestions_and_they_can_be_undone(self):
+        mine = self.shop("order-")
+        self.holdfast("order", "sell", "more", "order-a=19")
+        first = self.rows("reorder", *mine)[0]  # 99 units a week, with a deviation of 9.95
+        self.assertEqual(
+            [first[name] for name in ("suggested_safety_stock", "suggested_low_stock_threshold", "order_quantity")],
+            [16, 99, 213],
+        )
+        self.assertIn(
+            "1 stock level with nothing available",
+            self.holdfast("report", "reorder", "--apply", *mine, status=REFUSED).stderr,
+        )
+        self.assertEqual(self.policy("order-b"), (0, 0))
+        notes = self.holdfast("report", "reorder", "--apply", "--force", *mine).stderr
+        self.assertEqual((self.policy("order-a"), self.policy("order-b")), ((16, 99), (6, 15)))
+        self.assertIn("already as suggested", self.holdfast("report", "reorder", "--apply", *mine).stderr)
+        self.holdfast("undo", re.search(r"holdfast undo (\S+)", notes)[1])
+        self.assertEqual(self.policy("order-a"), (0, 0))
+        self.holdfast("report", "reorder", "--apply", "--keep-safety-stock", *mine)
+        self.assertEqual(self.policy("order-a"), (0, 115))
+        self.assertIn("percentage", self.holdfast("report", "reorder", "--service-level", "0.95", status=USAGE).stderr)
+
+    def test_expired_holds(self):
+        mine = self.shop("rate-")
+        self.batch("order reserve lapses rate-c=3 --ttl 1s", "order reserve leaves rate-c=1")
+        self.holdfast("order", "release", "leaves")
+        [row] = wait_until(lambda: self.rows("rates", *mine), "the hold does not expire", 30)
+        self.assertEqual((row["sku"], row["expired_units"], row["expiry_rate"]), ("rate-c", 3, 0.75))
+
+    def test_value(self):
+        mine = self.shop("value-")
+        costs = WORK.new("costs") / "costs.csv"
+        costs.write_text("SKU;Cost\nvalue-a;0,10\nvalue-b;1234.5678\nvalue-c;\nother;1\n")
+        run = self.holdfast("report", "value", "-", "--costs", costs, *mine)
+        self.assertEqual(
+            run.stdout.splitlines()[1:],
+            ["value-a,1,20,0.10,2.00", "value-b,1,85,1234.5678,104938.263", "value-c,1,95,,"],
+        )
+        self.assertIn("no cost for 1 stock level", run.stderr)
+        self.assertEqual(
+            [row["value"] for row in self.rows("value", "--costs", costs, "--totals", *mine)], [104940.263]
+        )
+        self.assertEqual(
+            [row["value"] for row in self.rows("value", "--costs", costs, "--totals", "--at", "1d", *mine)], [0]
+        )
+        for cost in ("1,234", "-1", "$5", "1.2.3", "2\nvalue-a;3"):
+            with self.subTest(cost):
+                costs.write_text(f"sku;unit_cost\nvalue-a;{cost}\n")
+                run = self.holdfast("report", "value", "--costs", costs, status=USAGE)
+                self.assertRegex(run.stderr, r"costs.csv: line \d")
+                self.assertEqual(run.stdout, "")
+
+
+class Metric(harness.TestCase):
+    def test_stock_levels_are_counted_by_state(self):
+        cluster = self.open_cluster(1)
+        steps = [
+            "set a 9",
+            "set b 9",
+            "set c 9",
+            "set d 2",
+            "set e 0",
+            "set f 0",
+            "set g 0",
+            "policy d --low-stock 2",
+            "retire g",
+        ]
+        run = harness.holdfast(
+            "batch", "-", input="".join(f"stock {step}\n" for step in steps), endpoints=cluster.endpoints
+        )
+        self.assertEqual(run.returncode, 0, run.stderr)
+
+        def counts():
+            with urllib.request.urlopen(
+                f"http://{cluster.nodes[0].client_address}/metrics", timeout=seconds(10)
+            ) as reply:
+                return dict(re.findall(r'holdfast_stock_levels\{state="(\w+)"\} (\d+)', reply.read().decode()))
+
+        self.assertEqual(
+            wait_until(counts, "the stock levels are not counted", 30), {"in_stock": "3", "low": "1", "sold_out": "2"}
+        )
+
+
+if __name__ == "__main__":
+    harness.main()

@@ -1,0 +1,63 @@
+#!/usr/bin/python3
+"""The checkout of bench/peers/run in its short form, with real nodes, the Go client, Redis and PostgreSQL."""
+
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+
+import harness  # first: it finds grpcio and the stubs
+from harness import SOURCES, WORK
+
+sys.path.insert(0, str(SOURCES / "tests" / "interop"))
+import tools
+
+PEERS = SOURCES / "bench" / "peers"
+
+
+def build_go_load() -> pathlib.Path:
+    program: pathlib.Path = WORK.new("go") / "go_load"
+    tools.go_modules(SOURCES / "client" / "go")
+    environment = {**os.environ, **tools.GO_ENVIRONMENT, "GOFLAGS": "-buildvcs=false -ldflags=-w", "GOPROXY": "off"}
+    subprocess.run(["go", "build", "-o", program, "."], cwd=PEERS / "go_load", env=environment, check=True)
+    return program
+
+
+def path_with_redis() -> str:
+    """Debian's redis-server is this link and a system service; redis-tools has the program itself."""
+    directory = WORK.new("bin")
+    (directory / "redis-server").symlink_to(shutil.which("redis-check-rdb") or "redis-tools-is-missing")
+    return f"{os.environ['PATH']}:{directory}"
+
+
+class Checkout(harness.TestCase):
+    def test_every_peer_in_the_steady_state(self) -> None:
+        command = [sys.executable, str(PEERS / "run"), "--build", str(harness.BUILD), "--go-load", str(build_go_load())]
+        command += [
+            "--only",
+            "holdfast,redis,postgresql",
+            "--loads",
+            "steady",
+            "--rounds",
+            "1",
+            "--seconds",
+            "1",
+            "--clients",
+            "2",
+        ]
+        command += ["--ttl", "1", "--retention", "2"]
+        run = subprocess.run(
+            command, env={**os.environ, "PATH": path_with_redis()}, capture_output=True, text=True, check=False
+        )
+        self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
+        medians = run.stdout.split("\ncheckout, 10,000 SKUs, purging\n")[1]
+        rows = re.findall(r"^  (\S.*?) +[\d,]+ to [\d,]+ +([\d,]+) +[\d.]+ +[\d.]+ +([\d,]+)", medians, re.MULTILINE)
+        self.assertEqual(
+            [name for name, _, _ in rows], ["Holdfast", "Holdfast, C library", "Redis", "PostgreSQL"], run.stdout
+        )
+
+
+if __name__ == "__main__":
+    harness.main()

@@ -1,0 +1,125 @@
+#!/usr/bin/python3
+"""A remote standby behind a slow link, and the manual's procedures for failing over to it."""
+
+import re
+import statistics
+import struct
+import time
+
+import harness  # first: it finds grpcio and the stubs
+
+# isort: split
+
+from harness import WORK, wait_until
+from recovery import GAP, DelayLine, RecoveryCase, Shop, unix_time
+
+from cluster import Cluster, Node
+
+DELAY = 0.08
+
+
+def recorded_time(standby: Node) -> float:
+    """The time in the standby's note, whose content ends with that time and an index."""
+    note = standby.data / "contact"
+    return struct.unpack("<qQ", note.read_bytes()[-16:])[0] / 1000 if note.exists() else 0
+
+
+class SecondSite(RecoveryCase):
+    def add_standby(self, cluster: Cluster) -> tuple[Node, DelayLine]:
+        standby = Node(cluster, 4, cluster.directory)
+        cluster.others.append(standby)
+        link = DelayLine(standby.peer_address, DELAY)
+        self.addCleanup(link.close)
+        standby.told = ["--join", cluster.endpoints, "--peer-address", standby.peer_address]
+        standby.told += ["--advertise-peer", link.address, "--remote", "on"]
+        standby.start()
+        wait_until(lambda: standby.log_events("waiting"), "the empty node does not wait", 30)
+        addresses = {"10.1.0.1:7071": link.address, "10.1.0.1:7070": standby.client_address}
+        self.manual("Setting up a remote standby", 0, addresses, endpoints=cluster.endpoints)
+        return standby, link
+
+    def fail_over(self, standby: Node) -> tuple[Cluster, float]:
+        """Returns the new cluster, and the time that the failover reported."""
+        new = self.new_cluster(1, flags=("--remote", "on"))
+        (node,) = new.nodes
+        node.id, node.peer_address = standby.id, standby.peer_address
+        paths = {"/var/lib/holdfast": standby.data, "/var/lib/holdfast-new": node.data}
+        report = self.manual("Recovering from quorum loss", 0, paths, status=1).stdout
+        self.assertFalse(node.data.exists())
+        heard = re.search(r"last heard from the leader at (\S+), .*--confirm-data-loss (\w+)", report, re.DOTALL)
+        assert heard is not None, report
+        self.manual("Recovering from quorum loss", 1, {**paths, "3f2a9c0d11aa22bb": heard[2]})
+        node.told = ["--peer-address", node.peer_address]
+        new.start()
+        self.manual("Recovering from quorum loss", 2, {"10.0.0.1:7070": node.client_address})
+        return new, unix_time(heard[1])
+
+    def test_the_failover_keeps_what_it_reports(self) -> None:
+        cluster = self.open_cluster(3)
+        shop = Shop(cluster)
+        self.addCleanup(shop.stop)
+        alone = [sale.latency for sale in shop.wait_more(100)]
+        standby, link = self.add_standby(cluster)
+        wait_until(lambda: recorded_time(standby), "the standby records no contact", 60)
+        carried = link.bytes
+        sales = shop.wait_more(100)
+        linked = [sale.latency for sale in sales]
+        print(f"median write: {statistics.median(alone):.4f} s, with the standby {statistics.median(linked):.4f} s")
+        self.assertLess(min(linked), DELAY)  # impossible if writes waited for the standby
+        wait_until(lambda: recorded_time(standby) > sales[-1].acknowledged, "the standby stays behind", 60)
+        self.assertGreater(link.bytes, carried)
+
+        link.is_cut = True
+        cut = time.time()
+        shop.wait_more(10)  # these may have been on their way
+        unsent = shop.wait_more(20)  # and a lost link stops no write
+        for node in cluster.nodes:
+            node.kill()
+        shop.stop()
+        standby.kill()
+
+        new, reported = self.fail_over(standby)
+        print(f"the failover reports {cut - reported:.3f} s before the link was cut")
+        self.assertTrue(sales[-1].acknowledged < reported < cut, (sales[-1], reported, cut))
+        self.assertEqual(self.missing_orders(new, [sale for sale in shop.sales if sale.acknowledged < reported]), [])
+        self.assertEqual(len(self.missing_orders(new, unsent)), len(unsent))
+        status = new.leader().status(5)
+        self.assertGreater(status.applied_index, GAP)
+        self.assertFalse(status.remote)
+        self.holdfast(new, "backup", WORK.new("backups") / "copy")
+
+    def test_its_role_and_a_planned_switchover(self) -> None:
+        cluster = self.open_cluster(2)
+        standby, _ = self.add_standby(cluster)
+        wait_until(lambda: recorded_time(standby), "the standby records no contact", 60)
+        both = f"{standby.client_address},{cluster.endpoints}"
+        status = self.expect(harness.holdfast("cluster", "status", "--timeout", "30s", endpoints=both))
+        self.assertIn("REMOTE STANDBY", status.stdout)
+        self.assertIn("Add a node and promote it", status.stderr)  # rather than this standby
+        backups = WORK.new("backups")
+        taken = self.expect(harness.holdfast("backup", backups / "any", "-o", "json", endpoints=both))
+        self.assertRegex(taken.stdout, '"node_id":[12],')
+        named = self.expect(harness.holdfast("backup", backups / "named", "--node", 4, endpoints=both), 3)
+        self.assertIn("remote standby", named.stderr)
+        self.assertIn(
+            "remote standby", self.expect(harness.holdfast("cluster", "promote", 4, endpoints=both), 1).stderr
+        )
+
+        self.holdfast(cluster, "stock", "set", "MUG", 7)
+        self.manual("Switching sites without loss", 0, {}, endpoints=cluster.endpoints)
+        frozen = time.time()
+        wait_until(lambda: recorded_time(standby) > frozen, "the standby stays behind", 60)
+        self.assertEqual(standby.terminate(), 0)
+        new, reported = self.fail_over(standby)
+        self.assertGreater(reported, frozen)
+        self.manual("Switching sites without loss", 1, {"10.1.0.1:7070": new.endpoints})
+        self.holdfast(new, "order", "sell", "order-1", "MUG=7")
+        # The old site still runs, and stays fenced across a restart.
+        for node in cluster.nodes:
+            node.kill()
+        cluster.start()
+        self.assertIn("read-only", self.holdfast(cluster, "order", "sell", "order-2", "MUG=7", status=1).stderr)
+
+
+if __name__ == "__main__":
+    harness.main()

@@ -1,0 +1,163 @@
+#!/usr/bin/python3
+"""Installs the Helm chart on a real Kubernetes control plane, in a private network. Needs root and micromamba.
+
+There is no kubelet: the machines are only objects, and pods are admitted and scheduled but never start.
+"""
+
+import json
+import os
+import secrets
+import subprocess
+
+import chart  # first: it finds the other modules
+import containers
+import harness
+from harness import SOURCES, WORK, wait_until
+from test_helm import EVERYTHING
+
+import tools
+
+# Most machines are in one zone, so spreading over machines alone would not reach all zones.
+ZONES = "aaaaaabc"
+CONTROLLERS = (
+    "statefulset,deployment,replicaset,job,serviceaccount,persistentvolume-binder,pvc-protection,garbagecollector"
+)
+
+
+def programs():
+    server = tools.conda_program("kube-apiserver", package="kubernetes-server").parent
+    found = {name: server / name for name in ("kube-apiserver", "kube-controller-manager", "kube-scheduler")}
+    kubectl = tools.conda_program("kubectl", package="kubernetes-client")
+    return found | {"etcd": tools.conda_program("etcd"), "kubectl": kubectl, "helm": chart.helm()}
+
+
+class ControlPlane(harness.TestCase):
+    def setUp(self):
+        self.programs = programs()
+        self.directory = WORK.new("kubernetes")
+        token = secrets.token_hex()
+        (self.directory / "tokens").write_text(f"{token},admin,admin,system:masters\n")
+        subprocess.run(["openssl", "genrsa", "-out", self.directory / "accounts.key"], check=True)
+        server = {"server": "https://127.0.0.1:6443", "certificate-authority": "certs/apiserver.crt"}
+        config = {
+            "apiVersion": "v1",
+            "kind": "Config",
+            "clusters": [{"name": "test", "cluster": server}],
+            "users": [{"name": "admin", "user": {"token": token}}],
+            "contexts": [{"name": "test", "context": {"cluster": "test", "user": "admin", "namespace": "shop"}}],
+            "current-context": "test",
+        }
+        (self.directory / "config").write_text(json.dumps(config))
+        (self.directory / "config").chmod(0o600)
+        self.environment = {"HOME": self.directory, "KUBECONFIG": self.directory / "config", "PATH": os.defpath}
+
+        self.start("etcd")
+        self.start(
+            "kube-apiserver",
+            "--etcd-servers=http://127.0.0.1:2379",
+            "--bind-address=127.0.0.1",
+            f"--advertise-address={containers.SUBNET}.1",
+            "--cert-dir=certs",
+            "--token-auth-file=tokens",
+            "--service-account-issuer=https://kubernetes.default.svc",
+            "--service-account-key-file=accounts.key",
+            "--service-account-signing-key-file=accounts.key",
+            "--service-cluster-ip-range=10.96.0.0/24",
+            "--disable-admission-plugins=TaintNodesByCondition",
+        )
+        wait_until(lambda: self.attempt("kubectl", "get", "--raw=/readyz").returncode == 0, "the API server", 120, 2)
+        common = ("--kubeconfig=config", "--leader-elect=false", "--secure-port=0")
+        self.start("kube-controller-manager", *common, f"--controllers={CONTROLLERS}")
+        self.start("kube-scheduler", *common)
+
+        labels = {"pod-security.kubernetes.io/enforce": "restricted"}
+        objects = [{"kind": "Namespace", "metadata": {"name": "shop", "labels": labels}}]
+        for number, zone in enumerate(ZONES):
+            name = f"machine-{number}"
+            metadata = {"name": name, "labels": {"topology.kubernetes.io/zone": zone, "kubernetes.io/hostname": name}}
+            capacity = {"cpu": "8", "memory": "32Gi", "pods": "20"}
+            objects.append({"kind": "Node", "metadata": metadata, "status": {"capacity": capacity}})
+            volume = {"capacity": {"storage": "20Gi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": "/none"}}
+            objects.append({"kind": "PersistentVolume", "metadata": {"name": f"volume-{number}"}, "spec": volume})
+        items = [{"apiVersion": "v1"} | each for each in objects]
+        self.do("kubectl", "create", "-f", "-", input=json.dumps({"apiVersion": "v1", "kind": "List", "items": items}))
+
+    def start(self, name, *arguments):
+        with (self.directory / f"{name}.log").open("wb") as log:
+            command = [self.programs[name], *arguments]
+            process = harness.spawn(command, cwd=self.directory, env=self.environment, stdout=log, stderr=log)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+
+    def attempt(self, name, *arguments, input=""):
+        command = [self.programs[name], *arguments]
+        return subprocess.run(command, input=input, env=self.environment, capture_output=True, text=True, check=False)
+
+    def do(self, name, *arguments, input=""):
+        done = self.attempt(name, *arguments, input=input)
+        self.assertEqual((done.returncode, done.stderr), (0, ""), done)
+        return done.stdout
+
+    def helm(self, verb, values, refusal=None):
+        arguments = ("helm", verb, "holdfast", chart.CHART, "--values", "-")
+        if refusal is None:
+            self.do(*arguments, input=json.dumps(values))
+        else:
+            self.assertIn(refusal, self.attempt(*arguments, input=json.dumps(values)).stderr)
+
+    def get(self, kind, app):
+        return json.loads(self.do("kubectl", "get", kind, "-l", f"app={app}", "-o", "json"))["items"]
+
+    def wait_for_pods(self, app, count):
+        """Returns them when all are scheduled."""
+
+        def scheduled():
+            pods = [pod for pod in self.get("pods", app) if "nodeName" in pod["spec"]]
+            return len(pods) == count and pods
+
+        return wait_until(scheduled, lambda: self.do("kubectl", "get", "events"), 60, 1)
+
+    def test_the_life_of_a_release(self):
+        manifest = SOURCES / "packaging/kubernetes/holdfast.yaml"
+        self.do("kubectl", "apply", "--dry-run=server", "--validate=strict", "-f", manifest)
+
+        archive = EVERYTHING["archive"] | {"destination": "s3://shop/holdfast", "claimName": "", "envSecret": "s3"}
+        values = EVERYTHING | {"archive": archive, "zoneSpreading": "required"}
+        for each in ({"gateway": {"enabled": True}}, EVERYTHING | {"restore": {"enabled": True}}):
+            rendered = self.do("helm", "template", "other", chart.CHART, "--values", "-", input=json.dumps(each))
+            self.do("kubectl", "apply", "--dry-run=server", "--validate=strict", "-f", "-", input=rendered)
+
+        self.helm("install", values)
+        nodes = self.wait_for_pods("holdfast", 3)
+        self.assertEqual({ZONES[int(pod["spec"]["nodeName"][-1])] for pod in nodes}, set(ZONES))
+        self.wait_for_pods("holdfast-gateway", 2)
+        self.wait_for_pods("holdfast-archive", 1)
+
+        # The members keep running while the new pods are not ready.
+        self.helm("upgrade", values | {"replicas": 5})
+        kept = self.wait_for_pods("holdfast", 5)[:3]
+        self.assertEqual([pod["metadata"]["uid"] for pod in kept], [pod["metadata"]["uid"] for pod in nodes])
+        self.assertEqual([pod for pod in kept if "deletionTimestamp" in pod["metadata"]], [])
+
+        restoring = values | {"restore": {"enabled": True}}
+        self.helm("upgrade", restoring, refusal="data-holdfast-1 exists")
+        self.do("helm", "uninstall", "holdfast")
+        self.assertEqual(len(self.get("pvc", "holdfast")), 5)
+        self.helm("install", restoring, refusal="data-holdfast-1 exists")
+        self.attempt("kubectl", "delete", "pods", "--all", "--force")  # as a kubelet would, when they have stopped
+        self.do("kubectl", "delete", "pvc", "-l", "app=holdfast")
+
+        self.helm("install", restoring)
+        self.wait_for_pods("holdfast-restore", 1)
+        self.assertEqual(self.get("pods", "holdfast"), [])
+        (restored,) = self.get("pvc", "holdfast")
+        self.helm("upgrade", values)
+        first = self.wait_for_pods("holdfast", 3)[0]
+        self.assertIn(
+            {"claimName": "data-holdfast-0"}, [v.get("persistentVolumeClaim") for v in first["spec"]["volumes"]]
+        )
+        self.assertEqual(self.get("pvc", "holdfast")[0]["metadata"]["uid"], restored["metadata"]["uid"])
+
+
+if __name__ == "__main__":
+    containers.main(programs)

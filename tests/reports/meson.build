@@ -1,0 +1,5 @@
+# Reports against an independent calculation, on a ledger in memory whose clock the test sets.
+report_driver = executable('report-driver', 'driver.c', link_with: ledger_fixture,
+  include_directories: [test_support, ledger_private, include_directories('../unit/ledger')],
+  dependencies: [in_memory_dep, node_dep, cmocka])
+test('reports', python, args: [files('test_reports.py'), report_driver], suite: 'ledger', timeout: 300)
