@@ -68,7 +68,8 @@ class ReleasedClients:
         self.gateway.command[:0] = ["env", f"HOLDFAST_GATEWAY_BROKER_URL=rocketmq://{self.broker.address}"]
         self.gateway.start()
         case.addCleanup(self.gateway.stop)
-        wait_until(lambda: self.broker.bodies("holdfast-position"), "the gateway does not start its feed", 60)
+        # Its first position message is only a placeholder, written before the feed has started.
+        wait_until(lambda: self.gateway.log_events("publishing changes"), "the gateway does not start its feed", 60)
 
     def follow(self, name: str, *command: object) -> None:
         with (self.directory / name).open("wb") as out, (self.directory / f"{name}.log").open("wb") as log:
