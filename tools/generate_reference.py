@@ -248,6 +248,9 @@ LIMITS = {
         "LIMIT_QUERY_ITEMS": "Items in a BatchGetStock or CheckStock",
         "LIMIT_SUMMED_SKUS": "SKUs in a SumStock",
         "LIMIT_PAGE_ROWS": "Rows in a page",
+        "LIMIT_REPORT_ROWS": "Rows in a page of a report",
+        "LIMIT_REPORT_DAYS": "Period of a report",
+        "LIMIT_LEAD_TIME_DAYS": "Lead time in the reorder report",
         "LIMIT_WATCHED": "SKUs or warehouses in a Watch filter",
     },
     "Users": {
