@@ -18,16 +18,24 @@ from archives import Archiver, environment_with, read_archive, timelines
 from harness import WORK, holdfast, seconds, wait_until
 from holdfast.v1 import cluster_pb2
 
-from cluster import Client, Cluster, execute, set_stock
+from cluster import Client, Cluster, Node, execute, set_stock
 
 FAST = ("--interval", "20ms")
 # The log is trimmed a segment at a time, and never within its last 4,096 entries.
 TRIMMING = ("--log-segment-bytes", "65536", "--snapshot-log-bytes", "65536")
 TRAILING_ENTRIES = 4096
+ENTRIES_PER_VERIFY = 200
 
 
 def contents(directory: pathlib.Path) -> dict[pathlib.Path, int]:
     return {path: zlib.crc32(path.read_bytes()) for path in directory.rglob("*") if path.is_file()}
+
+
+def write_empty_entries(node: Node, count: int) -> None:
+    """Verify writes them one at a time and gives up after 30 seconds, so each call asks for only a few."""
+    first = node.status(5).applied_index
+    for index in range(first + ENTRIES_PER_VERIFY, first + count + 1, ENTRIES_PER_VERIFY):
+        node.stubs.cluster.Verify(cluster_pb2.VerifyRequest(at_index=index), timeout=seconds(60))
 
 
 class ArchiveCase(harness.TestCase):
@@ -75,6 +83,7 @@ class Survival(ArchiveCase):
         cluster = self.open_cluster(3)
         # It finds the other members, and needs them when this node is killed.
         first = self.archiver(cluster, endpoints=cluster.nodes[0].client_address)
+        first.wait_durable(1)  # the segments before its base backup are pruned, but no later ones
         self.archive_one(cluster, first)
         first.kill()
         index = self.write(cluster)
@@ -142,6 +151,7 @@ class Survival(ArchiveCase):
     def test_small_segments_are_merged(self) -> None:
         cluster = self.open_cluster(1)
         archiver = self.archiver(cluster, "--interval", "10ms")
+        archiver.wait_durable(1)  # a write before the base backup would have the first segment pruned
         ledger = cluster.leader().stubs.ledger
 
         def is_merged() -> bool:
@@ -168,8 +178,8 @@ class FallingBehind(ArchiveCase):
         last = self.archive_one(cluster, archiver)
         archiver.kill()
         self.write(cluster, 1000)  # fills the segment
-        while (index := node.status(5).applied_index) < last + TRAILING_ENTRIES + 1500:
-            node.stubs.cluster.Verify(cluster_pb2.VerifyRequest(at_index=index + 1000))  # writes empty entries
+        while node.status(5).applied_index < last + TRAILING_ENTRIES + 1500:
+            write_empty_entries(node, 1000)
         if with_other_site:
             away = self.destination.rename(self.destination.with_name("away"))
             other = self.archiver(cluster)
@@ -270,8 +280,8 @@ class Timelines(ArchiveCase):
         first = self.open_cluster(1)
         plain = self.destination.with_name("plain")
         self.assertEqual(holdfast("backup", plain, endpoints=first.endpoints).returncode, 0)
-        request = cluster_pb2.VerifyRequest(at_index=self.write(first) + 1000)
-        first.leader().stubs.cluster.Verify(request, timeout=seconds(30))  # writes empty entries
+        self.write(first)
+        write_empty_entries(first.leader(), 1000)
         self.archive_briefly(first)
         abandoned = self.archive_briefly(self.restored(self.destination))
         latest = self.restored(plain)
@@ -301,6 +311,7 @@ class Refusals(ArchiveCase):
         cluster = self.open_cluster(1)
         node = cluster.nodes[0]
         running = self.archiver(cluster)
+        running.wait_durable(1)  # a write before the base backup would leave a segment to prune later
         last = self.archive_one(cluster, running)
         cluster_id = node.status(5).cluster_id
         node.kill()
