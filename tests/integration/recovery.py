@@ -103,6 +103,7 @@ class Sale:
     order: str
     log_index: int
     latency: float  # in seconds
+    sent: float  # Unix time
     acknowledged: float  # Unix time
 
 
@@ -131,7 +132,7 @@ class Shop:
             if self._stop.wait(self._pause):
                 break
             request = reserve(f"order-{client}-{number}", (f"sku-{number % self.SKUS}", 1))
-            begun = time.monotonic()
+            sent, begun = time.time(), time.monotonic()
             try:
                 result = nodes[current].ledger.Reserve(request, timeout=harness.slowed(3))
             except grpc.RpcError as error:
@@ -141,15 +142,19 @@ class Shop:
                 continue
             if verdict_name(result.verdict) != "OK":
                 self._failures.append(str(result))
-            self.sales.append(Sale(request.order_id, result.log_index, time.monotonic() - begun, time.time()))
+            self.sales.append(Sale(request.order_id, result.log_index, time.monotonic() - begun, sent, time.time()))
         for node in nodes:
             node.close()
 
     def wait_more(self, count: int) -> list[Sale]:
-        """Returns the next so many sales."""
-        first = len(self.sales)
-        wait_until(lambda: len(self.sales) >= first + count, lambda: f"no more orders: {self._failures}", 60)
-        return self.sales[first : first + count]
+        """Returns the next so many sales. Orders that are already in flight do not count."""
+        first, now = len(self.sales), time.time()
+
+        def later() -> list[Sale]:
+            return [sale for sale in self.sales[first:] if sale.sent > now]
+
+        wait_until(lambda: len(later()) >= count, lambda: f"no more orders: {self._failures}", 60)
+        return later()[:count]
 
     def stop(self) -> None:
         self._stop.set()

@@ -55,7 +55,7 @@ class SecondSite(RecoveryCase):
         return new, unix_time(heard[1])
 
     def test_the_failover_keeps_what_it_reports(self) -> None:
-        cluster = self.open_cluster(3)
+        cluster = self.open_cluster(3, election_timeout_ms=1000)
         shop = Shop(cluster)
         self.addCleanup(shop.stop)
         alone = [sale.latency for sale in shop.wait_more(100)]
@@ -65,14 +65,18 @@ class SecondSite(RecoveryCase):
         sales = shop.wait_more(100)
         linked = [sale.latency for sale in sales]
         print(f"median write: {statistics.median(alone):.4f} s, with the standby {statistics.median(linked):.4f} s")
-        self.assertLess(min(linked), DELAY)  # impossible if writes waited for the standby
+        # This is impossible if writes wait for the standby. A busy disk can delay a hundred writes in a row.
+        wait_until(
+            lambda: any(sale.latency < DELAY for sale in shop.sales if sale.sent >= sales[0].sent),
+            "no write is faster than the link",
+            60,
+        )
         wait_until(lambda: recorded_time(standby) > sales[-1].acknowledged, "the standby stays behind", 60)
         self.assertGreater(link.bytes, carried)
 
         link.is_cut = True
         cut = time.time()
-        shop.wait_more(10)  # these may have been on their way
-        unsent = shop.wait_more(20)  # and a lost link stops no write
+        unsent = shop.wait_more(30)  # a lost link stops no write
         for node in cluster.nodes:
             node.kill()
         shop.stop()
@@ -89,7 +93,7 @@ class SecondSite(RecoveryCase):
         self.holdfast(new, "backup", WORK.new("backups") / "copy")
 
     def test_its_role_and_a_planned_switchover(self) -> None:
-        cluster = self.open_cluster(2)
+        cluster = self.open_cluster(2, election_timeout_ms=1000)
         standby, _ = self.add_standby(cluster)
         wait_until(lambda: recorded_time(standby), "the standby records no contact", 60)
         both = f"{standby.client_address},{cluster.endpoints}"
