@@ -125,6 +125,7 @@ class Procedures(ArchiveCase):
         cluster.is_no_member(late)
         self.set_mugs(cluster, 2)
         self.holdfast(cluster, "stock", "mark", "MUG", 1, "--as", "damaged")
+        cluster.wait_equal_digests()  # a newly elected leader may not have applied these writes yet
         status = cluster.leader().status(5)
         archiver.wait_durable(status.applied_index)
         archiver.stop()
