@@ -55,9 +55,9 @@ def free_ports(first: int) -> int:
 def family_cpu_seconds(parents: set[int]) -> float:
     """The processor time of these processes and their descendants, including those that have ended."""
     stats = {}
-    for path in pathlib.Path("/proc").glob("[0-9]*/stat"):
+    for pid in filter(str.isdigit, os.listdir("/proc")):
         with contextlib.suppress(OSError):  # it has ended meanwhile
-            stats[int(path.parent.name)] = path.read_bytes().rpartition(b")")[2].split()
+            stats[int(pid)] = pathlib.Path(f"/proc/{pid}/stat").read_bytes().rpartition(b")")[2].split()
     family, found = set(), parents & set(stats)
     while found:
         family |= found

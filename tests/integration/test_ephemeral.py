@@ -33,10 +33,10 @@ def disk_usage(directory: pathlib.Path) -> int:
 
 def children(parent: int) -> list[int]:
     found = []
-    for stat in pathlib.Path("/proc").glob("[0-9]*/stat"):
+    for pid in filter(str.isdigit, os.listdir("/proc")):
         try:
-            if int(stat.read_text().rpartition(")")[2].split()[1]) == parent:
-                found.append(int(stat.parent.name))
+            if int(pathlib.Path(f"/proc/{pid}/stat").read_bytes().rpartition(b")")[2].split()[1]) == parent:
+                found.append(int(pid))
         except (FileNotFoundError, ProcessLookupError):
             continue  # the process has ended
     return found
