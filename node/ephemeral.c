@@ -69,14 +69,23 @@ static void set_options(const char *directory, uint16_t client_port, uint16_t pe
     }
 }
 
+/* A new node serves after FOUNDING_WAIT_MS even if it has not raised the ledger's version yet. */
+static bool is_ready(const struct node *node)
+{
+    const struct core *core = &node->core;
+    return node->metrics.is_serving &&
+           (core->applier.facts.version >= core->config.ledger_version_known ||
+            core->own_raise.is_for_operators);
+}
+
 static void on_announce_timer(uv_timer_t *timer)
 {
     const struct node *node = timer->data;
-    if (node->metrics.is_serving) {
+    if (is_ready(node)) {
         printf("%s\n", node->options->advertise_client);
         fflush(stdout);
     }
-    if (node->metrics.is_serving || node->stopping.state != STOPPING_NOT) {
+    if (is_ready(node) || node->stopping.state != STOPPING_NOT) {
         uv_close((uv_handle_t *)timer, NULL);
     }
 }
