@@ -351,6 +351,25 @@ class Cluster:
 
         wait_until(ready, lambda: f"not every running node serves: {self.describe()}", timeout)
 
+    def wait_settled(self, timeout=30):
+        """Waits until all running nodes are connected to each other, follow the same leader, and serve.
+
+        Serving alone is not enough after a change of leaders or members. A node that the new leader has not reached yet
+        still serves, but forwards to the old one, and a vote request is lost if its connection is not up yet.
+        """
+
+        def settled():
+            running = {node.id for node in self.nodes if node.responsive}
+            statuses = [node.status() for node in self.nodes if node.responsive]
+            return (
+                all(status is not None and status.leader_id in running for status in statuses)
+                and len({(status.term, status.leader_id) for status in statuses}) == 1
+                and all(running <= {each.node_id for each in status.members if each.connected} for status in statuses)
+            )
+
+        wait_until(settled, lambda: f"the nodes are not all connected to one leader: {self.describe()}", timeout)
+        self.wait_ready(timeout)
+
     def wait_caught_up(self, node, timeout=30):
         """Waits until the node has applied what is committed now."""
         goal = self.leader().status().commit_index

@@ -192,6 +192,7 @@ class Members(IdentityCase):
         absent = cluster.followers()[0]
         self.assertEqual(absent.terminate(), 0)
         new = self.join(4)
+        cluster.wait_settled()  # it needs the votes of both other running nodes
         self.run_verb("cluster", "transfer-leader", new.id)
         absent.start()
         cluster.wait_caught_up(absent)

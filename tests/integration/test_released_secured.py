@@ -97,7 +97,7 @@ class SecuredUpgrade(harness.TestCase):
 
         def check_every_path():
             load.wait_more(50, 60)
-            cluster.wait_ready(60)
+            cluster.wait_settled(60)
             for node in cluster.nodes:
                 self.assertEqual(self.write(node, by_certificate), "OK")
                 for token in tokens:

@@ -52,7 +52,7 @@ class RequestIds(harness.TestCase):
         for node in self.cluster.nodes:
             self.assertEqual(node.terminate(), 0)
             node.start()
-            self.cluster.wait_ready()
+            self.cluster.wait_settled()
         for user in self.tokens:
             self.assertEqual(self.deliver(user, 1), ("OK", True))
             self.assertEqual(self.deliver(user, 2), ("OK", True))
