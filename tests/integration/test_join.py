@@ -397,6 +397,7 @@ class InitialCluster(JoinCase):
         lose_disk(wiped)
         unmounted = remounted.data.rename(remounted.data.with_name("unmounted"))
         start(wiped, remounted)
+        cluster.wait_ready()  # a leader takes commands before it has registered the members, but serves only afterwards
         cluster.leader().stubs.ledger.SetStock(set_stock("sku", 99))
         cluster.wait_equal_digests()
 
