@@ -9,13 +9,14 @@ import harness  # first: it finds grpcio and the stubs
 # isort: split
 import grpc
 import health_pb2
+from command import UNKNOWN, UNREACHED, USAGE
 from harness import WORK, seconds, wait_until
 from switch import advertise_switches
 
 from cluster import get_stock, set_stock
 
 
-def run(*command, status=0, **environment):
+def run(*command, statuses=(0,), **environment):
     done = subprocess.run(
         ["env", *(f"{name}={value}" for name, value in environment.items()), *map(str, command)],
         stdin=subprocess.DEVNULL,
@@ -24,7 +25,7 @@ def run(*command, status=0, **environment):
         timeout=seconds(60),
         check=False,
     )
-    assert done.returncode == status, f"{command} ended with {done.returncode}:\n{done.stdout}{done.stderr}"
+    assert done.returncode in statuses, f"{command} ended with {done.returncode}:\n{done.stdout}{done.stderr}"
     return done
 
 
@@ -80,9 +81,11 @@ class Guard(harness.TestCase):
         transfer = ("cluster", "transfer-leader", self.leader.id)
         holdfast(self.follower, *transfer)
         holdfast(self.follower, *transfer, "--leader-hints", "on", HOLDFAST_LEADER_HINTS="off")
-        holdfast(self.follower, *transfer, "--timeout", "1s", "--leader-hints", "off", status=3)
-        holdfast(self.follower, *transfer, "--timeout", "1s", status=3, HOLDFAST_LEADER_HINTS="off")
-        refused = holdfast(self.follower, *transfer, status=2, HOLDFAST_LEADER_HINTS="no")
+        # The last attempt begins 50 ms before the deadline. If its refusal takes longer, the outcome is unknown.
+        timed_out = (UNREACHED, UNKNOWN)
+        holdfast(self.follower, *transfer, "--timeout", "1s", "--leader-hints", "off", statuses=timed_out)
+        holdfast(self.follower, *transfer, "--timeout", "1s", statuses=timed_out, HOLDFAST_LEADER_HINTS="off")
+        refused = holdfast(self.follower, *transfer, statuses=(USAGE,), HOLDFAST_LEADER_HINTS="no")
         self.assertIn("HOLDFAST_LEADER_HINTS must be on or off", refused.stderr)
 
 
