@@ -161,8 +161,10 @@ class Stocks(FilesCase):
         """Nobody can tell whether the shelf was looked at before it or after it."""
         for sku in ("minute-a", "minute-b"):
             self.holdfast("stock", "set", sku, "10")
-        changed = json.loads(self.holdfast("stock", "get", "minute-a", "-o", "json").stdout)["stock"]["updated_at"][:16]
         self.holdfast("count", "open", "minute", "minute-a", "minute-b")
+        # After the opening: a minute that had ended before it would be refused for that reason instead.
+        self.holdfast("stock", "adjust", "minute-a", "+1", "--reason", "RECEIVE")
+        changed = json.loads(self.holdfast("stock", "get", "minute-a", "-o", "json").stdout)["stock"]["updated_at"][:16]
         path = self.write("minute.csv", f"sku,counted,counted_at\nminute-a,9,{changed}Z\nminute-b,9,{self.time_ahead(5)}\n")
         run = self.holdfast("count", "submit", "minute", "--file", path, "-o", "json", status=REFUSED)
         self.assertEqual(json.loads(run.stdout), {"skus": 2, "submitted": 1, "refused": 1})
