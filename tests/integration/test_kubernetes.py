@@ -258,8 +258,8 @@ class Manifest(harness.TestCase):
         client = staging.pods[0]
         client.holdfast("cluster", "add", 9, f"{SUBNET}.1:7071", "--endpoints", follower["endpoint"])
         client.holdfast("stock", "set", "TEAPOT", 5, "--endpoints", follower["endpoint"])
+        self.assert_has_stock(production.pods[0], 5)  # so that pod has also received the new member
         self.assertEqual([len(each.statuses()[0]["members"]) for each in (production, staging)], [4, 3])
-        self.assert_has_stock(production.pods[0], 5)
         self.assert_has_stock(client)
 
         pod = production.pods[0]
@@ -285,7 +285,8 @@ class Manifest(harness.TestCase):
         }
         for pod in installation.pods:
             pod.start()
-        installation.pods[0].wait_for_probe(200)
+        for pod in installation.pods:
+            pod.wait_for_probe(200)
         installation.pods[0].holdfast("stock", "set", "TEAPOT", 4711)
 
         installation.container = present
