@@ -38,7 +38,8 @@ def flip(path, offset=None):
 
 
 def largest_table(node):
-    return max(node.data.glob("state.*/*.sst"), key=lambda path: path.stat().st_size)
+    """Ignores flushed.sst, which exists only during a flush."""
+    return max(node.data.glob("state.*/[0-9]*.sst"), key=lambda path: path.stat().st_size)
 
 
 def metrics(node):
