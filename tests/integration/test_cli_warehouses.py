@@ -36,6 +36,7 @@ class Warehouses(ClusterCase):
         self.holdfast("batch", "-", input="order sell named-2 named=1 --warehouse Köln\nstock set named 3\n")
         levels = self.json_lines("stock", "list", "--sku-prefix", "named")
         self.assertEqual([(each["warehouse"], each["on_hand"]) for each in levels], [(1, 3), (31, 13), (32, 6)])
+        self.cluster.wait_equal_digests()  # any node may answer a stale read
         last_counts = self.json_line("stock", "get", "named", "--warehouse", "Köln", "--warehouse", "31", "--stale")
         self.assertEqual(last_counts["stock"]["warehouse"], 31)
         self.holdfast("warehouse", "put", "Köln", "--kind", "STORE")

@@ -76,6 +76,8 @@ def run_steps(program, cluster, orders):
     )
     answers = []
     for step in (*LEDGER_STEPS, *CLUSTER_STEPS, ("replay", orders, "--stock", 100)):
+        if "--stale" in step:  # any node may answer it
+            cluster.wait_equal_digests()
         endpoints = () if "--endpoints" in step else ("--endpoints", cluster.endpoints)
         run = subprocess.run([str(each) for each in (program, *step, *endpoints, "-o", "json")], capture_output=True, text=True, timeout=seconds(60), check=False)
         answers.append((step, run.returncode, [as_it_was(json.loads(line)) for line in run.stdout.splitlines()]))
