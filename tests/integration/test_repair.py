@@ -73,7 +73,7 @@ class RepairCase(harness.TestCase):
             node.stubs.cluster.TakeSnapshot(cluster_pb2.TakeSnapshotRequest(), timeout=seconds(30))
 
     def open_stocked(self, **options):
-        cluster = self.open_cluster(3, **options)
+        cluster = self.open_cluster(3, election_timeout_ms=1000, **options)
         self.stock(cluster)
         return cluster
 
@@ -143,7 +143,7 @@ class Repair(RepairCase):
 
     def test_a_follower_that_meets_damage_in_a_compaction(self):
         """Its table is in the block cache or never read, so only the background work of RocksDB notices."""
-        cluster = self.open_stocked()
+        cluster = self.open_stocked(flags=("--scrub-interval", 0))  # its first pass would begin after a minute
         node = cluster.followers()[0]
         table = max(state_of(node).glob("*.sst"), key=lambda path: path.stat().st_size)
         flip(table, table.stat().st_size // 2)
