@@ -2,15 +2,18 @@
 
 import asyncio
 import concurrent.futures
+import itertools
 import os
 import queue
 import threading
 import unittest
+import unittest.mock
 
 import grpc
 from holdfast.v1 import ledger_pb2 as pb
 
 import holdfast
+from holdfast import _places
 
 PATIENCE = 60  # seconds: for what hangs
 
@@ -137,6 +140,16 @@ class Watching(Node):
             await asyncio.to_thread(self.ended_watches.get, timeout=PATIENCE)
 
         self.with_asyncio(work)
+
+
+class Failover(unittest.TestCase):
+    def test_a_failed_node_is_left_although_the_thread_stalls(self):
+        places = _places.Places("a:1,b:1")
+        first, _ = places.choose(any_node=False)
+        with unittest.mock.patch.object(_places, "time") as clock:
+            clock.monotonic.side_effect = itertools.count(1000)  # a second passes between any two readings
+            places.failed(first, began=0)
+            self.assertIsNot(places.choose(any_node=False)[0], first)
 
 
 if __name__ == "__main__":

@@ -96,12 +96,11 @@ class Places:
     def choose(self, any_node: bool) -> tuple[Place, list[tuple[str, str]]]:
         """The place for the next attempt, and its guard. `any_node`: the call need not go to the leader."""
         with self._lock:
-            place = self._from(random.choice(self._places) if any_node else self._preferred)
+            place = self._from(random.choice(self._places) if any_node else self._preferred, time.monotonic())
             return place, guard(place.identity, self._retired)
 
-    def _from(self, first: Place) -> Place:
+    def _from(self, first: Place, now: float) -> Place:
         """The first from here on that is not suspect; where all are, the one that is for the shortest time."""
-        now = time.monotonic()
         start = self._places.index(first)
         ring = [place for place in self._places[start:] + self._places[:start] if place.given or place.is_verified]
         return next((place for place in ring if place.suspect_until <= now), min(ring, key=lambda place: place.suspect_until))
@@ -121,7 +120,7 @@ class Places:
             place.failures += 1
             place.failed_at = now
             if place is self._preferred:
-                self._preferred = self._from(place)
+                self._preferred = self._from(place, now)
 
     def learn(self, place: Place, report: Report, has_failed: bool) -> None:
         """Takes in the report of an attempt. `has_failed`: the attempt counts against the place."""

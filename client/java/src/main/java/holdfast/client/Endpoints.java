@@ -112,7 +112,7 @@ final class Endpoints {
 
     /** The endpoint for the next attempt, until {@link #end}: the preferred one, or any. Adds its guard to the headers. */
     synchronized Endpoint begin(boolean any, Metadata headers) {
-        Endpoint chosen = chooseFrom(any ? random.nextInt(all.size()) : all.indexOf(preferred));
+        Endpoint chosen = chooseFrom(any ? random.nextInt(all.size()) : all.indexOf(preferred), clockMs.getAsLong());
         chosen.attempts++;
         chosen.usedAtMs = clockMs.getAsLong();
         guard(headers, chosen.identity, String.join(",", retiredClusters));
@@ -151,7 +151,7 @@ final class Endpoints {
         endpoint.failedAtMs = clockMs.getAsLong();
         endpoint.suspectUntilMs = endpoint.failedAtMs + suspectMs;
         if (endpoint == preferred) {
-            preferred = chooseFrom(all.indexOf(endpoint));
+            preferred = chooseFrom(all.indexOf(endpoint), endpoint.failedAtMs);
         }
     }
 
@@ -262,14 +262,14 @@ final class Endpoints {
     }
 
     /** The first from this one on that is not suspect; else the one whose time is over first. */
-    private Endpoint chooseFrom(int first) {
+    private Endpoint chooseFrom(int first, long nowMs) {
         Endpoint best = null;
         for (int step = 0; step < all.size(); step++) {
             Endpoint each = all.get((first + step) % all.size());
             if (!each.isGiven && !each.isVerified) {
                 continue;
             }
-            if (!isSuspect(each)) {
+            if (each.suspectUntilMs <= nowMs) {
                 return each;
             }
             if (best == null || each.suspectUntilMs < best.suspectUntilMs) {

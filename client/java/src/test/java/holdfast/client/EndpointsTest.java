@@ -44,6 +44,14 @@ class EndpointsTest {
     }
 
     @Test
+    void aFailedNodeIsLeftAlthoughTheThreadStalls() {
+        LinkedHashSet<String> given = new LinkedHashSet<>(List.of("node:1", "node:2"));
+        Endpoints endpoints = new Endpoints(given, () -> nowMs += 1_000, new Random(1), dropped::add, true);
+        String failed = failNext(endpoints);
+        assertNotEquals(failed, next(endpoints));
+    }
+
+    @Test
     void theNamedLeaderIsPreferred() {
         Endpoints endpoints = endpoints(3);
         verifiedLeader(endpoints, "node:3");
