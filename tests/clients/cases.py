@@ -7,7 +7,7 @@ that is busy.
 
 import time
 
-from case import ADJUST, Case, Inconclusive, takes_long
+from case import ADJUST, LEAST_STALL, Case, Inconclusive, takes_long
 from harness import seconds, wait_until
 from holdfast.v1 import ledger_pb2 as pb
 from nodes import ANSWER, CUT, EXECUTED_AND_CUT, FREEZE, HANG, LATE, OVERLOADED, RUBBISH, UNAVAILABLE, UNKNOWN, Step, node_says, proxy_says
@@ -308,6 +308,7 @@ class Time(Case):
             self.wait_for_attempts(before + 6)
             wait_until(self.attempts()[-1].ended.is_set, "the last refusal is sent")
             self.assert_answer(self.call("GetStock", {"sku": "A"}))  # on the same connection, so the refusal has arrived
+            time.sleep(10 * LEAST_STALL)  # another thread may process it, and only a measurable stall delays that so long
             self.driver.ask(cancel=call.number)
             outcome = call.outcome()
             self.assertEqual(outcome.outcome, "cancelled", outcome)
