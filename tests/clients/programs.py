@@ -75,7 +75,7 @@ def stock_up(cluster, sku, on_hand):
 def stay_in_the_cluster(test, *command):
     """For the client, but not for production's nodes, the leader's advertised address leads to staging. All orders land in production."""
     staging = test.open_cluster(1)
-    production = test.new_cluster(3, election_timeout_ms=1000)
+    production = test.new_cluster(3, election_timeout_ms=3000)  # the leader must not change
     switches = advertise_switches(test, production)
     production.start()
     leader, follower = production.leader(), production.followers()[0]

@@ -15,7 +15,7 @@ from cluster import set_stock
 class LeaderHints(harness.TestCase):
     def test_off_and_on(self):
         """Only with hints does the gateway connect to the address that the leader advertises."""
-        cluster = self.new_cluster(3, election_timeout_ms=1000)
+        cluster = self.new_cluster(3, election_timeout_ms=3000)  # the leader must not change
         switches = advertise_switches(self, cluster)
         cluster.start()
         switch, follower = switches[cluster.leader()], cluster.followers()[0]
