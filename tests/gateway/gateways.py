@@ -57,7 +57,8 @@ class Gateway:
         assert not (lines := harness.crash_lines(self.log_path)), "\n".join(lines)
 
     def log_events(self, event):
-        return [each for each in map(json.loads, self.log_path.read_text().splitlines()) if each["event"] == event]
+        *lines, _unfinished = self.log_path.read_bytes().split(b"\n")
+        return [each for each in map(json.loads, lines) if each["event"] == event]
 
 
 def listening(endpoints, url, *options):
