@@ -1,5 +1,6 @@
 """Kafka as a process of a test's own, from Maven Central (packaging/kafka), and a shop that talks to it through Debian's confluent-kafka."""
 
+import contextlib
 import itertools
 import json
 import pathlib
@@ -159,8 +160,18 @@ class Broker:
             return False
         return True
 
+    def coordinates_groups(self):
+        """The coordinator starts on first use, and refuses requests while it loads. A gateway logs that as a failure."""
+        with contextlib.closing(confluent_kafka.Consumer({**self.settings(), "group.id": "ready"})) as consumer:
+            try:
+                consumer.committed([confluent_kafka.TopicPartition("ready", 0)], timeout=seconds(5))
+            except confluent_kafka.KafkaException:
+                return False
+        return True
+
     def wait_ready(self):
         wait_until(self.answers, f"Kafka does not answer: see {self.directory}/log", 60, pause=0.1)
+        wait_until(self.coordinates_groups, f"Kafka has no group coordinator: see {self.directory}/log", 60, pause=0.1)
 
     def new_place(self):
         """The shop's topic is there, with a message that no gateway may take."""
