@@ -33,6 +33,8 @@ def prepare(directory):
         program = shutil.which(name)
         assert program is not None, f"{name} is not installed"
         (directory / ".programs" / name).symlink_to(program)
+    # Like any client, curl repeats a request that a node cannot serve while it has no leader.
+    (directory / ".curlrc").write_text("retry = 30\nretry-delay = 1\n")
     # The Python client, with the messages that its build would generate.
     package = shutil.copytree(pages.SOURCES / "client/python/src/holdfast", directory / ".python" / "holdfast")
     shutil.copytree(harness.BUILD / "tests/integration/stubs/holdfast/v1", package / "v1")
