@@ -114,7 +114,11 @@ class Pods(harness.TestCase):
     def create_token(self, node, user, *roles):
         node.holdfast("user", "set", user, *roles)
         self.shop.secrets[f"{user}-token"] = {"token": node.holdfast("user", "token", "add", user)}
-        return self.shop.secrets[f"{user}-token"]["token"].strip()
+        token = self.shop.secrets[f"{user}-token"]["token"].strip()
+        # The node behind the Service may be a follower that has not applied the token yet.
+        request = ("https://holdfast.shop:7070/metrics", "--cacert", self.ca, "--oauth2-bearer", token)
+        wait_until(lambda: node.answer(*request) in (200, 403), f"{node.name} does not know the token of {user}")
+        return token
 
     def add_member(self, node, number):
         host = self.shop.host(f"holdfast-{number}.holdfast-nodes")
