@@ -1,6 +1,8 @@
 /*
  * log_calls.c - hf_read_log. The entries' data stays where the reply was unpacked.
  */
+#include <stdlib.h>
+
 #include "background.h"
 #include "codec/decode_parts.h"
 #include "holdfast/v1/cluster.pb-c.h"
@@ -19,7 +21,7 @@ static void fill_log(hf_log *log, struct arena *arena, const Holdfast__V1__ReadL
     }
     for (size_t i = 0; i < reply->n_registrations; i++) {
         nodes[i] = (hf_registration){reply->registrations[i]->node_id,
-                                     reply->registrations[i]->incarnation};
+                                     strtoull(reply->registrations[i]->incarnation, NULL, 16)};
     }
     log->cluster_id = decode_text(arena, reply->cluster_id);
     log->predecessor_cluster_id = decode_text(arena, reply->predecessor_cluster_id);

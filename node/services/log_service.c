@@ -116,6 +116,8 @@ static void reply(struct log_read *read)
     Google__Protobuf__Timestamp ledger_time;
     Google__Protobuf__Duration age;
     Holdfast__V1__Registration *nodes = memory_alloc((applier->node_count + 1) * sizeof *nodes);
+    char(*incarnations)[CLUSTER_ID_TEXT_BYTES] =
+        memory_alloc((applier->node_count + 1) * sizeof *incarnations);
     Holdfast__V1__ReadLogResponse response = HOLDFAST__V1__READ_LOG_RESPONSE__INIT;
     response.cluster_id = (char *)(uintptr_t)read->service->guard->cluster;
     response.predecessor_cluster_id = (char *)(uintptr_t)read->service->guard->predecessor;
@@ -133,13 +135,14 @@ static void reply(struct log_read *read)
     for (size_t i = 0; i < applier->node_count; i++) {
         holdfast__v1__registration__init(&nodes[i]);
         nodes[i].node_id = applier->nodes[i].id;
-        nodes[i].incarnation = applier->nodes[i].incarnation;
+        nodes[i].incarnation = cluster_id_text(incarnations[i], applier->nodes[i].incarnation);
         response.registrations[i] = &nodes[i];
     }
     attach_entries(read, &response);
     requests_reply(read->call, &response.base);
     free((void *)response.entries);
     free((void *)response.registrations);
+    free(incarnations);
     free(nodes);
 }
 
