@@ -28,6 +28,9 @@
 #define LOOKS_IN_SILENCE 10
 /* How long a look may take: a node that hangs must not make the others wait. */
 #define LOOK_TIMEOUT_MS 1000
+/* Only the standby itself can report that it is remote, or still applying. Its client port may be
+ * unreachable from here, so after this many looks without a reply it is promoted anyway. */
+#define UNANSWERED_LOOKS 5
 /* Half of what is allowed: it still holds when the leader judges. */
 #define CLOSE_ENTRIES (LIMIT_PROMOTION_LAG / 2)
 /* An entry of an import takes tens of milliseconds to apply. */
@@ -252,12 +255,14 @@ static bool wait_until_close(struct verb *verb, uint64_t id, uint64_t end_ms, bo
 {
     uint64_t lacks = 0;
     struct applying applying = {0};
+    unsigned unanswered = 0;
     for (unsigned looks = 1;; looks++) {
         struct nodes nodes;
         if (!look(verb, &nodes)) {
             return false;
         }
         enum standby standby = look_at_standby(&nodes, id, &lacks);
+        bool has_answered = nodes_status_of(&nodes, id) != NULL;
         bool is_remote = standby != STANDBY_NONE && nodes_is_remote(&nodes, id);
         if ((standby == STANDBY_READY || standby == STANDBY_BEHIND) &&
             is_still_applying(&applying, &nodes, id)) {
@@ -272,6 +277,11 @@ static bool wait_until_close(struct verb *verb, uint64_t id, uint64_t end_ms, bo
                       "every write. To promote it, restart it without --remote",
                       id);
             return false;
+        }
+        if (standby == STANDBY_READY && !has_answered && ++unanswered < UNANSWERED_LOOKS &&
+            now_ms() + UINT64_C(4) * LOOK_TIMEOUT_MS <= end_ms) {
+            members_pause();
+            continue;
         }
         if (standby == STANDBY_READY || standby == STANDBY_NONE) {
             progress_clear();

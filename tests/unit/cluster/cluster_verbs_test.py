@@ -262,6 +262,13 @@ class Cluster(unittest.TestCase):
         self.assertEqual(result.returncode, 1, result)
         self.assertIn(b"is still 6,000 entries behind", result.stderr)
 
+    def test_promote_asks_a_silent_standby_again(self):
+        result = self.members("promote", "4", "--timeout", "60s", STAND_IN_REMOTE="4")
+        self.assertEqual(result.returncode, 1, result)
+        self.assertIn(b"is a remote standby", result.stderr)
+        result = self.members("promote", "4", "--timeout", "60s", STAND_IN_REMOTE="1000")
+        self.assertEqual(result.returncode, 0, result)
+
     def test_remove(self):
         result = self.members("remove", "2")
         self.assertEqual((result.returncode, result.stderr), (0, b""))

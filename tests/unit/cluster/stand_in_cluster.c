@@ -5,7 +5,8 @@
  * the log, less each time that somebody looks (never with STAND_IN_STUCK), and is refused its vote
  * so often besides (STAND_IN_REFUSALS); 3 is not there. The ledger's version is 1; with
  * STAND_IN_READY all members have told the leader that they know 2. With STAND_IN_UNAPPLIED, node 4
- * receives the log but does not apply it.
+ * receives the log but does not apply it. With STAND_IN_REMOTE=N, it is a remote standby that does
+ * not answer the first N requests for its status.
  *
  * Nodes: those with an odd port answer, and those of the cluster above; port 5 has another digest,
  * port 7 a violation, port 15 another digest than it keeps; port 11 stands at another index than
@@ -74,6 +75,7 @@ static struct {
     uint64_t leader_id;
     uint64_t term;
     int refusals; /* of a standby that is near enough */
+    int stalls;   /* of a remote standby */
 } stand_in_cluster = {
     .lock = PTHREAD_MUTEX_INITIALIZER,
     .members = {{1, HF_ROLE_VOTER, "h:1", "127.0.0.1:101", true, LAST_INDEX, true, 0},
@@ -293,8 +295,10 @@ hf_verdict hf_get_status(hf_client *client, const char *endpoint, const hf_call_
     static char leader[32];
     int port = port_of(endpoint);
     bool is_of_cluster = port > CLUSTER_PORT && port <= CLUSTER_PORT + CLUSTER_MOST;
-    bool answers = port % 2 == 1 || is_of_cluster;
+    const char *remote = port == CLUSTER_PORT + 4 ? getenv("STAND_IN_REMOTE") : NULL;
     pthread_mutex_lock(&stand_in_cluster.lock);
+    bool stalls = remote != NULL && stand_in_cluster.stalls++ < atoi(remote);
+    bool answers = (port % 2 == 1 || is_of_cluster) && !stalls;
     size_t told = fill_members();
     if (getenv("STAND_IN_LEADER") != NULL) {
         snprintf(leader, sizeof leader, "127.0.0.1:%s", getenv("STAND_IN_LEADER"));
@@ -320,6 +324,7 @@ hf_verdict hf_get_status(hf_client *client, const char *endpoint, const hf_call_
                           .digest_alarm = port == 9 ? "they differ" : "",
                           .history_waits = port == 9,
                           .repair = "",
+                          .remote = remote != NULL,
                           .read_only = port == 9 ? "the ledger is read-only: 'anna' wants it" : "",
                           .member_count = told != 0 ? told : 1,
                           .members = told != 0 ? members : &member};
