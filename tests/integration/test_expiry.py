@@ -124,19 +124,21 @@ class Expiry(harness.TestCase):
         self.ledger.SetStock(set_stock(self.sku, 10000, "more-" + self.sku))
         stubs = [node.stubs.ledger for node in self.cluster.nodes]
         results = {}
-        pause = 0.1
+        pause, ttl_ms = 0.1, 100
 
         def both():
             """Holds that end one after the other, paid together: a little later each time, until some have just ended, or earlier."""
-            nonlocal pause
+            nonlocal pause, ttl_ms
             orders = [f"{self.sku}-{len(results) + number}" for number in range(50)]
             for order in orders:
-                self.assertVerdict(self.ledger.Reserve(short_reserve(order, (self.sku, 1), milliseconds=100)), "OK")
+                self.assertVerdict(self.ledger.Reserve(short_reserve(order, (self.sku, 1), milliseconds=ttl_ms)), "OK")
             time.sleep(pause)
             futures = {order: stubs[number % 3].Deduct.future(deduct(order), timeout=seconds(30)) for number, order in enumerate(orders)}
             found = {order: verdict_name(future.result().verdict) for order, future in futures.items()}
             results.update(found)
             pause *= 1.2 if "ORDER_EXPIRED" not in found.values() else 0.7
+            if pause < 0.03 and "OK" not in found.values():  # the calls alone take longer than the hold lasts
+                ttl_ms += ttl_ms // 2
             return len(set(found.values())) == 2
 
         wait_until(both, lambda: f"the ends of holds and their payments never meet: {set(results.values())}", 30)
