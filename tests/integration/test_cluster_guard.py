@@ -11,9 +11,12 @@ import grpc
 import health_pb2
 from command import UNKNOWN, UNREACHED, USAGE
 from harness import WORK, seconds, wait_until
+from stalls import Stalls
 from switch import advertise_switches
 
 from cluster import get_stock, set_stock
+
+LAST_ATTEMPT = 0.05  # seconds before the deadline: RETRY_LAST_ATTEMPT_MS
 
 
 def run(*command, statuses=(0,), **environment):
@@ -81,10 +84,14 @@ class Guard(harness.TestCase):
         transfer = ("cluster", "transfer-leader", self.leader.id)
         holdfast(self.follower, *transfer)
         holdfast(self.follower, *transfer, "--leader-hints", "on", HOLDFAST_LEADER_HINTS="off")
-        # The last attempt begins 50 ms before the deadline. If its refusal takes longer, the outcome is unknown.
-        timed_out = (UNREACHED, UNKNOWN)
-        holdfast(self.follower, *transfer, "--timeout", "1s", "--leader-hints", "off", statuses=timed_out)
-        holdfast(self.follower, *transfer, "--timeout", "1s", statuses=timed_out, HOLDFAST_LEADER_HINTS="off")
+        stalls = Stalls(WORK.new("stalls"))
+        self.addCleanup(stalls.stop)
+        for options, environment in ((("--leader-hints", "off"), {}), ((), {"HOLDFAST_LEADER_HINTS": "off"})):
+            stalls.begin()
+            command = (*transfer, "--timeout", "1s", *options)
+            done = holdfast(self.follower, *command, statuses=(UNREACHED, UNKNOWN), **environment)
+            if done.returncode == UNKNOWN:  # only a stall makes the refusal of the last attempt miss the deadline
+                wait_until(lambda: stalls.allowance > LAST_ATTEMPT, f"no stall explains: {done.stderr}", 0.2)
         refused = holdfast(self.follower, *transfer, statuses=(USAGE,), HOLDFAST_LEADER_HINTS="no")
         self.assertIn("HOLDFAST_LEADER_HINTS must be on or off", refused.stderr)
 
