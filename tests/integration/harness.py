@@ -153,16 +153,11 @@ def wait_until(condition, what, timeout=10, pause=0.005):
 def instant():
     """An RFC 3339 time that is later than every command so far, and earlier than the next one."""
 
-    def now():
-        return datetime.datetime.now(datetime.timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
-
-    def tick():
-        last = now()
-        return wait_until(lambda: now() > last and now(), "the clock advances")
-
-    between = tick()
-    tick()
-    return between
+    margin = 0.005  # ledger time can differ from the wall clock by a rounded millisecond
+    time.sleep(margin)
+    between = datetime.datetime.now(datetime.timezone.utc)
+    time.sleep(margin)
+    return between.isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
 
 def spawn(arguments, **options):
