@@ -155,6 +155,7 @@ export function status(signal) {
  * @property {string} words what it does: "Set TEAPOT to 12"
  * @property {boolean} sent from now on each attempt says `resent`
  * @property {boolean} inDoubt an attempt may have been executed
+ * @property {boolean} [isPartial] it continues work that the ledger does in parts, and earlier parts were applied
  */
 
 /** The result of a call. A batch also has the result of each step. @typedef {CommandResult & {results?: CommandResult[]}} Outcome */
@@ -205,7 +206,7 @@ const pause = (ms) => new Promise((done) => setTimeout(done, ms));
 async function attempt(command) {
   const request = command.sent ? { ...command.request, resent: true } : command.request;
   command.sent = true;
-  keep(command);
+  keep({ ...command, inDoubt: true }); // a reload loses the reply
   const reply = await call(`Ledger/${command.method}`, request, ATTEMPT_TIMEOUT_MS);
   const result = command.method === 'Execute' ? outcomeOf(command, reply.results) : reply;
   catchUp(result);
@@ -219,7 +220,7 @@ async function attempt(command) {
  * @param {(error: CallError) => void} onWait told after each attempt without an answer
  * @returns {Promise<Outcome>}
  */
-export async function send(command, onWait) {
+async function sendPart(command, onWait) {
   const until = Date.now() + COMMAND_PATIENCE_MS;
   for (let pauseMs = 200; ; pauseMs = Math.min(2 * pauseMs, 2000)) {
     try {
@@ -237,6 +238,27 @@ export async function send(command, onWait) {
     }
     await pause(pauseMs);
   }
+}
+
+/** The ledger undoes an import and posts a count in parts. @param {Command} command @param {Outcome} outcome */
+function isUnfinished({ method }, { verdict, undo, count }) {
+  const hasRest = method === 'UndoImport' ? !undo?.done : method === 'PostCount' && count !== undefined && count.posted < count.counted;
+  return verdict === 'OK' && hasRest;
+}
+
+/**
+ * Sends all parts of a command. It gets a new request id for each part, so after a failure it can be sent again.
+ * @param {Command} command
+ * @param {(error: CallError) => void} onWait
+ */
+export async function send(command, onWait) {
+  let outcome = await sendPart(command, onWait);
+  while (isUnfinished(command, outcome)) {
+    const id = newId();
+    Object.assign(command, { id, request: { ...command.request, requestId: id }, sent: false, inDoubt: false, isPartial: true });
+    outcome = await sendPart(command, onWait);
+  }
+  return outcome;
 }
 
 /* ---- commands without an answer, kept while this tab lives: over a reload of the page, too ---- */

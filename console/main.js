@@ -203,7 +203,7 @@ listenToMenu();
 whenChanged(onChanged);
 follow(onNews);
 setInterval(() => countDown(ledgerNow()), 1000);
-unanswered().forEach(offerAgain);
+unanswered().forEach((command) => offerAgain(command));
 // Pages are built with the warehouses' names. If they cannot be read, the first refresh tries again and reports it.
 void Promise.allSettled([loadWarehouses()]).then(() => {
   addEventListener('hashchange', open);

@@ -22,7 +22,8 @@ import { field, fieldRow, Slip, textOf, wordField } from "./fields.js";
  * @typedef {object} Plan
  * @property {import('../calls.js').Step[]} steps applied atomically
  * @property {boolean} [independent] each step succeeds or is refused by itself instead
- * @property {(outcome: Outcome) => boolean} [repeat] whether to send the steps again, for work that the ledger does in parts
+ * @property {string} [basis] what the preview depends on, for a command that the ledger cannot make conditional. The
+ *   task is planned again just before it is sent, and gets a new preview if this differs.
  * @property {string} words the label of the button: "Set to 12"
  * @property {Change[]} changes
  * @property {[string, string]} [heads] of the two values; default: Current, New
@@ -74,10 +75,16 @@ function remoteHint() {
   );
 }
 
+/** Whether a command without a verdict may have changed the ledger. @param {Command} command */
+const needsRetry = (command) => command.inDoubt || command.isPartial;
+
 /** @param {CallError} error @param {Command} command */
 function failureText(error, command) {
-  return command.inDoubt
-    ? `This change could not be confirmed: ${error.message}. It is safe to retry: the change is applied only once.`
+  if (command.inDoubt) {
+    return `This change could not be confirmed: ${error.message}. It is safe to retry: the change is applied only once.`;
+  }
+  return command.isPartial
+    ? `Only a part of this change was applied: ${error.message}. Retry to apply the rest.`
     : `Nothing was changed: ${error.message}.`;
 }
 
@@ -90,8 +97,17 @@ function refusalText({ message, failedLines }) {
   return `Refused: ${message}.${lines.length > 0 ? ` Affected: ${lines.join(", ")}${more}.` : ""}`;
 }
 
-/** Offers to retry a command that got no reply. @param {Command} command */
-export function offerAgain(command) {
+/** Completes a task whose command has succeeded. @param {Outcome} outcome @param {Plan} plan @param {Command} command */
+function finish(outcome, plan, command) {
+  const isRetry = outcome.replayed && command.inDoubt;
+  tell(
+    ...plan.done(outcome),
+    isRetry && " An earlier attempt had already succeeded, so the change was applied only once.",
+  );
+}
+
+/** Offers to retry a command that got no reply. @param {Command} command @param {Plan} [plan] lost in a reload */
+export function offerAgain(command, plan) {
   const status = el("span", {}, "This change could not be confirmed.");
   const again = el("button", { type: "button", onclick: () => retry() }, "Retry");
   const drop = el("button", { type: "button", onclick: () => (forget(command), close()) }, "Dismiss");
@@ -102,7 +118,11 @@ export function offerAgain(command) {
       const outcome = await send(command, (error) => fill(status, `Request failed: ${error.message}. Retrying…`));
       const isComplete = (outcome.results ?? [outcome]).every(({ verdict }) => verdict === "OK");
       close();
-      (isComplete ? tell : warn)(el("strong", {}, command.words), `: ${outcome.message}.`);
+      if (plan && outcome.verdict === "OK") {
+        finish(outcome, plan, command);
+      } else {
+        (isComplete ? tell : warn)(el("strong", {}, command.words), `: ${outcome.message}.`);
+      }
       onChanged();
     } catch (error) {
       fill(status, error instanceof CallError ? failureText(error, command) : String(error));
@@ -139,7 +159,7 @@ function previewTable({ changes, heads = ["Current", "New"] }) {
 }
 
 class TaskDialog {
-  /** The command that was sent and has no reply. @type {Command | null} */
+  /** The command that was sent and has no reply. @type {{plan: Plan, command: Command} | null} */
   #unanswered = null;
   #isPlanning = false;
   #isSending = false;
@@ -190,10 +210,10 @@ class TaskDialog {
 
   /** Hands an unanswered command over to a notification. */
   #leave() {
-    if (this.#unanswered?.inDoubt) {
-      offerAgain(this.#unanswered);
+    if (this.#unanswered && needsRetry(this.#unanswered.command)) {
+      offerAgain(this.#unanswered.command, this.#unanswered.plan);
     } else if (this.#unanswered) {
-      forget(this.#unanswered);
+      forget(this.#unanswered.command);
     }
     this.#unanswered = null;
   }
@@ -220,13 +240,34 @@ class TaskDialog {
       this.#showPreview(await this.task.plan(data), data);
       localStorage.setItem(ACTOR_KEY, textOf(data, "actor"));
     } catch (error) {
-      if (!(error instanceof Slip || error instanceof CallError)) {
-        throw error;
-      }
-      this.#complain(error instanceof Slip ? error.message : `Could not load the current values: ${error.message}.`);
+      this.#complainOfPlan(error);
     } finally {
       this.#isPlanning = false;
     }
+  }
+
+  /** @param {unknown} error */
+  #complainOfPlan(error) {
+    if (!(error instanceof Slip || error instanceof CallError)) {
+      throw error;
+    }
+    this.#complain(error instanceof Slip ? error.message : `Could not load the current values: ${error.message}.`);
+  }
+
+  /** Whether the preview still holds. If not, it is replaced. @param {Plan} plan @param {FormData} data */
+  async #isCurrent(plan, data) {
+    try {
+      const fresh = await this.task.plan(data);
+      if (fresh.basis === plan.basis) {
+        return this.dialog.open;
+      }
+      this.#showPreview(fresh, data);
+      this.#complain("Nothing was changed, because the preview was out of date. Review the new one.");
+    } catch (error) {
+      this.#back();
+      this.#complainOfPlan(error);
+    }
+    return false;
   }
 
   /** @param {Plan} plan @param {FormData} data */
@@ -234,15 +275,22 @@ class TaskDialog {
     const audit = { actor: textOf(data, "actor"), reason: textOf(data, "reason"), remark: textOf(data, "remark") };
     const steps = plan.steps.map(({ method, request }) => ({ method, request: { ...request, ...audit } }));
     const words = `${this.task.about ?? this.task.title}: ${plan.words}`;
-    const makeCommand = () => newCommand(steps, plan.independent ?? false, words, ledgerNow());
-    const job = { plan, makeCommand, command: makeCommand() };
-    if (steps.length > MAX_STEPS || new Blob([JSON.stringify(job.command.request)]).size > MAX_REQUEST_BYTES) {
+    const command = newCommand(steps, plan.independent ?? false, words, ledgerNow());
+    if (steps.length > MAX_STEPS || new Blob([JSON.stringify(command.request)]).size > MAX_REQUEST_BYTES) {
       throw new Slip(
         `${counted(steps.length, "change")} do not fit into one request. Apply them in parts, or use the holdfast command.`,
       );
     }
-    const back = el("button", { type: "button", onclick: () => this.#back() }, "Back");
-    const apply = el("button", { class: "first" }, plan.words);
+    // Going back would give a change that may have been applied a new request id.
+    const leave = () => (needsRetry(command) ? this.dialog.close() : this.#back());
+    const back = el("button", { type: "button", onclick: leave }, "Back");
+    // A double click on Continue, or a key that is held down, must not skip the preview.
+    const once = {
+      onclick: (/** @type {MouseEvent} */ event) => event.detail > 1 && event.preventDefault(),
+      onkeydown: (/** @type {KeyboardEvent} */ event) =>
+        event.repeat && event.key === "Enter" && event.preventDefault(),
+    };
+    const apply = el("button", { class: "first", ...once }, plan.words);
     fill(
       this.preview,
       previewTable(plan),
@@ -250,10 +298,18 @@ class TaskDialog {
       el("p", { class: "audit" }, `Reason: ${audit.reason}${audit.remark && `, ${audit.remark}`}. By ${audit.actor}.`),
       el("footer", {}, back, apply),
     );
-    this.preview.onsubmit = (event) => {
+    this.preview.onsubmit = async (event) => {
       event.preventDefault();
       back.disabled = apply.disabled = true;
-      void this.#send(job).finally(() => (back.disabled = apply.disabled = false));
+      if (plan.basis === undefined || needsRetry(command) || (await this.#isCurrent(plan, data))) {
+        await this.#send(plan, command);
+      }
+      back.disabled = apply.disabled = false;
+      if (needsRetry(command)) {
+        fill(back, "Close");
+        fill(apply, "Retry");
+      }
+      apply.focus(); // has no effect unless this preview is still shown
     };
     this.form.hidden = true;
     this.preview.hidden = false;
@@ -270,28 +326,25 @@ class TaskDialog {
     first?.select();
   }
 
-  /** @param {{plan: Plan, command: Command, makeCommand: () => Command}} job `command` is the next one to send */
-  async #send(job) {
+  /** @param {Plan} plan @param {Command} command */
+  async #send(plan, command) {
     /** @param {CallError} error */
     const onWait = (error) =>
       fill(this.told, el("span", { class: "waits" }, `Request failed: ${error.message}. Retrying…`));
     fill(this.told);
     this.#isSending = true;
-    job.plan.onSend?.();
+    this.#unanswered = { plan, command };
+    plan.onSend?.();
     try {
-      let outcome = await send((this.#unanswered = job.command), onWait);
-      while (outcome.verdict === "OK" && job.plan.repeat?.(outcome)) {
-        job.command = job.makeCommand();
-        outcome = await send((this.#unanswered = job.command), onWait);
-      }
+      const outcome = await send(command, onWait);
       this.#unanswered = null;
       onChanged();
-      this.#answer(outcome, job.plan, job.command);
+      this.#answer(outcome, plan, command);
     } catch (error) {
       if (!(error instanceof CallError)) {
         throw error;
       }
-      this.#fail(failureText(error, job.command), job.command);
+      this.#fail(failureText(error, command), command);
     } finally {
       this.#isSending = false;
       if (!this.dialog.open) {
@@ -304,11 +357,7 @@ class TaskDialog {
   #answer(outcome, plan, command) {
     if (outcome.verdict === "OK") {
       this.dialog.close();
-      const isRetry = outcome.replayed && command.inDoubt;
-      tell(
-        ...plan.done(outcome),
-        isRetry && " An earlier attempt had already succeeded, so the change was applied only once.",
-      );
+      finish(outcome, plan, command);
     } else if (outcome.verdict === "AWAITS_APPROVAL") {
       this.dialog.close();
       const link = el("a", { href: href(["approvals"]) }, "another person must approve it");
@@ -323,7 +372,7 @@ class TaskDialog {
   #fail(text, command) {
     if (this.dialog.open) {
       this.#complain(text);
-    } else if (this.#unanswered === null || !command.inDoubt) {
+    } else if (this.#unanswered === null || !needsRetry(command)) {
       warn(el("strong", {}, command.words), ` ${text}`);
     }
   }

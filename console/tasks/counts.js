@@ -135,7 +135,9 @@ async function planSubmission(countId, editor, add) {
         `This replaces the earlier quantity of ${counted(replaced, "SKU")}. For a second shelf, go back and choose to add.`,
     ],
     done() {
-      editor.remove(lines.map(({ sku }) => sku));
+      // After a late retry, the user may have counted on.
+      const submitted = new Map(lines.map(({ sku, at }) => [sku, at]));
+      editor.remove(editor.entries.filter(({ sku, at }) => submitted.get(sku) === at).map(({ sku }) => sku));
       return [`Submitted ${counted(lines.length, "SKU")} to count `, countLink(countId), "."];
     },
   };
@@ -174,7 +176,7 @@ async function planPosting(countId) {
   await loadItems(different.map(({ sku }) => sku));
   return {
     steps: [{ method: "PostCount", request: { countId } }],
-    repeat: ({ count }) => count !== undefined && count.posted < count.counted,
+    basis: JSON.stringify(different.map(({ sku, difference }) => [sku, difference])),
     words: `Post ${counted(different.length, "difference")}`,
     heads: ["On hand", "New"],
     changes: different.map((line) => shift(itemLabel(line.sku), line.onHand, Math.max(line.difference, -line.onHand))),

@@ -168,6 +168,7 @@ export function cancelOrder(shown) {
       // Cancel would also restock units that ship after the preview. Release cannot.
       return {
         steps: [{ method: sold.length > 0 ? "Cancel" : "Release", request: { orderId: order.orderId } }],
+        basis: sold.length > 0 ? JSON.stringify(sold) : undefined,
         words: "Cancel order",
         changes: [...releases(held), ...(await shifts(sold, "onHand", 1))],
         cautions: [

@@ -78,7 +78,6 @@ async function planUndo(importId) {
   const levels = await levelsNow(rows);
   return {
     steps: [{ method: "UndoImport", request: { importId } }],
-    repeat: ({ undo }) => !undo?.done,
     words: "Undo import",
     changes: rows.flatMap((row, i) => (levels[i] ? reversal(row, levels[i]) : [])),
     cautions: [
