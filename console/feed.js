@@ -176,7 +176,9 @@ export function startFeed(tell, isWanted) {
           health.status = status;
           health.lostAt = 0;
           if (status.ledgerTime) {
-            health.ahead = Date.parse(status.ledgerTime) - (asked + Date.now()) / 2;
+            // The node read its clock between the request and the reply, so a slow reply leaves the estimate as it is.
+            const ledgerTime = Date.parse(status.ledgerTime);
+            health.ahead = Math.min(Math.max(health.ahead, ledgerTime - Date.now()), ledgerTime - asked);
           }
         } catch {
           health.lostAt ||= asked;

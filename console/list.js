@@ -12,6 +12,7 @@ const PAGE_ROWS = 100;
 export const MAX_ARRANGED_ROWS = 10000;
 /** The browser keeps all rows of an export in memory. */
 const MAX_EXPORTED_ROWS = 100000;
+const PAGER = { class: "pager", "aria-label": "Pagination" };
 
 export class List {
   /** The table has the rows for sorting and filtering, and not one page. */
@@ -28,7 +29,7 @@ export class List {
     this.table = table;
     table.everything = () => this.#everything();
     table.onArranged = () => (table.isArranged && this.#hasAll ? void table.show(table.rows) : again());
-    this.pager = el("nav", { class: "pager", "aria-label": "Pagination" });
+    this.pager = el("nav", PAGER);
     this.node = el("div", {}, table.node, this.pager);
   }
 
@@ -87,10 +88,13 @@ export class List {
   #offer(next) {
     const { path, query } = this.address;
     const { from, ...others } = Object.fromEntries(query);
-    fill(
-      this.pager,
+    const links = [
       from && el("a", { href: href(path, others), "aria-keyshortcuts": "[" }, "First page"),
       next && el("a", { href: href(path, { ...others, from: next }), "aria-keyshortcuts": "]" }, "Next page"),
-    );
+    ];
+    // Replacing a link would take the focus from it.
+    if (!this.pager.isEqualNode(el("nav", PAGER, links))) {
+      fill(this.pager, links);
+    }
   }
 }

@@ -3,6 +3,8 @@
 // The more a reading takes, the longer it rests: a page that looks through all stocks must not keep the node busy.
 
 const REST_LEAST_MS = 1000;
+/** One stalled read must not freeze the page for minutes. */
+const MAX_REST_MS = 30000;
 /** Of the time that the last reading took. */
 const REST_FACTOR = 10;
 const AFTER_FAILURE_MS = 2000;
@@ -39,7 +41,7 @@ export class Refresher {
     const ended = performance.now();
     this.#isReading = false;
     this.#isWanted ||= error !== null;
-    this.#restsUntil = ended + (error ? AFTER_FAILURE_MS : Math.max(REST_LEAST_MS, REST_FACTOR * (ended - began)));
+    this.#restsUntil = ended + (error ? AFTER_FAILURE_MS : Math.min(Math.max(REST_LEAST_MS, REST_FACTOR * (ended - began)), MAX_REST_MS));
     this.onRead(error);
     this.#plan();
   }

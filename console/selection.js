@@ -4,8 +4,10 @@ import { nameText } from "./words.js";
 
 /** @template {{sku: string}} Row */
 export class Selection {
-  /** @type {Map<string, Row>} */
-  #selected = new Map();
+  /** The keys. A checkbox outlives the row that it was made for. @type {Set<string>} */
+  #selected = new Set();
+  /** @type {Row[]} */
+  #listed = [];
 
   /** @param {(row: Row) => string} key @param {(count: number) => void} onChange */
   constructor(key, onChange) {
@@ -23,14 +25,13 @@ export class Selection {
   }
 
   get rows() {
-    return [...this.#selected.values()];
+    return this.#listed.filter((row) => this.#selected.has(this.key(row)));
   }
 
   /** Drops the rows that are no longer listed, and updates the others. @param {Row[]} rows */
   keep(rows) {
-    this.#selected = new Map(
-      rows.filter((row) => this.#selected.has(this.key(row))).map((row) => [this.key(row), row]),
-    );
+    this.#listed = rows;
+    this.#selected = new Set(this.rows.map(this.key));
     this.onChange(this.#selected.size);
   }
 
@@ -43,7 +44,7 @@ export class Selection {
       "aria-label": `Select ${nameText(row.sku)}`,
       onchange: () => {
         if (box.checked) {
-          this.#selected.set(key, row);
+          this.#selected.add(key);
         } else {
           this.#selected.delete(key);
         }

@@ -71,6 +71,7 @@ export function orderPage(address) {
     /** @type {import('../messages.d.ts').GetOrderResponse} */
     const response = await read('GetOrder', { orderId }, signal);
     await lines.show(response.order?.lines ?? []);
+    signal.throwIfAborted(); // a newer refresh may have finished meanwhile
     order = response.order;
     content.hidden = order === undefined;
     missing.hidden = order !== undefined;

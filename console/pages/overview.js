@@ -121,6 +121,7 @@ function salesPart(address) {
     const { totals } = report;
     if (report !== shown && totals) {
       await Promise.all([low.show(report.lowStock.slice(0, ROWS)), loadItems(report.rows.map(({ sku }) => sku))]);
+      signal.throwIfAborted(); // a newer refresh may have finished meanwhile
       shown = report;
       tiles[0].show(number(totals.netSold), `${number(totals.returned)} returned`);
       tiles[1].show(

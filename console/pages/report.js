@@ -107,9 +107,11 @@ export function reportPage(address, again) {
   let shown;
   let shownRequest = "";
 
-  /** @param {Report} report */
-  async function show(report) {
+  /** @param {Report} report @param {AbortSignal} signal */
+  async function show(report, signal) {
     await table.show(report.rows);
+    signal.throwIfAborted(); // a newer refresh may have finished meanwhile
+    shown = report;
     selection.keep(report.rows);
     fill(status, incompleteNotice(report));
     fill(
@@ -153,7 +155,7 @@ export function reportPage(address, again) {
         const report = await readReport(asked, signal);
         shownRequest = JSON.stringify(asked);
         if (report !== shown) {
-          await show((shown = report));
+          await show(report, signal);
         }
       } catch (error) {
         if (!(error instanceof CallError) || error.isPassing) {

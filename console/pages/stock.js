@@ -166,6 +166,7 @@ export function stockPage(address, again) {
     /** @type {Promise<import('../messages.d.ts').ListHistoryResponse>} */
     const latest = read('ListHistory', { ...key, newestFirst: true, pageSize: ROWS }, signal);
     const [{ rows }, items] = await Promise.all([latest, readItems([sku])]);
+    signal.throwIfAborted(); // a newer refresh may have finished meanwhile
     await places.show(placesOf(total));
     stock = total.places.find((place) => place.stock?.warehouse === key.warehouse)?.stock;
     item = items.get(sku);
@@ -178,6 +179,7 @@ export function stockPage(address, again) {
     fill(head, stock ? [sum(stock), el('div', {}, marks(stock)), factsOf(stock, item)] : el('p', {}, `This SKU is not stocked${inWarehouse(key.warehouse)}. Use Set to add it.`));
     if (stock) {
       await history.show(rows);
+      signal.throwIfAborted();
       const [held] = await Promise.all([unlessDenied(holdersOf(stock, signal)), drawPast(graph, stock, Number(days.value), signal)]);
       fill(orders.empty, held ? 'No open orders.' : 'Not available with your role.');
       await orders.show(held ?? []);

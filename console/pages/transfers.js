@@ -237,6 +237,7 @@ export function transferPage(address) {
       const closed = await closedTransfer(transferId, signal);
       const shown = transfer ?? closed;
       await lines.show(shown ? lineRows(shown) : []);
+      signal.throwIfAborted(); // a newer refresh may have finished meanwhile
       open = transfer;
       buttons.forEach((button) => (button.hidden = open === undefined));
       const closing = open ? "This id was also used by an earlier transfer, closed " : "Closed ";
