@@ -5,7 +5,7 @@
 //
 // What can fail: no answer, a stream that ends or falls silent, more changes than anybody can look at. Each time it waits, and begins anew
 // from then on.
-import { failureOf, status as askStatus } from './calls.js';
+import { CallError, failureOf, status as askStatus } from './calls.js';
 
 /** @typedef {import('./messages.d.ts').HistoryRow} HistoryRow */
 /** @typedef {import('./messages.d.ts').Status} Status */
@@ -26,6 +26,7 @@ import { failureOf, status as askStatus } from './calls.js';
  * @property {number} lostAt since when it does not answer; 0: it does
  * @property {boolean} live changes are told as they happen
  * @property {boolean} busy there are too many: some are told
+ * @property {boolean} denied the user's role does not cover the stream
  * @property {string} trouble why they are not
  */
 
@@ -44,6 +45,7 @@ const ROWS_MOST = 30;
 /** In a second: the node has better things to do than to write more of them for us. */
 const RATE_MOST = 1000;
 const BUSY_PAUSE_MS = 3000;
+const DENIED_PAUSE_MS = 60000;
 /** So long without too many, and it is not busy any more. */
 const CALM_MS = 5000;
 
@@ -70,7 +72,7 @@ async function* linesOf(body, onSilence) {
 /** @param {(news: News) => void} tell @param {() => boolean} isWanted while not, nothing is asked */
 export function startFeed(tell, isWanted) {
   /** @type {Health} */
-  const health = { status: null, ahead: 0, lostAt: 0, live: false, busy: false, trouble: '' };
+  const health = { status: null, ahead: 0, lostAt: 0, live: false, busy: false, denied: false, trouble: '' };
   /** @type {HistoryRow[]} */
   let rows = [];
   let left = 0;
@@ -101,7 +103,7 @@ export function startFeed(tell, isWanted) {
     for (const line of lines) {
       const event = JSON.parse(line);
       if (event.code) {
-        throw new Error(event.message || event.code);
+        throw new CallError(event.code, event.message || event.code, true);
       }
       if (event.warehouseChange) {
         left++; // it changes what is available in every row of that warehouse
@@ -160,7 +162,8 @@ export function startFeed(tell, isWanted) {
         pauseMs = health.live ? 500 : Math.min(2 * pauseMs, 5000);
         health.live = false;
         health.trouble = why instanceof TypeError ? 'the node is not responding' : why.message;
-        await pause(health.busy ? BUSY_PAUSE_MS : pauseMs);
+        health.denied = why.code === 'permission_denied';
+        await pause(health.denied ? DENIED_PAUSE_MS : health.busy ? BUSY_PAUSE_MS : pauseMs);
       } else {
         await pause(500);
       }

@@ -5,7 +5,7 @@ import { time } from './words.js';
 
 /** How it looks, and the words. @returns {[string, import('./dom.js').Child[]]} */
 function healthText() {
-  const { status, lostAt, live, busy, trouble: why } = health;
+  const { status, lostAt, live, busy, denied, trouble: why } = health;
   if (lostAt !== 0) {
     return ['bad', ['no response since ', time(lostAt)]];
   }
@@ -25,7 +25,7 @@ function healthText() {
   if (busy) {
     return ['good', [`${leads}; high activity, refreshing every few seconds`]];
   }
-  return live ? ['good', [leads]] : ['warn', [`${leads}; live updates unavailable${why && `: ${why}`}`]];
+  return live || denied ? ['good', [leads]] : ['warn', [`${leads}; live updates unavailable${why && `: ${why}`}`]];
 }
 
 let shownHealth = '';

@@ -1,6 +1,7 @@
 // A table over a paginated list of the ledger. The ledger lists in one order only, so sorting and filtering read the
 // first rows of the list and arrange them in the browser.
 import { href } from "./address.js";
+import { CallError } from "./calls.js";
 import { el, fill } from "./dom.js";
 import { warn } from "./notices.js";
 import { readAll } from "./paging.js";
@@ -46,7 +47,12 @@ export class List {
     this.asked = { method, part, request };
     const all = this.table.isArranged;
     const count = all ? MAX_ARRANGED_ROWS : PAGE_ROWS;
-    const { rows, next } = await readAll(method, part, request, count, signal, all ? "" : this.#token);
+    const reading = readAll(method, part, request, count, signal, all ? "" : this.#token);
+    const { rows, next } = await reading.catch((error) => {
+      this.node.hidden ||= error instanceof CallError && !error.isPassing; // its rows belong to other filters
+      throw error;
+    });
+    this.node.hidden = false;
     this.#hasAll = all;
     this.#hasPages = next !== "" || !(all || this.isAtBeginning);
     if (all) {

@@ -1,15 +1,22 @@
 // News of the ledger and the node for this tab, from the feed that all tabs share.
+import { status as readStatus } from './calls.js';
 import { CHANNEL, startFeed } from './feed.js';
 
 /** @typedef {import('./feed.js').News} News */
 /** @typedef {import('./feed.js').Health} Health */
 
 /** @type {Health} */
-export let health = { status: null, ahead: 0, lostAt: 0, live: false, busy: false, trouble: '' };
+export let health = { status: null, ahead: 0, lostAt: 0, live: false, busy: false, denied: false, trouble: '' };
 
 /** The ledger's time, in milliseconds: holds end by it, and not by the clock of this machine. */
 export function ledgerNow() {
   return Date.now() + health.ahead;
+}
+
+/** The feed's first report can take two seconds. */
+export async function loadStatus() {
+  const status = await readStatus();
+  health.status ??= status;
 }
 
 /** A worker's address, for browsers that take none from a mere text under this page's policy. */
@@ -23,7 +30,7 @@ function workerAddress() {
 export function follow(listener) {
   /** @param {News} news */
   const take = (news) => {
-    health = news.health;
+    health = { ...news.health, status: news.health.status ?? health.status };
     listener(news);
   };
   const followHere = () => startFeed(take, () => document.visibilityState === 'visible');

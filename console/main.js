@@ -11,7 +11,7 @@ import { showHealth } from './health.js';
 import { expireItems } from './items.js';
 import { listenToKeys, showKeys } from './keys.js';
 import { noteLeader } from './leadership.js';
-import { follow, health, ledgerNow } from './live.js';
+import { follow, health, ledgerNow, loadStatus } from './live.js';
 import { countApprovals, listenToMenu, markPage } from './menu.js';
 import { warn } from './notices.js';
 import { approvalsPage } from './pages/approvals.js';
@@ -73,7 +73,8 @@ const refresher = new Refresher(
   },
   (error) => {
     trouble.hidden = error === null;
-    fill(trouble, error && `This page may be out of date: ${error.message}. Retrying…`);
+    const isRefusal = error instanceof CallError && !error.isPassing;
+    fill(trouble, error && (isRefusal ? `Not available: ${error.message}.` : `This page may be out of date: ${error.message}. Retrying…`));
     countDown(ledgerNow());
     if (error && !(error instanceof CallError)) {
       reportError(error); // a mistake of ours: the browser's log has the place
@@ -204,8 +205,8 @@ whenChanged(onChanged);
 follow(onNews);
 setInterval(() => countDown(ledgerNow()), 1000);
 unanswered().forEach((command) => offerAgain(command));
-// Pages are built with the warehouses' names. If they cannot be read, the first refresh tries again and reports it.
-void Promise.allSettled([loadWarehouses()]).then(() => {
+// Pages need the warehouses' names and the ledger version. If they cannot be read, the first refresh reports the failure.
+void Promise.allSettled([loadWarehouses(), loadStatus()]).then(() => {
   addEventListener('hashchange', open);
   return open();
 });

@@ -72,6 +72,7 @@ export class Table {
   constructor(title, columns, key, whenEmpty) {
     this.columns = columns;
     this.key = key;
+    this.whenEmpty = whenEmpty;
     this.heads = columns.map((column) => this.#head(column));
     this.body = el("tbody", { role: "rowgroup", onclick: (event) => this.#follow(event) });
     this.empty = el("p", { class: "empty", hidden: true }, whenEmpty);

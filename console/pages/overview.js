@@ -81,13 +81,14 @@ const countText = ({ rows, next }, count = rows.length) => `${number(count)}${ne
 async function ifPermitted(work, ...tables) {
   try {
     await work;
+    tables.forEach((table) => fill(table.empty, table.whenEmpty));
     return true;
   } catch (error) {
     if (!(error instanceof CallError && error.code === "permission_denied")) {
       throw error;
     }
     for (const table of tables) {
-      fill(table.empty, `Not available: ${error.message}.`);
+      fill(table.empty, "Not available with your role.");
       await table.show([]);
     }
     return false;
@@ -157,6 +158,9 @@ function salesPart(address) {
     async refresh(signal) {
       if (!(await ifPermitted(show(signal), low))) {
         fill(best, el("p", { class: "empty" }, "Not available. Choose a warehouse that your role covers."));
+        tiles.forEach((each) => each.show("–"));
+        fill(notice);
+        chart.show([]);
         shown = best.dataset.shown = undefined;
       }
     },

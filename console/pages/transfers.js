@@ -1,11 +1,12 @@
 // Deliveries from suppliers and transfers between warehouses: the list, and one of them.
 import { href } from "../address.js";
-import { CallError, read } from "../calls.js";
+import { read } from "../calls.js";
 import { actorColumn, itemColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
 import { choice, filterForm } from "../filter.js";
+import { hasItems } from "../items.js";
 import { List } from "../list.js";
-import { health, ledgerNow } from "../live.js";
+import { ledgerNow } from "../live.js";
 import { action, facts, heading, mark, panel, primaryAction, section } from "../page.js";
 import { readAll } from "../paging.js";
 import { Table } from "../table.js";
@@ -144,18 +145,14 @@ export function transfersPage(address, again) {
   };
 }
 
-/** Below ledger version 4, closed transfers are not kept and the request is refused. @param {string} transferId @param {AbortSignal} [signal] */
+/** Below ledger version 4, closed transfers are not kept. @param {string} transferId @param {AbortSignal} [signal] */
 export async function closedTransfer(transferId, signal) {
-  try {
-    /** @type {import('../messages.d.ts').GetTransferResponse} */
-    const { transfer } = await read("GetTransfer", { transferId, closed: true }, signal);
-    return transfer;
-  } catch (error) {
-    if (error instanceof CallError && (health.status?.ledgerVersion ?? 0) < 4) {
-      return undefined;
-    }
-    throw error;
+  if (!hasItems()) {
+    return undefined;
   }
+  /** @type {import('../messages.d.ts').GetTransferResponse} */
+  const { transfer } = await read("GetTransfer", { transferId, closed: true }, signal);
+  return transfer;
 }
 
 /** @param {Transfer} transfer */

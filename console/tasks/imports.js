@@ -3,7 +3,7 @@ import { el, fill } from "../dom.js";
 import { field, hint, selectField, Slip, textOf, timeOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
-import { itemLabel, readItems } from "../items.js";
+import { hasItems, itemLabel, readItems } from "../items.js";
 import { counted, number, timeText } from "../words.js";
 import { levelsNow, shift, subject } from "./levels.js";
 import { policyDifference } from "./policies.js";
@@ -20,7 +20,7 @@ import { newImportId, rememberImport } from "./undo.js";
 
 const SAMPLES = 3;
 
-/** @param {Wanted} row @param {Stock | undefined} stock @param {string} importId @param {string | undefined} asOf @returns {Entry[]} */
+/** @param {Wanted} row @param {Stock | undefined} stock @param {string | undefined} importId @param {string | undefined} asOf @returns {Entry[]} */
 function levelEntries(row, stock, importId, asOf) {
   const { sku, warehouse, line, onHand } = row;
   const entries = [];
@@ -103,6 +103,11 @@ async function planImport(fileName, sheet, data, onDone) {
   );
   const asOf = timeOf(data, "asOf");
   const { levels, items } = await readWanted(sheet, mapping, await warehouseOf(data, "warehouse"));
+  if (!hasItems() && (asOf || mapping.name !== undefined || mapping.barcode !== undefined)) {
+    throw new Slip(
+      "Names, barcodes and “Quantities as of” need ledger version 4. Leave them out, or run: holdfast cluster upgrade",
+    );
+  }
   const stocks = await levelsNow(levels);
   const all = levels.map((row, i) => ({ row, stock: stocks[i] }));
   const outdated = new Set(
@@ -118,7 +123,7 @@ async function planImport(fileName, sheet, data, onDone) {
     ),
   );
 
-  const importId = newImportId();
+  const importId = hasItems() ? newImportId() : undefined;
   const undoable = pairs.flatMap(({ row, stock }) => levelEntries(row, stock, importId, asOf));
   const entries = [...undoable, ...(await itemEntries(items))];
   const skipped =
@@ -135,9 +140,10 @@ async function planImport(fileName, sheet, data, onDone) {
     cautions: [
       ...levelCautions(pairs, asOf),
       skipped,
+      importId === undefined && "This import cannot be undone, because that needs ledger version 4.",
       entries.length > undoable.length && "Undo does not restore names and barcodes.",
     ],
-    onSend: () => undoable.length > 0 && rememberImport(importId, fileName, undoable.length),
+    onSend: () => importId && undoable.length > 0 && rememberImport(importId, fileName, undoable.length),
     done({ results = [] }) {
       const leftovers = leftoversOf(entries, results);
       onDone([

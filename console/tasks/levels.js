@@ -1,6 +1,6 @@
 // What the tasks' previews share: the current stock levels, and rows that show a quantity before and after.
 import { stockHref } from "../address.js";
-import { readNow } from "../calls.js";
+import { readNow, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
 import { itemLabel, loadItems } from "../items.js";
 import { chunks } from "../paging.js";
@@ -60,7 +60,8 @@ export function byLevel(lines) {
 }
 
 /**
- * Rows for one quantity of some stock levels.
+ * Rows for one quantity of some stock levels. A user may ship to a warehouse that they cannot read, and then sees only
+ * the change.
  * @param {(Key & {quantity: number})[]} lines
  * @param {'onHand' | 'incoming' | 'damaged' | 'inspection'} part
  * @param {1 | -1} sign
@@ -68,8 +69,11 @@ export function byLevel(lines) {
 export async function shifts(lines, part, sign) {
   const labels = { onHand: "On hand", incoming: "Incoming", damaged: "Damaged", inspection: "In inspection" };
   const sums = byLevel(lines);
-  const levels = await levelsNow(sums);
-  return sums.map((line, i) => shift(subject(line, labels[part]), levels[i]?.[part] ?? 0, sign * line.quantity));
+  const levels = await unlessDenied(levelsNow(sums));
+  return sums.map((line, i) => {
+    const [label, by] = [subject(line, labels[part]), sign * line.quantity];
+    return levels ? shift(label, levels[i]?.[part] ?? 0, by) : /** @type {Change} */ ([label, "", change(by)]);
+  });
 }
 
 /** The notification for a command on one stock level. @param {import('../calls.js').Outcome} outcome @returns {Child[]} */
