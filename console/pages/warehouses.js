@@ -1,8 +1,10 @@
 // Warehouses, and what lies in each.
 import { href } from '../address.js';
-import { read } from '../calls.js';
 import { el, fill } from '../dom.js';
+import { ledgerNow } from '../live.js';
 import { action, heading, mark, panel, primaryAction } from '../page.js';
+import { readAll } from '../paging.js';
+import { readReport } from '../reports/reader.js';
 import { Table } from '../table.js';
 import { editWarehouse } from '../tasks/catalog.js';
 import { loadWarehouses, warehouseName, warehouses } from '../warehouse_names.js';
@@ -13,6 +15,9 @@ import { counted, name } from '../words.js';
 
 /** What all stocks of a warehouse come to. @typedef {{stocks: number, onHand: number, reserved: number, available: number, low: number}} Sum */
 /** @typedef {Partial<Warehouse> & Partial<Sum> & {warehouse: number}} Row */
+
+/** Up to so many stock levels are totalled in the browser. */
+const MAX_LEVELS_READ = 10000;
 
 /** @type {import('../table.js').Column<Row>[]} */
 const columns = [
@@ -49,10 +54,25 @@ function add(sums, stocks) {
   }
 }
 
+/** The node's totals for the registered warehouses and some others. @param {number[]} others @param {() => boolean} isWanted */
+async function reportedSums(others, isWanted) {
+  /** @type {Map<number, Partial<Sum>>} */
+  const sums = new Map();
+  const since = new Date(ledgerNow() - 60000).toISOString(); // a short period reads little history
+  for (const warehouse of new Set([...warehouses().map((each) => each.warehouse), ...others])) {
+    const totals = isWanted() && (await readReport({ kind: 'REPORT_KIND_OVERVIEW', warehouse, since, maxRows: 1 })).totals;
+    if (totals) {
+      const low = Number(totals.lowLevels) + Number(totals.soldOutLevels);
+      sums.set(warehouse, { stocks: Number(totals.stockLevels), onHand: totals.onHand, available: totals.available, low });
+    }
+  }
+  return sums;
+}
+
 /** @returns {import('../page.js').Page} */
 export function warehousesPage() {
   const table = new Table('Warehouses', columns, (row) => String(row.warehouse), 'No named warehouses. Select Calculate totals to list all warehouses with stock.');
-  /** @type {Map<number, Sum>} */
+  /** @type {Map<number, Partial<Sum>>} */
   let sums = new Map();
   const told = el('p', { role: 'status' });
   const adder = el('button', { type: 'button', onclick: () => addUp() }, 'Calculate totals');
@@ -64,26 +84,21 @@ export function warehousesPage() {
     return table.show([...rows.values()].sort((a, b) => a.warehouse - b.warehouse));
   }
 
-  /** Reads all stocks: that takes a while where there are many, and so somebody has to ask for it. */
+  /** That takes a while if there are many stock levels, so the user has to ask for it. */
   async function addUp() {
     adder.disabled = true;
-    /** @type {Map<number, Sum>} */
-    const found = new Map();
+    fill(told, 'Calculating…');
     try {
-      let count = 0;
-      let pageToken = '';
-      do {
-        /** @type {import('../messages.d.ts').ListStockResponse} */
-        const page = await read('ListStock', { pageSize: 1000, pageToken });
-        add(found, page.stocks);
-        count += page.stocks.length;
-        pageToken = page.nextPageToken;
-        fill(told, `Totals include ${counted(count, 'stock level')}${pageToken ? ' so far' : ''}.`);
-      } while (pageToken !== '' && table.node.isConnected);
-      sums = found;
+      /** @type {Map<number, Sum>} */
+      const found = new Map();
+      const { rows, next } = await readAll('ListStock', 'stocks', {}, MAX_LEVELS_READ);
+      add(found, rows);
+      sums = next === '' ? found : await reportedSums([...found.keys()], () => table.node.isConnected);
       await show();
+      const levels = [...sums.values()].reduce((count, sum) => count + Number(sum.stocks), 0);
+      fill(told, `Totals include ${counted(levels, 'stock level')}.`, next && ' For so many, reserved units are not totalled, and warehouses that were never added here may be missing.');
     } catch (error) {
-      fill(told, `Could not load all stock levels: ${/** @type {Error} */ (error).message}.`);
+      fill(told, `Could not calculate the totals: ${/** @type {Error} */ (error).message}.`);
     }
     adder.disabled = false;
   }
