@@ -1,6 +1,6 @@
 // Columns that many tables share.
 import { itemLabel, itemName } from "./items.js";
-import { warehouseName } from "./warehouse_names.js";
+import { isImplied, warehouseName } from "./warehouse_names.js";
 import { name } from "./words.js";
 
 /** @template Row @typedef {import('./table.js').Column<Row>} Column */
@@ -15,10 +15,12 @@ export const itemColumn = {
   show: (row) => itemLabel(row.sku, row.warehouse ?? 0),
 };
 
-/** Hidden if all rows are in warehouse 1. @type {Column<{warehouse: number}>} */
+/** Hidden in a shop with a single, unnamed warehouse. @type {Column<{warehouse: number}>} */
 export const warehouseColumn = {
   head: "Warehouse",
-  usual: 1,
+  get usual() {
+    return isImplied(1) ? 1 : undefined;
+  },
   value: (row) => row.warehouse,
   text: (row) => warehouseName(row.warehouse),
   show: (row) => name(warehouseName(row.warehouse)),

@@ -70,7 +70,7 @@ const columns = [
     csv: 'What',
     main: true,
     value: (row) => word(row.op),
-    show: (row) => el('span', { class: alarms.has(row.op) && 'mark warn' }, word(row.op)),
+    show: (row) => el('span', { class: alarms.has(row.op) ? 'mark warn' : 'words' }, word(row.op)),
   },
   { head: 'On hand', kind: 'number', quiet: true, value: (row) => row.onHandChange, show: (row) => change(row.onHandChange) },
   { head: 'After', csv: 'On hand after', kind: 'number', joined: true, value: (row) => row.onHandAfter, still: (row) => row.onHandChange === 0 },

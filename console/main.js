@@ -130,6 +130,7 @@ async function open() {
   }
   document.title = `${page.title} · Holdfast`;
   fill(main, trouble, page.node);
+  countDown(ledgerNow());
   markPage(menu ?? '');
   scrollTo(0, places.get(place) ?? 0);
   if (document.activeElement !== search) {

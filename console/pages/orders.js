@@ -48,7 +48,6 @@ export function orderColumns(key) {
       head: 'Expires in',
       csv: 'Held for',
       kind: 'time',
-      main: true,
       value: (order) => (order.state === 'ACTIVE' ? order.expiresAt : undefined),
       show: (order) => (order.state !== 'ACTIVE' ? '' : order.confirmedAt ? 'never (confirmed)' : left(order.expiresAt)),
     },
@@ -88,7 +87,7 @@ export function ordersPage(address, again) {
   const [id, ...others] = orderColumns(sku ? { sku, warehouse } : undefined);
   const table = new Table(
     'Orders',
-    [id, { head: 'Status', csv: 'State', usual: 'active', value: stateText, show: stateMark }, itemsColumn, ...others],
+    [id, { head: 'Status', csv: 'State', usual: 'active', main: true, value: stateText, show: stateMark }, itemsColumn, ...others],
     (order) => order.orderId,
     'No orders found.',
   );

@@ -31,7 +31,7 @@ const columns = [
     show: (setting) => el(setting.value === setting.defaultValue ? 'span' : 'strong', {}, valueText(setting, setting.value)),
   },
   { head: 'Default', kind: 'number', value: (setting) => valueText(setting, setting.defaultValue) },
-  { head: 'Allowed values', csv: 'Can be', value: rangeText },
+  { head: 'Allowed values', csv: 'Can be', value: rangeText, text: (setting) => (setting.most >= Number.MAX_SAFE_INTEGER ? `${number(setting.least)} or more` : rangeText(setting)) },
   { head: 'Description', csv: 'What it is', value: (setting) => setting.about },
 ];
 

@@ -195,7 +195,7 @@ function factsOf(transfer) {
     ["Status", mark(...stateOf(transfer))],
     ["From", sourceText(transfer)],
     ["To", warehouseName(transfer.toWarehouse)],
-    ["Expected", time(transfer.expectedAt)],
+    ["Expected", transfer.expectedAt && time(transfer.expectedAt, dayText(transfer.expectedAt))],
     ["Created", time(transfer.createdAt)],
     ["Created by", transfer.actor],
     ["Reason", transfer.reason],

@@ -242,7 +242,7 @@ export const kinds = {
     ],
     charts: ({ rows }) => [
       [
-        "Largest orders",
+        "Most urgent orders",
         topBars(
           rows.filter((row) => Number(row.reorder?.orderQuantity) > 0),
           (row) => row.reorder?.orderQuantity,
