@@ -46,6 +46,51 @@ AIM = """(element) => {
   return [x + width / 2, y + height / 2];
 }"""
 
+# Runs before each document. It gives the console's calls and notifications the patience that harness.seconds gives a
+# test's own limits, and provides whenSettled(work): that waits until no call is in flight and the page is drawn, and
+# holds back further calls and live updates until `work` has finished.
+PRELUDE = """(() => {
+  const PATIENCE = 5;
+  const NOTIFICATION_MS = 15000;
+  const real = {fetch, setTimeout, timeout: AbortSignal.timeout, json: Response.prototype.json};
+  let inFlight = 0;
+  let hold;
+  const counted = (promise) => (inFlight++, promise.finally(() => inFlight--));
+  AbortSignal.timeout = (ms) => real.timeout.call(AbortSignal, ms * PATIENCE);
+  window.setTimeout = (work, ms) => real.setTimeout.call(window, work, ms === NOTIFICATION_MS ? ms * PATIENCE : ms);
+  window.fetch = async (url, options) => {
+    if (options?.headers?.['Connect-Timeout-Ms']) {
+      options.headers['Connect-Timeout-Ms'] *= PATIENCE;
+    }
+    while (hold) {
+      await hold;
+    }
+    return counted(real.fetch.call(window, url, options));
+  };
+  Response.prototype.json = function () {
+    return counted(real.json.call(this));
+  };
+  BroadcastChannel.prototype.addEventListener = function (type, listener) {
+    EventTarget.prototype.addEventListener.call(this, type, (event) => (hold ? hold.then(() => listener(event)) : listener(event)));
+  };
+  window.whenSettled = async (work) => {
+    do {
+      await new Promise((done) => setTimeout(done, 10));
+    } while (inFlight > 0);
+    let release;
+    hold = new Promise((done) => (release = done));
+    try {
+      for (let frames = 0; frames < 3; frames++) { // a chart is redrawn in the frame after the one that resized it
+        await new Promise(requestAnimationFrame);
+      }
+      return await work();
+    } finally {
+      hold = undefined;
+      release();
+    }
+  };
+})()"""
+
 
 def find(selector, text=""):
     """A JavaScript expression for the first visible element that matches, and has this text."""
@@ -82,7 +127,11 @@ class Browser:
         self.rest = b""
 
     def close(self):
-        self.call("Browser.close")
+        self.send("Browser.close")  # it may exit without an answer
+        limit = time.monotonic() + 90
+        while self.process.poll() is None and time.monotonic() < limit:
+            if select.select([self.input], [], [], 0.1)[0] and not os.read(self.input, 1 << 20):
+                break
         self.process.wait(30)
         os.close(self.input)
         os.close(self.output)
@@ -115,7 +164,7 @@ class Browser:
         while number not in self.answers:
             if time.monotonic() > limit:
                 raise AssertionError(f"the browser does not answer {method}")
-            self._take(limit - time.monotonic())
+            self._take(max(0, limit - time.monotonic()))
         answer = self.answers.pop(number)
         if "error" in answer:
             raise AssertionError(f"{method}: {answer['error']['message']}")
@@ -129,6 +178,7 @@ class Browser:
         page.call("Page.enable")
         page.call("Runtime.enable")
         page.call("Log.enable")
+        page.call("Page.addScriptToEvaluateOnNewDocument", source=PRELUDE)
         page.resize(width, height)
         page.set_colours("dark" if dark else "light")
         page.go(url)
@@ -174,6 +224,16 @@ class Page:
 
     def go(self, url):
         self.call("Page.navigate", url=url)
+
+    def reload(self):
+        """Returns once the new document has replaced the old one."""
+        self.run("void (window.isOld = true)")
+        self.call("Page.reload")
+        self.wait("!window.isOld && document.querySelector('main h1')")
+
+    def settled(self, expression):
+        """The value of a JavaScript expression, evaluated while the page has loaded its data and stands still."""
+        return self.run(f"whenSettled(() => {expression})")
 
     def run(self, expression):
         """The value of a JavaScript expression; a promise is waited for."""

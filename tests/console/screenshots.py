@@ -208,6 +208,15 @@ def open_shop(cluster: Cluster) -> Shop:
     return shop
 
 
+def picture(page: browser.Page, directory: pathlib.Path, name: str) -> None:
+    for screen, size in SCREENS.items():
+        for colours in ("light", "dark"):
+            page.resize(*size)
+            page.set_colours(colours)
+            page.settled("null")
+            page.screenshot(directory / f"{name}-{screen}-{colours}.png")
+
+
 def take_screenshots(address: str, directory: pathlib.Path, names: list[str]) -> None:
     chromium = browser.Browser()
     try:
@@ -215,20 +224,19 @@ def take_screenshots(address: str, directory: pathlib.Path, names: list[str]) ->
         user = User(page, has_pointer=True)
         page.wait("document.querySelector('main h1') && document.querySelector('#health.good')")
         page.run("localStorage.setItem('holdfast.actor', 'Mia')")
-        for name in names:
+        for name in (name for name in names if name != "login"):
             path, text, *buttons = VIEWS[name]
             page.resize(*SCREENS["desktop"])
             user.visit(f"#/{path}", text)
             for button in buttons:
                 user.press(button, "dialog" if button == "Continue" else "main")
                 page.wait(browser.find("dialog .preview" if button == "Continue" else "dialog"))
-            for screen, size in SCREENS.items():
-                for colours in ("light", "dark"):
-                    page.resize(*size)
-                    page.set_colours(colours)
-                    page.run("new Promise((done) => setTimeout(() => requestAnimationFrame(done), 100))")
-                    page.screenshot(directory / f"{name}-{screen}-{colours}.png")
+            picture(page, directory, name)
             page.run("document.querySelector('dialog')?.close()")
+        if "login" in names:
+            page.go(f"http://{address}/login")
+            user.sees("Log in")
+            picture(page, directory, "login")
         print(*page.complaints, sep="\n", end="", file=sys.stderr)
     finally:
         chromium.close()
@@ -238,7 +246,7 @@ def main(directory: str, *names: str) -> None:
     harness.begin()
     cluster = Cluster(3, election_timeout_ms=1000, program=harness.HOLDFASTD_NEXT)
     try:
-        take_screenshots(open_shop(cluster).address, pathlib.Path(directory), list(names or VIEWS))
+        take_screenshots(open_shop(cluster).address, pathlib.Path(directory), list(names or (*VIEWS, "login")))
     finally:
         cluster.stop()
 

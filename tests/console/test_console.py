@@ -45,13 +45,13 @@ def shown(sku):
 
 
 class Console(harness.TestCase):
-    """A cluster to which nothing happens, and a browser."""
+    """A single node, so that no election interrupts a test, and a browser."""
 
     @classmethod
     def setUpClass(cls):
         cls.browser = browser.Browser()
         cls.addClassCleanup(cls.browser.close)
-        cls.cluster = cls.open_class_cluster(3)
+        cls.cluster = cls.open_class_cluster(1)
         cls.node = cls.cluster.leader()
 
     def call(self, method, request):
@@ -91,7 +91,7 @@ class Pages(Console):
         for address, title in (addresses | {stock_address(name): shown(name) for name in NAMES}).items():
             with self.subTest(address):
                 self.visit(page, address, title)
-                self.assertLessEqual(page.run("document.documentElement.scrollWidth"), PHONE["width"])
+                self.assertLessEqual(page.settled("document.documentElement.scrollWidth"), PHONE["width"])
 
     def test_what_people_have_written_stays_text(self):
         page = self.open()
@@ -197,7 +197,7 @@ class Pages(Console):
 class Changes(Console):
     def fill(self, page, **fields):
         for name, value in fields.items():
-            page.run(f"document.querySelector('dialog [name={name}]').select()")
+            page.run(f"document.querySelector('dialog[open] [name={name}]').select()")
             page.write(str(value))
 
     def test_a_warehouse_is_given_by_its_name(self):
@@ -291,7 +291,7 @@ class Changes(Console):
         page.press("Escape")
         page.wait_text("could not be confirmed", "#notices")
         page.call("Fetch.disable")
-        page.call("Page.reload")
+        page.reload()
         page.wait_text("kept: Add 5", "#notices")
         page.click("#notices button", "Retry")
         page.wait_text("kept: Add 5: done", "#notices")
@@ -371,6 +371,7 @@ class Changes(Console):
         page.press("Enter")
         page.wait_text("another person must approve it", "#notices")
         self.assertEqual(self.on_hand("large"), 100)
+        page.wait("!document.querySelector('dialog')")  # it is removed in the next frame
         page.run("document.querySelector('#notices a').click()")  # it may stand in two lines
         page.wait_text("large", "main tbody")
         page.click("main tbody button", "Approve")
@@ -410,6 +411,14 @@ class Live(Console):
             page.wait_text("SEEN_AT_ONCE", "main")
             streams = page.run("performance.getEntriesByType('resource').filter((each) => each.name.endsWith('/Watch')).length")
             self.assertEqual(streams, 0, "the shared worker has the stream")
+
+    def test_a_follower_shows_all_members(self):
+        cluster = self.open_cluster(3, election_timeout_ms=1000)
+        page = self.browser.open(f"http://{cluster.followers()[0].client_address}/#/nodes", **PHONE)
+        self.addCleanup(page.close)
+        page.wait_text("is the leader", "main")
+        page.wait("document.querySelectorAll('main tbody tr').length === 3")
+        self.assertLessEqual(page.settled("document.documentElement.scrollWidth"), PHONE["width"])
 
     def test_a_node_that_is_gone_is_told_and_the_page_goes_on_when_it_is_back(self):
         cluster = self.open_cluster(1)

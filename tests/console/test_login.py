@@ -17,6 +17,8 @@ if browser.PROGRAM is None:
 
 
 class Login(AccessCase):
+    size = 1  # no election interrupts a test
+
     def test_a_person_logs_in_and_out(self):
         chromium = browser.Browser()
         self.addCleanup(chromium.close)

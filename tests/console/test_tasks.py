@@ -92,7 +92,8 @@ class Case(harness.TestCase):
 
     def setUp(self) -> None:
         self.page = self.user.page
-        self.page.run("window.notices = []; document.querySelector('dialog')?.close()")
+        self.close_dialog()
+        self.page.run("window.notices = []")
         self.tag = f"T{next(numbers)}"
         self.pot, self.mug, self.barcode = f"{self.tag}-POT", f"{self.tag}-MUG", f"4006381333{self.tag[1:]}"
         # The name comes first: the open page may look it up, and cache it, as soon as there is stock.
@@ -104,6 +105,10 @@ class Case(harness.TestCase):
         complaints = [each for each in self.page.complaints if "ERR_CONNECTION_RESET" not in each]
         self.page.complaints.clear()
         self.assertEqual(complaints, [])
+
+    def close_dialog(self) -> None:
+        self.page.run("document.querySelector('dialog')?.close()")
+        self.page.wait("!document.querySelector('dialog')")  # it is removed in the next frame
 
     def check_accessibility(self) -> None:
         if self.has_pointer:  # the keyboard's screen is the same as the desktop's
@@ -419,7 +424,7 @@ class Guards(Case):
         """The tasks check these dialogs."""
 
     def start_import(self, text: str | bytes) -> None:
-        self.page.run("document.querySelector('dialog')?.close()")
+        self.close_dialog()
         self.user.visit("#/import", "Choose a file")
         self.user.choose_file("Choose a file", self.sheet(text))
 
@@ -498,9 +503,7 @@ class Guards(Case):
         scanned_ms = self.page.run(f"JSON.parse({draft})[0].at")
         harness.wait_until(lambda: ledger_time() * 1000 > scanned_ms + 10, "the time of the scan has passed")
         command("DeductNow", orderId=self.tag, lines=lines((self.pot, 5)))
-        self.page.run("void (window.isOld = true)")
-        self.page.call("Page.reload")
-        self.page.wait("!window.isOld && document.querySelector('main h1')")
+        self.page.reload()
         user.keep_notices()
         user.press("Submit 1 SKU")
         self.preview("Red teapot 19")

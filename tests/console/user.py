@@ -14,21 +14,13 @@ import tools
 
 AXE = "axe-core@4.10.3"
 MAX_TAB_STOPS = 300
-MAX_CHECKS = 5
-# Returns the problems, and whether the page changed during the check.
 CHECK = """(async () => {
   const scope = document.querySelector('dialog[open]') ?? document.documentElement;
-  let hasChanged = false;
-  const observer = new MutationObserver(() => (hasChanged = true));
-  observer.observe(document.body, {subtree: true, childList: true});
-  const found = await axe.run(scope, {resultTypes: ['violations'], preload: false}).then(
-    ({violations}) => violations
-      .filter(({impact}) => impact === 'serious' || impact === 'critical')
-      .flatMap(({id, nodes}) => nodes.map(({html}) => `${id}: ${html}`)),
-    (error) => [String(error)],
-  );
-  observer.disconnect();
-  return [scope.scrollWidth > scope.clientWidth ? [...found, 'it scrolls sideways'] : found, hasChanged];
+  const {violations} = await axe.run(scope, {resultTypes: ['violations'], preload: false});
+  const found = violations
+    .filter(({impact}) => impact === 'serious' || impact === 'critical')
+    .flatMap(({id, nodes}) => nodes.map(({html}) => `${id}: ${html}`));
+  return scope.scrollWidth > scope.clientWidth ? [...found, 'it scrolls sideways'] : found;
 })()"""
 COMMANDS = (
     "Execute SetStock AdjustStock MarkStock SetPolicy PutItem PutWarehouse ApproveAdjustment RejectAdjustment "
@@ -173,8 +165,4 @@ class User:
         """The serious findings of axe-core in the open dialog or else the page, and whether either is too wide."""
         if not self.page.run("'axe' in window"):
             self.page.run(axe_source() + "; undefined")
-        for _ in range(MAX_CHECKS):
-            found, has_changed = self.page.run(CHECK)
-            if not (found and has_changed):  # axe-core misjudges elements that a live update removes while it runs
-                break
-        return list(found)
+        return list(self.page.settled(CHECK))  # axe-core misjudges elements that a live update removes while it runs

@@ -107,6 +107,8 @@ def ask_http(address, path, token, body=None, headers=(), verb=None):
 class AccessCase(harness.TestCase):
     """A cluster that asks who calls, with its admin's token and a login that it believes."""
 
+    size = 3
+
     @classmethod
     def prepare(cls, node):
         """Before the start."""
@@ -120,7 +122,7 @@ class AccessCase(harness.TestCase):
         cls.login = Login(directory / "keys")
         cls.audit = directory / "audit"
         flags = ("--access", "on", "--admin-token", directory / "admin", "--jwt-keys", directory / "keys", "--audit-log", cls.audit)
-        cls.cluster = Cluster(3, election_timeout_ms=1000, flags=flags)
+        cls.cluster = Cluster(cls.size, election_timeout_ms=1000, flags=flags)
         cls.addClassCleanup(cls.cluster.stop)
         for node in cls.cluster.nodes:
             node.token = cls.admin
