@@ -275,13 +275,13 @@ class Page:
     def wait_text(self, text, selector="body"):
         return self.wait(f"document.querySelector({json.dumps(selector)}).innerText.includes({json.dumps(text)})")
 
-    def click(self, selector, text=""):
-        """As a mouse does. Of several elements, that with this text."""
+    def click(self, selector, text="", count=1):
+        """As a mouse does. Of several elements, that with this text. With a count of 2, it is the second click of a double click."""
         limit = time.monotonic() + 60
         while True:
             place = self.wait(f"({AIM})({find(selector, text)})")
             for kind in ("mousePressed", "mouseReleased"):
-                self.call("Input.dispatchMouseEvent", type=kind, x=place[0], y=place[1], button="left", clickCount=1)
+                self.call("Input.dispatchMouseEvent", type=kind, x=place[0], y=place[1], button="left", clickCount=count)
             if not self._run_unless_navigating("window.aiming?.signal.aborted === false"):
                 return
             if time.monotonic() > limit:

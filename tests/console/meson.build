@@ -22,6 +22,12 @@ if 'console' not in not_sanitized
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs],
     timeout: 300)
+  test('console-old-ledger', python,
+    args: files('test_old_ledger.py'),
+    suite: ['integration', 'full'],
+    env: integration_environment,
+    depends: [holdfastd, holdfast, integration_stubs],
+    timeout: 600)
 endif
 test('console-types', python,
   args: [files('check_types.py'), meson.project_source_root() / 'console', meson.project_build_root() / 'api'],

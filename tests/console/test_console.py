@@ -144,6 +144,28 @@ class Pages(Console):
         page.wait("document.querySelector('main tbody').textContent.includes('long-0100')")
         page.wait_text("CSV", "header.page")
 
+    def test_totals_of_many_stock_levels_come_from_the_node(self):
+        node = self.open_cluster(1).leader()
+
+        def add(warehouse, count):
+            levels = (set_stock(f"total-{number:05d}", 2, f"{warehouse}-{number}", warehouse=warehouse) for number in range(count))
+            node.stubs.ledger.Execute(execute(*levels), timeout=seconds(30))
+
+        page = self.browser.open(f"http://{node.client_address}/#/warehouses")
+        self.addCleanup(page.close)
+        cells = "[...document.querySelectorAll('main td[data-head=\"On hand\"]')].map((cell) => cell.textContent)"
+        add(1, 3)
+        page.click("main button", "Calculate totals")
+        page.wait_text("Totals include 3 stock levels.", "main")
+        self.assertEqual(page.run(cells), ["6"])
+        add(2, 6000)
+        add(3, 6000)
+        page.run("{ const real = fetch; window.lists = 0; window.fetch = (url, options) => ((lists += url.endsWith('/ListStock')), real(url, options)) }; 0")
+        page.click("main button", "Calculate totals")
+        page.wait_text("Totals include 12,003 stock levels.", "main")
+        self.assertEqual(page.run(cells), ["6", "12,000", "12,000"])
+        self.assertEqual(page.run("lists"), 10)
+
     def test_a_sku_is_found_in_the_other_case(self):
         self.set("CASE-1", 3)
         page = self.open("#/stocks")

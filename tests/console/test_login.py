@@ -61,6 +61,15 @@ class Login(AccessCase):
         user.sees("On hand 5")
         self.assertEqual(history_of(node.stubs, "TEAPOT", 2)[-1].actor, "kim")
 
+        user.press("Move")
+        user.choose("Ship")
+        user.press("Continue", "dialog")
+        user.sees("Incoming +1", "dialog .preview")  # kim may not read the destination
+        user.press("Ship 1 unit", "dialog")
+        user.sees("On hand 4")
+        user.visit("#/orders", "Not available: ")
+        user.page.wait("document.querySelector('#health.good')")  # although kim may not watch all warehouses
+
 
 if __name__ == "__main__":
     harness.main()

@@ -594,6 +594,155 @@ class Guards(Case):
         self.apply("Confirm order", "was confirmed")
         self.assertEqual(level(self.pot, "reserved", "confirmed"), [5, 5])
 
+    def test_a_count_is_not_posted_with_a_difference_that_was_not_previewed(self) -> None:
+        command("OpenCount", countId=self.tag, lines=[{"sku": self.pot}, {"sku": self.mug}])
+        command("SubmitCount", countId=self.tag, lines=lines((self.pot, 19)))
+        self.user.visit(f"#/count/{self.tag}", "Review and post")
+        self.user.press("Review and post")
+        self.preview("20 19")
+        command("SubmitCount", countId=self.tag, lines=lines((self.mug, 5)))
+        self.user.press("Post 1 difference", "dialog")
+        self.user.sees("the preview was out of date", "dialog .told")
+        self.user.sees("50 5", "dialog .preview")
+        self.assertEqual(level(self.pot) + level(self.mug), [20, 50])
+        self.apply("Post 2 differences", "was posted")
+        self.assertEqual(level(self.pot) + level(self.mug), [19, 5])
+
+    def test_cancelling_a_partly_shipped_order_previews_a_later_shipment(self) -> None:
+        command("Reserve", orderId=self.tag, lines=lines((self.pot, 5)))
+        command("Deduct", orderId=self.tag, lines=lines((self.pot, 2)))
+        self.user.visit(f"#/order/{self.tag}", "Cancel order")
+        self.user.press("Cancel order")
+        self.user.fill(reason="NOT_PAID")
+        self.preview("18 20")
+        command("Deduct", orderId=self.tag)
+        self.user.press("Cancel order", "dialog .preview")
+        self.user.sees("15 20", "dialog .preview")
+        self.assertEqual(level(self.pot), [15])
+
+    def test_a_double_click_or_a_held_key_does_not_skip_the_preview(self) -> None:
+        self.user.visit(f"#/stock/{self.pot}", "Adjust")
+        self.user.press("Adjust")
+        self.user.fill(units=5, reason="FOUND")
+        self.preview("20 25")
+        self.page.call("Input.dispatchKeyEvent", type="keyDown", key="Enter", text="\r", autoRepeat=True)
+        self.page.call("Input.dispatchKeyEvent", type="keyUp", key="Enter")
+        self.page.click("dialog .preview button", "Add 5", count=2)
+        self.assertIs(self.page.settled("document.querySelector('dialog .preview .first').disabled"), False)
+        self.assertEqual(self.user.sent, [])
+        self.apply("Add 5", "25 on hand now")
+
+    def test_a_selected_suggestion_is_the_one_in_the_table(self) -> None:
+        command("DeductNow", orderId=self.tag, lines=lines((self.pot, 9)))
+        self.user.visit(f"#/reports/reorder?sku={self.pot}&buffer=threshold", "Red teapot")
+        cell = "document.querySelector('main td[data-head=\"Suggested threshold\"]').textContent"
+        before = self.page.settled(cell)
+        self.user.type("main [name=lead]", 70)
+        suggested = self.page.wait(f"{cell} !== '{before}' && {cell}")
+        self.user.tick(f"[aria-label='Select {self.pot}']")
+        self.user.press("Apply 1 selected")
+        self.preview(f"Low-stock threshold in Hamburg 0 {suggested} ")
+
+
+class Failures(Case):
+    """Replies that arrive late or never. Each case reloads the tab, which also leaves its notifications in place."""
+
+    REFUSAL = """new Response('{"code": "failed_precondition", "message": "read-only"}',
+                              {status: 400, headers: {'holdfast-node': '1'}})"""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.page.run("sessionStorage.clear()")
+        self.page.reload()
+
+    def check_accessibility(self) -> None:
+        """The tasks check these dialogs."""
+
+    def intercept(self, method: str, handler: str) -> None:
+        """Calls of this method go to a JavaScript expression, which has `request` and `send()`. It replaces any other."""
+        self.page.run(
+            f"""window.realFetch ??= fetch;
+            void (window.fetch = async (url, options) => {{
+              const [request, send] = [JSON.parse(options.body), () => realFetch(url, options)];
+              return url.endsWith('/{method}') ? {handler} : send();
+            }})"""
+        )
+
+    def test_an_unconfirmed_change_can_only_be_retried(self) -> None:
+        user = self.user
+        command("OpenCount", countId=self.tag, lines=[{"sku": self.pot}])
+        command("SubmitCount", countId=self.tag, lines=lines((self.pot, 12)))
+        user.visit(f"#/count/{self.tag}", "Enter quantities")
+        user.scan(self.barcode, self.barcode)
+        user.press("Submit 1 SKU")
+        user.tick("dialog [name=add]")
+        self.preview("12 14")
+        self.intercept("SubmitCount", f"request.resent ? {self.REFUSAL} : send()")
+        user.press("Submit 1 SKU", "dialog")
+        user.sees("could not be confirmed", "dialog .told")
+        user.sees("Close Retry", "dialog .preview")
+        user.press("Close", "dialog .preview")
+        self.intercept("SubmitCount", "send()")
+        user.press("Retry", "#notices")
+        user.sees("Submitted 1 SKU", "#notices")
+        self.assertEqual(self.page.run("document.querySelectorAll('main .lines li').length"), 0)
+        self.assertEqual(call("ListCountLines", countId=self.tag)["lines"][0]["counted"], 14)
+
+    def test_a_change_that_was_in_flight_during_a_reload_may_have_been_applied(self) -> None:
+        user = self.user
+        user.visit(f"#/stock/{self.pot}", "Adjust")
+        user.press("Adjust")
+        user.fill(units=5, reason="FOUND")
+        self.preview("20 25")
+        self.intercept("AdjustStock", "send().catch(() => new Promise(() => (window.isLost = true)))")
+        user.press("Add 5", "dialog")
+        self.page.wait("window.isLost")
+        self.page.reload()
+        self.intercept("AdjustStock", self.REFUSAL)
+        user.press("Retry", "#notices")
+        user.sees("could not be confirmed: read-only", "#notices")
+        self.intercept("AdjustStock", "send()")
+        user.press("Retry", "#notices")
+        user.sees("Add 5: done", "#notices")
+        self.assertEqual(level(self.pot), [25])
+
+    def test_an_interrupted_undo_is_completed(self) -> None:
+        user, skus = self.user, [f"{self.tag}-{number:04d}" for number in range(2001)]  # three parts
+        call(
+            "Execute",
+            commands=[{"setStock": {"sku": sku, "onHand": 7, "importId": self.tag, "requestId": sku}} for sku in skus],
+        )
+        user.visit("#/import", "Undo by id")
+        user.press("Undo by id")
+        user.fill(id=self.tag)
+        self.preview("cannot be listed here")
+        self.intercept(
+            "UndoImport", f"request.requestId === (window.first ??= request.requestId) ? send() : {self.REFUSAL}"
+        )
+        user.press("Undo import", "dialog")
+        user.sees("Only a part of this change was applied", "dialog .told")
+        self.assertEqual(level(skus[0]) + level(skus[-1]), [0, 7])
+        self.page.reload()
+        user.press("Retry", "#notices")
+        user.sees("Undo import: done", "#notices")
+        self.assertEqual(level(skus[-1]), [0])
+
+    def test_a_late_reply_does_not_replace_newer_numbers(self) -> None:
+        user = self.user
+        user.visit(f"#/stock/{self.pot}", "On hand 20")
+        refresh = "void document.querySelector('main select').dispatchEvent(new Event('change'))"
+        self.intercept(
+            "BatchGetItems", "window.release ? send() : new Promise((done) => (window.release = done)).then(send)"
+        )
+        self.page.run(refresh)
+        self.page.wait("window.release !== undefined")
+        self.page.settled("0")
+        command("AdjustStock", sku=self.pot, change=5, reason="FOUND")
+        self.page.run(refresh)
+        user.sees("On hand 25")
+        self.page.run("release()")
+        self.assertEqual(self.page.settled("document.querySelector('.sum dd').textContent"), "25")
+
 
 class Pages(Case):
     def stock_shop(self) -> int:
