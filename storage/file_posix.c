@@ -9,6 +9,7 @@
  */
 #include "storage/file.h"
 
+#include <assert.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -57,16 +58,14 @@ static bool failed_at(struct error *error, const char *what, const struct file *
     return failed(error, words, file->path, code);
 }
 
-static struct file *posix_open(void *context, const char *path, bool create, struct error *error)
+static struct file *open_with(const char *path, int flags, const char *what, struct error *error)
 {
-    (void)context;
     int fd;
     do {
-        fd = open(path, O_RDWR | O_CLOEXEC | (create ? O_CREAT : 0), FILE_MODE);
+        fd = open(path, flags | O_CLOEXEC, FILE_MODE);
     } while (fd < 0 && errno == EINTR);
     if (fd < 0) {
-        failed(error, create ? "open or create the file for writing" : "open the file for writing",
-               path, errno);
+        failed(error, what, path, errno);
         return NULL;
     }
     size_t len = strlen(path) + 1;
@@ -74,6 +73,21 @@ static struct file *posix_open(void *context, const char *path, bool create, str
     file->fd = fd;
     memcpy(file->path, path, len);
     return file;
+}
+
+static struct file *posix_open(void *context, const char *path, bool create, struct error *error)
+{
+    (void)context;
+    return create ? open_with(path, O_RDWR | O_CREAT, "open or create the file for writing", error)
+                  : open_with(path, O_RDWR, "open the file for writing", error);
+}
+
+static struct file *posix_open_read_only(void *context, const char *path, bool create,
+                                         struct error *error)
+{
+    (void)context;
+    assert(!create);
+    return open_with(path, O_RDONLY, "open the file", error);
 }
 
 static void posix_close(struct file *file)
@@ -361,4 +375,11 @@ const struct file_system file_system_posix = {
     .make_directory = posix_make_directory,
     .sync_directory = posix_sync_directory,
     .free_bytes = posix_free_bytes,
+};
+
+const struct file_system file_system_posix_read_only = {
+    .open = posix_open_read_only,
+    .close = posix_close,
+    .size = posix_size,
+    .read = posix_read,
 };

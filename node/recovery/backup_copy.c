@@ -30,7 +30,7 @@ static char *join(const char *directory, const char *name)
 
 static bool read_whole(const char *path, struct buffer *out, struct error *error)
 {
-    const struct file_system *files = &file_system_posix;
+    const struct file_system *files = &file_system_posix_read_only;
     struct file *file = files->open(files->context, path, false, error);
     uint64_t size = 0;
     size_t got = 0;
@@ -98,7 +98,7 @@ bool backup_read_all(const struct backup_copy *copy, backup_take take, void *con
 {
     const struct checkpoint_list *list = &copy->description.list;
     struct checkpoint_reader *reader =
-        checkpoint_reader_open(&file_system_posix, copy->state, list);
+        checkpoint_reader_open(&file_system_posix_read_only, copy->state, list);
     bool read = true;
     for (size_t i = 0; read && i < list->count; i++) {
         read = read_file(copy, reader, i, take, context, error);

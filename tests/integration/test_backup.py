@@ -16,11 +16,12 @@ from holdfast.v1 import ledger_pb2
 from load import SKUS, Load
 
 GAP = 10**12  # RESTORED_LOG_GAP
+OBEY_FILE_MODES = ("setpriv", "--bounding-set=-dac_override", "--inh-caps=-dac_override") if os.geteuid() == 0 else ()
 
 
-def holdfastd(*arguments):
+def holdfastd(*arguments, through=()):
     """Runs a node's program to its end."""
-    command = [str(harness.HOLDFASTD), *map(str, arguments)]
+    command = [*through, str(harness.HOLDFASTD), *map(str, arguments)]
     return subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=seconds(60), check=False)
 
 
@@ -205,6 +206,19 @@ class Refusals(BackupCase):
         (short / "backup").write_bytes((good / "backup").read_bytes()[:-1])
         self.expect_damage(short, "truncated")
         self.assertEqual(holdfastd("--check-backup", good).returncode, 0)  # none of it was written to
+
+    def test_a_write_protected_backup(self):
+        backup, told = self.back_up(self.cluster)
+        for path in (backup, *backup.rglob("*")):
+            mode = path.stat().st_mode
+            self.addCleanup(path.chmod, mode)
+            path.chmod(mode & ~0o222)
+        node = self.new_cluster(1).nodes[0]
+        restore = ("--restore", backup, "--data", node.data, "--id", node.id, "--peer-address", node.peer_address)
+        for arguments in (("--check-backup", backup), restore):
+            run = holdfastd(*arguments, through=OBEY_FILE_MODES)
+            self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
+            self.assertEqual(facts_of(run.stdout)["digest"], told["digest"])
 
     def test_the_check_comes_after_what_nodes_have_to_do(self):
         """Where it runs orders may be served, too."""

@@ -56,5 +56,7 @@ struct file_system {
 };
 
 extern const struct file_system file_system_posix;
+/* Needs no write access. It has only open (without `create`), close, size and read. */
+extern const struct file_system file_system_posix_read_only;
 
 #endif
