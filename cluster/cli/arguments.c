@@ -247,6 +247,11 @@ static bool option_set(const struct command_option *option, const char *value,
     case OPTION_NUMBER:
         return parse_number(what, value, option->min, option->max, option->target, error);
     case OPTION_TIME:
+        if (option->needs_unit && is_digit(*value) && value[strspn(value, "0123456789")] == '\0') {
+            return error_set(error,
+                             "%s: %.20s has no unit; write %.20sd for days or %.20sh for hours",
+                             what, value, value, value);
+        }
         return parse_duration_ms(what, value, option->min, option->max, option->target, error);
     case OPTION_CHOICE:
         return option_choose(option, what, value, error);

@@ -38,6 +38,7 @@ struct command_option {
     int64_t max;                /* NUMBER, TIME; TEXT: bytes */
     const char *const *choices; /* CHOICE: NULL-terminated */
     bool *given;                /* set when it stood on the command line; may be NULL */
+    bool needs_unit; /* TIME: a bare number is refused, because the user may well mean days */
     /* Rules between options. An option counts as set if *given is, or else if its value is not 0.
      */
     bool required;

@@ -356,6 +356,12 @@ class Refusals(ArchiveCase):
         self.assertIn("is not a Holdfast archive", read_archive("check", self.destination).stderr)
         self.assert_refused(cluster, "it contains notes.txt")
 
+    def test_a_number_without_a_unit_is_not_taken_as_seconds(self) -> None:
+        for option in ("--keep", "--base-every"):
+            run = holdfast("archive", self.destination, option, "30")
+            self.assertEqual(run.returncode, 2, run.stderr)
+            self.assertIn(f"{option}: 30 has no unit; write 30d", run.stderr)
+
     def test_a_bucket_needs_credentials(self) -> None:
         home = WORK.new("home")
         base = {"HOME": str(home), "AWS_ENDPOINT_URL": f"http://{self.new_cluster(1).endpoints}"}

@@ -105,6 +105,7 @@ class Reports(ClusterCase):
         self.holdfast("report", "reorder", "--apply", "--keep-safety-stock", *mine)
         self.assertEqual(self.policy("order-a"), (0, 115))
         self.assertIn("percentage", self.holdfast("report", "reorder", "--service-level", "0.95", status=USAGE).stderr)
+        self.assertIn("write 14d", self.holdfast("report", "reorder", "--lead-time", "14", status=USAGE).stderr)
 
     def test_expired_holds(self):
         mine = self.shop("rate-")

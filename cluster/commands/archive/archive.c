@@ -170,9 +170,10 @@ const struct subcommand archive_subcommand = {
     .options =
         OPTIONS(DURATION_OPTION(
                     "keep", &archiver.keep_ms, 1000, 36500 * DAY_MS,
-                    "Prune what is not needed to restore this far back (default: keep everything)"),
+                    "Prune what is not needed to restore this far back (default: keep everything)",
+                    .needs_unit = true),
                 DURATION_OPTION("base-every", &archiver.base_every_ms, 1000, 365 * DAY_MS,
-                                "Time between base backups"),
+                                "Time between base backups", .needs_unit = true),
                 DURATION_OPTION("interval", &archiver.interval_ms, 10, 600000,
                                 "Time between log uploads (default: 1s, or 5s for a bucket)"),
                 TEXT_OPTION("metrics-address", &metrics_address, "HOST:PORT", LIMIT_ADDRESS_BYTES,

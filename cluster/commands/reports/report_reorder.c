@@ -195,7 +195,7 @@ const struct subcommand report_reorder_subcommand = {
         REPORT_OPTIONS,
         DURATION_OPTION("lead-time", &report_options.request.lead_time_ms, 1000,
                         LIMIT_LEAD_TIME_DAYS *INT64_C(86400000),
-                        "Time from ordering to receiving (default: 7d)"),
+                        "Time from ordering to receiving (default: 7d)", .needs_unit = true),
         TEXT_OPTION("service-level", &service_level, "PERCENT", 16,
                     "Probability of not selling out during the lead time (default: 95)"),
         FLAG_OPTION("keep-safety-stock", &report_options.request.keep_safety_stock,
