@@ -171,3 +171,21 @@ test("only an old checkout that neither ended nor was paid loses its reservation
   assert.deepEqual(deleted, [{ id: "abandoned" }]);
   assert.deepEqual(await shop.stock("TEAPOT"), [10, 5, 5]);
 });
+
+test("the units of a cancelled fulfillment come back even if they cannot be held", async (context) => {
+  const shop = await testShop(context);
+  await shop.addLevel("TEAPOT", 2);
+  await shop.reserve("r1", "TEAPOT", 2);
+  await shop.update("r1", DELETE, at("berlin"));
+  assertOk(await shop.ledger.setPolicy({ sku: "TEAPOT", safetyStock: 1 }));
+  await shop.commit(["r1"], `update reservation_item set ${RESTORE}`, at("berlin"));
+  // The outage rolls back the record that the units were added.
+  await assert.rejects(settleDue(shop.failing("reserve", "notExecuted")), { kind: "notExecuted" });
+  assert.deepEqual(await shop.stock("TEAPOT"), [2, 0, 0]);
+  await settleDue(shop);
+  assert.match(shop.warnings.join(), /refused reservation r1 of SKU TEAPOT: INSUFFICIENT_STOCK/);
+  assert.equal(await count(shop, "holdfast_hold where restock > 0"), 0);
+  assertOk(await shop.ledger.setPolicy({ sku: "TEAPOT", safetyStock: 0 }));
+  await settleReservations(shop, ["r1"]);
+  assert.deepEqual(await shop.stock("TEAPOT"), [2, 2, 2]);
+});

@@ -16,14 +16,26 @@ import { ACTOR, StockError, type Shop } from "./shop";
 
 const RETRY_SECONDS = 30;
 
-/** Adds returning units and holds them in one step, so that no other buyer can take them. */
+/**
+ * Adds returning units and holds them in one step, so that no other buyer can take them. If they cannot be held, they
+ * are still added. Either way the order exists afterwards, which shows a later attempt that the step is done.
+ */
 async function restock({ ledger }: Shop, hold: StoredHold): Promise<void> {
   const { orderId, sku, restock: change, restockWarehouse: warehouse, allowBackorder } = hold;
-  const commands = [
-    { adjustStock: { sku, warehouse, change, reason: "FULFILLMENT_CANCELED", actor: ACTOR } },
-    { reserve: { orderId, lines: linesOf(hold, change), allowBackorder, confirm: true, actor: ACTOR } },
-  ];
-  assertOk(await ledger.execute({ atomic: true, requestId: `${orderId}:restock:${hold.refusals}`, commands }));
+  const adjust = { adjustStock: { sku, warehouse, change, reason: "FULFILLMENT_CANCELED", actor: ACTOR } };
+  const reserve = { reserve: { orderId, lines: linesOf(hold, change), allowBackorder, confirm: true, actor: ACTOR } };
+  const requestId = `${orderId}:restock`;
+  let reply = await ledger.execute({
+    atomic: true,
+    requestId: `${requestId}:${hold.refusals}`,
+    commands: [adjust, reserve],
+  });
+  if (reply.results[0]?.verdict === "BATCH_REFUSED") {
+    // Releasing an unknown order creates it as a closed order.
+    const release = { release: { orderId, actor: ACTOR } };
+    reply = await ledger.execute({ atomic: true, requestId, commands: [adjust, release] });
+  }
+  assertOk(reply);
 }
 
 /** Replaces an order that has expired, was released, or was never created. The new one is confirmed after the commit. */
@@ -33,7 +45,7 @@ async function holdAgain(shop: Shop, transaction: Database, hold: StoredHold, de
   await permitBackorders(shop, hold.allowBackorder ? [hold] : []);
   assertOk(await shop.ledger.reserve(shortHold(shop, { ...hold, orderId, shipped })));
   await transaction.query(
-    "update holdfast_hold set order_id = ?, shipped = ?, restock = 0 where id = ?",
+    "update holdfast_hold set order_id = ?, shipped = ? where id = ?",
     ...[orderId, shipped, hold.id],
   );
 }
@@ -43,9 +55,12 @@ async function applyHold(shop: Shop, transaction: Database, hold: StoredHold): P
   const { ledger } = shop;
   const common = { orderId: hold.orderId, actor: ACTOR };
   let order = await readOrder(shop, hold.orderId);
-  if (hold.restock > 0 && !order.exists) {
-    await restock(shop, hold);
-    order = await readOrder(shop, hold.orderId);
+  if (hold.restock > 0) {
+    if (!order.exists) {
+      await restock(shop, hold);
+      order = await readOrder(shop, hold.orderId);
+    }
+    await transaction.query("update holdfast_hold set restock = 0 where id = ?", hold.id);
   }
   const needed = unitsNeeded(hold, order);
   if (needed > 0 && order.open === 0) {
@@ -70,7 +85,7 @@ async function applyHold(shop: Shop, transaction: Database, hold: StoredHold): P
   await transaction.query(
     hold.quantity === 0
       ? "delete from holdfast_hold where id = ?"
-      : "update holdfast_hold set due_at = null, problem = null, restock = 0 where id = ?",
+      : "update holdfast_hold set due_at = null, problem = null where id = ?",
     hold.id,
   );
   return false;
