@@ -189,3 +189,16 @@ test("the units of a cancelled fulfillment come back even if they cannot be held
   await settleReservations(shop, ["r1"]);
   assert.deepEqual(await shop.stock("TEAPOT"), [2, 2, 2]);
 });
+
+test("a hold that Holdfast rejects does not block the outbox", async (context) => {
+  const shop = await testShop(context);
+  await shop.addLevel("TEAPOT", 5);
+  await shop.reserve("r1", "TEAPOT", 2);
+  await shop.commit(["r1"], "update reservation_item set quantity = 1", at("berlin"));
+  await shop.commit(["r2"], insert("r2", "TEAPOT", 1));
+  await settleDue(shop.failing("deductLines", "denied"));
+  assert.deepEqual(await shop.stock("TEAPOT"), [5, 3, 3]);
+  assert.match(shop.warnings.join(), /refused reservation r1/);
+  await settleReservations(shop, ["r1"]);
+  assert.deepEqual(await shop.stock("TEAPOT"), [4, 2, 2]);
+});

@@ -1,5 +1,5 @@
 /** Brings Holdfast's orders in line with committed holds. Every step can be repeated, by any process. */
-import { assertOk, VerdictError } from "@holdfast/client";
+import { assertOk, HoldfastError, VerdictError } from "@holdfast/client";
 import { PAGE, type Database } from "./database";
 import {
   linesOf,
@@ -15,6 +15,8 @@ import { permitBackorders } from "./levels";
 import { ACTOR, StockError, type Shop } from "./shop";
 
 const RETRY_SECONDS = 30;
+/** Errors that can concern a single hold, such as a SKU outside the scope of the shop's user. */
+const REJECTIONS = ["invalid", "denied", "refused"];
 
 /**
  * Adds returning units and holds them in one step, so that no other buyer can take them. If they cannot be held, they
@@ -91,6 +93,20 @@ async function applyHold(shop: Shop, transaction: Database, hold: StoredHold): P
   return false;
 }
 
+/** Records why a hold is not settled, and when to try again. */
+async function postpone(shop: Shop, transaction: Database, hold: StoredHold, error: Error): Promise<void> {
+  if (error.message !== hold.problem) {
+    const reservation = `reservation ${hold.reservationId} of SKU ${hold.sku}`;
+    shop.log.warn(`Holdfast refused ${reservation}: ${error.message}. Retrying every ${RETRY_SECONDS} s.`);
+  }
+  // Without a verdict, an earlier attempt may still be in flight, so the request ids must stay the same.
+  await transaction.query(
+    `update holdfast_hold set problem = ?, refusals = refusals + ?, due_at = now() + make_interval(secs => ?)
+     where id = ?`,
+    ...[error.message, error instanceof VerdictError ? 1 : 0, RETRY_SECONDS, hold.id],
+  );
+}
+
 /** Settles one hold. A refusal is recorded and retried later. Throws if Holdfast gives no verdict. */
 async function settleHold(shop: Shop, id: string): Promise<void> {
   const step = async (transaction: Database): Promise<boolean> => {
@@ -101,15 +117,7 @@ async function settleHold(shop: Shop, id: string): Promise<void> {
       if (!(error instanceof VerdictError) || hold === undefined) {
         throw error;
       }
-      if (error.message !== hold.problem) {
-        const reservation = `reservation ${hold.reservationId} of SKU ${hold.sku}`;
-        shop.log.warn(`Holdfast refused ${reservation}: ${error.message}. Retrying every ${RETRY_SECONDS} s.`);
-      }
-      await transaction.query(
-        `update holdfast_hold set problem = ?, refusals = refusals + 1, due_at = now() + make_interval(secs => ?)
-         where id = ?`,
-        ...[error.message, RETRY_SECONDS, id],
-      );
+      await postpone(shop, transaction, hold, error);
       return false;
     }
   };
@@ -153,7 +161,17 @@ export async function settleDue(shop: Shop, signal?: AbortSignal): Promise<void>
       if (signal?.aborted === true) {
         return;
       }
-      await settleHold(shop, id);
+      await settleHold(shop, id).catch(async (error: unknown) => {
+        if (!(error instanceof HoldfastError && REJECTIONS.includes(error.kind))) {
+          throw error;
+        }
+        // Otherwise this hold would stay first in line, and block all the others.
+        await shop.db.transaction(async (transaction) => {
+          for (const hold of await lockHolds(transaction, "id = ? and due_at is not null", id)) {
+            await postpone(shop, transaction, hold, error);
+          }
+        });
+      });
     }
     more = holds.length === PAGE;
   }
