@@ -73,6 +73,7 @@ function showQuantities(rows: { id: string }[], quantities: QuantityMap): void {
 }
 
 const idsOf = (rows: { id: string }[]): string[] => rows.map(({ id }) => id);
+const numberOf = (quantity: unknown): number => new utils.BigNumber(quantity).numeric;
 
 export class HoldfastInventoryService extends Base {
   readonly #shop: Shop;
@@ -150,7 +151,7 @@ export class HoldfastInventoryService extends Base {
 
   override adjustInventory(data: unknown, locationId: unknown, adjustment: unknown, outer: Context = {}) {
     const list = typeof data === "string" ? [{ inventoryItemId: data, locationId, adjustment }] : data;
-    const adjustments = list as (Adjustment & { adjustment: unknown })[];
+    const adjustments = (list as Adjustment[]).map((each) => ({ ...each, adjustment: numberOf(each.adjustment) }));
     const deferred = this.#workflows.defer(outer, adjustments);
     return this.#transaction(outer, async (context, transaction, flush) => {
       const result = await super.adjustInventory(data, locationId, adjustment, context);
@@ -158,7 +159,7 @@ export class HoldfastInventoryService extends Base {
       const rows = [result].flat() as Row[];
       const changes = new Map<string, number>();
       for (const [index, { id }] of deferred ? [] : rows.entries()) {
-        changes.set(id, (changes.get(id) ?? 0) + new utils.BigNumber(adjustments[index]?.adjustment).numeric);
+        changes.set(id, (changes.get(id) ?? 0) + (adjustments[index]?.adjustment ?? 0));
       }
       const levels = await findLevels(transaction, idsOf(rows));
       showQuantities(rows, await adjustLevels(this.#shop, levels, changes, reasonOf(outer)));

@@ -7,6 +7,7 @@
  */
 import { CHECKOUT_WORKFLOW } from "../stock/checkouts";
 import type { Cause } from "../stock/reservations";
+import { StockError } from "../stock/shop";
 
 /** The part of Medusa's context that identifies a step: "WORKFLOW:TRANSACTION:STEP:ACTION". */
 interface StepContext {
@@ -16,6 +17,7 @@ interface StepContext {
 export interface Adjustment {
   inventoryItemId: string;
   locationId: string;
+  adjustment: number;
 }
 
 /** Each with its hook. The shop's own code in a hook makes ordinary calls. */
@@ -31,7 +33,13 @@ function parse({ idempotencyKey = "" }: StepContext) {
   const [workflow = "", ...rest] = idempotencyKey.split(":");
   const step = rest.at(-2) ?? "";
   const hook = FULFILLMENT_WORKFLOWS.get(workflow);
-  return { workflow, step, transaction: rest.slice(0, -2).join(":"), fulfills: hook !== undefined && step !== hook };
+  return {
+    workflow,
+    step,
+    transaction: rest.slice(0, -2).join(":"),
+    fulfills: hook !== undefined && step !== hook,
+    compensates: rest.at(-1) === "compensate",
+  };
 }
 
 /** The reason for an adjustment in the ledger's history. */
@@ -56,19 +64,24 @@ export class Workflows {
   }
 
   causeOf(context: StepContext): Cause {
-    const { workflow, transaction, step, fulfills } = parse(context);
+    const { workflow, transaction, step, fulfills, compensates } = parse(context);
     if (!fulfills) {
       return workflow === CHECKOUT_WORKFLOW && !CHECKOUT_HOOKS.includes(step) ? { checkoutId: transaction } : {};
     }
     const adjustments = this.#adjustments.get(`${workflow}:${transaction}`) ?? [];
     return {
-      movesStockAt: ({ id, itemId, locationId }) => {
-        const locations = adjustments.filter((each) => each.inventoryItemId === itemId).map((each) => each.locationId);
-        const location = locations.includes(locationId) ? locationId : locations[0];
-        if (location === undefined) {
+      movesStockAt: ({ id, itemId, locationId }, change) => {
+        const ofItem = adjustments.filter((each) => each.inventoryItemId === itemId);
+        if (ofItem.length === 0) {
           throw new Error(`${workflow} changed reservation ${id} without adjusting its stock in this process`);
         }
-        return location;
+        // Medusa computes the new quantity from a reservation that it has read without a lock.
+        const matching = ofItem.filter(({ adjustment }) => compensates || adjustment === change);
+        const match = matching.find((each) => each.locationId === locationId) ?? matching[0];
+        if (match === undefined) {
+          throw new StockError("invalid", `Another request has changed reservation ${id}. Check the order and retry.`);
+        }
+        return match.locationId;
       },
     };
   }

@@ -25,9 +25,9 @@ export interface Cause {
   checkoutId?: string;
   /**
    * Set by a fulfillment and its cancellation: units that leave a reservation are shipped, and units that join it come
-   * back into stock. Returns the location at which that happens.
+   * back into stock. Returns the location at which that happens, or throws if the quantity's change is unexpected.
    */
-  movesStockAt?: (reservation: Reservation) => string;
+  movesStockAt?: (reservation: Reservation, change: number) => string;
   /** The reservations exist already and cannot be refused. Their holds wait for stock if necessary. */
   existing?: boolean;
 }
@@ -79,8 +79,9 @@ async function plan(
   };
 
   const moved = quantity - previousQuantity;
-  if (cause.movesStockAt !== undefined && moved !== 0) {
-    const place = await findPlace(transaction, itemId, cause.movesStockAt(reservation));
+  const movedAt = cause.movesStockAt?.(reservation, moved);
+  if (movedAt !== undefined && moved !== 0) {
+    const place = await findPlace(transaction, itemId, movedAt);
     if (home !== undefined && moved > 0) {
       add(home, { quantity: moved, restock: moved, restockWarehouse: place.warehouse });
     } else {
