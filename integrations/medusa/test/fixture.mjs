@@ -82,12 +82,12 @@ export async function testShop(context, options = {}) {
     },
 
     /** Runs a statement on reservations as the service does, up to the commit. */
-    commit: (ids, sql, cause = {}) =>
+    commit: (ids, sql, cause = {}, run = undefined) =>
       db.transaction(async (transaction) => {
         const before = await lockReservations(transaction, "id", ids);
         await transaction.query(sql);
         const created = ids.filter((id) => !before.some((reservation) => reservation.id === id));
-        return recordChanges(shop, transaction, before, created, cause);
+        return recordChanges(shop, transaction, before, created, cause, run);
       }),
 
     change: async (...args) => settleReservations(shop, await fixture.commit(...args)),

@@ -194,7 +194,8 @@ export class HoldfastInventoryService extends Base {
     change: (context: Context) => Promise<unknown>,
   ): Promise<unknown> {
     const cause = this.#workflows.causeOf(outer);
-    const [result, ids] = await this.#transaction(outer, async (context, transaction, flush) => {
+    const run = this.#workflows.runOf(outer);
+    const [result, created, ids] = await this.#transaction(outer, async (context, transaction, flush) => {
       await flush();
       const before =
         selects === "new"
@@ -205,7 +206,7 @@ export class HoldfastInventoryService extends Base {
       const result = await change(context);
       await flush();
       const created = selects === "new" ? idsOf(result as Row[]) : [];
-      return [result, await recordChanges(this.#shop, transaction, before, created, cause)] as const;
+      return [result, created, await recordChanges(this.#shop, transaction, before, created, cause, run)] as const;
     });
     if (outer.transactionManager !== undefined) {
       return result; // the caller has not committed yet; the worker settles the holds when it has
@@ -213,7 +214,7 @@ export class HoldfastInventoryService extends Base {
     if (selects === "new" && cause.movesStockAt === undefined) {
       // The caller is about to take a payment, so it may succeed only with holds that can no longer expire.
       await this.#translated(confirmReservations(this.#shop, ids)).catch(async (error: unknown) => {
-        await this.deleteReservationItems_(ids, outer);
+        await this.deleteReservationItems_(created, outer);
         throw error;
       });
     } else {

@@ -7,6 +7,7 @@
  */
 import { CHECKOUT_WORKFLOW } from "../stock/checkouts";
 import type { Cause } from "../stock/reservations";
+import type { Run } from "../stock/runs";
 import { StockError } from "../stock/shop";
 
 /** The part of Medusa's context that identifies a step: "WORKFLOW:TRANSACTION:STEP:ACTION". */
@@ -25,6 +26,7 @@ const FULFILLMENT_WORKFLOWS = new Map([
   ["create-order-fulfillment", "fulfillmentCreated"],
   ["cancel-order-fulfillment", "orderFulfillmentCanceled"],
 ]);
+const EDIT_WORKFLOW = "confirm-order-edit-request";
 const CHECKOUT_HOOKS = ["validate", "beforePaymentAuthorization", "orderCreated"];
 /** Medusa does not report the end of a run, so the oldest ones are dropped. */
 const REMEMBERED_RUNS = 10_000;
@@ -48,28 +50,47 @@ export function reasonOf(context: StepContext): string {
 }
 
 export class Workflows {
-  readonly #adjustments = new Map<string, Adjustment[]>();
+  readonly #runs = new Map<string, Run & { adjustments: Adjustment[] }>();
+
+  /** Returns what is known about the workflow run that makes a call. A call outside a workflow is a run of its own. */
+  runOf(context: StepContext): Run & { adjustments: Adjustment[] } {
+    const { workflow, transaction } = parse(context);
+    const key = `${workflow}:${transaction}`;
+    const run = this.#runs.get(key) ?? { adjustments: [], existed: new Map(), kept: new Map() };
+    if (transaction !== "") {
+      this.#runs.set(key, run);
+    }
+    const [oldest] = this.#runs.keys();
+    if (oldest !== undefined && this.#runs.size > REMEMBERED_RUNS) {
+      this.#runs.delete(oldest);
+    }
+    return run;
+  }
 
   /** Returns whether the adjustments are left to the change of the reservations. */
   defer(context: StepContext, adjustments: Adjustment[]): boolean {
-    const { workflow, transaction, fulfills } = parse(context);
+    const { fulfills } = parse(context);
     if (fulfills) {
-      this.#adjustments.set(`${workflow}:${transaction}`, adjustments);
-      const [oldest] = this.#adjustments.keys();
-      if (oldest !== undefined && this.#adjustments.size > REMEMBERED_RUNS) {
-        this.#adjustments.delete(oldest);
-      }
+      this.runOf(context).adjustments = adjustments;
     }
     return fulfills;
   }
 
   causeOf(context: StepContext): Cause {
     const { workflow, transaction, step, fulfills, compensates } = parse(context);
-    if (!fulfills) {
-      return workflow === CHECKOUT_WORKFLOW && !CHECKOUT_HOOKS.includes(step) ? { checkoutId: transaction } : {};
+    const cause: Cause = compensates ? { compensates } : {};
+    if (workflow === EDIT_WORKFLOW) {
+      return { ...cause, replaces: true };
     }
-    const adjustments = this.#adjustments.get(`${workflow}:${transaction}`) ?? [];
+    if (workflow === CHECKOUT_WORKFLOW && !CHECKOUT_HOOKS.includes(step)) {
+      return { ...cause, checkoutId: transaction };
+    }
+    if (!fulfills) {
+      return cause;
+    }
+    const { adjustments } = this.runOf(context);
     return {
+      ...cause,
       movesStockAt: ({ id, itemId, locationId }, change) => {
         const ofItem = adjustments.filter((each) => each.inventoryItemId === itemId);
         if (ofItem.length === 0) {

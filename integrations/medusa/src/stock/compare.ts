@@ -65,7 +65,9 @@ async function* compareHolds(shop: Shop): AsyncGenerator<Difference> {
   for await (const page of pages(fetch)) {
     for (const { id } of page) {
       yield* await shop.db.transaction(async (transaction): Promise<Difference[]> => {
-        const [hold] = await lockHolds(transaction, "order_id = ?", id);
+        // A hold that is due later without a problem is being kept for an order edit, and must not be released yet.
+        const condition = "order_id = ? and (due_at is null or due_at <= now() or problem is not null)";
+        const [hold] = await lockHolds(transaction, condition, id);
         if (hold === undefined) {
           return [];
         }

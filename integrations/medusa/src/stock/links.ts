@@ -18,6 +18,10 @@ export interface Level {
   place: Place | null;
 }
 
+export function isAt(hold: Place, place: Place | undefined): boolean {
+  return hold.sku === place?.sku && hold.warehouse === place.warehouse;
+}
+
 function selectLevels(db: Database, condition: string, ...parameters: Parameter[]): Promise<Level[]> {
   return db.query<Level>(
     `select l.id, l.inventory_item_id as "itemId", l.location_id as "locationId",

@@ -8,7 +8,8 @@ import { assertOk } from "@holdfast/client";
 import type { Database } from "./database";
 import { insertHold, lockHolds, newOrderId, orderPrefix, readOrder, shortHold, type Hold } from "./holds";
 import { permitBackorders, readStocks } from "./levels";
-import { findPlace, type Place } from "./links";
+import { findPlace, isAt, type Place } from "./links";
+import { KEEP_SECONDS, lockKeptHolds, remember, reuseHolds, undoExcessRestores, type Run } from "./runs";
 import { StockError, wholeNumber, type Shop } from "./shop";
 
 export interface Reservation {
@@ -30,6 +31,10 @@ export interface Cause {
   movesStockAt?: (reservation: Reservation, change: number) => string;
   /** The reservations exist already and cannot be refused. Their holds wait for stock if necessary. */
   existing?: boolean;
+  /** The change undoes an earlier step. Nothing would handle its failure, so it is not refused either. */
+  compensates?: boolean;
+  /** Set by an order edit, which deletes reservations in one step and creates their successors in the next. */
+  replaces?: boolean;
 }
 
 export type Column = "id" | "line_item_id" | "location_id" | "inventory_item_id";
@@ -43,10 +48,6 @@ export function lockReservations(transaction: Database, column: Column, values: 
      from reservation_item where ${column} = any(?) order by id for update`,
     values,
   );
-}
-
-function isAt(hold: Place, place: Place | undefined): boolean {
-  return hold.sku === place?.sku && hold.warehouse === place.warehouse;
 }
 
 /** Takes up to `units` from the holds in turn, and returns how many they lacked. */
@@ -149,34 +150,63 @@ export async function recordChanges(
   before: Reservation[],
   created: string[],
   cause: Cause,
+  run: Run = { existed: new Map(), kept: new Map() },
 ): Promise<string[]> {
-  const previous = new Map(before.map((reservation) => [reservation.id, reservation]));
+  if (cause.compensates === true) {
+    await undoExcessRestores(transaction, run, before);
+  } else {
+    remember(run, before);
+  }
+  const previous = new Map(before.map(({ id, quantity }) => [id, quantity]));
   const ids = [...previous.keys(), ...created];
   const current = new Map(before.map((reservation) => [reservation.id, { ...reservation, quantity: 0 }]));
   for (const reservation of await lockReservations(transaction, "id", ids)) {
     current.set(reservation.id, reservation);
   }
-  const stored = await lockHolds(transaction, "reservation_id = any(?)", ids);
+  const keeps = cause.replaces === true && [...current.values()].every(({ quantity }) => quantity === 0);
+  const own = await lockHolds(transaction, "reservation_id = any(?)", ids);
+  const kept = keeps || run.kept.size === 0 ? [] : await lockKeptHolds(transaction, run);
+  const stored = [...own, ...kept.filter(({ reservationId }) => !current.has(reservationId))];
   const holds = stored.map((hold) => ({ ...hold }));
   const prefix = await orderPrefix(transaction);
   const added: Hold[] = [];
   for (const [id, reservation] of current) {
-    const own = holds.filter(({ reservationId }) => reservationId === id);
-    added.push(...(await plan(transaction, prefix, reservation, previous.get(id)?.quantity ?? 0, own, cause)));
+    const previousQuantity = previous.get(id) ?? 0;
+    if (kept.length > 0 && previousQuantity === 0 && reservation.quantity > 0) {
+      await reuseHolds(transaction, run, reservation, holds);
+    }
+    const its = holds.filter(({ reservationId }) => reservationId === id);
+    added.push(...(await plan(transaction, prefix, reservation, previousQuantity, its, cause)));
   }
 
-  // A reservation that someone has changed no longer belongs to an interrupted checkout.
-  for (const { id, quantity, shipped } of holds.filter((hold, index) => hold.quantity !== stored[index]?.quantity)) {
-    await transaction.query(
-      "update holdfast_hold set quantity = ?, shipped = ?, checkout_id = null, due_at = now() where id = ?",
-      ...[quantity, shipped, id],
-    );
+  for (const [index, { id, reservationId, quantity, shipped }] of holds.entries()) {
+    const previousQuantity = stored[index]?.quantity ?? 0;
+    if (quantity !== previousQuantity) {
+      // A reservation that someone has changed no longer belongs to an interrupted checkout.
+      await transaction.query(
+        `update holdfast_hold set reservation_id = ?, quantity = ?, shipped = ?, checkout_id = null,
+           due_at = now() + make_interval(secs => ?) where id = ?`,
+        ...[reservationId, quantity, shipped, keeps ? KEEP_SECONDS : 0, id],
+      );
+      if (keeps) {
+        run.kept.set(id, previousQuantity);
+      }
+    }
   }
   for (const hold of added) {
     await insertHold(transaction, hold, cause.checkoutId ?? null);
   }
-  const shipments = holds.filter((hold, index) => hold.shipped !== stored[index]?.shipped);
-  await checkShipments(shop, shipments);
-  await acquire(shop, cause.existing === true ? [] : added.filter((hold) => hold.restock === 0));
-  return ids;
+  if (cause.existing !== true && cause.compensates !== true) {
+    await checkShipments(
+      shop,
+      holds.filter((hold, index) => hold.shipped !== stored[index]?.shipped),
+    );
+    // A hold that may need units which the edit is about to release is placed after the commit instead.
+    const shrinking = holds.filter(({ id, quantity }) => quantity < (run.kept.get(id) ?? 0));
+    await acquire(
+      shop,
+      added.filter((hold) => hold.restock === 0 && !shrinking.some((other) => isAt(other, hold))),
+    );
+  }
+  return keeps ? [] : [...new Set([...ids, ...holds.map(({ reservationId }) => reservationId)])];
 }
