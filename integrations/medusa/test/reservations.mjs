@@ -202,3 +202,16 @@ test("a hold that Holdfast rejects does not block the outbox", async (context) =
   await settleReservations(shop, ["r1"]);
   assert.deepEqual(await shop.stock("TEAPOT"), [4, 2, 2]);
 });
+
+test("a checkout without a payment keeps its reservation after Medusa has purged its record", async (context) => {
+  const shop = await testShop(context, { checkoutSeconds: 4 * 24 * 3600 });
+  await shop.addLevel("TEAPOT", 2);
+  for (const id of ["free", "interrupted"]) {
+    await shop.reserve(id, "TEAPOT", 1, { checkoutId: id });
+  }
+  await shop.db.query("insert into workflow_execution values ('complete-cart', 'interrupted', 'not_started')");
+  await shop.db.query("update holdfast_hold set created_at = now() - interval '5 days'");
+  await releaseAbandoned(shop);
+  const deleted = await shop.db.query("select id from reservation_item where deleted_at is not null");
+  assert.deepEqual(deleted, [{ id: "interrupted" }]);
+});

@@ -8,7 +8,10 @@ import type { Shop } from "./shop";
 
 export const CHECKOUT_WORKFLOW = "complete-cart";
 
-/** Whether the checkout that created a reservation neither ran to its end nor got its payment accepted. */
+/**
+ * Whether the checkout that created a reservation neither ran to its end nor got its payment accepted. Medusa deletes
+ * the record of a finished run after three days, so after that time only a record can show that the run did not finish.
+ */
 async function isAbandoned(transaction: Database, reservationId: string): Promise<boolean> {
   const holds = await transaction.query(
     `select 1 from holdfast_hold h join reservation_item r on r.id = h.reservation_id
@@ -16,6 +19,8 @@ async function isAbandoned(transaction: Database, reservationId: string): Promis
        and not exists (
          select from workflow_execution w
          where w.workflow_id = ? and w.transaction_id = h.checkout_id and w.state = 'done')
+       and (h.created_at > now() - interval '71 hours' or exists (
+         select from workflow_execution w where w.workflow_id = ? and w.transaction_id = h.checkout_id))
        and not exists (
          select from order_item i
          join order_payment_collection c on c.order_id = i.order_id and c.deleted_at is null
@@ -23,6 +28,7 @@ async function isAbandoned(transaction: Database, reservationId: string): Promis
          where i.item_id = r.line_item_id and i.deleted_at is null
            and s.status in ('authorized', 'captured', 'pending_authorization'))`,
     reservationId,
+    CHECKOUT_WORKFLOW,
     CHECKOUT_WORKFLOW,
   );
   return holds.length > 0;
