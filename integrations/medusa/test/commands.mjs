@@ -88,6 +88,17 @@ test("compare reports differences, and repairs them only on request", async (con
   assert.match((await run(shop, "compare")).output, /^missing-stock TEAPOT@berlin/);
 });
 
+test("compare finds a partial fulfillment that a restored ledger lacks", async (context) => {
+  const shop = await testShop(context);
+  await shop.addLevel("TEAPOT", 5);
+  await shop.reserve("r1", "TEAPOT", 3);
+  await shop.commit(["r1"], "update reservation_item set quantity = 2", { movesStockAt: () => "berlin" });
+  await shop.db.query("update holdfast_hold set due_at = null");
+  assert.match((await run(shop, "compare")).output, /^hold r1: .* holds 3 and has not deducted 1 fulfilled/m);
+  assert.equal((await run(shop, "compare", "--repair")).status, 0);
+  assert.deepEqual(await shop.stock("TEAPOT"), [4, 2, 2]);
+});
+
 test("the command line is validated", () => {
   for (const [line, message] of Object.entries({
     sync: /Unknown command sync/,

@@ -73,11 +73,13 @@ async function* compareHolds(shop: Shop): AsyncGenerator<Difference> {
         }
         const order = await readOrder(shop, id);
         const needed = unitsNeeded(hold, order);
-        if (!hold.pending && order.open === needed && (needed === 0 || order.confirmed)) {
+        const unshipped = hold.shipped - order.deducted;
+        if (!hold.pending && unshipped <= 0 && order.open === needed && (needed === 0 || order.confirmed)) {
           return [];
         }
         const state = hold.problem ?? (hold.pending ? "a change is pending" : "the order was changed in Holdfast");
-        const message = `needs ${needed} of SKU ${hold.sku}, and order ${id} holds ${order.open}; ${state}`;
+        const shipment = unshipped > 0 ? ` and has not deducted ${unshipped} fulfilled` : "";
+        const message = `needs ${needed} of SKU ${hold.sku}, and order ${id} holds ${order.open}${shipment}; ${state}`;
         return [{ kind: "hold", id: hold.reservationId, message }];
       });
     }
