@@ -108,7 +108,7 @@ export async function testShop(context, options = {}) {
         if (kind === "unknown") {
           await ledger[method](request);
         }
-        throw new HoldfastError(kind, "no node answered");
+        throw new HoldfastError(kind, "no node answered", { mayHaveBeenExecuted: kind === "unknown" });
       };
       const get = (target, name) => (name === method ? fail : target[name].bind(target));
       return { ...shop, ledger: new Proxy(ledger, { get }) };

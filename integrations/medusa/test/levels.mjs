@@ -38,6 +38,15 @@ test("stock can be set and adjusted below what is reserved, but not below zero",
   assert.deepEqual(await shop.stock("TEAPOT"), [1, 4, 4]);
 });
 
+test("an adjustment whose reply is lost says that it may have been applied", async (context) => {
+  const shop = await testShop(context);
+  const levels = await shop.addLevel("TEAPOT", 5);
+  const adjust = (kind) => adjustLevels(shop.failing("execute", kind), levels, new Map([[levels[0].id, 1]]), "RETURN");
+  await assert.rejects(adjust("notExecuted"), { name: "HoldfastError" });
+  await assert.rejects(adjust("unknown"), /may have changed the stock. Check the stocked quantity/);
+  assert.deepEqual(await shop.stock("TEAPOT"), [6, 0, 0]);
+});
+
 test("results show Holdfast's quantities, and never the copy", async (context) => {
   const shop = await testShop(context);
   await shop.addLevel("TEAPOT", 5);

@@ -54,6 +54,13 @@ const WRITES: Record<string, [selects: Column | "new" | "updates", context: numb
   restoreInventoryItems: ["inventory_item_id", 2],
 };
 
+const ERRORS: Record<StockError["kind"], [type: string, code?: string]> = {
+  insufficient: ["not_allowed", "insufficient_inventory"],
+  invalid: ["invalid_data"],
+  setup: ["unexpected_state"],
+  unknown: ["unexpected_state", "inventory_unavailable"],
+};
+
 /** Throws if the method is missing: a method that Medusa has renamed would bypass Holdfast. */
 function baseMethod(name: string): Method {
   const method = (Base.prototype as unknown as Record<string, Method | undefined>)[name];
@@ -268,8 +275,7 @@ export class HoldfastInventoryService extends Base {
       return await work;
     } catch (error) {
       if (error instanceof StockError) {
-        const type = { insufficient: "not_allowed", invalid: "invalid_data", setup: "unexpected_state" }[error.kind];
-        const code = error.kind === "insufficient" ? "insufficient_inventory" : undefined;
+        const [type, code] = ERRORS[error.kind];
         throw new utils.MedusaError(type, error.message, code);
       }
       if (error instanceof VerdictError || (error instanceof HoldfastError && error.kind === "invalid")) {

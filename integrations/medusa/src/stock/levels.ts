@@ -1,5 +1,5 @@
 /** Reads and changes the quantities of inventory levels in Holdfast. */
-import { assertOk, VerdictError, type Client } from "@holdfast/client";
+import { assertOk, HoldfastError, VerdictError, type Client } from "@holdfast/client";
 import type { Database } from "./database";
 import { allLevels, linkLevels, placeOf, type Level, type Place } from "./links";
 import { ACTOR, StockError, wholeNumber, type Shop } from "./shop";
@@ -54,12 +54,21 @@ export async function readLevels(shop: Shop, levels: Level[]): Promise<QuantityM
 }
 
 /** Executes one command for each level, all or none. */
-async function change({ ledger }: Shop, levels: Level[], commands: Command[]): Promise<QuantityMap> {
-  const results = commands.length === 0 ? [] : assertOk(await ledger.execute({ atomic: true, commands })).results;
-  return byLevel(
-    levels,
-    results.map(({ stock }) => stock),
-  );
+async function change({ ledger, log }: Shop, levels: Level[], commands: Command[]): Promise<QuantityMap> {
+  try {
+    const results = commands.length === 0 ? [] : assertOk(await ledger.execute({ atomic: true, commands })).results;
+    return byLevel(
+      levels,
+      results.map(({ stock }) => stock),
+    );
+  } catch (error) {
+    if (error instanceof HoldfastError && error.mayHaveBeenExecuted) {
+      log.warn(`Holdfast did not reply to a change of ${levels.map(({ id }) => id).join(", ")}: ${error.message}`);
+      const problem = "Holdfast did not reply, and may have changed the stock";
+      throw new StockError("unknown", `${problem}. Check the stocked quantity before you try again.`);
+    }
+    throw error;
+  }
 }
 
 /** Sets on_hand to each level's `stocked`. As in Medusa, that may be less than is reserved. */

@@ -38,12 +38,12 @@ const RANGES: Record<keyof Settings, [initial: number, minimum: number, maximum:
 };
 const CLIENT_OPTIONS = ["endpoints", "timeoutMs", "tls", "token", "tokenFile", "leaderHints", "interceptors"];
 
-/** A problem that the caller can fix. `insufficient` is a lack of stock. */
+/** A problem that the caller can fix. `insufficient` is a lack of stock, and `unknown` a change without a reply. */
 export class StockError extends Error {
   override readonly name = "StockError";
 
   constructor(
-    readonly kind: "insufficient" | "invalid" | "setup",
+    readonly kind: "insufficient" | "invalid" | "setup" | "unknown",
     message: string,
   ) {
     super(message);
