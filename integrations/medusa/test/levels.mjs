@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertOk } from "@holdfast/client";
 import { overlay } from "../dist/medusa/overlay.js";
-import { adjustLevels, readLevels, refreshCopy, setLevels } from "../dist/stock/levels.js";
+import { adjustLevels, readLevels, refreshCopy, setLevels, updateLevels } from "../dist/stock/levels.js";
 import { findLevels } from "../dist/stock/links.js";
 import { openShop } from "../dist/stock/shop.js";
 import { testShop } from "./fixture.mjs";
@@ -45,6 +45,15 @@ test("an adjustment whose reply is lost says that it may have been applied", asy
   await assert.rejects(adjust("notExecuted"), { name: "HoldfastError" });
   await assert.rejects(adjust("unknown"), /may have changed the stock. Check the stocked quantity/);
   assert.deepEqual(await shop.stock("TEAPOT"), [6, 0, 0]);
+});
+
+test("an update sets the requested quantity, whatever the copy has", async (context) => {
+  const shop = await testShop(context);
+  const levels = [...(await shop.addLevel("TEAPOT", 5)), ...(await shop.addLevel("MUG", 1))];
+  assertOk(await shop.ledger.setStock({ sku: "MUG", onHand: 2 }));
+  const result = await updateLevels(shop, levels, [{ itemId: "TEAPOT", locationId: "berlin", stocked: 7 }]);
+  assert.deepEqual(await shop.stock("TEAPOT"), [7, 0, 0]);
+  assert.deepEqual(result.get("MUG@berlin"), { stocked: 2, reserved: 0 });
 });
 
 test("results show Holdfast's quantities, and never the copy", async (context) => {

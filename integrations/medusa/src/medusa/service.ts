@@ -1,7 +1,14 @@
 /** Medusa's inventory service, with every decision about a quantity handed to Holdfast. */
 import { HoldfastError, VerdictError } from "@holdfast/client";
 import type { Database } from "../stock/database";
-import { adjustLevels, createLevels, readLevels, setLevels, type Quantities, type QuantityMap } from "../stock/levels";
+import {
+  adjustLevels,
+  createLevels,
+  readLevels,
+  updateLevels,
+  type Quantities,
+  type QuantityMap,
+} from "../stock/levels";
 import { findLevels } from "../stock/links";
 import { lockReservations, recordChanges, type Column } from "../stock/reservations";
 import { confirmReservations, settleReservations } from "../stock/settle";
@@ -145,13 +152,10 @@ export class HoldfastInventoryService extends Base {
     return this.#transaction(outer, async (context, transaction, flush) => {
       const updated = await super.updateInventoryLevels_(input, context);
       await flush();
-      const set = input.filter((update) => update.stocked_quantity !== undefined);
-      const keys = new Set(set.map((update) => `${update.inventory_item_id}:${update.location_id}`));
-      const levels = await findLevels(transaction, idsOf(updated));
-      const unchanged = levels.filter(({ itemId, locationId }) => !keys.has(`${itemId}:${locationId}`));
-      const read = await readLevels(this.#shop, unchanged);
-      const changed = levels.filter(({ id }) => !read.has(id));
-      showQuantities(updated, new Map([...read, ...(await setLevels(this.#shop, changed))]));
+      const updates = input.flatMap(({ inventory_item_id: itemId, location_id: locationId, stocked_quantity }) =>
+        stocked_quantity === undefined ? [] : [{ itemId, locationId, stocked: numberOf(stocked_quantity) }],
+      );
+      showQuantities(updated, await updateLevels(this.#shop, await findLevels(transaction, idsOf(updated)), updates));
       return updated;
     });
   }

@@ -79,6 +79,22 @@ export function setLevels(shop: Shop, levels: Level[]): Promise<QuantityMap> {
   return change(shop, levels, commands);
 }
 
+/** Sets the levels that have an update, and reads the others. Their own `stocked` is the copy, and may be refreshed. */
+export async function updateLevels(
+  shop: Shop,
+  levels: Level[],
+  updates: Pick<Level, "itemId" | "locationId" | "stocked">[],
+): Promise<QuantityMap> {
+  const keyOf = ({ itemId, locationId }: (typeof updates)[number]): string => `${itemId}:${locationId}`;
+  const wanted = new Map(updates.map((update) => [keyOf(update), update.stocked]));
+  const unchanged = levels.filter((level) => !wanted.has(keyOf(level)));
+  const changed = levels.flatMap((level) => {
+    const stocked = wanted.get(keyOf(level));
+    return stocked === undefined ? [] : [{ ...level, stocked }];
+  });
+  return new Map([...(await readLevels(shop, unchanged)), ...(await setLevels(shop, changed))]);
+}
+
 /** Links new levels. One that is created without a quantity adopts the stock that Holdfast already has. */
 export async function createLevels(shop: Shop, transaction: Database, levels: Level[]): Promise<QuantityMap> {
   await linkLevels(shop, transaction, levels);
