@@ -79,8 +79,11 @@ export class Api {
     return this.store;
   }
 
-  /** Creates a product whose variants share one inventory item. `stock` has a quantity for each location. */
-  async product(stock, { variants = 1, backorder = false } = {}) {
+  /**
+   * Creates a product whose variants share one inventory item. `stock` has a quantity for each location. `kit` lists
+   * further inventory items that each variant needs.
+   */
+  async product(stock, { variants = 1, backorder = false, kit = [] } = {}) {
     const sku = `TEAPOT-${randomUUID().slice(0, 8)}`;
     const { inventory_item: item } = await this.post("/admin/inventory-items", {
       sku,
@@ -101,7 +104,7 @@ export class Api {
         options: { Color: color },
         manage_inventory: true,
         allow_backorder: backorder,
-        inventory_items: [{ inventory_item_id: item.id, required_quantity: 1 }],
+        inventory_items: [{ inventory_item_id: item.id, required_quantity: 1 }, ...kit],
         prices: [{ currency_code: "eur", amount: 10 }],
       })),
     });
@@ -160,6 +163,13 @@ export class Api {
       .map(({ id }) => id)
       .sort()
       .at(-1);
+  }
+
+  async edit(order, quantity) {
+    await this.post("/admin/order-edits", { order_id: order.id });
+    await this.post(`/admin/order-edits/${order.id}/items/item/${order.items[0].id}`, { quantity });
+    await this.post(`/admin/order-edits/${order.id}/request`);
+    await this.post(`/admin/order-edits/${order.id}/confirm`);
   }
 
   async shipAndReturn(order, fulfillment, quantity) {

@@ -126,11 +126,60 @@ export const CASES = {
     const { api } = context;
     const product = await api.product([3]);
     const order = await api.buy(product, 1);
-    await api.post("/admin/order-edits", { order_id: order.id });
-    await api.post(`/admin/order-edits/${order.id}/items/item/${order.items[0].id}`, { quantity: 3 });
-    await api.post(`/admin/order-edits/${order.id}/request`);
-    await api.post(`/admin/order-edits/${order.id}/confirm`);
+    await api.edit(order, 3);
     await expectLevels(context, product, [3, 3]);
+  },
+
+  async "a second edit fails, and the order keeps its units"(context) {
+    const { api, holdfast } = context;
+    const product = await api.product([3]);
+    const order = await api.buy(product, 3);
+    const orderIds = () => holdfast?.list("order", "list", "--confirmed", "--sku", product.sku).map((o) => o.order_id);
+    const before = orderIds();
+    await api.edit(order, 2);
+    await expectLevels(context, product, [3, 2]);
+    await assert.rejects(api.edit(order, 4), /confirm: 400 Not enough stock/);
+    await expectLevels(context, product, [3, 2]);
+    assert.equal((await api.reservations(product)).length, 1);
+    assert.deepEqual(orderIds(), before);
+  },
+
+  async "the same fulfillment is requested twice at once"(context) {
+    const { api, second, sql } = context;
+    const product = await api.product([2]);
+    const order = await api.buy(product, 2);
+    // Both requests read the reservation before either can delete it.
+    sql(`create constraint trigger update_gate after update on reservation_item initially deferred
+         for each row execute function wait_at_gate()`);
+    closeGate(sql, product);
+    const requests = Promise.allSettled([api, second].map((server) => server.fulfill(order, 2)));
+    await waitAtGate(sql, 1);
+    const fulfillments = `select count(*) from fulfillment_item where inventory_item_id = '${product.item}'`;
+    await until("the second fulfillment", () => sql(fulfillments) === "2");
+    openGate(sql, product, "commit");
+    const done = (await requests).filter(({ status }) => status === "fulfilled").length;
+    sql("drop trigger update_gate on reservation_item");
+    assert.ok(done < 2, "both requests succeeded");
+    await expectLevels(context, product, done === 1 ? [0, 0] : [2, 2]);
+    return `${done} succeeded`;
+  },
+
+  async "a kit is sold, fulfilled in parts and returned"(context) {
+    const { api } = context;
+    const cups = await api.product([5]);
+    const set = await api.product([3], { kit: [{ inventory_item_id: cups.item, required_quantity: 2 }] });
+    const expectKit = async (ofSet, ofCups) => {
+      await expectLevels(context, set, ofSet);
+      await expectLevels(context, cups, ofCups);
+    };
+    const order = await api.buy(set, 2);
+    await expectKit([3, 2], [5, 4]);
+    const cancelled = await api.fulfill(order, 1);
+    await expectKit([2, 1], [3, 2]);
+    await api.post(`/admin/orders/${order.id}/fulfillments/${cancelled}/cancel`);
+    await expectKit([3, 2], [5, 4]);
+    await api.shipAndReturn(order, await api.fulfill(order, 2), 2);
+    await expectKit([3, 0], [5, 0]);
   },
 
   async "a backorder is fulfilled when its stock arrives"(context) {
@@ -278,6 +327,7 @@ export const LEDGER_CASES = {
     holdfast.command("stock", "get", before.sku);
     for (const [index, product] of [before, during].entries()) {
       assert.equal(results[index].status, 500);
+      assert.equal(results[index].code, "inventory_unavailable");
       assert.match(results[index].message, /inventory service \(Holdfast\) is unavailable/);
       assert.equal(ordersOf(sql, product), 0);
       assert.deepEqual(await api.reservations(product), []);
