@@ -12,7 +12,8 @@ static void read_run(struct pool_work *work)
 {
     struct view_read *read = (struct view_read *)work; /* its first member */
     struct ledger_store records = read->core->applier.state.ops->view_records(read->view);
-    struct ledger *ledger = ledger_open(records, &read->error);
+    struct ledger *ledger =
+        ledger_open_knowing(records, read->core->config.ledger_version_known, &read->error);
     read->ok = ledger != NULL && read->run(read, ledger);
     ledger_close(ledger);
 }

@@ -183,7 +183,8 @@ static bool open_new(struct recovery *recovery, struct error *error)
         !open_state(NULL, path, &recovery->state, NULL, error)) {
         return false;
     }
-    recovery->ledger = ledger_open(recovery->state.ops->records(recovery->state.state), error);
+    recovery->ledger = ledger_open_knowing(recovery->state.ops->records(recovery->state.state),
+                                           build_ledger_version_known(), error);
     return recovery->ledger != NULL;
 }
 
