@@ -5,6 +5,7 @@ import calendar
 import csv
 import io
 import json
+import signal
 import subprocess
 import time
 
@@ -209,9 +210,13 @@ class Stocks(FilesCase):
         self.addCleanup(process.kill)
 
         def begun():
+            """The import is paused during each check, so it cannot finish while a slow check is under way."""
+            process.send_signal(signal.SIGCONT)
+            time.sleep(0.05)
+            process.send_signal(signal.SIGSTOP)
             return harness.holdfast("stock", "get", "broken-00000", endpoints=self.cluster.endpoints).returncode == DONE
 
-        wait_until(begun, "the import does not begin", timeout=30)
+        wait_until(begun, "the import does not begin", timeout=120)
         process.kill()
         process.wait(timeout=seconds(10))
         self.assertLess(len(self.stocks("broken-")), count, "the import was done before it could be broken off")
