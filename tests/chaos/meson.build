@@ -20,6 +20,9 @@ foreach name, each : {
   if 'chaos_' + name in not_sanitized
     continue
   endif
+  # A mixed run is inconclusive if too few of its operations are answered, so other tests must not take its processors.
+  alone = name.startswith('mixed')
   test('chaos_' + name, python, args: each['command'], suite: ['chaos', 'integration'] + each['suites'], env: chaos_environment,
-    depends: [chaos, recheck, holdfastd, name in ['runner', 'planted'] ? holdfastd_planted : [], disk_faults], timeout: each['timeout'], priority: 1)
+    depends: [chaos, recheck, holdfastd, name in ['runner', 'planted'] ? holdfastd_planted : [], disk_faults], timeout: each['timeout'],
+    is_parallel: not alone, priority: alone ? 2 : 1)
 endforeach
