@@ -234,12 +234,17 @@ class SmallShops(Case):
         for sku, units in (("A", 3), ("B", 2)):
             self.ledger.send(f"set {sku} 100")
             self.ledger.send(f"sell {sku} {sku}={units}")
-        pages = {kind: self.ledger.report(kind=kind, maxRows=1) for kind in ("REPORT_KIND_BEST_SELLERS", "REPORT_KIND_REORDER")}
+        pages = {
+            kind: self.ledger.report(kind=kind, maxRows=1)
+            for kind in ("REPORT_KIND_BEST_SELLERS", "REPORT_KIND_REORDER")
+        }
         self.shop.advance(START + 1)
         self.ledger.send("sell late B=98")
         for kind, first in pages.items():
             second = self.ledger.report(kind=kind, pageToken=first["nextPageToken"])
-            self.assertEqual([(row["sku"], row["sold"]) for row in first["rows"] + second["rows"]], [("A", 3), ("B", 2)])
+            self.assertEqual(
+                [(row["sku"], row["sold"]) for row in first["rows"] + second["rows"]], [("A", 3), ("B", 2)]
+            )
 
     def test_a_disabled_warehouse_has_nothing_available_but_is_not_sold_out(self):
         self.open()
