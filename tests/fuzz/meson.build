@@ -107,6 +107,14 @@ if has_fuzzer and not sanitized
       'libraries': ['-lisal'],
       'seeds': declare_dependency(dependencies: storage_dep, include_directories: '../../storage'),
     },
+    'archive': {
+      'suite': 'archive',
+      'sources': files('../../archive/base.c', '../../archive/catalog.c', '../../archive/choose.c', '../../archive/log.c', '../../archive/names.c',
+        '../../archive/s3_xml.c') + base_parsers,
+      'generated': [],
+      'libraries': ['-lexpat', '-llz4', '-lisal'],
+      'seeds': declare_dependency(dependencies: archive_dep, include_directories: '../../archive'),
+    },
     'frame': {
       'suite': 'raft',
       'sources': raft_codec_sources + files('../../raft/configuration.c', '../../raft/entry.c', '../../raft/message.c') + base_parsers,
@@ -122,7 +130,7 @@ if has_fuzzer and not sanitized
   compile = fuzzed + ['-D_GNU_SOURCE', '-DHOLDFAST_VERSION=""', '-DLLHTTP_STRICT_MODE=1', '-isystem', '/usr/share/include/llhttp', raft_fuzzed_includes]
   foreach folder : ['support/base/include', 'client/include', 'cluster', 'support/daemon/include', 'gateway/queue', 'ledger', 'ledger/include', 'node', 'node/jwt', 'raft', 'raft/include',
       'raft/transport', 'rpc', 'rpc/include', 'rpc/json', 'storage', 'storage/include', 'tests/lib', 'tests/unit/rpc/json', 'support/tls/include', 'support/trace/include',
-      'gateway/queue/rocketmq', 'gateway']
+      'gateway/queue/rocketmq', 'gateway', 'archive', 'archive/include']
     compile += '-I' + meson.project_source_root() / folder
   endforeach
   foreach folder : ['ledger/include', 'node', 'proto', 'raft/transport', 'tests/unit/rpc/json']
@@ -135,7 +143,7 @@ if has_fuzzer and not sanitized
   foreach name, parts : fuzzers
     sources = []
     foreach source : files(name + '_fuzz.c') + parts['sources']
-      sources += [[fs.name(source), source]]
+      sources += [[fs.name(fs.parent(source)) + '_' + fs.name(source), source]]
     endforeach
     foreach source : parts['generated']
       sources += [[fs.name(source.full_path()), source]]
@@ -164,4 +172,5 @@ elif not sanitized
 endif
 
 # clang-tidy takes its flags from the compilation database, which has no entries for custom targets.
-static_library('linted_fuzzers', 'xlsx_fuzz.c', dependencies: cluster_dep, build_by_default: false)
+static_library('linted_fuzzers', 'archive_fuzz.c', 'xlsx_fuzz.c', dependencies: [archive_dep, cluster_dep], include_directories: '../../archive',
+  build_by_default: false)
