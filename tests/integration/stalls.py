@@ -8,6 +8,10 @@ import os
 import threading
 import time
 
+from command import UNKNOWN, UNREACHED
+from harness import wait_until
+
+LAST_ATTEMPT = 0.05  # seconds before the deadline: RETRY_LAST_ATTEMPT_MS
 PAUSE = 0.005
 STEPS = 6  # that an election and the first write after it need at least: messages there and back, syncs
 
@@ -38,6 +42,16 @@ class Stalls:
     @property
     def allowance(self):
         return STEPS * self._longest
+
+    def assert_not_executed(self, run):
+        """Checks a `holdfast` command that was refused until its timeout.
+
+        Its outcome may be unknown only if a stall can have made the refusal of its last attempt miss the deadline.
+        """
+        if run.returncode == UNKNOWN:
+            wait_until(lambda: self.allowance > LAST_ATTEMPT, f"no stall explains: {run.stderr}", 0.2)
+        else:
+            assert run.returncode == UNREACHED, run
 
     def stop(self):
         self._stop.set()

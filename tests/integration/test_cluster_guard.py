@@ -16,8 +16,6 @@ from switch import advertise_switches
 
 from cluster import get_stock, set_stock
 
-LAST_ATTEMPT = 0.05  # seconds before the deadline: RETRY_LAST_ATTEMPT_MS
-
 
 def run(*command, statuses=(0,), **environment):
     done = subprocess.run(
@@ -89,9 +87,7 @@ class Guard(harness.TestCase):
         for options, environment in ((("--leader-hints", "off"), {}), ((), {"HOLDFAST_LEADER_HINTS": "off"})):
             stalls.begin()
             command = (*transfer, "--timeout", "1s", *options)
-            done = holdfast(self.follower, *command, statuses=(UNREACHED, UNKNOWN), **environment)
-            if done.returncode == UNKNOWN:  # only a stall makes the refusal of the last attempt miss the deadline
-                wait_until(lambda: stalls.allowance > LAST_ATTEMPT, f"no stall explains: {done.stderr}", 0.2)
+            stalls.assert_not_executed(holdfast(self.follower, *command, statuses=(UNREACHED, UNKNOWN), **environment))
         refused = holdfast(self.follower, *transfer, statuses=(USAGE,), HOLDFAST_LEADER_HINTS="no")
         self.assertIn("HOLDFAST_LEADER_HINTS must be on or off", refused.stderr)
 

@@ -16,9 +16,10 @@ from holdfast.v1 import cluster_pb2
 
 from cluster import Cluster, get_stock, reserve
 from disk_faults import Disk
-from harness import seconds, slowed, wait_until
+from harness import WORK, seconds, slowed, wait_until
 from load import Load, filling
 from mounts import enter_private_mounts
+from stalls import Stalls
 
 MIB = 1 << 20
 PRIVATE_MOUNTS = enter_private_mounts()
@@ -240,8 +241,10 @@ class Reserve(Faulty):
         self.assertIn("nothing was executed", caught.exception.details())
         self.assertGreater(stubs.ledger.GetStock(get_stock("sku-0"), timeout=seconds(5)).stock.on_hand, 0)
         # An operator's command is one, too.
+        stalls = Stalls(WORK.new("stalls"))
+        self.addCleanup(stalls.stop)
         upgrade = harness.holdfast("cluster", "upgrade", "--timeout", "500ms", endpoints=leader.client_address)
-        self.assertEqual(upgrade.returncode, 3, upgrade.stderr)
+        stalls.assert_not_executed(upgrade)
         self.assertIn(f"node {leader.id} has 300 MiB of free disk space", upgrade.stderr)
         # The operator is told of each node, once.
         run = harness.holdfast("cluster", "status", endpoints=leader.client_address)
