@@ -45,8 +45,8 @@ CAUGHT = {
     # Done twice.
     "no-deduplication": Planted("idempotency", "none", 8, ("acknowledged", "witness")),
     "hold-leak-on-replay": Planted("idempotency", "none", 8, ("conservation", "oversell", "witness")),
-    # Half an order.
-    "skipped-line": Planted("torn", "none", 8, ("witness", "conservation")),
+    # Half an order. The nodes stop within a second, when they find their state inconsistent, so only a few reads can show it.
+    "skipped-line": Planted("torn", "none", 8, ("witness", "conservation"), runs=5),
     # Orders that are edited, sold at once, called off and held for longer, all in words only.
     "edit-gives-nothing-back": Planted("checkout", "none", 8, ("witness",)),
     "sale-stays-on-hand": Planted("checkout", "none", 8, ("witness", "rows")),
@@ -94,7 +94,7 @@ def hunt(bug, planted, seed, store):
     for number in range(planted.runs):
         red, words = run(bug, planted, seed + number, store)
         said.append(words)
-        if red:
+        if set(red) & set(planted.checkers):
             break
     return red, time.monotonic() - begun, "\n".join(said)
 
