@@ -20,8 +20,8 @@ foreach name, each : {
   if 'chaos_' + name in not_sanitized
     continue
   endif
-  # A mixed run is inconclusive if too few of its operations are answered, so other tests must not take its processors.
-  alone = name.startswith('mixed')
+  # These runs are inconclusive if too few of their operations are answered, so other tests must not take their processors.
+  alone = name.startswith('mixed') or name == 'corruption'
   test('chaos_' + name, python, args: each['command'], suite: ['chaos', 'integration'] + each['suites'], env: chaos_environment,
     depends: [chaos, recheck, holdfastd, name in ['runner', 'planted'] ? holdfastd_planted : [], disk_faults], timeout: each['timeout'],
     is_parallel: not alone, priority: alone ? 2 : 1)
