@@ -4,6 +4,8 @@ usage: verbs_test.py PROGRAM [unittest argument]...
 """
 import datetime
 import os
+import pathlib
+import re
 import signal
 import subprocess
 import tempfile
@@ -11,6 +13,7 @@ import time
 import unittest
 
 from stand_in import PROGRAM, environment, harness, holdfast, holdfast_watched, lines_of, made_orders
+from stalls import Stalls  # after stand_in, which finds tests/integration
 
 X = ("stock set x 9",)
 SHIPPED = (*X, "stock set x 0 --warehouse 7", "transfer ship t x=1 --to 7")
@@ -492,9 +495,17 @@ class Waiting(unittest.TestCase):
     """What takes a while says so on a terminal, and nowhere else."""
 
     def test_a_call(self):
+        environment()  # starts the node, which is not part of the measured time
+        began = time.monotonic()
         status, shown = holdfast_watched("stock", "set", "x", "1", STAND_IN_SLOW="1500")
+        took = time.monotonic() - began
         self.assertEqual(status, 0)
-        self.assertRegex(shown, r"^\r1 s: waiting for a response from [\d.]+:\d+\x1b\[K\r\x1b\[KOK, new stock level\n")
+        waiting = r" s: waiting for a response from [\d.]+:\d+\x1b\[K"
+        self.assertRegex(shown, rf"^\r1{waiting}(\r\d+{waiting})*\r\x1b\[KOK, new stock level\n")
+        # The count continues if the call takes longer, with one line for each second that has passed.
+        counted = [int(seconds) for seconds in re.findall(r"\r(\d+) s: ", shown)]
+        self.assertEqual(counted, sorted(set(counted)))
+        self.assertLessEqual(counted[-1], took)
         self.assertEqual(holdfast_watched("stock", "get", "x")[1].count("waiting for a response"), 0)
         self.assertEqual(holdfast("stock", "set", "x", "1", STAND_IN_SLOW="1500").stderr, b"")
 
@@ -530,9 +541,18 @@ class Bench(unittest.TestCase):
             self.assertTrue(0.2 <= got["seconds"] < 20)
 
     def test_a_rate_is_kept(self):
-        (got,) = lines_of(holdfast("bench", "--duration", "1s", "--skus", "5", "--rate", "400", "--batch", "2", "-o", "json"))
+        """The run ends with the reply to its last call, so a stall lowers the measured rate."""
+        environment()  # starts the node, which is not part of the measured time
+        with tempfile.TemporaryDirectory() as directory:
+            stalls = Stalls(pathlib.Path(directory))
+            try:
+                (got,) = lines_of(holdfast("bench", "--duration", "1s", "--skus", "5", "--rate", "400", "--batch", "2", "-o", "json"))
+            finally:
+                stalls.stop()
         self.assertEqual(got["errors"], 0)
-        self.assertTrue(300 < got["ops_per_s"] <= 402, got)
+        self.assertAlmostEqual(got["ops_per_s"] * got["seconds"], 400, delta=3)
+        self.assertLess(got["seconds"], 400 / 300 + stalls.allowance)
+        self.assertLessEqual(got["ops_per_s"], 402)
 
     def test_errors_are_counted_and_told(self):
         result = holdfast("bench", "--duration", "100ms", "--skus", "5", "-o", "json", STAND_IN_FAULT="UNREACHABLE:9")
