@@ -158,7 +158,10 @@ static void end_late(struct client_fixture *fixture, struct fake_step first, hf_
     assert_non_null(client);
     fake_cluster_next(fixture->nodes, 0, first);
     const hf_command command = {.kind = HF_DEDUCT, .order_id = "o"};
-    const hf_call_options late = {.timeout_ms = LATE_MS, .attempt_timeout_ms = ATTEMPT_MS};
+    /* Only the attempt that is never answered is meant to time out. */
+    const hf_call_options late = {.timeout_ms = LATE_MS,
+                                  .attempt_timeout_ms =
+                                      first.what == FAKE_HOLD ? ATTEMPT_MS : LATE_MS};
     struct message message = {0};
     size_t before = fake_cluster_count(fixture->nodes);
     assert_int_equal(hf_submit(client, &command, 1, &late, on_message, &message), 0);

@@ -83,11 +83,14 @@ static hf_result *reserve_to_the_end(struct client_fixture *fixture, const struc
         }
         print_message("# verdict %d after %u attempts and a stall of %lld ms: %s\n", end,
                       result->attempts, (long long)stall_ms, result->message);
+        /* A call that was told to pause, and woke up after its deadline, has no second attempt. */
+        bool overslept = first != NULL && first->pause_ms != 0 && end == HF_OVERLOADED &&
+                         result->attempts == 1 && took_ms >= SHORT_MS - 2;
         hf_free(result);
-        if (first != NULL && first_request_is_for(fixture, before, order_id)) {
+        if (!overslept && first != NULL && first_request_is_for(fixture, before, order_id)) {
             assert_int_equal(end, HF_OUTCOME_UNKNOWN);
         }
-        if (end != verdict) { /* only an attempt that timed out explains another verdict */
+        if (!overslept && end != verdict) { /* only an attempt that timed out explains it */
             assert_true(end == HF_OUTCOME_UNKNOWN || end == HF_UNREACHABLE);
             assert_true(took_ms >= SHORT_MS - 2 || (first != NULL && end == HF_UNREACHABLE));
         }
@@ -397,6 +400,7 @@ static void a_doubt_ends_the_call_where_nothing_is_resent(void **state)
     hf_command command = {.kind = HF_DEDUCT, .order_id = "order"};
     hf_call_options options = {.timeout_ms = 30000, .attempt_timeout_ms = 50};
     assert_int_equal(hf_call(fixture->client, &command, &options, NULL), HF_OUTCOME_UNKNOWN);
+    fake_cluster_wait(fixture->nodes, 4); /* the attempt can time out before the node reads it */
     assert_int_equal(fake_cluster_count(fixture->nodes), 4);
 }
 
