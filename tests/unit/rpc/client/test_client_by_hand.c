@@ -477,12 +477,12 @@ static void slow_server_that_lives_is_waited_for(void **state)
     loop_fixture_open(&fixture, NULL);
     struct error error;
     struct rpc_client *client = rpc_client_open(
-        &fixture.loop, &(struct rpc_client_config){.address = fixture.address, .keepalive_ms = 20},
+        &fixture.loop, &(struct rpc_client_config){.address = fixture.address, .keepalive_ms = 500},
         &error);
     assert_non_null(client);
     struct result result;
     call(client, "/test.Test/Hold", BYTES_LITERAL("x"), 0, &result);
-    run_for(&fixture.loop, 150); /* several times asked, and answered */
+    run_for(&fixture.loop, 3750); /* several times asked, and answered */
     assert_false(result.done);
     loop_fixture_answer_held(&fixture);
     run_until(&fixture.loop, flag_is_set, &result.done);
