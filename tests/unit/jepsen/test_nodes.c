@@ -100,11 +100,21 @@ static hf_status *status_of(uint32_t id)
     return status;
 }
 
-static uint32_t follower(void)
+/* A cluster that was healthy a moment ago may be in an election now. */
+static uint32_t wait_for_leader(void)
 {
     uint32_t leader = nodes_leader(nodes);
+    for (int left = PATIENCE_MS / 50; left > 0 && leader == 0; left--) {
+        (void)poll(NULL, 0, 50);
+        leader = nodes_leader(nodes);
+    }
     assert_true(leader >= 1 && leader <= 3);
-    return leader % 3 + 1;
+    return leader;
+}
+
+static uint32_t follower(void)
+{
+    return wait_for_leader() % 3 + 1;
 }
 
 static bool log_has(uint32_t id, const char *words)
@@ -139,7 +149,7 @@ static void test_they_serve(void **state)
 static void test_kill_and_pause(void **state)
 {
     (void)state;
-    uint32_t killed = nodes_leader(nodes);
+    uint32_t killed = wait_for_leader();
     must(nodes_kill(nodes, killed, &error));
     assert_int_equal(nodes_exit_status(nodes, killed), 128 + 9);
     assert_false(log_has(killed, "SIGKILL")); /* it was us */
@@ -148,7 +158,7 @@ static void test_kill_and_pause(void **state)
     assert_false(nodes_wait_healthy(nodes, 10, &error));
     must(nodes_start(nodes, killed, &error));
     must(nodes_wait_healthy(nodes, PATIENCE_MS, &error));
-    uint32_t paused = nodes_leader(nodes);
+    uint32_t paused = wait_for_leader();
     must(nodes_pause(nodes, paused, &error));
     assert_false(nodes_pause(nodes, paused, &error));
     set_stock(13);
@@ -174,7 +184,7 @@ static void test_power_cut(void **state)
     struct stat found;
     (void)state;
     set_stock(20);
-    uint32_t id = nodes_leader(nodes);
+    uint32_t id = wait_for_leader();
     write_unsynced(id, path, sizeof path);
     must(nodes_cut_power(nodes, id, &error));
     assert_true(stat(path, &found) != 0 || found.st_size == 0);
