@@ -6,7 +6,9 @@ synced; then they are killed and the file systems mounted again, as after a powe
 cut, by a file that nobody has synced: without that, the test would prove nothing.
 """
 
+import contextlib
 import os
+import pathlib
 import random
 import signal
 
@@ -24,6 +26,15 @@ DISK_MEGABYTES = 1024
 FLAGS = ("--disk-reserve", 0)
 # Files are made and removed all the time.
 BUSY_FLAGS = (*FLAGS, "--snapshot-log-entries", 200, "--snapshot-log-bytes", 4 << 20, "--log-segment-bytes", 65536)
+
+
+def has_begun_to_stop(process):
+    """The other threads keep running until one thread has taken SIGSTOP. From then on, they only finish their system calls."""
+    for thread in pathlib.Path(f"/proc/{process.pid}/task").iterdir():
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # the thread has ended
+            if "State:\tT" in (thread / "status").read_text():
+                return True
+    return False
 
 
 class PowerCut(harness.TestCase):
@@ -59,6 +70,8 @@ class PowerCut(harness.TestCase):
         # A process without power tells nobody anything. One that went on would: in some 6 of 100 cuts ext4 answers a sync that its shutdown has overtaken with success (Linux 6.18), and the bytes are gone.
         for node in nodes:
             node.process.send_signal(signal.SIGSTOP)
+        for node in nodes:
+            wait_until(lambda node=node: has_begun_to_stop(node.process), f"node {node.id} does not stop")
         for node in nodes:
             self.disks[node.id].cut_power()
         for node in nodes:
