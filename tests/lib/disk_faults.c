@@ -131,7 +131,8 @@ static void look_for_rules(void)
 {
     const char *path = getenv("DISK_FAULTS");
     struct stat status;
-    if (path == NULL || stat(path, &status) != 0) {
+    /* Not stat(): libfaketime wraps it, and would deadlock if this call came from its start-up. */
+    if (path == NULL || syscall(SYS_newfstatat, AT_FDCWD, path, &status, 0) != 0) {
         faults.count = 0;
         faults.inode = 0;
         return;
