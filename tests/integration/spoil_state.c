@@ -18,6 +18,8 @@
 #include "ledger/store.h"
 
 #define DIGEST_KEY "Mdigest" /* kind and name */
+/* As a node writes it. A node takes a file in RocksDB 9's default format for a damaged one. */
+#define TABLE_FORMAT 5
 
 static int fail(const char *what, const char *why)
 {
@@ -126,6 +128,10 @@ int main(int argc, char **argv)
         return fail("usage", "spoil_state DATABASE [--keep-digest]");
     }
     rocksdb_options_t *options = rocksdb_options_create();
+    rocksdb_block_based_table_options_t *table = rocksdb_block_based_options_create();
+    rocksdb_block_based_options_set_format_version(table, TABLE_FORMAT);
+    rocksdb_options_set_block_based_table_factory(options, table);
+    rocksdb_block_based_options_destroy(table);
     rocksdb_t *db = rocksdb_open(options, argv[1], &words);
     if (db == NULL) {
         return fail(argv[1], words);
