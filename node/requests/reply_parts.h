@@ -27,7 +27,7 @@ static inline void *must_alloc(struct arena *arena, size_t size)
 static inline void *new_message(struct arena *arena, const ProtobufCMessageDescriptor *descriptor)
 {
     void *message = must_alloc(arena, descriptor->sizeof_message);
-    descriptor->message_init(message);
+    protobuf_c_message_init(descriptor, message);
     return message;
 }
 
