@@ -153,8 +153,9 @@ static void headers_that_are_none(void **state)
                       "--columns: the header has no column");
     assert_refused_in(BYTES_LITERAL("{\"quantity\": 1}\n"), &named,
                       "--columns cannot be used with JSON");
-    REFUSED("PK\x03\x04rubbish",
-            "the workbook is damaged (Not a zip archive); save it again, or save the sheet as CSV");
+    /* The reason in parentheses is libzip's, and differs between its versions. */
+    REFUSED("PK\x03\x04rubbish", "the workbook is damaged (");
+    REFUSED("PK\x03\x04rubbish", " zip archive); save it again, or save the sheet as CSV");
     REFUSED("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", "save the sheet as CSV");
 }
 
