@@ -210,7 +210,7 @@ class Stocks(FilesCase):
         self.addCleanup(process.kill)
 
         def begun():
-            """The import is paused during each check, so it cannot finish while a slow check is under way."""
+            """The import is paused during each check, so it cannot finish while a slow check is running."""
             process.send_signal(signal.SIGCONT)
             time.sleep(0.05)
             process.send_signal(signal.SIGSTOP)
