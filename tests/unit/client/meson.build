@@ -5,7 +5,7 @@ client_tap = ['CMOCKA_MESSAGE_OUTPUT=TAP']
 foreach name : ['decode', 'decode_lists', 'decode_reads']
   test('client-' + name.replace('_', '-'), executable('test-client-' + name.replace('_', '-'), 'test_' + name + '.c', 'decode_fixture.c',
       include_directories: client_private, dependencies: [client_dep, cmocka]),
-    suite: 'client', protocol: 'tap', env: client_tap, timeout: 60)
+    suite: ['client', 'asan'], protocol: 'tap', env: client_tap, timeout: 60)
 endforeach
 
 foreach name : ['encode', 'encode_reads', 'endpoints', 'parts', 'request_id', 'retry']

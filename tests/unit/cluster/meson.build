@@ -1,3 +1,4 @@
+cluster_parsers = ['arguments', 'cell', 'moment', 'orders_file', 'sheet', 'table_file']
 # What needs no cluster: parsers, the plan, output, figures.
 foreach path : [
     'cli/arguments', 'cli/moment', 'cli/words',
@@ -9,7 +10,7 @@ foreach path : [
   ]
   name = fs.name(path)
   test(name, executable('cluster_@0@_test'.format(name), path + '_test.c', dependencies: [cluster_dep, client_dep, cmocka, math, zlib], include_directories: test_support),
-    suite: 'cluster', protocol: 'tap', env: {'CMOCKA_MESSAGE_OUTPUT': 'TAP'}, timeout: 60)
+    suite: name in cluster_parsers ? ['cluster', 'asan'] : 'cluster', protocol: 'tap', env: {'CMOCKA_MESSAGE_OUTPUT': 'TAP'}, timeout: 60)
 endforeach
 
 # The same program with injected faults. tests/integration/meson.build runs its tests, which need a node.

@@ -2,5 +2,5 @@
 foreach name : ['broker_address', 'event_reader', 'kafka', 'rocketmq_message']
   test('gateway-' + name,
     executable('gateway-' + name + '-test', name + '_test.c', dependencies: [gateway_dep, cmocka], include_directories: test_support),
-    suite: 'gateway', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
+    suite: name == 'kafka' ? 'gateway' : ['gateway', 'asan'], protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 endforeach

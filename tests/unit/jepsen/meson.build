@@ -16,7 +16,7 @@ test('recheck', find_program('/usr/bin/python3', 'python3'), args: [files('reche
 
 if 'jepsen_speed' not in not_sanitized
   test('jepsen_speed', executable('test_jepsen_speed', 'test_speed.c', dependencies: jepsen_test_dep),
-    suite: 'jepsen', protocol: 'exitcode', timeout: 240)
+    suite: ['jepsen', 'full'], protocol: 'exitcode', timeout: 240)
 endif
 
 test('jepsen_recording', executable('test_jepsen_recording', 'test_recording.c',
@@ -37,6 +37,6 @@ endforeach
 
 # Real processes: beside those of tests/integration (tests/run-all).
 test('jepsen_nodes', executable('test_jepsen_nodes', 'test_nodes.c', dependencies: [jepsen_run_dep, cmocka]),
-  suite: ['jepsen', 'integration'], protocol: 'tap', timeout: 480, depends: [holdfastd, disk_faults],
+  suite: ['jepsen', 'integration', 'full'], protocol: 'tap', timeout: 480, depends: [holdfastd, disk_faults],
   env: {'CMOCKA_MESSAGE_OUTPUT': 'TAP', 'HOLDFASTD': holdfastd.full_path(), 'DISK_FAULTS_LIBRARY': disk_faults.full_path(),
         'FAKETIME_LIBRARY': faketime_library})

@@ -11,7 +11,7 @@ foreach path : [
     executable('test_ledger_' + name, fs.parent(path) / 'test_@0@.c'.format(name),
       include_directories: [test_support, ledger_private],
       dependencies: [ledger_dep, cmocka]),
-    suite: 'ledger', protocol: 'tap', env: ledger_test_env, timeout: 60)
+    suite: ['ledger', 'asan'], protocol: 'tap', env: ledger_test_env, timeout: 60)
 endforeach
 
 ledger_fixture = static_library('ledger_fixture',
@@ -40,7 +40,7 @@ foreach path : [
     executable('test_ledger_' + name, fs.parent(path) / 'test_@0@.c'.format(name),
       link_with: ledger_fixture, include_directories: [test_support, ledger_private],
       dependencies: [in_memory_dep, ledger_dep, cmocka]),
-    suite: 'ledger', protocol: 'tap', env: ledger_test_env, timeout: 60)
+    suite: ['ledger', 'asan'], protocol: 'tap', env: ledger_test_env, timeout: 60)
 endforeach
 
 # The page and the ledger say the same.
@@ -48,4 +48,4 @@ test('ledger-verdicts',
   executable('test_ledger_verdicts', 'test_verdicts.c',
     link_with: ledger_fixture, include_directories: [test_support, ledger_private],
     dependencies: [in_memory_dep, ledger_dep, cmocka]),
-  args: files('../../../ledger/verdict_cases.md'), suite: 'ledger', protocol: 'tap', env: ledger_test_env, timeout: 60)
+  args: files('../../../ledger/verdict_cases.md'), suite: ['ledger', 'asan'], protocol: 'tap', env: ledger_test_env, timeout: 60)

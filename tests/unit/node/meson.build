@@ -1,3 +1,4 @@
+node_parsers = ['admission', 'config_file', 'jwt', 'options']
 foreach path : [
     'answer_first', 'bulk_sender',
     'config/config_file', 'config/data_path', 'config/memory_plan', 'config/options',
@@ -11,7 +12,7 @@ foreach path : [
   name = fs.name(path)
   test('node-' + name,
     executable('node-' + name + '-test', path + '_test.c', dependencies: [node_dep, cmocka], include_directories: test_support),
-    suite: 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
+    suite: name in node_parsers ? ['node', 'asan'] : 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 endforeach
 
 foreach each : [['node', holdfastd, 'node-manual'], ['gateway', gateway, 'gateway-man-page']]
@@ -75,5 +76,5 @@ foreach path : [
   name = fs.name(path)
   test('node-' + name,
     executable('node-' + name + '-test', path + '_test.c', link_with: jwt_maker, dependencies: [node_dep, openssl, cmocka], include_directories: test_support),
-    suite: 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
+    suite: name in node_parsers ? ['node', 'asan'] : 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 endforeach

@@ -4,6 +4,10 @@ rpc_test_env.set('CMOCKA_MESSAGE_OUTPUT', 'TAP')
 rpc_test_dep = [rpc_server_dep, cmocka, nghttp2]
 rpc_fixture = static_library('rpc_fixture', 'client_fixture.c', 'count_stream.c', 'http2_peer.c', 'loop_fixture.c', 'session_fixture.c', 'socket_peer.c', 'web_fixture.c',
   include_directories: [rpc_private, test_support], dependencies: rpc_test_dep + [uv])
+rpc_parsers = [
+  'grpc_framing', 'http1_random', 'http1_server_session', 'http2_server_bounds', 'http2_server_session', 'parts', 'routes',
+  'web_face', 'web_guard', 'web_http2',
+]
 foreach path : [
     'client/client', 'client/client_by_hand',
     'http/http1_random', 'http/http1_server', 'http/http1_server_session', 'http/http2_server_bounds',
@@ -19,7 +23,7 @@ foreach path : [
     executable('test_rpc_' + name, fs.parent(path) / 'test_@0@.c'.format(name),
       link_with: rpc_fixture, include_directories: [rpc_private, test_support], dependencies: rpc_test_dep + [uv],
       link_args: name == 'client' ? ['-Wl,--wrap=uv_getaddrinfo'] : []),
-    suite: 'rpc', protocol: 'tap', env: rpc_test_env, timeout: 120)
+    suite: name in rpc_parsers ? ['rpc', 'asan'] : 'rpc', protocol: 'tap', env: rpc_test_env, timeout: 120)
 endforeach
 
 # Debian's python3-grpcio belongs to Debian's Python; without it the test says so and is skipped.

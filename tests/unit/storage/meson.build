@@ -1,5 +1,6 @@
 # Tests of storage see its private headers, and run on the disk in memory wherever they can. What stands in for the
 # disk and the database in tests and in the simulator (tests/lib) is tested here too.
+storage_parsers = ['backup', 'checkpoint', 'checkpoint_receiver', 'log_batch', 'log_store_damage', 'manifest']
 foreach path : [
     'directory/data_directory', 'directory/data_directory_snapshot', 'directory/manifest',
     'check/file_check', 'file_posix',
@@ -16,7 +17,7 @@ foreach path : [
     executable('test_storage_' + name, fs.parent(path) / 'test_@0@.c'.format(name), name.startswith('data_directory') ? 'data_directory_fixture.c' : [],
       include_directories: [test_support, storage_private],
       dependencies: [in_memory_dep, storage_dep, cmocka, threads]),
-    suite: 'storage', protocol: 'tap', timeout: 120,
+    suite: name in storage_parsers ? ['storage', 'asan'] : 'storage', protocol: 'tap', timeout: 120,
     env: ['CMOCKA_MESSAGE_OUTPUT=TAP'])
 endforeach
 # On a disk that fails when it is told to. A sanitizer's own library wants to come first, and works behind this one too.

@@ -6,7 +6,8 @@ foreach name : ['frame', 'frame_damage', 'hello', 'transport', 'transport_dial',
     link_with: transport_fixture, include_directories: [raft_transport_private, tls_private],
     dependencies: [raft_transport_dep, tls_fixture_dep, cmocka],
     link_args: name == 'transport_tls' ? ['-Wl,--wrap=tls_session_receive'] : [])
-  test(name, program, suite: 'raft', protocol: 'tap', env: {'CMOCKA_MESSAGE_OUTPUT': 'TAP'}, timeout: 60)
+  test(name, program, suite: name in ['frame', 'frame_damage', 'hello'] ? ['raft', 'asan'] : 'raft',
+    protocol: 'tap', env: {'CMOCKA_MESSAGE_OUTPUT': 'TAP'}, timeout: 60)
   if name in ['transport', 'transport_dial', 'transport_accept', 'transport_peers', 'transport_bulk']
     test(name + '_in_tls', program, suite: 'raft', protocol: 'tap', env: {'CMOCKA_MESSAGE_OUTPUT': 'TAP', 'HOLDFAST_TEST_TLS': '1'}, timeout: 60)
   endif

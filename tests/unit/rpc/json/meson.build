@@ -14,7 +14,7 @@ rpc_json_test_dep = declare_dependency(link_with: [rpc_json_test_lib, everything
 foreach name : ['common_json', 'message_from_json', 'message_from_query', 'message_to_json', 'random_messages', 'well_known']
   test('rpc-json-' + name.replace('_', '-'),
     executable('test_rpc_json_' + name, 'test_' + name + '.c', dependencies: [rpc_json_test_dep, cmocka]),
-    suite: 'rpc', protocol: 'tap', env: rpc_test_env, timeout: 60)
+    suite: ['rpc', 'asan'], protocol: 'tap', env: rpc_test_env, timeout: 60)
 endforeach
 
 rpc_json_converter = executable('rpc_json_converter', 'converter.c', dependencies: rpc_json_test_dep)

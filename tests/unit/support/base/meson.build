@@ -1,21 +1,21 @@
 test('base', executable('base-test', 'base_test.c', dependencies: [base_dep, cmocka], include_directories: test_support),
-  suite: 'base', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
+  suite: ['base', 'asan'], protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 test('address', executable('address_test', 'address_test.c', dependencies: [base_dep, cmocka]),
-  suite: 'base', protocol: 'tap', env: {'CMOCKA_MESSAGE_OUTPUT': 'TAP'}, timeout: 60)
+  suite: ['base', 'asan'], protocol: 'tap', env: {'CMOCKA_MESSAGE_OUTPUT': 'TAP'}, timeout: 60)
 test('text-reader', executable('text_reader_test', 'text_reader_test.c', dependencies: [base_dep, cmocka], include_directories: test_support),
-  suite: 'base', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
+  suite: ['base', 'asan'], protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 test('amount', executable('amount_test', 'amount_test.c', dependencies: [base_dep, cmocka], include_directories: test_support),
-  suite: 'base', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
+  suite: ['base', 'asan'], protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 test('listening', executable('listening_test', 'listening_test.c', dependencies: [base_dep, cmocka], link_args: ['-Wl,--wrap=getaddrinfo']),
   suite: 'base', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 test('machine-memory', executable('machine_memory_test', 'machine_memory_test.c', dependencies: [base_dep, cmocka]),
   suite: 'base', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 test('srv', executable('srv_test', 'srv_test.c', dependencies: [base_dep, cmocka], include_directories: test_support),
-  suite: 'base', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
+  suite: ['base', 'asan'], protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 test('first-bytes', executable('first_bytes_test', 'first_bytes_test.c', dependencies: [base_dep, cmocka]),
-  suite: 'base', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
+  suite: ['base', 'asan'], protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 embedded_test_files = custom_target('embedded_test_files', input: 'embed_test.c', output: 'embedded_test_files.c', command: embed)
 test('embed', executable('embed_test', 'embed_test.c', embedded_test_files, dependencies: [base_dep, cmocka], include_directories: test_support),
   args: files('embed_test.c'), suite: 'base', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 test('json-text', executable('json_text_test', 'json_text_test.c', dependencies: [base_dep, cmocka], include_directories: test_support),
-  suite: 'base', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
+  suite: ['base', 'asan'], protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
