@@ -1,6 +1,7 @@
 """Verdict checks, explicit forms, iterators and the fixture, on a real node. Run with pytest."""
 
 import asyncio
+import datetime
 import os
 import pathlib
 import pickle
@@ -103,6 +104,46 @@ def test_explicit_forms_refuse_the_other_meaning(name: str) -> None:
     for call in (lambda: every(lines=lines(1)), lambda: every(lines=[]), lambda: every(method.request(lines=lines(1)))):
         with pytest.raises(holdfast.Invalid, match="takes no lines"):
             call()
+
+
+@pytest.mark.parametrize(
+    ("call", "fields", "message"),
+    [
+        ("reserve", {"order_id": 17}, "reserve: order_id must be a str, not int 17"),
+        ("deduct_all", {"order_id": "o", "requested_at": 1700000000}, "requested_at must be a datetime (convert a Unix time"),
+        ("extend", {"ttl": 900}, "ttl must be a timedelta"),
+        ("extend", {"ttl": datetime.datetime.now()}, "ttl must be a timedelta"),
+        ("reserve", {"lines": iter([*lines(1), {"sku": "MUG", "quantity": "2"}])}, "lines[1].quantity must be an int"),
+        ("reserve", {"lines": [{"sku": "MUG", "qty": 2}]}, "unknown field lines[0].qty; Line has the fields sku,"),
+        ("reserve", {"lines": {"sku": "MUG"}}, "lines must be a list, not dict"),
+        ("release_lines", {"lines": ["MUG"]}, "lines[0] must be a dict or a Line message"),
+        ("submit_count", {"lines": 5}, "lines must be a list, not int 5"),
+        ("get_stock", {"warehouse": -1}, "warehouse must be an int from 0"),
+        ("list_stock_iter", {"consistency": "stale"}, "consistency must be one of "),
+        ("execute", {"commands": {"reserve": {}}}, "commands must be a list"),
+        ("execute", {"commands": [{"release": {}}, {"reserve": {"lines": iter([{"sku": 7}])}}]}, "commands[1].reserve.lines[0].sku must be a str"),
+    ],
+)
+def test_a_wrong_value_is_named(call: str, fields: dict[str, Any], message: str) -> None:
+    with Client() as client, pytest.raises(holdfast.Invalid) as raised:
+        getattr(client, call)(**fields)
+    assert message in str(raised.value)
+
+
+def test_every_field_of_every_call_is_named() -> None:
+    for method in METHODS:
+        required = {"on_hand": 1} if method.name == "SetStock" else {}
+        for field in method.request.DESCRIPTOR.fields:
+            with pytest.raises(holdfast.Invalid, match=f"^{method.python_name}: {field.name} must be "):
+                method.message(None, {**required, field.name: object()})
+
+
+def test_a_wrong_timeout_is_named() -> None:
+    timeout: Any = datetime.timedelta(seconds=5)
+    with Client() as plain, Client(timeout=timeout) as wrong:
+        for call in (lambda: plain.list_stock(timeout=timeout), lambda: plain.watch(timeout=timeout), wrong.list_stock):
+            with pytest.raises(TypeError, match="timeout must be a number of seconds"):
+                call()
 
 
 def test_iterators(holdfast_node: Node, holdfast_client: Client) -> None:

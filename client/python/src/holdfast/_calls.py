@@ -1,10 +1,12 @@
 """A method for each call of the ledger. They follow from ledger.proto, as their types do, which are made when the package is built (_calls.pyi)."""
 
 from holdfast._methods import METHODS
+from holdfast._rules import check_timeout
 
 
 def _add(name, summary, make_request, begin, described):
     def call(self, request=None, /, *, timeout=None, **fields):
+        check_timeout(timeout)
         return getattr(self, begin)(described, make_request(request, fields), timeout)
 
     names = ", ".join(field.name for field in described.request.DESCRIPTOR.fields)

@@ -8,6 +8,7 @@ from typing import Any, Optional
 from google.protobuf import descriptor_pb2, duration_pb2, timestamp_pb2
 
 from holdfast import _errors as errors
+from holdfast._fields import REJECTIONS, find_problem
 from holdfast.v1 import ledger_pb2 as pb
 
 # Numbers of which 0 is allowed and destroys something, and lists of which none means all there is: who has forgotten the one, or found nothing for
@@ -35,11 +36,13 @@ class Method:
                 raise errors.Invalid(f"{self.python_name}: pass one {self.request.__name__}, or its fields as keyword arguments")
             return request
         try:
-            return self.request(**_checked(self.python_name, fields))
+            fields = {name: _as_message(value) for name, value in fields.items()}  # an iterator can be read only once
+            fields = _checked(self.python_name, fields)
+            return self.request(**fields)
         except errors.Invalid:
             raise
-        except (TypeError, ValueError) as error:
-            raise errors.Invalid(f"{self.python_name}: {error}") from None
+        except REJECTIONS as error:
+            raise errors.Invalid(f"{self.python_name}: {find_problem(self.request, fields) or error}") from None
 
     def message_for_all(self, request: Optional[Any], fields: Mapping[str, Any]) -> Any:
         if fields.get("lines") is not None or getattr(request, "lines", None):
@@ -93,6 +96,8 @@ def _checked(kind: str, given: Mapping[str, Any]) -> dict[str, Any]:
     if kind == "submit_count" and any(isinstance(line, Mapping) and line.get("quantity") is None for line in lines or ()):
         raise errors.Invalid(f"{kind}: every line requires a quantity")
     if kind == "execute":
+        if isinstance(fields.get("commands"), (str, Mapping)) and fields["commands"]:
+            raise errors.Invalid(f"{kind}: commands must be a list, such as [{{'reserve': {{...}}}}]")
         fields["commands"] = [_checked_command(command) for command in fields.get("commands") or ()]
     return fields
 

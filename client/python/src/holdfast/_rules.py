@@ -6,6 +6,7 @@ been executed, the next ones say `resent`, and no failure says any more that not
 """
 
 import enum
+import numbers
 import random
 import re
 import secrets
@@ -109,12 +110,18 @@ def _learn(places: Places, place: Place, sense: Sense, began: float, end: End) -
         places.answered(place)
 
 
+def check_timeout(timeout: object) -> None:
+    if timeout is not None and not isinstance(timeout, numbers.Real):
+        raise TypeError(f"timeout must be a number of seconds, not {timeout!r}")
+
+
 class Call:
     """One call: `request` is the caller's message, which stays as it is."""
 
     def __init__(self, places: Places, method: Method, request: Any, timeout: Optional[float]) -> None:
         self._places = places
         self._method = method
+        check_timeout(timeout)
         self._timeout = DEFAULT_TIMEOUT if timeout is None else timeout
         if not self._timeout > 0:
             raise errors.Invalid(f"timeout must be a positive number of seconds, not {timeout!r}")
