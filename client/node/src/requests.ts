@@ -136,6 +136,66 @@ function checkFields(given: Fields, sent: Fields): void {
   }
 }
 
+/** Puts a value at one place of an otherwise empty request. */
+type Place = (value: unknown) => Fields;
+
+function encode(codec: Codec, request: Fields): Buffer {
+  return Buffer.from(codec.encode(codec.fromPartial(toBigints(request, codec))).finish());
+}
+
+/** The encoder's error for this request, or undefined if it accepts the request. */
+function rejection(codec: Codec, request: Fields): string | undefined {
+  try {
+    encode(codec, request);
+    return undefined;
+  } catch (error) {
+    return wordsOf(error);
+  }
+}
+
+/** What a node would decode at `path` if `sample` were sent there. Undefined if the encoder rejects the sample. */
+function decodedAt(codec: Codec, place: Place, path: string, sample: unknown): unknown {
+  if (rejection(codec, place(sample)) !== undefined) {
+    return undefined;
+  }
+  const keys = path.replace(/\[\d+\]/g, ".0").split(".");
+  return keys.reduce<unknown>((value, key) => (value as Fields | undefined)?.[key], codec.decode(encode(codec, place(sample))));
+}
+
+/** The encoder's errors do not name the field, so this encodes each part on its own. Undefined: the value is valid. */
+function findInvalid(codec: Codec, value: unknown, path: string, place: Place): string | undefined {
+  const reason = rejection(codec, place(value));
+  if (reason === undefined) {
+    return undefined;
+  }
+  if (decodedAt(codec, place, path, new Date()) instanceof Date) {
+    return `${path} must be a valid Date; convert a Unix time with new Date(seconds * 1000)`;
+  }
+  const isList = Array.isArray(decodedAt(codec, place, path, []));
+  if (isList && !Array.isArray(value)) {
+    return `${path} must be an array`;
+  }
+  if (isList || (isFields(value) && (path === "" || isFields(decodedAt(codec, place, path, {}))))) {
+    for (const [key, part] of Object.entries(value as Fields)) {
+      const found = isList
+        ? findInvalid(codec, part, `${path}[${key}]`, (each) => place([each]))
+        : findInvalid(codec, part, path === "" ? key : `${path}.${key}`, (each) => place({ [key]: each }));
+      if (found !== undefined) {
+        return found;
+      }
+    }
+  }
+  return path === "" ? reason : `invalid value for ${path}: ${reason}`;
+}
+
+function encodeOrExplain(codec: Codec, request: Fields): Buffer {
+  try {
+    return encode(codec, request);
+  } catch (error) {
+    throw new TypeError(findInvalid(codec, request, "", (fields) => fields as Fields) ?? wordsOf(error), { cause: error });
+  }
+}
+
 /* ---- the identity ---- */
 
 /** An id that the program has given may have been sent before, by a process that is gone, say. */
@@ -230,9 +290,8 @@ export function makeCall(name: MethodName, request: object): Call {
     }
     checkAbsence(name, given);
     const identified = isRead ? given : name === "execute" ? identifyAll(given) : identify(given);
-    const message = method.requestType.fromPartial(toBigints(identified, method.requestType));
     const command = isRead ? undefined : identified;
-    const bytes = Buffer.from(method.requestType.encode(message).finish());
+    const bytes = encodeOrExplain(method.requestType, identified);
     if (bytes.length > MOST_BYTES) {
       throw new RangeError(`the request has ${bytes.length} bytes; the maximum is ${MOST_BYTES}. Split it into smaller requests`);
     }

@@ -45,6 +45,21 @@ test("what is no value of a field's type is refused", () => {
   refused("execute", { commands: [{ deduct: {}, release: {} }] }, /one command/);
 });
 
+test("a value that the encoder rejects is named", () => {
+  for (const requestedAt of [1700000000, "2026-01-02T03:04:05Z", { seconds: 1n }, new Date(NaN)]) {
+    refused("deduct", { orderId: "o", requestedAt }, /^deduct: requestedAt must be a valid Date; convert a Unix time/);
+  }
+  refused("reserve", { orderId: "o", lines: { sku: "A" } }, /^reserve: lines must be an array/);
+  refused("reserve", { lines: [{ sku: "A" }, { sku: "B", quantity: "two" }] }, /invalid value for lines\[1\]\.quantity: /);
+  refused("getStock", { sku: "A", warehouse: -1 }, /invalid value for warehouse: /);
+  refused("execute", { commands: [{ release: {} }, { deduct: { requestedAt: 5 } }] }, /commands\[1\]\.deduct\.requestedAt must be a valid Date/);
+  for (const [name, { requestType }] of Object.entries(LedgerDefinition.methods)) {
+    for (const field of Object.keys(requestType.fromPartial({}))) {
+      refused(name, { ...(name === "setStock" ? { onHand: 1n } : {}), [field]: { wrong: 1 } }, new RegExp(`\\b(${field}|unknown field wrong)\\b`));
+    }
+  }
+});
+
 test("a value that would be sent as something else is refused", () => {
   for (const ttl of [900, 900n, "15m", true, [], new Date()]) {
     refused("reserve", { orderId: "o", ttl }, /^reserve: ttl must be an object such as \{ seconds/);
