@@ -1,26 +1,28 @@
 /*
- * playground.c - `holdfast playground`: a cluster of one or three nodes on this machine, and a
- * gateway if it is asked for, in the foreground, until SIGINT, SIGTERM or SIGHUP.
+ * playground.c - `holdfast playground`: runs a cluster of one or three nodes on this machine, and
+ * optionally a gateway, until SIGINT, SIGTERM or SIGHUP.
  *
- * The happy path: the directory is made (or reused, with the number of nodes and the port it was
- * made with), the ports are seen to be free, every node is started, and when each answers and a
- * leader serves a read, and of a new cluster has raised the ledger's version, the gateway is
- * started; when it serves, too, the line "ready: ..." goes to stdout. From then on nodes may die
- * and be started again by hand; that is what a playground is for. At the end every node is stopped,
- * and a directory that was not asked for is removed.
+ * It creates or reuses the directory, checks the ports and starts the nodes. When every node
+ * serves, it starts the gateway. When that serves too, it prints "ready: ...". From then on, nodes
+ * can be killed and restarted by hand. At the end it stops all processes and removes a temporary
+ * directory.
  *
- * What can fail: no program, a directory that can't be used, a port in use (exit 2); a process that
- * dies before all is ready (1, with the end of its log); no leader in time (3).
+ * Exit status: 2 for a missing program, an unusable directory or a port in use; 1 if a process dies
+ * during startup; 3 if the cluster denies access or is not ready in time.
  */
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "base/machine_memory.h"
 #include "cli/subcommand.h"
 #include "output/readable.h"
+#include "playground_access.h"
+#include "playground_detach.h"
 #include "playground_directory.h"
 #include "playground_gateway.h"
 #include "playground_ports.h"
+#include "playground_probe.h"
 #include "playground_processes.h"
 #include "playground_program.h"
 #include "playground_tls.h"
@@ -30,6 +32,9 @@
 #define START_TIMEOUT_MS 30000
 #define PROBE_TIMEOUT_MS 500
 #define PROBE_PAUSE_MS   50
+/* Longer than a node's default: a development machine stalls, for example while it compiles, and
+ * requests fail during the needless election that follows. */
+#define ELECTION_TIMEOUT_MS 1000
 
 struct playground {
     struct verb *verb;
@@ -41,7 +46,13 @@ struct playground {
     struct buffer endpoints; /* a string */
     bool has_tls;
     char authority[PATH_MAX]; /* with TLS: whom clients must believe */
-    bool stopping;            /* a signal asked for it */
+    bool has_access;
+    struct playground_access admin; /* with --access */
+    bool is_detached;
+    struct playground_detach detach; /* with --detach */
+    struct playground_probe probe;
+    bool has_noted_denial;
+    bool stopping; /* a signal asked for it */
 };
 
 /* As the command line names them; NULL: they are to be found. */
@@ -68,49 +79,17 @@ static bool start_nodes(struct playground *playground, const char *program, stru
     bool done =
         !playground->has_tls ||
         playground_tls_prepare(playground->directory.path, playground->authority, &options, error);
+    if (playground->has_access) {
+        playground_access_append_node(&playground->admin, &options);
+    }
     for (int i = 0; done && i < count; i++) {
+        nodes[i].process.election_timeout_ms = ELECTION_TIMEOUT_MS;
         nodes[i].process.memory_bytes = machine_default_memory((unsigned)count);
         done = playground_node_prepare(&nodes[i], program, buffer_bytes(&options), error) &&
                playground_process_start(&nodes[i].process, error);
     }
     buffer_free(&options);
     return done;
-}
-
-/* How many nodes answer, one after the other up to the first that does not. */
-static int count_answers(struct playground *playground, const hf_call_options *probe)
-{
-    int answers = 0;
-    hf_verdict verdict = HF_OK;
-    while (verdict == HF_OK && answers < playground->layout.nodes) {
-        hf_status *status;
-        verdict = hf_get_status(playground->verb->client, playground->nodes[answers].client_address,
-                                probe, &status);
-        hf_free(status);
-        answers += verdict == HF_OK;
-    }
-    return answers;
-}
-
-static bool leader_serves(struct playground *playground, const hf_call_options *probe)
-{
-    return hf_list_stock(playground->verb->client, 1, NULL, probe, NULL) == HF_OK;
-}
-
-/* A new cluster's leader raises the ledger's version by itself: from then on it takes every
- * command. */
-static bool leader_has_raised(struct playground *playground, const hf_call_options *probe)
-{
-    bool raised = false;
-    for (int i = 0; !raised && i < playground->layout.nodes; i++) {
-        hf_status *status;
-        raised = hf_get_status(playground->verb->client, playground->nodes[i].client_address, probe,
-                               &status) == HF_OK &&
-                 status->state == HF_SERVER_LEADER &&
-                 status->ledger_version == status->ledger_version_known;
-        hf_free(status);
-    }
-    return raised;
 }
 
 /* True: it is dead, and that has been said. */
@@ -137,13 +116,54 @@ static void show_answers(int answers, int nodes)
                   answers < nodes ? "" : "; electing a leader");
 }
 
+static void fail_denied(struct playground *playground)
+{
+    verb_fail(playground->verb, EXIT_CODE_UNREACHED,
+              "the nodes have access control enabled, and denied the readiness check (%s); %s",
+              playground->probe.problem.text,
+              playground->has_access
+                  ? "check that they use the playground's admin.token"
+                  : "start the playground with --access, or set HOLDFAST_TOKEN_FILE to a token "
+                    "that the nodes accept");
+}
+
 static bool cluster_is_ready(struct playground *playground)
 {
-    const hf_call_options probe = {.timeout_ms = PROBE_TIMEOUT_MS};
-    int answers = count_answers(playground, &probe);
-    show_answers(answers, playground->layout.nodes);
-    return answers == playground->layout.nodes && leader_serves(playground, &probe) &&
-           (!playground->directory.is_new || leader_has_raised(playground, &probe));
+    struct playground_probe *probe = &playground->probe;
+    bool is_new = playground->directory.is_new;
+    bool ready = playground_probe_is_ready(probe, is_new, PROBE_TIMEOUT_MS);
+    if (probe->is_denied && is_new) {
+        progress_clear();
+        fail_denied(playground);
+    } else if (probe->is_denied && !playground->has_noted_denial) {
+        /* The nodes may still be replaying the log entry that grants access. */
+        progress_clear();
+        verb_note(playground->verb, "access is denied (%s); retrying", probe->problem.text);
+        playground->has_noted_denial = true;
+    } else if (!probe->is_denied) {
+        show_answers(probe->answers, playground->layout.nodes);
+    }
+    return ready;
+}
+
+static void fail_cluster(struct playground *playground)
+{
+    const struct playground_probe *probe = &playground->probe;
+    if (probe->is_denied) {
+        fail_denied(playground);
+        return;
+    }
+    verb_fail(playground->verb, EXIT_CODE_UNREACHED, "%s after %lld ms (%s); see %s/*.log",
+              probe->has_leader ? "not every node is ready" : "no leader is ready",
+              (long long)playground->verb->timeout_ms, probe->problem.text,
+              playground->directory.path);
+}
+
+static void fail_gateway(struct playground *playground)
+{
+    verb_fail(playground->verb, EXIT_CODE_UNREACHED,
+              "the gateway is not ready after %lld ms; see %s/*.log",
+              (long long)playground->verb->timeout_ms, playground->directory.path);
 }
 
 static bool gateway_is_ready(struct playground *playground)
@@ -153,7 +173,7 @@ static bool gateway_is_ready(struct playground *playground)
 
 /* True when `is_ready` says so; false when it can't be, or a signal ended the wait. */
 static bool await(struct playground *playground, bool (*is_ready)(struct playground *playground),
-                  const char *what_is_missing)
+                  void (*fail)(struct playground *playground))
 {
     struct verb *verb = playground->verb;
     uint64_t until_ns = clock_now_ns() + (uint64_t)verb->timeout_ms * UINT64_C(1000000);
@@ -165,6 +185,9 @@ static bool await(struct playground *playground, bool (*is_ready)(struct playgro
             progress_clear();
             return true;
         }
+        if (verb->exit_code != EXIT_CODE_DONE) { /* `is_ready` has reported a permanent failure */
+            return false;
+        }
         playground->stopping = playground_wait_signal(&playground->processes, PROBE_PAUSE_MS);
         if (playground->stopping) {
             progress_clear();
@@ -172,8 +195,17 @@ static bool await(struct playground *playground, bool (*is_ready)(struct playgro
         }
     }
     progress_clear();
-    return verb_fail(verb, EXIT_CODE_UNREACHED, "%s after %lld ms; see %s/*.log", what_is_missing,
-                     (long long)verb->timeout_ms, playground->directory.path);
+    fail(playground);
+    return false;
+}
+
+static bool await_cluster(struct playground *playground)
+{
+    bool ready = playground_probe_open(&playground->probe, playground->verb, playground->nodes,
+                                       playground->layout.nodes) &&
+                 await(playground, cluster_is_ready, fail_cluster);
+    playground_probe_close(&playground->probe);
+    return ready;
 }
 
 /* Once the cluster serves: so the gateway's first look at it is a good one. False: it does not
@@ -183,40 +215,77 @@ static bool start_gateway(struct playground *playground, const char *program)
     struct playground_gateway *gateway = &playground->gateway;
     struct buffer options = {0};
     struct error error;
-    bool done = (!playground->has_tls ||
-                 playground_tls_append_gateway(playground->directory.path, &options, &error)) &&
-                playground_gateway_prepare(gateway, program, playground->verb->endpoints,
-                                           buffer_bytes(&options), &error) &&
-                playground_process_start(&gateway->process, &error);
+    if (playground->has_access) {
+        playground_access_append_gateway(&playground->admin, &options);
+    }
+    bool done =
+        (!playground->has_tls ||
+         playground_tls_append_gateway(playground->directory.path, &options, &error)) &&
+        playground_gateway_prepare(gateway, program, (const char *)playground->endpoints.data,
+                                   buffer_bytes(&options), &error) &&
+        playground_process_start(&gateway->process, &error);
     buffer_free(&options);
     if (!done) {
         return verb_fail(playground->verb, EXIT_CODE_USAGE, "%s", error.text);
     }
-    return await(playground, gateway_is_ready, "the gateway is not ready");
+    return await(playground, gateway_is_ready, fail_gateway);
 }
 
 /* ---- run ---- */
 
+/* Appends an option with a path, which is quoted only if a shell needs that. */
+static void append_path_option(struct buffer *out, const char *name, const char *path)
+{
+    static const char plain[] =
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._/";
+    buffer_printf(out, " --%s ", name);
+    if (path[strspn(path, plain)] == '\0') {
+        buffer_printf(out, "%s", path);
+    } else {
+        shell_append_quoted(out, path);
+    }
+}
+
+static void suggest_commands(const struct playground *playground)
+{
+    static const char *const commands[] = {"stock set apple 10", "order reserve order-1 apple=3",
+                                           "stock get apple"};
+    struct buffer options = {0};
+    buffer_printf(&options, "--endpoints %s", (const char *)playground->endpoints.data);
+    if (playground->has_tls) {
+        append_path_option(&options, "tls-ca", playground->authority);
+    }
+    if (playground->has_access) {
+        append_path_option(&options, "token-file", playground->admin.token_file);
+    }
+    for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
+        fprintf(stderr, "  holdfast %s %.*s\n", commands[i], (int)options.len,
+                (const char *)options.data);
+    }
+    buffer_free(&options);
+}
+
 static void announce(struct playground *playground)
 {
     const char *endpoints = (const char *)playground->endpoints.data;
-    const char *tls = playground->has_tls ? " --tls-ca " : "";
     if (playground->layout.has_gateway) {
         printf("gateway: %s\n", playground->gateway.address);
     }
+    if (playground->has_access) {
+        printf("token: %s\n", playground->admin.token);
+    }
     printf("ready: %s\n", endpoints);
     stdout_flush(); /* verb_end sees to a failure */
-    fprintf(stderr,
-            "\n"
-            "Console: http%s://%.*s/\n"
-            "Data and logs are in %s. Try this in another terminal:\n\n"
-            "  holdfast stock set apple 10 --endpoints %s%s%s\n"
-            "  holdfast order reserve order-1 apple=3 --endpoints %s%s%s\n"
-            "  holdfast stock get apple --endpoints %s%s%s\n\n"
-            "Press Ctrl-C to stop the cluster.\n",
+    fprintf(stderr, "\nConsole: http%s://%.*s/\nData and logs are in %s. Try this%s:\n\n",
             playground->has_tls ? "s" : "", (int)strcspn(endpoints, ","), endpoints,
-            playground->directory.path, endpoints, tls, playground->authority, endpoints, tls,
-            playground->authority, endpoints, tls, playground->authority);
+            playground->directory.path, playground->is_detached ? "" : " in another terminal");
+    suggest_commands(playground);
+    if (playground->is_detached) {
+        fprintf(stderr, "\nTo stop the cluster, run: kill %d\n", (int)getpid());
+        playground_detach_finish(&playground->detach);
+    } else {
+        fprintf(stderr, "\nPress Ctrl-C to stop the cluster.\n");
+    }
 }
 
 static void run_until_stopped(struct playground *playground)
@@ -249,6 +318,15 @@ static void name_processes(struct playground *playground)
     }
 }
 
+static bool prepare_files(struct playground *playground, struct error *error)
+{
+    const char *path = playground->directory.path;
+    return (!playground->has_access ||
+            playground_access_prepare(&playground->admin, path, error)) &&
+           (!playground->is_detached ||
+            playground_detach_prepare(&playground->detach, path, error));
+}
+
 static void run_processes(struct playground *playground, const struct programs *programs)
 {
     struct error error;
@@ -256,18 +334,22 @@ static void run_processes(struct playground *playground, const struct programs *
     name_processes(playground);
     playground_endpoints(playground->nodes, playground->layout.nodes, &playground->endpoints);
     buffer_append(&playground->endpoints, "", 1);
-    playground->verb->endpoints = (const char *)playground->endpoints.data;
     /* Its own nodes', whatever the environment says of others. */
     playground->verb->tls = (hf_tls){.ca_file = playground->has_tls ? playground->authority : NULL};
-    if (!start_nodes(playground, programs->holdfastd, &error)) {
+    if (playground->has_access) {
+        playground->verb->token_file = playground->admin.token_file;
+        playground->verb->token_given = true;
+    }
+    if (!prepare_files(playground, &error) ||
+        !start_nodes(playground, programs->holdfastd, &error)) {
         verb_fail(playground->verb, EXIT_CODE_USAGE, "%s", error.text);
-    } else if (verb_open(playground->verb) &&
-               await(playground, cluster_is_ready, "no leader is ready") &&
+    } else if (await_cluster(playground) &&
                (!playground->layout.has_gateway || start_gateway(playground, programs->gateway))) {
         announce(playground);
         run_until_stopped(playground);
     }
     playground_stop_all(&playground->processes);
+    playground_detach_free(&playground->detach);
     for (int i = 0; i < playground->processes.count; i++) {
         playground_process_free(playground->processes.all[i]);
     }
@@ -338,7 +420,9 @@ static void run_playground(struct verb *verb)
         .has_gateway = has_gateway || gateway_port != 0,
         .gateway_port = (int)gateway_port,
     };
-    run(&playground, directory, &programs);
+    if (!playground.is_detached || playground_detach_fork(&playground.detach, verb)) {
+        run(&playground, directory, &programs);
+    }
     verb_disconnect(verb);
     buffer_free(&playground.endpoints);
 }
@@ -347,7 +431,7 @@ const struct subcommand playground_subcommand = {
     .name = "playground",
     .title = "Run a local cluster for development",
     .summary = "Run a local cluster in the foreground until Ctrl-C. Prints \"ready: "
-               "ENDPOINTS\" when the cluster accepts requests.",
+               "ENDPOINTS\" when every node serves requests.",
     .details =
         "The nodes use consecutive client ports starting at --port, followed by the same "
         "number of peer ports. Data, logs and process ids are stored in a temporary directory. "
@@ -355,6 +439,14 @@ const struct subcommand playground_subcommand = {
         "You can kill nodes to test failover: the playground reports it and keeps running. "
         "\"sh DIR/node-1.command\" restarts node 1 with the same options. Its process id is in "
         "DIR/node-1.pid and its log in DIR/node-1.log.\n\n"
+        "The election timeout is 1 s, so that a busy machine does not cause elections. To change "
+        "it, set HOLDFAST_ELECTION_TIMEOUT_MS.\n\n"
+        "With --detach, the command returns when the cluster is ready, and the playground "
+        "continues in the background. Its process id is in DIR/playground.pid and its log in "
+        "DIR/playground.log. To stop it, kill that process.\n\n"
+        "With --access, the line \"token: TOKEN\" is printed before the ready line. This is the "
+        "admin token, which is stored in DIR/admin.token. Use it to log in to the console and to "
+        "create users. Give --access and --tls again when you resume a playground.\n\n"
         "With --gateway, the line \"gateway: HOST:PORT\" is printed before the ready line. The "
         "gateway's files are gateway.command, gateway.pid and gateway.log. At startup it reads "
         "additional options from DIR/gateway.conf.\n\n"
@@ -362,7 +454,8 @@ const struct subcommand playground_subcommand = {
         "and exits with status 0. Processes still running after ten seconds, or at a second "
         "signal, are killed. Killing the playground also kills its nodes.",
     .examples = "holdfast playground\n"
-                "holdfast playground --nodes 3 --dir ./playground --gateway\n",
+                "holdfast playground --nodes 3 --dir ./playground --gateway\n"
+                "holdfast playground --dir ./playground --access --detach\n",
     .options = OPTIONS(
         CHOICE_OPTION("nodes", &count_choice, "1|3", counts, "Number of nodes",
                       .given = &nodes_given),
@@ -371,6 +464,10 @@ const struct subcommand playground_subcommand = {
             "Directory for data and logs (default: a temporary directory, removed on exit)"),
         NUMBER_OPTION("port", &port, "BASE", 1, UINT16_MAX,
                       "First port to use; each node needs two", .given = &port_given),
+        FLAG_OPTION("detach", &playground.is_detached,
+                    "Return when the cluster is ready, and keep it running in the background"),
+        FLAG_OPTION("access", &playground.has_access,
+                    "Enable access control, and print the admin token"),
         FLAG_OPTION("tls", &playground.has_tls,
                     "Require TLS, with certificates generated in DIR/certs"),
         FLAG_OPTION("gateway", &has_gateway,

@@ -86,6 +86,11 @@ static void append_script(struct buffer *out, const struct playground_process *p
         buffer_printf(out, "\nexport HOLDFAST_MEMORY=\"${HOLDFAST_MEMORY:-%uMiB}\"",
                       (unsigned)(process->memory_bytes >> 20));
     }
+    if (process->election_timeout_ms != 0) {
+        buffer_printf(
+            out, "\nexport HOLDFAST_ELECTION_TIMEOUT_MS=\"${HOLDFAST_ELECTION_TIMEOUT_MS:-%u}\"",
+            process->election_timeout_ms);
+    }
     buffer_printf(out, "\nexec ");
     buffer_append_bytes(out, command_line);
     buffer_printf(out, " \\\n    >>");

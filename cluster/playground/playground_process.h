@@ -20,8 +20,9 @@ struct playground_process {
     char *command;
     char *pid_file;
     char *mark; /* an argument that nothing else on this machine has: by it the process is known */
-    uint64_t memory_bytes; /* a node's default budget; 0: it is no node */
-    pid_t pid;             /* our child; 0: it isn't running */
+    uint64_t memory_bytes;        /* a node's default budget; 0: it is no node */
+    unsigned election_timeout_ms; /* a node's default; 0 for the gateway */
+    pid_t pid;                    /* our child; 0: it isn't running */
 };
 
 /* "DIRECTORY/NAME" and the suffix; the caller frees it. */

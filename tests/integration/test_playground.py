@@ -15,7 +15,7 @@ import urllib.error
 import urllib.request
 
 import harness  # first: it finds grpcio and the stubs
-from command import REFUSED, USAGE, CommandCase
+from command import REFUSED, UNREACHED, USAGE, CommandCase
 from harness import HOLDFAST, WORK, seconds, wait_until
 
 
@@ -152,6 +152,109 @@ class Playground(CommandCase):
             self.assertEqual(self.call_gateway(base + 6, "SetInventory", product_id=7, stock=3)["stock"], 3)
             process.send_signal(signal.SIGINT)
             self.assertEqual(process.wait(seconds(20)), 0, log.read_text())
+
+    def detach(self, base, directory, *arguments, **options):
+        """Returns the output of `playground --detach`, and a function that stops the playground."""
+        pid_file = directory / "playground.pid"
+
+        def stop():
+            if pid_file.exists():
+                os.kill(int(pid_file.read_text()), signal.SIGTERM)
+                wait_until(lambda: not pid_file.exists(), "the playground does not stop")
+            self.assertEqual(self.processes(directory), [])
+
+        self.addCleanup(stop)
+        return self.run_holdfast("playground", "--port", base, "--dir", directory, "--detach", *arguments, **options), stop
+
+    def http_status(self, port, path, token=None):
+        request = urllib.request.Request(f"http://127.0.0.1:{port}{path}", headers={"Authorization": f"Bearer {token}"} if token else {})
+        try:
+            with urllib.request.urlopen(request, timeout=seconds(10)) as answer:
+                return answer.status
+        except urllib.error.HTTPError as error:
+            with error:
+                return error.code
+
+    def test_detach(self):
+        directory = WORK.new("playground-data")
+        with self.free_base() as base:
+            started, stop = self.detach(base, directory)
+            for port in range(base, base + 3):
+                self.assertEqual(self.http_status(port, "/health"), 200)
+            self.assertRegex(started.stdout, r"^ready: \S+\n$")
+            self.assertIn(f"kill {(directory / 'playground.pid').read_text()}", started.stderr)
+            environment = pathlib.Path("/proc", (directory / "node-1.pid").read_text().strip(), "environ").read_bytes()
+            self.assertIn(b"HOLDFAST_ELECTION_TIMEOUT_MS=1000", environment.split(b"\0"))
+
+            # A second one fails with the usual status, and leaves the pid file of the first.
+            second = self.run_holdfast("playground", "--dir", directory, "--detach", status=USAGE)
+            self.assertIn(f"cannot use port {base}", second.stderr)
+            os.kill(int((directory / "node-2.pid").read_text()), signal.SIGKILL)
+            wait_until(lambda: "node 2 was killed" in (directory / "playground.log").read_text(), "the log lacks the node's death")
+            stop()
+
+    def test_an_interrupted_detach_leaves_no_nodes(self):
+        directory = WORK.new("playground-data")
+        never_elects = {**os.environ, "HOLDFAST_ELECTION_TIMEOUT_MS": "60000"}
+        with self.free_base() as base:
+            process = harness.spawn([HOLDFAST, "playground", "--port", base, "--dir", directory, "--detach", "--timeout", "10m"], env=never_elects)
+            self.addCleanup(process.wait)
+            self.addCleanup(process.kill)
+            wait_until(lambda: len(self.processes(directory)) == 3, "the nodes do not start")
+            process.kill()
+            wait_until(lambda: not self.processes(directory) and not (directory / "playground.pid").exists(), "the playground keeps running")
+
+    def test_not_ready_while_one_node_does_not_serve(self):
+        """Node 3 reports its status, but listens for its peers on the wrong port. The other two have a leader."""
+        directory = WORK.new("playground-data")
+        with self.free_base() as base:
+            _, stop = self.detach(base, directory)
+            stop()
+            program = directory / "holdfastd"
+            program.write_text(
+                "#!/bin/bash\n"
+                f'[ "$2" != 3 ] || set -- "${{@:1:7}}" 127.0.0.1:{base + 6} --advertise-peer "${{@:8}}"\n'
+                f'exec {harness.HOLDFASTD} "$@"\n'
+            )
+            program.chmod(0o755)
+            refused, _ = self.detach(base, directory, "--holdfastd", program, "--timeout", "4s", status=UNREACHED)
+            self.assertEqual(refused.stdout, "")
+            self.assertRegex(refused.stderr, r"is ready after 4000 ms \(.+\); see ")
+
+    def test_access(self):
+        directory = WORK.new("playground-data")
+        with self.free_base() as base:
+            arguments = ("--access", "--gateway-port", base + 6)
+            started, stop = self.detach(base, directory, *arguments, environment={"HOLDFAST_TOKEN": "of-another-cluster"})
+            token = (directory / "admin.token").read_text().strip()
+            self.assertEqual(started.stdout.splitlines()[:2], [f"gateway: 127.0.0.1:{base + 6}", f"token: {token}"])
+            self.assertEqual((directory / "admin.token").stat().st_mode & 0o077, 0)
+            for port, path in ((base, "/holdfast.v1.Ledger/ListStock"), (base + 6, "/metrics")):
+                self.assertEqual((self.http_status(port, path), self.http_status(port, path, token)), (401, 200))
+            suggested = [text.split()[1:] for text in started.stderr.splitlines() if text.startswith("  holdfast ")]
+            self.assertEqual(len(suggested), 3)
+            for command in suggested:
+                self.run_holdfast(*command)
+            stop()
+
+            again, stop = self.detach(base, directory, *arguments)
+            self.assertEqual(again.stdout, started.stdout)
+            stop()
+
+    def test_access_from_the_environment(self):
+        token_file = WORK.new("token") / "admin.token"
+        token_file.write_text("a-token-that-is-long-enough-for-an-admin\n")
+        environment = {"HOLDFAST_ACCESS": "on", "HOLDFAST_ADMIN_TOKEN": str(token_file)}
+        directory = WORK.new("playground-data")
+        with self.free_base() as base:
+            # A new playground fails at once. An existing one may have users, so it tries until the timeout.
+            for timeout in ("10m", "3s"):
+                refused, _ = self.detach(base, directory, "--nodes", "1", "--timeout", timeout, environment=environment, status=UNREACHED)
+                if timeout == "10m" or "denied" in refused.stderr:  # a stalled node may not answer within 3 s
+                    self.assertRegex(refused.stderr, "access control enabled.*start the playground with --access")
+                    self.assertNotIn("no leader", refused.stderr)
+            _, stop = self.detach(base, directory, environment={**environment, "HOLDFAST_TOKEN_FILE": str(token_file)})
+            stop()
 
     def call_gateway(self, port, method, **request):
         """The answer as JSON; None where nobody answers."""

@@ -1,0 +1,28 @@
+/*
+ * playground_access.h - access control for a playground. The admin token is stored in
+ * DIR/admin.token, and is reused when the playground is started again.
+ */
+#ifndef CLUSTER_PLAYGROUND_ACCESS_H
+#define CLUSTER_PLAYGROUND_ACCESS_H
+
+#include <limits.h>
+
+#include "base/bytes.h"
+#include "base/error.h"
+#include "base/limits.h"
+
+struct playground_access {
+    char token_file[PATH_MAX];
+    char token[LIMIT_TOKEN_BYTES + 2];
+};
+
+/* Creates the token file if it is missing, and reads it. */
+bool playground_access_prepare(struct playground_access *admin, const char *directory,
+                               struct error *error);
+
+/* Append the options that enable access control for a node, and for the gateway. */
+void playground_access_append_node(const struct playground_access *admin, struct buffer *options);
+void playground_access_append_gateway(const struct playground_access *admin,
+                                      struct buffer *options);
+
+#endif

@@ -1,0 +1,32 @@
+/*
+ * playground_probe.h - checks whether every node of a playground serves requests.
+ */
+#ifndef CLUSTER_PLAYGROUND_PROBE_H
+#define CLUSTER_PLAYGROUND_PROBE_H
+
+#include "cli/verb.h"
+#include "playground_node.h"
+
+struct playground_probe {
+    const struct playground_node *nodes;
+    int count;
+    hf_client *clients[PLAYGROUND_NODES]; /* each calls only its own node */
+
+    /* The results of the last check. */
+    int answers;          /* the number of nodes that reported their status */
+    bool has_leader;      /* one of them is the leader */
+    bool is_denied;       /* a node denied access */
+    struct error problem; /* why the cluster is not ready */
+};
+
+/* Opens the clients with the subcommand's TLS settings and token. Returns false after it has
+ * reported a problem. Close the probe in either case. */
+bool playground_probe_open(struct playground_probe *probe, struct verb *verb,
+                           const struct playground_node *nodes, int count);
+void playground_probe_close(struct playground_probe *probe);
+
+/* True if every member knows the leader and has served a linearizable read. A new cluster must also
+ * have raised its ledger version, because it refuses the newer commands until then. */
+bool playground_probe_is_ready(struct playground_probe *probe, bool is_new, uint32_t timeout_ms);
+
+#endif
