@@ -10,4 +10,4 @@ test('manual-samples', python,
   suite: ['manual', 'integration'],
   env: integration_environment,
   depends: [holdfastd, holdfast, gateway, holdfast_shared, integration_stubs],
-  timeout: 180)
+  timeout: 600)

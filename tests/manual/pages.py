@@ -6,7 +6,6 @@ Every block of commands or code is run by test_samples.py, unless an HTML commen
     <!-- run by: PATH -->       that test runs it
     <!-- compiled by: PATH -->  it is a fragment, which that test compiles
     <!-- file: NAME -->         it is saved under this name for a later block, as is a block of data
-    <!-- setup: COMMANDS -->    it is run after these shell commands, which the reader does not see
 
 `<!-- all samples not run: REASON -->` and `<!-- all samples run by: PATH -->` apply to a whole page.
 """
@@ -19,7 +18,7 @@ import re
 import textwrap
 
 SOURCES = pathlib.Path(__file__).resolve().parents[2]
-MARKS = ("not run", "run by", "compiled by", "file", "setup")
+MARKS = ("not run", "run by", "compiled by", "file")
 RUNNABLE = {"sh", "console", "python"}
 DATA = {"clojure", "csv", "ini", "json", "text", "xml", "yaml"}
 FENCE = re.compile(r"^(?: *<!-- (.*?) -->\n)?( *)```(.*)\n((?:.*\n)*?)\2```$", re.MULTILINE)
@@ -35,7 +34,7 @@ class Block:
 
     @property
     def is_run(self):
-        return self.language in RUNNABLE and self.mark in ("", "setup")
+        return self.language in RUNNABLE and not self.mark
 
 
 def find_pages():
@@ -69,7 +68,7 @@ def block_problem(block):
         return f"invalid mark {block.mark!r}; tests/manual/pages.py lists the marks"
     if block.mark in ("run by", "compiled by") and not (SOURCES / block.argument).is_file():
         return f"{block.argument} does not exist"
-    if block.mark in ("", "setup") and block.language not in RUNNABLE | DATA:
+    if not block.mark and block.language not in RUNNABLE | DATA:
         return f"a block in the language {block.language!r} cannot be run; mark it as tests/manual/pages.py describes"
     return None
 

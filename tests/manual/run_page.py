@@ -1,4 +1,4 @@
-"""Runs the samples of one page in order, in the current directory, against a new playground.
+"""Runs the samples of one or more pages in order, in the current directory, against one new playground.
 
 test_samples.py starts this in a private network, so the samples run unchanged with their default ports. Shell blocks
 share one shell, and Python blocks one namespace. Every command must succeed. A trailing comment states other results:
@@ -9,6 +9,9 @@ share one shell, and Python blocks one namespace. Every command must succeed. A 
     print(x)  # => TEXT                     in Python: it prints exactly TEXT
 
 Of a `console` block, the lines that begin with `$ ` are run; the output that it shows is only an example.
+
+The samples get no help that a reader does not get: nothing waits or retries between commands. Pages other than the
+README assume its first steps, so they start with the README's own `export` and `holdfast playground` lines.
 """
 
 import fcntl
@@ -20,12 +23,11 @@ import socket
 import struct
 import subprocess
 import sys
-import time
 
 import pages
 
 SIOCSIFFLAGS, IFF_UP = 0x8914, 1
-ENDPOINTS = "127.0.0.1:7070,127.0.0.1:7071,127.0.0.1:7072"
+README = pages.SOURCES / "README.md"
 EXPECTATION = re.compile(r"^(\S.*?) +# (?:=> (.+?)(?: \(exit status (\d)\))?|exit status (\d))$", re.MULTILINE)
 # The manual's system directories are placed below the test's own, and the test's user stands in for the service's.
 SYSTEM_PATHS = re.compile(r"(?<= )(?=/(?:archive|backup|etc/holdfast|var/lib/holdfast)\b)")
@@ -75,10 +77,6 @@ class Shell:
         self.process.stdin.flush()
         if self.replies.readline() != "ok\n":
             raise AssertionError(self.log.read_text())
-        if "holdfast playground" in commands:
-            while not re.search(r"^ready: ", self.log.read_text(), re.MULTILINE):
-                self.run("kill -0 $!")
-                time.sleep(0.05)
 
 
 def run_python(code, names):
@@ -96,23 +94,33 @@ def run_python(code, names):
     assert printed == expected, f"printed {printed}, expected {expected}"
 
 
+def commands_of(page):
+    return "".join(block.text for block in pages.blocks(page.read_text()) if block.is_run)
+
+
+def first_steps(page):
+    """The README's lines that a reader has run before this page. A page may start a playground of its own."""
+    beginnings = ("export ",) if "holdfast playground" in commands_of(page) else ("export ", "holdfast playground ")
+    return "\n".join(line for line in commands_of(README).splitlines() if line.startswith(beginnings))
+
+
 def main():
-    """Takes the page as its argument. When this process ends, the kernel ends the others in its namespace."""
+    """Takes the pages as its arguments. When this process ends, the kernel ends the others in its namespace."""
     if os.getpid() != 1:
         sys.exit("run this through test_samples.py, which isolates the samples")
-    page = pathlib.Path(sys.argv[1])
-    blocks = pages.blocks(page.read_text())
+    sequence = [pathlib.Path(argument) for argument in sys.argv[1:]]
     raise_loopback()
-    shell, names = Shell(), {}
-    shell.run('export PATH="$PWD/build/cluster:$PWD/build/gateway:$PWD/build/node:$PATH"')
-    if page != pages.SOURCES / "README.md":  # which tells the reader to do this
-        shell.run(f"export HOLDFAST_ENDPOINTS={ENDPOINTS}")
-    if not any(block.is_run and "holdfast playground" in block.text for block in blocks):
-        shell.run("holdfast playground --dir playground &")
-    for block in blocks:
+    shell = Shell()
+    if sequence[0] != README:
+        shell.run(first_steps(sequence[0]))
+    for page in sequence:
+        run_blocks(page, shell)
+
+
+def run_blocks(page, shell):
+    names = {}
+    for block in pages.blocks(page.read_text()):
         print(f"{page}:{block.line}", flush=True)
-        if block.mark == "setup":
-            shell.run(block.argument)
         if block.mark == "file":
             pathlib.Path(block.argument).write_text(block.text)
         elif block.is_run and block.language == "python":

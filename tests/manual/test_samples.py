@@ -17,6 +17,8 @@ import harness  # noqa: E402
 ISOLATED = ["unshare", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"]
 if os.geteuid() != 0:
     ISOLATED.append("--map-root-user")
+# A page spends most of its time waiting for the playground's first election, so the next ones are started early.
+PAGES_AHEAD = 2
 # The only programs on the samples' PATH, so that an unmarked `apt` or `systemctl` fails instead of changing the machine.
 PROGRAMS = "as bash cat cc chown curl date grep grpc_python_plugin install jq ld mkdir openssl protoc sed sh sleep which".split()
 
@@ -33,36 +35,74 @@ def prepare(directory):
         program = shutil.which(name)
         assert program is not None, f"{name} is not installed"
         (directory / ".programs" / name).symlink_to(program)
-    # Like any client, curl repeats a request that a node cannot serve while it has no leader.
-    (directory / ".curlrc").write_text("retry = 30\nretry-delay = 1\n")
     # The Python client, with the messages that its build would generate.
     package = shutil.copytree(pages.SOURCES / "client/python/src/holdfast", directory / ".python" / "holdfast")
     shutil.copytree(harness.BUILD / "tests/integration/stubs/holdfast/v1", package / "v1")
     return {"PATH": str(directory / ".programs"), "HOME": str(directory), "USER": "reader", "LC_ALL": "C.UTF-8"}
 
 
-def run_page(page):
-    directory = harness.WORK.new(page.stem)
+def start_pages(sequence):
+    """Returns the process that runs the pages on one playground, and the file with its output."""
+    directory = harness.WORK.new(sequence[-1].stem)
     environment = prepare(directory)
     program = f"import sys; sys.path[:1] = {['.python', str(pathlib.Path(__file__).resolve().parent)]}"
     command = [shutil.which("unshare"), *ISOLATED[1:], sys.executable, "-B", "-c"]
-    command += [program + "; import run_page; run_page.main()", page]
-    process = harness.spawn(
-        ["env", "-i", *(f"{name}={value}" for name, value in environment.items()), *command],
-        cwd=directory,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-    )
+    command += [program + "; import run_page; run_page.main()", *sequence]
+    output = directory / ".output"
+    with output.open("w") as file:
+        process = harness.spawn(
+            ["env", "-i", *(f"{name}={value}" for name, value in environment.items()), *command],
+            cwd=directory,
+            stdout=file,
+            stderr=subprocess.STDOUT,
+        )
+    return process, output
+
+
+upcoming = []  # the pages whose tests will run, in order, as sequences of one
+started = {}
+
+
+def run_pages(*sequence):
+    if sequence in upcoming:
+        upcoming.remove(sequence)
+    for each in (sequence, *upcoming[:PAGES_AHEAD]):
+        if each not in started:
+            started[each] = start_pages(each)
+    process, output = started.pop(sequence)
     try:
-        output, _ = process.communicate(timeout=harness.seconds(30))
+        return process.wait(harness.seconds(30)), output.read_text()
     except subprocess.TimeoutExpired:
         process.kill()
-        output = process.communicate()[0] + "\ntimed out"
-    return process.returncode, output
+        return process.wait(), output.read_text() + "\ntimed out"
 
 
 class Samples(harness.TestCase):
+    def check(self, *sequence):
+        status, output = run_pages(*(pages.SOURCES / page for page in sequence))
+        self.assertEqual(
+            status, 0, f"\n{output}\nIf a block cannot be run, mark it as tests/manual/pages.py describes."
+        )
+
+    def test_the_readme_and_then_the_checkout_guide(self):
+        self.check("README.md", "docs/guides/checkout.md")
+
+    def test_the_checkout_guide_by_way_of_the_python_client(self):
+        self.check("README.md", "client/python/README.md", "docs/guides/checkout.md")
+
+    def test_curl_does_not_retry(self):
+        """Without a majority, a node answers 503. A retry would print a warning, and wait."""
+        page = harness.WORK.new("page") / "retry.md"
+        page.write_text(
+            "```sh\n"
+            "kill -9 $(cat playground/node-[23].pid)\n"
+            "while curl -fs localhost:7070/health; do sleep 0.05; done\n"
+            "answers=$(curl -si localhost:7070/health | grep -c '^HTTP/1.1 503')\n"
+            "echo $answers    # => 1\n"
+            "```\n"
+        )
+        self.check(page)
+
     def test_a_wrong_sample_fails(self):
         page = harness.WORK.new("page") / "wrong.md"
         for language, sample, message in (
@@ -73,26 +113,27 @@ class Samples(harness.TestCase):
         ):
             with self.subTest(sample):
                 page.write_text(f"```{language}\n{sample}\n```\n")
-                status, output = run_page(page)
+                status, output = run_pages(page)
                 self.assertNotEqual(status, 0)
                 self.assertIn(message, output)
 
 
 def add_test(page):
     def test(self):
-        status, output = run_page(page)
-        self.assertEqual(
-            status, 0, f"\n{output}\nIf a block cannot be run, mark it as tests/manual/pages.py describes."
-        )
+        self.check(page)
 
     name = re.sub(r"\W", "_", str(page.relative_to(pages.SOURCES).with_suffix("")))
     setattr(Samples, f"test_{name}", test)
+    return name
 
 
 if __name__ == "__main__":
     if subprocess.run([*ISOLATED, "true"], capture_output=True, check=False).returncode != 0:
         harness.skip_program("the samples need network and process namespaces, which unshare cannot create here")
-    for each in pages.find_pages():
-        if any(block.is_run for block in pages.blocks(each.read_text())):
-            add_test(each)
+    with_samples = [
+        page for page in pages.find_pages() if any(block.is_run for block in pages.blocks(page.read_text()))
+    ]
+    tests = {add_test(page): page for page in with_samples}
+    if len(sys.argv) == 1:  # all tests run, in the order of their names
+        upcoming += [(tests[name],) for name in sorted(tests)]
     harness.main()
