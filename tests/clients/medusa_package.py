@@ -3,18 +3,18 @@
 As a program, it is the module's type check in ./dev lint.
 """
 
-import hashlib
 import pathlib
 import shutil
 import subprocess
 import sys
-import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "interop"))
 import tools
 
 PACKAGE = tools.SOURCES / "integrations" / "medusa"
 CLIENT = tools.SOURCES / "client" / "node"
+CLIENT_INPUTS = [pathlib.Path(__file__).resolve(), tools.SOURCES / "proto", CLIENT / "src", CLIENT / "test"]
+CLIENT_INPUTS += [CLIENT / "generate", *CLIENT.glob("*.json")]
 WITHOUT_OUTPUT = shutil.ignore_patterns("node_modules", "dist", "generated", "*.tgz")
 
 
@@ -29,9 +29,6 @@ def built_client():
     """Returns the directory of the compiled client. It is cached, because the lint and the test both need it."""
     tools.require("protoc")
     modules = tools.npm_packages(CLIENT)
-    sources = [*CLIENT.glob("src/*.ts"), *CLIENT.glob("*.json"), CLIENT / "generate"]
-    sources += tools.SOURCES.glob("proto/holdfast/v1/*.proto")
-    digest = hashlib.sha256(b"".join(file.read_bytes() for file in sorted(sources))).hexdigest()[:12]
 
     def install(place):
         shutil.copytree(tools.SOURCES / "proto", place / "proto")
@@ -39,7 +36,7 @@ def built_client():
         (client / "node_modules").symlink_to(modules)
         run("npm", "run", "build", directory=client)
 
-    return tools.cached(f"node-client-{digest}", install) / "client" / "node"
+    return tools.compiled("node-client", CLIENT_INPUTS, install) / "client" / "node"
 
 
 def build(directory):
@@ -53,9 +50,14 @@ def build(directory):
     run(modules / ".bin" / "tsc", directory=directory)
 
 
+def built_module():
+    """Returns the directory of the compiled module, with its tests."""
+    inputs = [*CLIENT_INPUTS, PACKAGE / "src", PACKAGE / "test", *PACKAGE.glob("*.json")]
+    return tools.compiled("medusa", inputs, build)
+
+
 if __name__ == "__main__":
-    with tempfile.TemporaryDirectory() as temporary:
-        try:
-            build(pathlib.Path(temporary))
-        except (RuntimeError, tools.Missing) as error:
-            sys.exit(str(error))
+    try:
+        built_module()
+    except (RuntimeError, tools.Missing) as error:
+        sys.exit(str(error))

@@ -10,45 +10,62 @@ checkout_example = executable('checkout', '../../client/examples/checkout.c',
 
 # They hold others' libraries, compilers and interpreters to the cases: sanitizers would see nothing of ours.
 if not sanitized
+  # The gate's tests: the name, the classes of test_smoke.py, and additional targets. prepare.py compiles the packages.
+  foreach each : [
+      ['c', ['C'], [libholdfast_driver]],
+      ['go', ['Go'], []],
+      ['java', ['Java'], []],
+      ['node', ['Node'], []],
+      ['python', ['Python', 'AsyncPython'], []],
+      ['medusa', ['Medusa'], []],
+    ]
+    test('smoke_' + each[0], python,
+      args: [files('test_smoke.py'), each[1]],
+      suite: ['clients', 'integration'],
+      env: integration_environment,
+      depends: [holdfastd, holdfast, integration_stubs, each[2]],
+      timeout: 120)
+  endforeach
+
   test('clients_c', python,
     args: files('test_c.py'),
-    suite: ['clients', 'integration'],
+    suite: ['clients', 'integration', 'full'],
     env: integration_environment,
     depends: [holdfastd, holdfastd_next, holdfast, integration_stubs, libholdfast_driver, checkout_example],
     timeout: 120)
   test('clients_wrong', python,
     args: files('test_wrong_client.py'),
-    suite: ['clients', 'integration'],
+    suite: ['clients', 'integration', 'full'],
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs, libholdfast_driver],
     timeout: 60)
   test('clients_go', python,
     args: files('test_go.py'),
-    suite: ['clients', 'integration'],
+    suite: ['clients', 'integration', 'full'],
     env: integration_environment,
     depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
     timeout: 600)
   test('clients_node', python,
     args: files('test_node.py'),
-    suite: ['clients', 'integration'],
+    suite: ['clients', 'integration', 'full'],
     env: integration_environment,
     depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
     timeout: 300)
   test('medusa', python,
     args: files('test_medusa.py'),
-    suite: ['clients', 'medusa'],
+    suite: ['clients', 'medusa', 'full'],
     env: {'HOLDFASTD': holdfastd.full_path(), 'PYTHONDONTWRITEBYTECODE': '1'},
     depends: holdfastd,
     timeout: 300)
   test('clients_java', python,
     args: files('test_java.py'),
-    suite: ['clients', 'integration'],
+    suite: ['clients', 'integration', 'full'],
     env: integration_environment,
     depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
     timeout: 600)
   test('clients_python', python,
     args: files('test_python.py'),
-    suite: ['clients', 'integration'],
+    suite: ['clients', 'integration', 'full'],
     env: integration_environment,
     depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
     timeout: 300)

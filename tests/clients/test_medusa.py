@@ -5,7 +5,6 @@ usage: HOLDFASTD=PROGRAM test_medusa.py
 
 import pathlib
 import sys
-import tempfile
 import unittest
 
 import medusa_package
@@ -16,8 +15,7 @@ import skips
 
 class Module(unittest.TestCase):
     def test_its_own_tests(self):
-        directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        medusa_package.build(directory)
+        directory = medusa_package.built_module()
         # Optimizing PGlite's WebAssembly would take longer than the tests.
         output = medusa_package.run(
             "node", "--liftoff-only", "--test-reporter=tap", "test/index.mjs", directory=directory

@@ -2,7 +2,7 @@
 if 'console' not in not_sanitized
   test('console', python,
     args: files('test_console.py'),
-    suite: 'integration',
+    suite: ['integration', 'full'],
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs],
     timeout: 600,
@@ -11,14 +11,21 @@ endif
 if 'console' not in not_sanitized
   test('console-tasks', python,
     args: files('test_tasks.py'),
-    suite: 'integration',
+    suite: ['integration', 'full'],
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs],
     timeout: 1500,
     priority: 1)
+  # The gate's test: one task, checked in the ledger. Like every task, it fails on a JavaScript error.
+  test('smoke_console', python,
+    args: [files('test_tasks.py'), 'Desktop.test_an_order_is_cancelled'],
+    suite: 'integration',
+    env: integration_environment,
+    depends: [holdfastd, holdfast, integration_stubs],
+    timeout: 120)
   test('console-login', python,
     args: files('test_login.py'),
-    suite: 'integration',
+    suite: ['integration', 'full'],
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs],
     timeout: 300)

@@ -4,6 +4,9 @@ and conda-forge.
 Everything is installed on first use into one cache that all build directories share: build/deps/tools, or the
 directory named by HOLDFAST_TOOLS. A failed installation fails the test. A test is skipped only if the toolchain itself
 is missing or too old.
+
+The gate installs everything beforehand with tests/clients/prepare.py, and runs its tests with HOLDFAST_PREPARED=1. A
+test that needs anything else then fails instead of installing it.
 """
 
 import contextlib
@@ -21,7 +24,9 @@ import unittest
 SOURCES = pathlib.Path(__file__).resolve().parents[2]
 PLACE = pathlib.Path(os.environ.get("HOLDFAST_TOOLS") or SOURCES / "build" / "deps" / "tools").resolve()
 INSTALL_SECONDS = 900  # a Go program is compiled with all of its dependencies
+PREPARED = os.environ.get("HOLDFAST_PREPARED") == "1"
 
+OPENAPI_VALIDATOR = "openapi-spec-validator==0.7.2"
 CONFORMANCE = "connectrpc.com/conformance@v1.0.7"
 # Name: package, and the oldest Go that builds it. Debian 12 has Go 1.19.
 GO_PROGRAMS = {
@@ -34,6 +39,7 @@ GO_PROGRAMS = {
 # For every run of `go`. Without -modcacherw the cache is read-only, and the build directory cannot be removed.
 GO_ENVIRONMENT = {"GOMODCACHE": str(PLACE / "go-modules"), "GOFLAGS": f"{os.environ.get('GOFLAGS', '')} -modcacherw"}
 MAVEN_REPOSITORY = PLACE / "maven"
+BUILD_OUTPUT = re.compile(r"/(__pycache__|node_modules|dist|generated|target|[^/]*\.egg-info)/")
 DEBIAN_PACKAGES = {
     "go": "golang-go",
     "javac": "default-jdk-headless",
@@ -46,6 +52,16 @@ DEBIAN_PACKAGES = {
 
 class Missing(unittest.SkipTest):
     """A toolchain is not installed, or is too old."""
+
+
+class NotPrepared(RuntimeError):
+    """A test of the gate needs something that was not installed beforehand."""
+
+    def __init__(self, name):
+        super().__init__(
+            f"{name} is not installed or is out of date, and HOLDFAST_PREPARED=1 forbids installing it during a test. "
+            "Run tests/clients/prepare.py without that variable. If the error remains, add the dependency to that program."
+        )
 
 
 def require(*programs):
@@ -89,6 +105,8 @@ def cached(name, install):
     complete = directory / ".complete"
     with locked(directory):
         if not complete.exists():
+            if PREPARED:
+                raise NotPrepared(directory.name)
             shutil.rmtree(directory, ignore_errors=True)
             directory.mkdir()
             install(directory)
@@ -98,6 +116,25 @@ def cached(name, install):
 
 def _digest(text):
     return hashlib.sha256(text.encode()).hexdigest()[:12]
+
+
+def compiled(name, inputs, build, toolchain=""):
+    """Like cached(), but builds again if `toolchain` or any file in `inputs`, which are files and directories, has changed."""
+    digest = hashlib.sha256(toolchain.encode())
+    for file in sorted(file for each in inputs for file in (each.rglob("*") if each.is_dir() else [each]) if file.is_file()):
+        path = file.relative_to(SOURCES)
+        if not BUILD_OUTPUT.search(str(path)):
+            digest.update(f"{path}\0{file.stat().st_size}\0".encode() + file.read_bytes())
+    return cached(f"{name}-{digest.hexdigest()[:12]}", build)
+
+
+def _go_download(*modules, directory=None):
+    try:
+        _run("go", "mod", "download", *modules, directory=directory, **GO_ENVIRONMENT, **({"GOPROXY": "off"} if PREPARED else {}))
+    except RuntimeError as error:
+        if PREPARED:
+            raise NotPrepared(" ".join(modules) or f"a Go module that {directory} requires") from error
+        raise
 
 
 def go_program(name):
@@ -111,13 +148,13 @@ def go_program(name):
 def go_modules(directory):
     """Downloads the dependencies of the Go module in this directory. GO_ENVIRONMENT makes `go` find them."""
     _require_version(["go", "version"], (1, 19))
-    _run("go", "mod", "download", directory=directory, **GO_ENVIRONMENT)
+    _go_download(directory=directory)
 
 
 def conformance_protos():
     """Returns the directory of the conformance suite's .proto files."""
     require("go")
-    _run("go", "mod", "download", CONFORMANCE, **GO_ENVIRONMENT)
+    _go_download(CONFORMANCE)
     return pathlib.Path(GO_ENVIRONMENT["GOMODCACHE"]) / CONFORMANCE / "proto"
 
 

@@ -146,7 +146,7 @@ class OpenApi(unittest.TestCase):
                 self.assertEqual(names, [field.json_name for field in method(path).input_type.fields])
 
     def test_document_is_openapi(self):
-        python = tools.python_with("openapi-spec-validator==0.7.2")
+        python = tools.python_with(tools.OPENAPI_VALIDATOR)
         program = "import json, sys, openapi_spec_validator as v; v.validate(json.load(sys.stdin))"
         done = subprocess.run([python, "-c", program], input=json.dumps(DOCUMENT), capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stderr)
