@@ -21,6 +21,7 @@ import harness  # first: it finds grpcio and the stubs
 
 # isort: split
 import grpc
+import test_mode
 from archives import Archiver, S3Server, timelines
 from harness import WORK, seconds, wait_until
 from holdfast.v1 import cluster_pb2
@@ -29,7 +30,7 @@ from recovery import RecoveryCase, Shop, facts_of
 from cluster import Cluster, Stubs
 
 FAULTS = int(os.environ.get("HOLDFAST_DRILL_FAULTS", "3"))
-SEED = int(os.environ.get("HOLDFAST_DRILL_SEED", random.randrange(2**32)))
+SEED = int(os.environ.get("HOLDFAST_DRILL_SEED", test_mode.seed(1)))
 COMPARED = 20
 
 

@@ -17,6 +17,7 @@ import time
 
 import harness  # first: it finds grpcio and the stubs
 import grpc
+import test_mode
 from google.protobuf import duration_pb2
 from holdfast.v1 import ledger_pb2, ledger_pb2_grpc
 
@@ -26,6 +27,7 @@ from listings import is_history_row
 
 Row = ledger_pb2.HistoryRow
 WATCHERS = int(os.environ.get("HOLDFAST_WATCHERS", "40"))
+random.seed(test_mode.seed(1))
 SKUS = [f"sku-{number}" for number in range(12)]
 
 # watchers.c has the layout

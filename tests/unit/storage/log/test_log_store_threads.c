@@ -9,6 +9,8 @@
 #include <stdatomic.h>
 #include <unistd.h>
 
+#include "test_mode.h"
+
 #define READERS 3
 #define APPENDS 400
 #define READS   400
@@ -17,6 +19,7 @@
 struct shared {
     struct log_store *store;
     _Atomic uint64_t safe_last; /* never truncated */
+    _Atomic uint64_t next_seed; /* each reader takes one */
     atomic_bool finished;
     _Atomic uint64_t checked;
     _Atomic uint64_t trimmed; /* reads that came too late */
@@ -52,7 +55,7 @@ static const char *check_records(const struct log_record *records, size_t count,
 static void *read_at_random(void *context)
 {
     struct shared *shared = context;
-    uint64_t random = (uint64_t)(uintptr_t)&random;
+    uint64_t random = atomic_fetch_add(&shared->next_seed, 1);
     struct log_record records[64];
     struct buffer memory = {0};
     while (!atomic_load(&shared->finished) || atomic_load(&shared->checked) < READS) {
@@ -142,6 +145,7 @@ static void test_readers_beside_the_writer(void **state)
     if (shared.store == NULL) {
         fail_msg("%s", error.text);
     }
+    atomic_store(&shared.next_seed, test_seed(1));
     pthread_t threads[READERS];
     pthread_t trimmer;
     assert_int_equal(pthread_create(&trimmer, NULL, trim_behind, &shared), 0);
