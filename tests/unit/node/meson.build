@@ -11,7 +11,8 @@ foreach path : [
   ]
   name = fs.name(path)
   test('node-' + name,
-    executable('node-' + name + '-test', path + '_test.c', dependencies: [node_dep, cmocka], include_directories: test_support),
+    executable('node-' + name + '-test', path + '_test.c',
+      dependencies: [node_dep, name == 'bulk_sender' ? loop_clock_dep : cmocka], include_directories: test_support),
     suite: name in node_parsers ? ['node', 'asan'] : 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 endforeach
 

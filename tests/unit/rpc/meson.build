@@ -8,6 +8,7 @@ rpc_parsers = [
   'grpc_framing', 'http1_random', 'http1_server_session', 'http2_server_bounds', 'http2_server_session', 'parts', 'routes',
   'web_face', 'web_guard', 'web_http2',
 ]
+rpc_with_sockets = ['client', 'client_by_hand', 'health_watch', 'http1_server', 'server', 'streams']
 foreach path : [
     'client/client', 'client/client_by_hand',
     'http/http1_random', 'http/http1_server', 'http/http1_server_session', 'http/http2_server_bounds',
@@ -21,7 +22,8 @@ foreach path : [
   name = fs.name(path)
   test('rpc-' + name,
     executable('test_rpc_' + name, fs.parent(path) / 'test_@0@.c'.format(name),
-      link_with: rpc_fixture, include_directories: [rpc_private, test_support], dependencies: rpc_test_dep + [uv],
+      link_with: rpc_fixture, include_directories: [rpc_private, test_support],
+      dependencies: rpc_test_dep + [name in rpc_with_sockets ? loop_clock_dep : uv],
       link_args: name == 'client' ? ['-Wl,--wrap=uv_getaddrinfo'] : []),
     suite: name in rpc_parsers ? ['rpc', 'asan'] : 'rpc', protocol: 'tap', env: rpc_test_env, timeout: 120)
 endforeach
@@ -34,7 +36,7 @@ test('rpc-grpcio', system_python, args: [files('test_grpcio.py'), rpc_echo_serve
 
 test('rpc-tls',
   executable('test_rpc_tls', 'server/test_tls.c',
-    link_with: rpc_fixture, include_directories: [rpc_private, tls_private, test_support], dependencies: rpc_test_dep + [uv, tls_dep, tls_fixture_dep],
+    link_with: rpc_fixture, include_directories: [rpc_private, tls_private, test_support], dependencies: rpc_test_dep + [loop_clock_dep, tls_dep, tls_fixture_dep],
     link_args: ['-Wl,--wrap=tls_session_receive']),
   suite: 'rpc', protocol: 'tap', env: rpc_test_env, timeout: 120)
 

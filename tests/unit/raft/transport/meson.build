@@ -4,7 +4,7 @@ transport_fixture = static_library('transport_fixture', 'fixture.c', 'frame_fixt
 foreach name : ['frame', 'frame_damage', 'hello', 'transport', 'transport_dial', 'transport_accept', 'transport_peers', 'transport_bulk', 'transport_tls']
   program = executable(name + '_test', name + '_test.c', peer_proto[1],
     link_with: transport_fixture, include_directories: [raft_transport_private, tls_private],
-    dependencies: [raft_transport_dep, tls_fixture_dep, cmocka],
+    dependencies: [raft_transport_dep, tls_fixture_dep, name.startswith('transport') ? loop_clock_dep : cmocka],
     link_args: name == 'transport_tls' ? ['-Wl,--wrap=tls_session_receive'] : [])
   test(name, program, suite: name in ['frame', 'frame_damage', 'hello'] ? ['raft', 'asan'] : 'raft',
     protocol: 'tap', env: {'CMOCKA_MESSAGE_OUTPUT': 'TAP'}, timeout: 60)

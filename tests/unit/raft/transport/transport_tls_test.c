@@ -4,6 +4,8 @@
  */
 #include "fixture.h"
 
+#include "../../../lib/test_mode.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -347,10 +349,12 @@ int main(void)
         with_tls(who_speaks_plain_does_not_learn_who_we_are),
         with_tls(only_nodes_may_connect),
         with_tls(who_dials_takes_new_files),
-        with_tls(handshakes_leave_the_loop_to_others),
         with_tls(a_handshake_has_an_end),
         with_tls(a_member_that_breaks_tls_is_reported),
     };
+    const struct CMUnitTest timing_tests[] = {
+        with_tls(handshakes_leave_the_loop_to_others),
+    };
     setenv("HOLDFAST_TEST_TLS", "1", 1);
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return RUN_WITH_TIMING_TESTS(tests, timing_tests, NULL, NULL);
 }

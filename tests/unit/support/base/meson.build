@@ -19,3 +19,9 @@ test('embed', executable('embed_test', 'embed_test.c', embedded_test_files, depe
   args: files('embed_test.c'), suite: 'base', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 test('json-text', executable('json_text_test', 'json_text_test.c', dependencies: [base_dep, cmocka], include_directories: test_support),
   suite: ['base', 'asan'], protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
+
+# For tests that run both ends of a connection on one loop: a clock that ignores scheduling delays.
+loop_clock_dep = declare_dependency(dependencies: [uv, cmocka],
+  link_whole: static_library('loop_clock', '../../../lib/loop_clock.c', dependencies: [uv, cmocka]))
+test('loop-clock', executable('loop_clock_test', 'loop_clock_test.c', dependencies: loop_clock_dep, include_directories: test_support),
+  suite: 'base', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
