@@ -7,6 +7,7 @@ hf_client *client_open(const char *endpoints)
     hf_options options;
     hf_options_init(&options);
     options.endpoints = endpoints;
+    options.timeout_ms = PATIENT_MS;
     hf_client *client = hf_client_open(&options);
     if (client == NULL) {
         fail_msg("%s", hf_last_error());

@@ -14,6 +14,9 @@
 #include "fake_cluster.h"
 #include "holdfast/holdfast.h"
 
+/* The timeout of calls that must not time out. An attempt gets a quarter of it. */
+#define PATIENT_MS 120000
+
 struct client_fixture {
     struct fake_cluster *nodes;
     hf_client *client; /* of node 0 only, unless a test opens another */

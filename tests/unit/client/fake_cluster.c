@@ -24,7 +24,7 @@
 #define MAX_REQUESTS 65536
 #define CLUSTER_ID   "00000000000000a1"
 #define MAX_HELD     4096
-#define WAIT_SECONDS 10
+#define WAIT_SECONDS 60
 
 struct fake_node {
     struct fake_cluster *cluster;
@@ -581,6 +581,16 @@ void fake_cluster_always(struct fake_cluster *cluster, int node, struct fake_ste
 {
     pthread_mutex_lock(&cluster->lock);
     cluster->nodes[node].always = step;
+    pthread_mutex_unlock(&cluster->lock);
+}
+
+void fake_cluster_pause(struct fake_cluster *cluster)
+{
+    pthread_mutex_lock(&cluster->lock);
+}
+
+void fake_cluster_resume(struct fake_cluster *cluster)
+{
     pthread_mutex_unlock(&cluster->lock);
 }
 

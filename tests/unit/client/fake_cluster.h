@@ -59,13 +59,18 @@ void fake_cluster_start(struct fake_cluster *cluster, int node);
 void fake_cluster_next(struct fake_cluster *cluster, int node, struct fake_step step);
 void fake_cluster_always(struct fake_cluster *cluster, int node, struct fake_step step);
 
+/* Holds back all answers until fake_cluster_resume, so that calls queue up in the client however
+ * the threads are scheduled. The same thread resumes, and makes no other call here in between. */
+void fake_cluster_pause(struct fake_cluster *cluster);
+void fake_cluster_resume(struct fake_cluster *cluster);
+
 /* Requests so far, of all nodes or of one, and the i-th of all. */
 size_t fake_cluster_count(struct fake_cluster *cluster);
 /* The same in commands: an Execute has several. */
 size_t fake_cluster_commands(struct fake_cluster *cluster);
 size_t fake_cluster_count_of(struct fake_cluster *cluster, int node);
 const struct fake_request *fake_cluster_request(struct fake_cluster *cluster, size_t i);
-/* Waits until there are that many; fails after 10 s. */
+/* Waits until there are that many; fails after 60 s. */
 void fake_cluster_wait(struct fake_cluster *cluster, size_t count);
 /* The same in commands, for calls that may come together. */
 void fake_cluster_wait_commands(struct fake_cluster *cluster, size_t count);

@@ -12,6 +12,8 @@
 #include <string.h>
 #include <time.h>
 
+#include "../../lib/test_mode.h"
+
 static const hf_line LINES[] = {{"A", 1, 2}, {"B", 1, 1}};
 
 static const struct fake_step UNAVAILABLE = {.what = FAKE_FAIL, .status = RPC_UNAVAILABLE};
@@ -266,6 +268,7 @@ static void too_many_calls_are_refused_here(void **state)
     hf_options options;
     hf_options_init(&options);
     options.endpoints = fake_cluster_address(fixture->nodes, 0);
+    options.timeout_ms = PATIENT_MS;
     options.max_waiting = 2;
     hf_client_close(fixture->client);
     fixture->client = hf_client_open(&options);
@@ -283,7 +286,7 @@ static void too_many_calls_are_refused_here(void **state)
     assert_false(result->may_have_executed);
     assert_int_equal(result->attempts, 0);
     hf_free(result);
-    fake_cluster_wait(fixture->nodes, 2);
+    fake_cluster_wait_commands(fixture->nodes, 2);
     hf_client_close(fixture->client);
     fixture->client = NULL;
     assert_int_equal(gathered.count, 2); /* the refused one was not called back */
@@ -454,8 +457,6 @@ int main(void)
         TEST(every_submission_is_called_back_once),
         TEST(requests_are_submitted_as_commands_are),
         TEST(many_calls_wait_out_an_outage),
-        TEST(a_loop_that_comes_late_forgets_no_reason),
-        TEST(a_loop_that_comes_late_forgets_no_doubt),
         TEST(reads_can_be_submitted_too),
         TEST(a_callback_may_submit_and_may_not_block),
         TEST(too_many_calls_are_refused_here),
@@ -465,5 +466,9 @@ int main(void)
         TEST(closing_ends_calls_that_never_left),
         TEST(clients_come_and_go),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    const struct CMUnitTest timing_tests[] = {
+        TEST(a_loop_that_comes_late_forgets_no_reason),
+        TEST(a_loop_that_comes_late_forgets_no_doubt),
+    };
+    return RUN_WITH_TIMING_TESTS(tests, timing_tests, NULL, NULL);
 }

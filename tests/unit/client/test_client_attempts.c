@@ -7,6 +7,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "../../lib/test_mode.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "stall_meter.h"
 
@@ -376,6 +377,7 @@ static void reopen_without_resending(struct client_fixture *fixture)
     hf_options_init(&options);
     assert_false(options.no_resend);
     options.endpoints = fake_cluster_address(fixture->nodes, 0);
+    options.timeout_ms = PATIENT_MS;
     options.no_resend = true;
     hf_client_close(fixture->client);
     fixture->client = hf_client_open(&options);
@@ -474,6 +476,7 @@ static void overload_is_told_at_once_where_that_is_wanted(void **state)
     hf_options options;
     hf_options_init(&options);
     options.endpoints = fake_cluster_address(fixture->nodes, 0);
+    options.timeout_ms = PATIENT_MS;
     options.fail_when_overloaded = true;
     hf_client_close(fixture->client);
     fixture->client = hf_client_open(&options);
@@ -585,7 +588,9 @@ static void one_node_is_asked_about_itself(void **state)
     hf_status *status = NULL;
     int64_t began_ms = now_ms();
     assert_int_equal(hf_get_status(fixture->client, down, NULL, &status), HF_UNREACHABLE);
-    assert_in_range(now_ms() - began_ms, 0, 5000); /* at once, and not at the deadline */
+    if (test_is_full()) {
+        assert_in_range(now_ms() - began_ms, 0, 5000); /* at once, and not at the deadline */
+    }
     assert_int_equal(status->attempts, 1);
     assert_non_null(strstr(status->message, down));
     hf_free(status);
@@ -671,17 +676,9 @@ int main(void)
         TEST(what_is_resent_holds_no_bytes_behind_its_end),
         TEST(a_read_goes_again_as_it_was),
         TEST(a_batch_is_resent_as_a_whole),
-        TEST(unavailable_to_the_end_is_surely_not_executed),
-        TEST(one_unknown_attempt_makes_the_outcome_unknown),
-        TEST(a_lost_connection_makes_the_outcome_unknown),
-        TEST(a_node_that_is_silent_leaves_the_outcome_unknown),
-        TEST(a_node_that_hangs_does_not_eat_the_deadline),
-        TEST(no_node_at_all_is_told_with_the_address),
         TEST(a_doubt_ends_the_call_where_nothing_is_resent),
         TEST(refusals_are_followed_by_attempts_where_nothing_is_resent),
         TEST(reads_are_asked_again_where_nothing_is_resent),
-        TEST(overload_is_waited_out),
-        TEST(who_is_told_how_long_to_wait_does_not_knock_before),
         TEST(overload_is_told_at_once_where_that_is_wanted),
         TEST(another_endpoint_answers_for_one_that_is_down),
         TEST(a_node_that_cannot_serve_is_left),
@@ -690,8 +687,18 @@ int main(void)
         TEST(a_leader_that_is_no_address_is_ignored),
         TEST(one_node_is_asked_about_itself),
         TEST(stale_reads_are_spread),
-        TEST(a_read_without_an_answer_says_what_a_node_said),
         TEST(a_stale_read_goes_on_to_a_node_that_can_answer),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    const struct CMUnitTest timing_tests[] = {
+        TEST(unavailable_to_the_end_is_surely_not_executed),
+        TEST(one_unknown_attempt_makes_the_outcome_unknown),
+        TEST(a_lost_connection_makes_the_outcome_unknown),
+        TEST(a_node_that_is_silent_leaves_the_outcome_unknown),
+        TEST(a_node_that_hangs_does_not_eat_the_deadline),
+        TEST(no_node_at_all_is_told_with_the_address),
+        TEST(overload_is_waited_out),
+        TEST(who_is_told_how_long_to_wait_does_not_knock_before),
+        TEST(a_read_without_an_answer_says_what_a_node_said),
+    };
+    return RUN_WITH_TIMING_TESTS(tests, timing_tests, NULL, NULL);
 }

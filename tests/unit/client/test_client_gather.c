@@ -42,10 +42,11 @@ static void on_results(void *user, hf_results *results)
 }
 
 /* Each call deducts an order of its own. */
-static void submit_all(hf_client *client, struct answers *answers)
+static void submit_all(struct client_fixture *fixture, struct answers *answers)
 {
     *answers =
         (struct answers){.lock = PTHREAD_MUTEX_INITIALIZER, .changed = PTHREAD_COND_INITIALIZER};
+    fake_cluster_pause(fixture->nodes);
     for (int i = 0; i < CALLS; i++) {
         struct answer *answer = &answers->items[i];
         answer->answers = answers;
@@ -53,8 +54,9 @@ static void submit_all(hf_client *client, struct answers *answers)
         snprintf(answer->request_id, sizeof answer->request_id, "request-%d", i);
         const hf_command command = {
             .kind = HF_DEDUCT, .order_id = answer->order_id, .request_id = answer->request_id};
-        assert_int_equal(hf_submit(client, &command, 1, NULL, on_results, answer), 0);
+        assert_int_equal(hf_submit(fixture->client, &command, 1, NULL, on_results, answer), 0);
     }
+    fake_cluster_resume(fixture->nodes);
 }
 
 static void await_all(struct answers *answers)
@@ -76,7 +78,7 @@ static void what_waits_goes_together(void **state)
 {
     struct client_fixture *fixture = *state;
     static struct answers answers;
-    submit_all(fixture->client, &answers);
+    submit_all(fixture, &answers);
     await_all(&answers);
     assert_int_equal(fake_cluster_commands(fixture->nodes), CALLS);
     assert_in_range(fake_cluster_count(fixture->nodes), 1, CALLS / 2);
@@ -88,7 +90,7 @@ static void what_is_refused_together_goes_alone(void **state)
     struct client_fixture *fixture = *state;
     static struct answers answers;
     fake_cluster_always(fixture->nodes, 0, (struct fake_step){.what = FAKE_SINGLES});
-    submit_all(fixture->client, &answers);
+    submit_all(fixture, &answers);
     await_all(&answers);
     assert_in_range(fake_cluster_count(fixture->nodes), CALLS + 1, 2 * CALLS);
 }
@@ -101,7 +103,7 @@ static void what_is_in_doubt_together_goes_again(void **state)
     fake_cluster_next(fixture->nodes, 0, (struct fake_step){.what = FAKE_GARBAGE});
     fake_cluster_next(fixture->nodes, 0,
                       (struct fake_step){.what = FAKE_FAIL, .status = RPC_UNKNOWN});
-    submit_all(fixture->client, &answers);
+    submit_all(fixture, &answers);
     await_all(&answers);
     /* The second failure may hit the retry of the first, so a call takes up to three attempts. */
     size_t attempts = 0;
@@ -132,10 +134,18 @@ static void nobody_waits_for_ever(void **state)
 {
     struct client_fixture *fixture = *state;
     static struct answers answers;
+    hf_options options;
+    hf_options_init(&options);
+    options.endpoints = fake_cluster_address(fixture->nodes, 0);
+    options.timeout_ms = PATIENT_MS;
+    options.attempt_timeout_ms = 2500; /* ends the attempts that get no answer */
+    hf_client_close(fixture->client);
+    fixture->client = hf_client_open(&options);
+    assert_non_null(fixture->client);
     fake_cluster_next(fixture->nodes, 0, (struct fake_step){.what = FAKE_HOLD});
     fake_cluster_next(fixture->nodes, 0, (struct fake_step){.what = FAKE_HOLD});
     fake_cluster_next(fixture->nodes, 0, (struct fake_step){.what = FAKE_HOLD});
-    submit_all(fixture->client, &answers);
+    submit_all(fixture, &answers);
     await_all(&answers);
 }
 
@@ -162,6 +172,7 @@ static size_t read_all(struct client_fixture *fixture, const hf_call_options *op
     static struct answers answers;
     answers =
         (struct answers){.lock = PTHREAD_MUTEX_INITIALIZER, .changed = PTHREAD_COND_INITIALIZER};
+    fake_cluster_pause(fixture->nodes);
     for (uint32_t i = 0; i < CALLS; i++) {
         const hf_stock_key key = {"sku", i + 1};
         answers.items[i].answers = &answers;
@@ -169,6 +180,7 @@ static size_t read_all(struct client_fixture *fixture, const hf_call_options *op
             hf_submit_get_stocks(fixture->client, &key, 1, options, on_stock, &answers.items[i]),
             0);
     }
+    fake_cluster_resume(fixture->nodes);
     pthread_mutex_lock(&answers.lock);
     while (answers.count < CALLS) {
         pthread_cond_wait(&answers.changed, &answers.lock);

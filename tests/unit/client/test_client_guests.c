@@ -82,6 +82,7 @@ static void no_request_has_commands_of_two_guests(void **state)
     for (size_t i = 0; i < 3; i++) {
         clients[i] = open_for(fixture->client, names[i], NULL);
     }
+    fake_cluster_pause(fixture->nodes);
     for (int i = 0; i < CALLS; i++) {
         char order[40];
         int who = i / RUN % 3;
@@ -89,6 +90,7 @@ static void no_request_has_commands_of_two_guests(void **state)
         const hf_command command = {.kind = HF_DEDUCT, .order_id = order};
         assert_int_equal(hf_submit(clients[who], &command, 1, NULL, on_results, &answers), 0);
     }
+    fake_cluster_resume(fixture->nodes);
     for (size_t i = 0; i < 3; i++) {
         hf_client_close(clients[i]); /* what is under way goes on */
     }

@@ -5,6 +5,7 @@ usage: cluster_verbs_test.py PROGRAM [unittest argument]...
 import contextlib
 import json
 import os
+import pathlib
 import re
 import socket
 import subprocess
@@ -12,6 +13,9 @@ import sys
 import unittest
 
 from terminal import run_on_terminal
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "lib"))
+import test_mode  # noqa: E402
 
 PROGRAM = sys.argv.pop(1)
 CLEAN = {name: value for name, value in os.environ.items() if not name.startswith(("HOLDFAST_", "STAND_IN_"))}
@@ -52,6 +56,7 @@ class Cluster(unittest.TestCase):
         self.assertEqual(result.stderr.decode(), "holdfast stock set: the cluster is unavailable; nothing was changed. "
                                                  "No quorum: 1 of 3 voters reachable, 2 needed; see: holdfast cluster status\n")
 
+    @test_mode.timing
     def test_verify(self):
         environment = {"STAND_IN_SLOW": "1500", "STAND_IN_MEMBERS": "1,3,17", "STAND_IN_LEADER": "1"}
         status, shown = run_on_terminal([PROGRAM, "cluster", "verify", "--endpoints", "127.0.0.1:1", "--timeout", "1m"], CLEAN | environment)
@@ -249,14 +254,18 @@ class Cluster(unittest.TestCase):
         self.assertIn(b"is still 6,000 entries behind", result.stderr)
         result = self.members("promote", "4", "--timeout", "20s", STAND_IN_REFUSALS="2")
         self.assertEqual((result.returncode, result.stderr), (0, b""), result)
-        result = self.members("promote", "4", "--timeout", "2s", STAND_IN_REFUSALS="1000")
-        self.assertEqual(result.returncode, 1)
-        self.assertIn(b"has not registered", result.stderr)
         self.assertIn(b"already", self.members("promote", "2").stdout)
         self.assertEqual(self.members("promote", "9").returncode, 1)
         result = self.members("promote", "4", "--timeout", "500ms", ports=(102,), STAND_IN_STUCK="1")
         self.assertEqual(result.returncode, 1)  # the leader was found from another node
 
+    @test_mode.timing
+    def test_promote_reports_the_last_refusal(self):
+        result = self.members("promote", "4", "--timeout", "2s", STAND_IN_REFUSALS="1000")
+        self.assertEqual(result.returncode, 1)
+        self.assertIn(b"has not registered", result.stderr)
+
+    @test_mode.timing
     def test_promote_waits_until_the_log_is_applied(self):
         result = self.members("promote", "4", "--timeout", "2s", STAND_IN_UNAPPLIED="1")
         self.assertEqual(result.returncode, 1, result)

@@ -20,6 +20,7 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "lib"))
 import skips  # noqa: E402
+import test_mode  # noqa: E402
 
 from terminal import run_on_terminal
 
@@ -386,6 +387,7 @@ class Usage(unittest.TestCase):
 
 
 class NoCluster(unittest.TestCase):
+    @test_mode.timing
     def test_nobody_answers(self):
         endpoint = f"127.0.0.1:{free_ports(1)}"
         for args in (["stock", "set", "a", "1"], ["stock", "get", "a"], ["stock", "list"], ["stock", "check", "a=1"],
@@ -404,6 +406,7 @@ class NoCluster(unittest.TestCase):
             self.assertIn(endpoint.encode(), result.stderr)
 
 
+    @test_mode.timing
     def test_a_log_hears_what_is_waited_for(self):
         """A script has all the time that it was given, for its cluster may be starting; after a second one line says what is tried."""
         endpoint = f"127.0.0.1:{free_ports(1)}"
@@ -414,6 +417,7 @@ class NoCluster(unittest.TestCase):
             self.assertEqual((result.returncode, result.stderr.count(b"\n")), (3, 2), result.stderr)
             self.assertIn(f"cannot reach any node at {endpoint} yet: connection refused; retrying for up to 2500ms\n".encode(), result.stderr)
 
+    @test_mode.timing
     def test_a_person_is_not_kept_waiting(self):
         """Where every endpoint refuses, for three seconds; programs, and who says --timeout, have all the time that they had."""
         endpoint = f"127.0.0.1:{free_ports(1)}"
@@ -428,6 +432,7 @@ class NoCluster(unittest.TestCase):
         shown = run_on_terminal([PROGRAM, "stock", "get", "a", "--endpoints", endpoint, "--timeout", "2500ms"], environment())[1]
         self.assertIn(f"cannot reach any node at {endpoint} yet: connection refused; retrying for up to 2500ms\n", shown)
 
+    @test_mode.timing
     def test_a_cluster_that_is_starting(self):
         port = free_ports(1)
         begin = threading.Timer(0.5, lambda: servers.append(socket.create_server(("127.0.0.1", port))))

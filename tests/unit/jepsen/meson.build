@@ -8,7 +8,8 @@ foreach name : ['backorders', 'checkers', 'counts', 'edits', 'edn', 'events', 'h
     continue
   endif
   test('jepsen_' + name, executable('test_jepsen_' + name, 'test_' + name + '.c', dependencies: jepsen_test_dep),
-    suite: 'jepsen', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 240)
+    suite: name == 'random' ? ['jepsen', 'full'] : 'jepsen', # it limits each search to two seconds
+    protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 240)
 endforeach
 
 test('recheck', find_program('/usr/bin/python3', 'python3'), args: [files('recheck_test.py'), recheck],

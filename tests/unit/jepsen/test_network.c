@@ -15,6 +15,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "../../lib/test_mode.h"
 #include "clock.h"
 #include "network.h"
 #include "sandbox.h"
@@ -368,15 +369,15 @@ int main(void)
         return geteuid() == 0;
     }
     const struct CMUnitTest tests[] = {
-        CASE(test_cut_is_one_way),
-        CASE(test_cut_takes_what_is_on_its_way),
-        CASE(test_delay),
-        CASE(test_jitter_reorders),
-        CASE(test_loss_and_duplicates),
-        CASE(test_rate),
-        CASE(test_an_address_of_nobody),
-        CASE(test_throughput),
+        CASE(test_cut_is_one_way),      CASE(test_jitter_reorders),
+        CASE(test_loss_and_duplicates), CASE(test_an_address_of_nobody),
         CASE(test_tcp_outlives_a_cut),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    const struct CMUnitTest timing_tests[] = {
+        CASE(test_cut_takes_what_is_on_its_way),
+        CASE(test_delay),
+        CASE(test_rate),
+        CASE(test_throughput),
+    };
+    return RUN_WITH_TIMING_TESTS(tests, timing_tests, NULL, NULL);
 }

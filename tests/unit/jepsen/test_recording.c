@@ -13,11 +13,13 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "../../lib/test_mode.h"
 #include "../client/fake_cluster.h"
 #include "history.h"
 #include "recording_client.h"
 
-#define SHORT_MS 300
+#define SHORT_MS   300
+#define PATIENT_MS 120000 /* for calls that must not time out */
 
 static const hf_line LINES[] = {{"A", 0, 2}, {"B", 3, 1}};
 static const struct fake_step UNAVAILABLE = {.what = FAKE_FAIL, .status = RPC_UNAVAILABLE};
@@ -32,6 +34,7 @@ struct fixture {
     char path[80];
     struct recorder *recorder;
     atomic_uint processes;
+    uint32_t timeout_ms;
     struct client *client;
     struct history *history; /* once it is read */
 };
@@ -43,7 +46,7 @@ static struct client *open_client(struct fixture *fixture, bool resends)
         .recorder = fixture->recorder,
         .processes = &fixture->processes,
         .endpoints = fake_cluster_address(fixture->nodes, 0),
-        .timeout_ms = SHORT_MS,
+        .timeout_ms = fixture->timeout_ms,
         .resends = resends,
         .seed = 7,
     };
@@ -54,7 +57,7 @@ static struct client *open_client(struct fixture *fixture, bool resends)
     return client;
 }
 
-static int setup(void **state)
+static int setup_with_timeout(void **state, uint32_t timeout_ms)
 {
     struct error error;
     struct fixture *fixture = calloc(1, sizeof *fixture);
@@ -64,9 +67,20 @@ static int setup(void **state)
     fixture->recorder = recorder_open(fixture->path, &error);
     assert_non_null(fixture->recorder);
     fixture->nodes = fake_cluster_open();
+    fixture->timeout_ms = timeout_ms;
     fixture->client = open_client(fixture, false);
     *state = fixture;
     return 0;
+}
+
+static int setup(void **state)
+{
+    return setup_with_timeout(state, PATIENT_MS);
+}
+
+static int setup_short(void **state)
+{
+    return setup_with_timeout(state, SHORT_MS);
 }
 
 /* Nothing is recorded from here on. */
@@ -366,11 +380,11 @@ static void a_digest_is_one_nodes(void **state)
     struct fixture *fixture = *state;
     const char *endpoint = fake_cluster_address(fixture->nodes, 2);
     const hf_verification *verification = NULL;
-    assert_int_equal(client_read_digest(fixture->client, 3, endpoint, 0, SHORT_MS, &verification),
+    assert_int_equal(client_read_digest(fixture->client, 3, endpoint, 0, PATIENT_MS, &verification),
                      CLIENT_OK);
     assert_int_equal(fake_cluster_count_of(fixture->nodes, 2), 1);
     fake_cluster_stop(fixture->nodes, 2);
-    assert_int_equal(client_read_digest(fixture->client, 3, endpoint, 0, SHORT_MS, &verification),
+    assert_int_equal(client_read_digest(fixture->client, 3, endpoint, 0, PATIENT_MS, &verification),
                      CLIENT_FAILED);
     assert_null(verification);
     const struct operation *operations = read_back(fixture, 2);
@@ -430,23 +444,23 @@ static void a_consumer_goes_on_from_what_it_has_kept(void **state)
     assert_int_equal(operations[1].outcome, OUTCOME_FAILED);
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
+#define TEST(name)        cmocka_unit_test_setup_teardown(name, setup, teardown)
+#define TIMING_TEST(name) cmocka_unit_test_setup_teardown(name, setup_short, teardown)
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(a_verdict_is_an_answer),
-        TEST(a_doubt_is_an_info_and_the_process_is_gone),
-        TEST(what_nobody_took_is_a_fail),
-        TEST(attempts_are_told_where_they_may_have_been_executed),
-        TEST(request_ids_are_recorded),
-        TEST(reads_are_answered_or_fail),
-        TEST(a_digest_is_one_nodes),
-        TEST(a_client_that_comes_back_goes_on),
-        TEST(a_batch_is_told_part_by_part),
-        TEST(what_a_command_names_beside_its_order),
+        TEST(a_verdict_is_an_answer),       TEST(request_ids_are_recorded),
+        TEST(a_digest_is_one_nodes),        TEST(a_client_that_comes_back_goes_on),
+        TEST(a_batch_is_told_part_by_part), TEST(what_a_command_names_beside_its_order),
         TEST(what_a_command_is_about),
-        TEST(a_consumer_goes_on_from_what_it_has_kept),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    const struct CMUnitTest timing_tests[] = {
+        TIMING_TEST(a_doubt_is_an_info_and_the_process_is_gone),
+        TIMING_TEST(what_nobody_took_is_a_fail),
+        TIMING_TEST(attempts_are_told_where_they_may_have_been_executed),
+        TIMING_TEST(reads_are_answered_or_fail),
+        TIMING_TEST(a_consumer_goes_on_from_what_it_has_kept),
+    };
+    return RUN_WITH_TIMING_TESTS(tests, timing_tests, NULL, NULL);
 }

@@ -12,6 +12,7 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "lib"))
 import skips  # noqa: E402
+import test_mode  # noqa: E402
 
 try:
     import grpc
@@ -83,6 +84,9 @@ class GrpcioTest(unittest.TestCase):
     def test_deadline(self):
         error = self.failure("Hold", b"x", timeout=0.2)
         self.assertEqual(error.code(), grpc.StatusCode.DEADLINE_EXCEEDED)
+
+    @test_mode.timing
+    def test_handler_sees_the_remaining_time(self):
         left = int(self.method("Deadline")(b"", timeout=5))
         self.assertGreater(left, 3000)
         self.assertLessEqual(left, 5100)  # grpcio rounds its timeouts up
@@ -180,6 +184,7 @@ class GrpcioTest(unittest.TestCase):
                 pass
         self.assertEqual(caught.exception.code(), grpc.StatusCode.DEADLINE_EXCEEDED)
 
+    @test_mode.timing
     def test_server_that_stops_sends_readers_on(self):
         """One reads, and one has left so much lying that its last message is cut in two."""
         server = subprocess.Popen([SERVER], stdin=subprocess.PIPE, stdout=subprocess.PIPE)

@@ -22,6 +22,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include "../../../lib/test_mode.h"
 #include "base/error.h"
 #include "state/pace.h"
 #include "storage/file.h"
@@ -416,8 +417,6 @@ int main(void)
                                         remove_directory),
         cmocka_unit_test_setup_teardown(test_a_slow_compaction_is_waited_for, make_directory,
                                         remove_directory),
-        cmocka_unit_test_setup_teardown(test_a_slow_compaction_slows_commits, make_directory,
-                                        remove_directory),
         cmocka_unit_test_setup_teardown(test_compaction_gives_way, make_directory,
                                         remove_directory),
         cmocka_unit_test_setup_teardown(test_damage_that_a_compaction_finds, make_directory,
@@ -427,5 +426,9 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_signals_within_calls, make_directory,
                                         remove_directory),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    const struct CMUnitTest timing_tests[] = {
+        cmocka_unit_test_setup_teardown(test_a_slow_compaction_slows_commits, make_directory,
+                                        remove_directory),
+    };
+    return RUN_WITH_TIMING_TESTS(tests, timing_tests, NULL, NULL);
 }

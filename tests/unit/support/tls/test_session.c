@@ -12,6 +12,7 @@
 
 #include <cmocka.h>
 
+#include "test_mode.h"
 #include "tls/session.h"
 #include "tls_fixture.h"
 
@@ -421,8 +422,10 @@ int main(void)
         cmocka_unit_test(who_speaks_no_tls_is_told_apart),
         cmocka_unit_test(versions_before_1_2_are_not_spoken),
         cmocka_unit_test(a_node_is_known_by_its_certificate),
-        cmocka_unit_test(a_ticket_ends_with_the_certificate),
         cmocka_unit_test(new_keys_are_not_made_without_end),
     };
-    return cmocka_run_group_tests(tests, set_up, tear_down);
+    const struct CMUnitTest timing_tests[] = {
+        cmocka_unit_test(a_ticket_ends_with_the_certificate),
+    };
+    return RUN_WITH_TIMING_TESTS(tests, timing_tests, set_up, tear_down);
 }
