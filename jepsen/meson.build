@@ -52,5 +52,5 @@ chaos = executable('chaos',
   files('nemeses/clocks.c', 'nemeses/corruption.c', 'nemeses/disks.c', 'nemeses/flips.c', 'nemeses/ground.c', 'nemeses/links.c', 'nemeses/member_plan.c',
     'nemeses/member_changes.c', 'nemeses/nemeses.c', 'nemeses/partitions.c', 'nemeses/processes.c',
     'runner/campaign.c', 'runner/certificates.c', 'runner/compare_digests.c', 'runner/directory.c', 'runner/interrupt.c', 'runner/main.c', 'runner/programs.c',
-    'runner/provenance.c', 'runner/run.c', 'runner/stage.c', 'runner/storm.c', 'runner/run_summary.c'),
+    'runner/provenance.c', 'runner/run.c', 'runner/shortfall.c', 'runner/stage.c', 'runner/storm.c', 'runner/run_summary.c'),
   dependencies: [jepsen_plan_dep, jepsen_run_dep, jepsen_load_dep, tls_issue_dep])

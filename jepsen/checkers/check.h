@@ -75,7 +75,7 @@ struct check_options {
     uint64_t least_operations;       /* that must have been answered */
     int64_t least_answered_permille; /* of all operations */
     uint64_t least_faults;           /* that must have been there */
-    int64_t search_limit_ms;         /* of the linearizability search, altogether */
+    int64_t search_limit_ms;         /* total CPU time of the linearizability search */
     int64_t recovery_limit_ms;       /* from the end of a fault to the first answered command */
     int64_t expiry_slack_ms;         /* ledger time may run ahead of the clients' by so much */
     int64_t age_slack_ms;            /* a node's clock against the clients', for ages */
@@ -83,6 +83,8 @@ struct check_options {
     uint64_t skip;                   /* checkers that don't run: bits by their place in the table */
 };
 struct check_options check_options_default(void);
+/* Returns whether the share of answered operations is high enough for a verdict. */
+bool check_share_suffices(int64_t answered, int64_t all, const struct check_options *options);
 
 /* ---- the checkers; each in its own file ---- */
 

@@ -7,8 +7,27 @@
 #include <stdlib.h>
 
 #include "check.h"
+#include "edn.h"
 #include "faults.h"
 
+/* Counts the partitions whose stop event reports that they dropped no packet. */
+static int64_t count_ineffective(const struct history *history)
+{
+    int64_t count = 0;
+    struct edn edn = {0};
+    struct error unused;
+    for (uint32_t i = 0; i < history->faults.count; i++) {
+        uint32_t value = history->faults.items[i].value;
+        if (value != NAME_NONE && edn_parse(&edn, names_text(&history->texts, value), &unused)) {
+            uint32_t packets = edn_get(&edn, 0, "packets");
+            count += packets != EDN_NONE && edn_at(&edn, packets)->number == 0;
+        }
+    }
+    edn_free(&edn);
+    return count;
+}
+
+/* Counts the faults that had an effect. */
 static int64_t count_faults(const struct history *history)
 {
     uint32_t count;
@@ -18,7 +37,13 @@ static int64_t count_faults(const struct history *history)
         faults += !windows[i].moment;
     }
     free(windows);
-    return faults;
+    int64_t ineffective = count_ineffective(history);
+    return faults > ineffective ? faults - ineffective : 0;
+}
+
+bool check_share_suffices(int64_t answered, int64_t all, const struct check_options *options)
+{
+    return answered * 1000 >= all * options->least_answered_permille;
 }
 
 void check_enough(struct check *check, const struct history *history,
@@ -37,7 +62,7 @@ void check_enough(struct check *check, const struct history *history,
         check_unknown(check, CHECK_NAMES_NONE,
                       "%" PRId64 " operations were answered, of %" PRIu64 " that a run needs",
                       answered, options->least_operations);
-    } else if (answered * 1000 < all * options->least_answered_permille) {
+    } else if (!check_share_suffices(answered, all, options)) {
         check_unknown(check, CHECK_NAMES_NONE,
                       "%" PRId64 " of %" PRId64 " operations were answered, less than %" PRId64
                       " in a thousand",

@@ -9,13 +9,24 @@
 #include <stdint.h>
 #include <time.h>
 
-static inline int64_t clock_now_ns(void)
+static inline int64_t clock_read_ns(clockid_t clock)
 {
     struct timespec now;
-    int status = clock_gettime(CLOCK_MONOTONIC, &now);
+    int status = clock_gettime(clock, &now);
     assert(status == 0);
     (void)status;
     return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
+}
+
+static inline int64_t clock_now_ns(void)
+{
+    return clock_read_ns(CLOCK_MONOTONIC);
+}
+
+/* The calling thread's CPU time, for limits on work that must not depend on the machine's load. */
+static inline int64_t clock_cpu_ns(void)
+{
+    return clock_read_ns(CLOCK_THREAD_CPUTIME_ID);
 }
 
 static inline int64_t clock_now_ms(void)

@@ -1,7 +1,7 @@
 /*
  * run.c - one run. Happy path: directory, sandbox, test.edn, recorder, stage, healthy, begin,
- * load and storm, healed and healthy, end, digests, all nodes down, their disks kept, analysis,
- * summary.
+ * load and storm, healed and healthy, further rounds if the history is too small, end, digests, all
+ * nodes down, their disks kept, analysis, summary.
  *
  * Fails: what the testbed can't do (no root, no device, a node that can't be started): RUN_FAILED,
  * with words, but what was recorded is analysed all the same, and an invalid history counts for
@@ -26,6 +26,7 @@
 #include "run_directory.h"
 #include "run_summary.h"
 #include "sandbox.h"
+#include "shortfall.h"
 #include "stage.h"
 #include "storm.h"
 
@@ -34,6 +35,7 @@
 #define DIGEST_PROCESSES  1000000000u /* far from those of the load's clients */
 #define DIGEST_TRIES      5
 #define LOOK_MS           20
+#define ROUND_MS          10000 /* of an extension: long enough for any schedule to have a storm */
 
 struct run {
     const struct run_options *options;
@@ -42,11 +44,11 @@ struct run {
     struct programs programs;
     struct recorder *recorder;
     struct stage stage;
-    struct schedule schedule;
     struct storm storm;
     atomic_uint processes;
     struct check_options check;
     struct buffer name;
+    char history_path[PATH_MAX + 16];
     struct error error; /* the first one */
     bool failed;
 };
@@ -134,10 +136,8 @@ static bool prepare(struct run *run, struct error *error)
 
 static bool open_recorder(struct run *run, struct error *error)
 {
-    struct buffer path = {0};
-    buffer_printf(&path, "%s/history.edn%c", run->result->directory, '\0');
-    run->recorder = recorder_open((const char *)path.data, error);
-    buffer_free(&path);
+    snprintf(run->history_path, sizeof run->history_path, "%s/history.edn", run->result->directory);
+    run->recorder = recorder_open(run->history_path, error);
     return run->recorder != NULL;
 }
 
@@ -218,6 +218,47 @@ static enum storm_end heal(struct run *run, struct error *error)
     return end;
 }
 
+/* Injects the faults of one schedule, and waits until the cluster has recovered. */
+static enum storm_end run_round(struct run *run, const struct schedule_choice *choice,
+                                uint64_t seed, int64_t time_ms, struct error *error)
+{
+    struct schedule schedule;
+    schedule_make(&schedule, choice, seed, time_ms);
+    enum storm_end end = storm_run(&run->storm, &schedule, time_ms, error);
+    schedule_free(&schedule);
+    run->result->interrupted = interrupt_came();
+    return end == STORM_OVER || end == STORM_INTERRUPTED ? heal(run, error) : end;
+}
+
+/* Adds rounds until the history is large enough for a verdict, or the limit has passed. A round
+ * only adds to the history, so it cannot hide a violation. */
+static enum storm_end extend(struct run *run, struct error *error)
+{
+    int64_t until_ms = clock_now_ms() + run->chaos.extend_ms;
+    struct random seeds = random_sequence(run->options->seed, UINT32_MAX);
+    enum storm_end end = STORM_OVER;
+    while (end == STORM_OVER && !run->result->interrupted && clock_now_ms() < until_ms) {
+        struct shortfall shortfall;
+        (void)recorder_flush(run->recorder);
+        if (recorder_failed(run->recorder, error) ||
+            !shortfall_find(&shortfall, run->history_path, &run->check, error)) {
+            return STORM_BROKEN;
+        }
+        if (!shortfall.found) {
+            break;
+        }
+        printf("extending by %d s%s: %s\n", ROUND_MS / 1000,
+               shortfall.needs_quiet ? " without faults" : "", shortfall.reason.text);
+        fflush(stdout);
+        const struct schedule_choice choice = {
+            .among = run->chaos.nemeses,
+            .count = shortfall.needs_quiet ? 0 : run->chaos.nemesis_count,
+        };
+        end = run_round(run, &choice, random_next(&seeds), ROUND_MS, error);
+    }
+    return end;
+}
+
 /* Healed and healthy: read everything. */
 static bool finish(struct run *run, struct error *error)
 {
@@ -235,10 +276,11 @@ static bool work(struct run *run, struct error *error)
         !load_begin(run->stage.load, error) || !load_start(run->stage.load, error)) {
         return false;
     }
-    enum storm_end end = storm_run(&run->storm, &run->schedule, run->chaos.time_ms, error);
-    run->result->interrupted = interrupt_came();
-    if (end == STORM_OVER || end == STORM_INTERRUPTED) {
-        end = heal(run, error);
+    const struct schedule_choice choice = {run->chaos.nemeses, run->chaos.nemesis_count,
+                                           run->chaos.first, run->chaos.first_count};
+    enum storm_end end = run_round(run, &choice, run->options->seed, run->chaos.time_ms, error);
+    if (end == STORM_OVER) {
+        end = extend(run, error);
     }
     if (!load_stop(run->stage.load, &stop_error) && end != STORM_BROKEN) {
         *error = stop_error;
@@ -261,14 +303,7 @@ static void announce(const struct run *run)
 static void make_history(struct run *run)
 {
     struct error error;
-    bool fine = open_recorder(run, &error) && open_stage(run, &error);
-    if (fine) {
-        const struct schedule_choice choice = {run->chaos.nemeses, run->chaos.nemesis_count,
-                                               run->chaos.first, run->chaos.first_count};
-        schedule_make(&run->schedule, &choice, run->options->seed, run->chaos.time_ms);
-        fine = work(run, &error);
-    }
-    if (!fine) {
+    if (!open_recorder(run, &error) || !open_stage(run, &error) || !work(run, &error)) {
         fail(run, &error);
     }
     if (run->stage.nodes != NULL && !stage_end_nodes(&run->stage, &error)) {
@@ -324,11 +359,8 @@ static enum run_status analyse(struct run *run)
 {
     struct error error;
     struct analysis analysis;
-    struct buffer path = {0};
     enum run_status status = RUN_FAILED;
-    buffer_printf(&path, "%s/history.edn%c", run->result->directory, '\0');
-    struct history *history = history_load((const char *)path.data, &error);
-    buffer_free(&path);
+    struct history *history = history_load(run->history_path, &error);
     if (history == NULL) {
         fail(run, &error);
         return status;
@@ -368,7 +400,6 @@ static enum run_status run_inside(struct run *run)
             fail(run, &error);
         }
     }
-    schedule_free(&run->schedule);
     return status;
 }
 

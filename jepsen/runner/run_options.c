@@ -36,6 +36,8 @@ enum option_kind {
 #define TIME_LEAST_MS   15000
 #define TIME_BESIDES_MS 15000
 
+#define DEFAULT_EXTEND_MS 600000
+
 static const struct option {
     const char *name;
     const char *value; /* NULL: a flag */
@@ -52,8 +54,11 @@ static const struct option {
     {"first", "N,...", KIND_FIRST, 0, 0, 0,
      "of these nemeses, those whose turn comes before that of others: what earlier runs had not"},
     {"time", "T", KIND_TIME, offsetof(struct chaos_options, time_ms), 5000, 24 * HOUR_MS,
-     "how long clients and nemeses are at it, as 90s, 2m, 1h (default 2m; in a soak less, if need "
+     "minimum duration of load and faults, as 90s, 2m, 1h (default 2m; in a soak less, if need "
      "be, so that each workload has its turn)"},
+    {"extend", "T", KIND_TIME, offsetof(struct chaos_options, extend_ms), 0, 24 * HOUR_MS,
+     "continue for up to this long after --time, until the run has enough operations and faults "
+     "(default 10m; 0: never)"},
     {"seed", "S", KIND_SEED, offsetof(struct chaos_options, seed), 0, 0,
      "what workloads and faults are drawn from (default: a fresh one, printed)"},
     {"nodes", "K", KIND_COUNT, offsetof(struct chaos_options, node_count), 1, CHAOS_NODES_MOST,
@@ -326,6 +331,7 @@ bool chaos_options_parse(struct chaos_options *options, int argc, char **argv,
         .client_count = 20,
         .rate = 800,
         .time_ms = TIME_MS,
+        .extend_ms = DEFAULT_EXTEND_MS,
         .store = "store",
     };
     for (int at = 1; at < argc; at++) {
@@ -434,6 +440,10 @@ void chaos_options_write(struct buffer *out, const struct chaos_options *options
     }
     buffer_printf(out, " --seed %" PRIu64 " --time ", seed);
     write_duration(out, options->time_ms);
+    if (options->extend_ms != DEFAULT_EXTEND_MS) {
+        buffer_printf(out, " --extend ");
+        write_duration(out, options->extend_ms);
+    }
     buffer_printf(out, " --nodes %u --clients %u --rate %u", options->node_count,
                   options->client_count, options->rate);
     buffer_printf(out, "%s", options->has_tls ? " --tls" : "");

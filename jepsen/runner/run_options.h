@@ -32,7 +32,8 @@ struct chaos_options {
     uint32_t client_count;
     uint32_t rate; /* operations a second, of all clients together */
     int64_t time_ms;
-    int64_t soak_ms; /* 0: each workload once */
+    int64_t extend_ms; /* limit of the extension beyond time_ms; 0: no extension */
+    int64_t soak_ms;   /* 0: each workload once */
     uint64_t seed;
     bool seed_given;
     bool has_tls;            /* of nodes and clients */

@@ -2,8 +2,8 @@
  * storm.c - happy path: wait until the next act of the schedule is due, do it; while faults are on
  * and have turns to make, make them; when the time is up, stop what is on.
  *
- * Who waits for a healthy cluster longer than planned does the rest so much later; the time of the
- * run stays what it is, and what no longer fits in is left out.
+ * A slow act delays all later ones. Storms that would then begin after the end are left out, but a
+ * fault that has begun keeps its planned length, so that a busy machine does not make it harmless.
  */
 #include "storm.h"
 
@@ -257,7 +257,7 @@ enum storm_end storm_run(struct storm *storm, const struct schedule *schedule, i
     for (uint32_t i = 0; end == STORM_OVER && i < schedule->count; i++) {
         const struct act *act = &schedule->acts[i];
         int64_t due_ms = act->at_ms + late_ms;
-        if (due_ms > time_ms) {
+        if (due_ms > time_ms && storm->on_count == 0) {
             break;
         }
         end = wait_until(storm, began_ms + due_ms, error);

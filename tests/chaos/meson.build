@@ -1,5 +1,6 @@
-# Real clusters under faults: mixed runs with fresh seeds that they print, bugs planted into real nodes, and what the runner itself
-# promises. They need root and namespaces, and say so where they have none. `./dev chaos` runs them for longer. Like those of integration they
+# Real clusters under faults: one partition run with a fixed seed for the gate; in the suite `full`,
+# mixed runs with fresh seeds that they print, bugs planted into real nodes, and what the runner itself promises.
+# They need root and namespaces, and say so where they have none. `./dev chaos` runs them for longer. Like those of integration they
 # mostly wait, and run beside them; first, for they are the longest.
 chaos_environment = environment({
   'CHAOS': chaos.full_path(),
@@ -10,17 +11,19 @@ chaos_environment = environment({
   'ASAN_OPTIONS': asan_options + ':detect_stack_use_after_return=1',
   'UBSAN_OPTIONS': 'halt_on_error=1:print_stacktrace=1',
 })
+# A timeout allows for the ten minutes by which the runner may extend a run.
 foreach name, each : {
-    'mixed': {'command': [files('test_mixed.py'), '30s'], 'timeout': 360, 'suites': []},
-    'mixed_long': {'command': [files('test_mixed.py'), '2m'], 'timeout': 360, 'suites': ['full']},
-    'corruption': {'command': files('test_corruption.py'), 'timeout': 360, 'suites': []},
-    'runner': {'command': files('test_runner.py'), 'timeout': 300, 'suites': []},
-    'planted': {'command': files('test_planted.py'), 'timeout': 600, 'suites': ['full']},
+    'partition': {'command': files('test_partition.py'), 'timeout': 900, 'suites': []},
+    'mixed': {'command': [files('test_mixed.py'), '30s'], 'timeout': 960, 'suites': ['full']},
+    'mixed_long': {'command': [files('test_mixed.py'), '2m'], 'timeout': 960, 'suites': ['full']},
+    'corruption': {'command': files('test_corruption.py'), 'timeout': 960, 'suites': ['full']},
+    'runner': {'command': files('test_runner.py'), 'timeout': 900, 'suites': ['full']},
+    'planted': {'command': files('test_planted.py'), 'timeout': 900, 'suites': ['full']},
   }
   if 'chaos_' + name in not_sanitized
     continue
   endif
-  # These runs are inconclusive if too few of their operations are answered, so other tests must not take their processors.
+  # These runs need most of the machine to reach their rate. Beside other tests they would be extended many times.
   alone = name.startswith('mixed') or name == 'corruption'
   test('chaos_' + name, python, args: each['command'], suite: ['chaos', 'integration'] + each['suites'], env: chaos_environment,
     depends: [chaos, recheck, holdfastd, name in ['runner', 'planted'] ? holdfastd_planted : [], disk_faults], timeout: each['timeout'],

@@ -70,6 +70,28 @@ class Runner(unittest.TestCase):
         self.assertEqual(again.returncode, 0, again.stdout + again.stderr)
         self.assertEqual((where / "results.edn").read_bytes(), before)
 
+    def test_a_run_with_too_few_operations_is_extended(self):
+        words = ("--nodes", "3", "--clients", "2", "--rate", "2", "--time", "5s", "--nemesis", "none", "--seed", "7")
+        status, output = chaos.run(chaos.fresh_store("few-operations"), *words, timeout=120)
+        self.assertEqual(status, 0, output)
+        self.assertRegex(output, r"extending by 10 s: \d+ operations were answered, of 102")
+
+    def test_a_run_without_a_fault_is_extended_unless_that_is_forbidden(self):
+        words = ("--nodes", "3", "--rate", "100", "--time", "5s", "--nemesis", "partition-one", "--seed", "7")  # too short for a fault
+        status, output = chaos.run(chaos.fresh_store("no-fault"), *words, timeout=120)
+        self.assertEqual(status, 0, output)
+        self.assertIn("extending by 10 s", output)
+        status, output = chaos.run(chaos.fresh_store("not-extended"), *words, "--extend", "0", timeout=120)
+        self.assertEqual(status, 3, output)
+        self.assertIn("0 faults, of 1", output)
+        self.assertIn(" --extend 0s ", output)
+
+    def test_the_extension_has_a_limit(self):
+        words = ("--nodes", "3", "--clients", "1", "--rate", "1", "--time", "5s", "--nemesis", "none", "--extend", "5s")
+        status, output = chaos.run(chaos.fresh_store("limited"), *words, timeout=120)
+        self.assertEqual(output.count("extending by"), 1, output)
+        self.assertIn(status, (0, 3), output)  # the final reads may make up for the missing operations
+
     def test_an_interrupt_ends_it_early(self):
         store = chaos.fresh_store("interrupted")
         process = chaos.start(store, *QUICK, "--time", "10m", "--nemesis", "pause-one")

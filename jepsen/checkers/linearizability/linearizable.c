@@ -325,7 +325,7 @@ static void search_all(struct check *check, const struct partition *partition)
 {
     uint32_t parts = history_stock_count(partition->history) + partition->history->texts.count;
     struct sized *sized = memory_alloc((parts + 1u) * sizeof *sized);
-    int64_t deadline_ns = clock_now_ns() + partition->options->search_limit_ms * INT64_C(1000000);
+    int64_t deadline_ns = clock_cpu_ns() + partition->options->search_limit_ms * INT64_C(1000000);
     uint32_t count = 0;
     uint64_t configurations = 0;
     int64_t operations = 0;

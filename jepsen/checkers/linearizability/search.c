@@ -108,7 +108,7 @@ static enum search_outcome walk(struct search *search, int64_t deadline_ns)
                 chain = frame->chains[frame->chain_next];
             }
             frame->chain_next++;
-            if ((++*looked & 255) == 0 && clock_now_ns() > deadline_ns) {
+            if ((++*looked & 255) == 0 && clock_cpu_ns() > deadline_ns) {
                 return SEARCH_GAVE_UP;
             }
             if (advance(search, frame, &chain)) {
@@ -302,7 +302,7 @@ static enum search_outcome run_once(const struct history *history, const struct 
     make_list(search);
     list_optional(search);
     enum search_outcome outcome = walk(search, deadline_ns);
-    *again = outcome == SEARCH_GAVE_UP && !search->hopeless && clock_now_ns() < deadline_ns;
+    *again = outcome == SEARCH_GAVE_UP && !search->hopeless && clock_cpu_ns() < deadline_ns;
     free_search(search);
     return outcome;
 }

@@ -364,6 +364,13 @@ static void test_enough(void **state)
                 FAULT("start-kill", 1) FAULT("stop-kill", 2) ANSWERED(3, 4));
     expect_with(check_enough, &options, CHECK_UNKNOWN, "0 faults, of 1",
                 FAULT("not-healthy", 1) ANSWERED(3, 4));
+#define HEALED(packets)                                                                            \
+    "{:type :info, :f :stop-partition, :value {:mended 4 :packets " #packets                       \
+    "}, :process :nemesis, :time 2000000000}\n"
+    expect_with(check_enough, &options, CHECK_VALID, NULL,
+                FAULT("start-partition", 1) HEALED(7) ANSWERED(3, 4));
+    expect_with(check_enough, &options, CHECK_UNKNOWN, "0 faults, of 1",
+                FAULT("start-partition", 1) HEALED(0) ANSWERED(3, 4));
 }
 
 /* ---- logs ---- */

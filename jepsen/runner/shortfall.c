@@ -1,0 +1,35 @@
+/*
+ * shortfall.c - see shortfall.h.
+ */
+#include "shortfall.h"
+
+bool shortfall_find(struct shortfall *shortfall, const char *path,
+                    const struct check_options *options, struct error *error)
+{
+    struct history *history = history_load(path, error);
+    if (history == NULL) {
+        return false;
+    }
+    history->torn = false; /* a client may be writing the last line right now */
+
+    struct check enough;
+    struct check recovery;
+    check_begin(&enough, "enough", history);
+    check_enough(&enough, history, options);
+    check_begin(&recovery, "recovery", history);
+    check_recovery(&recovery, history, options);
+
+    const struct check *worst = recovery.verdict > enough.verdict ? &recovery : &enough;
+    int64_t answered = check_fact(&enough, "ok") + check_fact(&enough, "refused");
+    *shortfall = (struct shortfall){
+        .found = worst->verdict == CHECK_UNKNOWN,
+        .needs_quiet = !check_share_suffices(answered, check_fact(&enough, "operations"), options),
+    };
+    if (shortfall->found) {
+        error_set(&shortfall->reason, "%s", worst->reasons[0].text);
+    }
+    check_free(&enough);
+    check_free(&recovery);
+    history_free(history);
+    return true;
+}
