@@ -4,14 +4,15 @@ A test that bounds a time - without a write after a failover, say - would fail a
 meanwhile: `allowance` is as much as several steps in a row, each of them held up for as long as the longest stall that was seen.
 """
 
+import collections
 import os
 import threading
 import time
 
 from command import UNKNOWN, UNREACHED
 from harness import wait_until
+from stall_rule import Interval, explains_unknown
 
-LAST_ATTEMPT = 0.05  # seconds before the deadline: RETRY_LAST_ATTEMPT_MS
 PAUSE = 0.005
 STEPS = 6  # that an election and the first write after it need at least: messages there and back, syncs
 
@@ -22,6 +23,7 @@ class Stalls:
     def __init__(self, directory):
         self._path = directory / "stalls"
         self._longest = 0.0
+        self._recent = collections.deque(maxlen=100_000)
         self._stop = threading.Event()
         self._thread = threading.Thread(target=self._run, daemon=True)
         self._thread.start()
@@ -33,7 +35,9 @@ class Stalls:
                 time.sleep(PAUSE)
                 os.pwrite(file.fileno(), bytes(4096), 0)
                 os.fdatasync(file.fileno())
-                self._longest = max(self._longest, time.monotonic() - begun - PAUSE)
+                stall = Interval(begun + PAUSE, time.monotonic())
+                self._longest = max(self._longest, stall.end - stall.start)
+                self._recent.append(stall)
 
     def begin(self):
         """From here on."""
@@ -43,15 +47,22 @@ class Stalls:
     def allowance(self):
         return STEPS * self._longest
 
-    def assert_not_executed(self, run):
-        """Checks a `holdfast` command that was refused until its timeout.
+    def assert_not_executed(self, command, timeout):
+        """Calls `command`, which runs a `holdfast` command that is refused until its --timeout of `timeout` seconds. Returns its result.
 
-        Its outcome may be unknown only if a stall can have made the refusal of its last attempt miss the deadline.
+        The outcome may be unknown only if the measured stalls explain it (stall_rule.py).
         """
+        begun = time.monotonic()
+        run = command()
+        ran = Interval(begun, time.monotonic())
         if run.returncode == UNKNOWN:
-            wait_until(lambda: self.allowance > LAST_ATTEMPT, f"no stall explains: {run.stderr}", 0.2)
+            wait_until(lambda: self._recent and self._recent[-1].end >= ran.end, "the stall in progress does not end")
+            stalls = [stall for stall in self._recent.copy() if stall.overlap(ran) > 0]
+            longer = [(round(start - begun, 3), round(end - begun, 3)) for start, end in stalls if end - start > PAUSE]
+            assert explains_unknown(stalls, ran, timeout), f"no stall explains: {run.stderr}(ran for {ran.end - begun:.3f} s; stalls: {longer})"
         else:
             assert run.returncode == UNREACHED, run
+        return run
 
     def stop(self):
         self._stop.set()

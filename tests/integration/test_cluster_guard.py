@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """What nodes and the command line do to keep a client in its cluster. tests/clients has the libraries."""
 
+import functools
 import json
 import subprocess
 
@@ -85,9 +86,9 @@ class Guard(harness.TestCase):
         stalls = Stalls(WORK.new("stalls"))
         self.addCleanup(stalls.stop)
         for options, environment in ((("--leader-hints", "off"), {}), ((), {"HOLDFAST_LEADER_HINTS": "off"})):
-            stalls.begin()
             command = (*transfer, "--timeout", "1s", *options)
-            stalls.assert_not_executed(holdfast(self.follower, *command, statuses=(UNREACHED, UNKNOWN), **environment))
+            call = functools.partial(holdfast, self.follower, *command, statuses=(UNREACHED, UNKNOWN), **environment)
+            stalls.assert_not_executed(call, timeout=1)
         refused = holdfast(self.follower, *transfer, statuses=(USAGE,), HOLDFAST_LEADER_HINTS="no")
         self.assertIn("HOLDFAST_LEADER_HINTS must be on or off", refused.stderr)
 

@@ -243,8 +243,9 @@ class Reserve(Faulty):
         # An operator's command is one, too.
         stalls = Stalls(WORK.new("stalls"))
         self.addCleanup(stalls.stop)
-        upgrade = harness.holdfast("cluster", "upgrade", "--timeout", "500ms", endpoints=leader.client_address)
-        stalls.assert_not_executed(upgrade)
+        upgrade = stalls.assert_not_executed(
+            lambda: harness.holdfast("cluster", "upgrade", "--timeout", "500ms", endpoints=leader.client_address), timeout=0.5
+        )
         self.assertIn(f"node {leader.id} has 300 MiB of free disk space", upgrade.stderr)
         # The operator is told of each node, once.
         run = harness.holdfast("cluster", "status", endpoints=leader.client_address)
