@@ -12,10 +12,11 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+import changed
 import checks
 import installs
+from changed import EXEMPT
 
-EXEMPT = Path("tools/lint/exempt.txt")
 LANGUAGES = {
     ".bash": "shell",
     ".c": "c",
@@ -100,6 +101,18 @@ def repository_files() -> list[str]:
     return [path for path in listed.stdout.split("\0") if Path(path).is_file() and not Path(path).is_symlink()]
 
 
+def changed_files(commit: str) -> list[str]:
+    paths = repository_files()
+    try:
+        changes = changed.changed_since(commit)
+    except changed.CheckAll as reason:
+        print(f"Checking all files, because {reason}.", flush=True)
+        return paths
+    print(f"Checking the files that have changed since commit {commit[:7]}, and their includers.", flush=True)
+    affected = changed.with_includers(changes, {path: language_of(Path(path)) for path in paths})
+    return [path for path in paths if path in affected]
+
+
 def run_check(check: Callable[..., bool], paths: Sequence[str], *options: bool) -> bool:
     if not paths:
         return True
@@ -117,17 +130,28 @@ def run_check(check: Callable[..., bool], paths: Sequence[str], *options: bool) 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="./dev lint", description=__doc__)
     parser.add_argument("--format", action="store_true", help="rewrite the files with the formatters; check nothing")
-    parser.add_argument("files", nargs="*", type=Path, help="paths relative to the root (default: all files)")
+    selection = parser.add_mutually_exclusive_group()
+    selection.add_argument(
+        "--changed",
+        nargs="?",
+        const="",
+        metavar="COMMIT",
+        help=f"check the files that differ from COMMIT, and their includers (default: the commit in {changed.BASELINE})",
+    )
+    selection.add_argument("files", nargs="*", default=[], type=Path, help="paths relative to the root (default: all)")
     arguments = parser.parse_args()
 
-    exempt = {line for line in EXEMPT.read_text().splitlines() if line and not line.startswith("#")}
+    exempt = set(changed.entries(EXEMPT.read_text()))
     gone = sorted(path for path in exempt if not Path(path).exists())
     for path in gone:
         print(f"{EXEMPT} lists {path}, which does not exist. Remove the line, or update it if the file was moved.")
     for given in arguments.files:
         if not given.is_file():
             parser.error(f"{given} is not a file")
-    paths = [str(given.resolve().relative_to(Path.cwd())) for given in arguments.files] or repository_files()
+    if arguments.changed is not None:
+        paths = changed_files(arguments.changed or changed.baseline())
+    else:
+        paths = [str(given.resolve().relative_to(Path.cwd())) for given in arguments.files] or repository_files()
     files = [File(path, language_of(Path(path)), path in exempt) for path in paths]
 
     def select(language: str, selector: Selector) -> list[str]:
