@@ -1,5 +1,5 @@
 # Each test's timeout is several times what it takes on an idle machine with two cores. It ends what hangs, and nothing else: a machine may be ten times
-# slower or busier, and sanitizers take five times as long. run-all bounds the whole.
+# slower or busier, and sanitizers take five times as long. ./dev test bounds the whole.
 #
 # AddressSanitizer notes for each block of memory who asked for it: thirty callers, unless it is told otherwise. Eight tell as much, and a program that
 # allocates all the time takes four fifths of the processor time.
@@ -73,10 +73,6 @@ if not sanitized
   subdir('packages')
   subdir('tools')
 
-  test('at-leisure', python,
-    args: [files('test_at_leisure.py'), files('at-leisure')],
-    suite: 'scripts',
-    timeout: 60)
   test('dev-configure', python,
     args: [files('test_dev_configure.py'), files('../dev')],
     suite: 'scripts',

@@ -5,17 +5,15 @@ if has_fuzzer and not sanitized
   base_parsers = files('../../support/base/address.c', '../../support/base/amount.c', '../../support/base/bytes.c', '../../support/base/error.c', '../../support/base/hash.c',
     '../../support/base/json_text.c', '../../support/base/text_reader.c')
 
-  # For each fuzzer: the suite of what it tests; its sources, beside NAME_fuzz.c, and those that are generated; the libraries that it needs; what
+  # For each fuzzer: its sources, beside NAME_fuzz.c, and those that are generated; the libraries that it needs; what
   # its seeds are made with.
   server = {
-    'suite': 'rpc',
     'sources': files('server_talk.c') + rpc_server_sources + rpc_sources + rpc_json_sources + tls_sources + base_sources,
     'generated': proto_sources,
     'libraries': [llhttp_fuzzed, '-lnghttp2', '-luv', '-lprotobuf-c', '-lssl', '-lcrypto', '-lisal', '-lm'],
     'seeds': base_dep,
   }
   table = {
-    'suite': 'cluster',
     'sources': files('../../cluster/files/cell.c', '../../cluster/files/csv.c', '../../cluster/files/input_file.c', '../../cluster/output/json.c', '../../cluster/files/json_lines.c',
       '../../cluster/files/sheet.c', '../../cluster/files/table_columns.c', '../../cluster/files/table_file.c', '../../cluster/files/table_header.c', '../../cluster/files/xlsx.c',
       '../../cluster/files/xlsx_cells.c', '../../cluster/files/xlsx_part.c') + base_parsers,
@@ -25,7 +23,6 @@ if has_fuzzer and not sanitized
   }
   fuzzers = {
     'message_json': {
-      'suite': 'rpc',
       'sources': message_types_source + rpc_json_sources + base_parsers,
       'generated': proto_sources + [everything_proto[0]],
       'libraries': ['-lprotobuf-c', '-ljansson', '-lisal', '-lm'],
@@ -34,7 +31,6 @@ if has_fuzzer and not sanitized
     'http1': server,
     'http2': server,
     'reply': {
-      'suite': 'rpc',
       'sources': files('../../rpc/deadline_queue.c', '../../rpc/protocols/grpc_framing.c', '../../rpc/http/header_list.c', '../../rpc/http/http2_client_session.c',
         '../../rpc/http/http2_common.c', '../../rpc/loop_turn.c', '../../rpc/client/request_outcome.c', '../../rpc/client/request_stream.c', '../../rpc/status.c') + base_parsers,
       'generated': [],
@@ -42,7 +38,6 @@ if has_fuzzer and not sanitized
       'seeds': base_dep,
     },
     'grpc': {
-      'suite': 'rpc',
       'sources': files('../../rpc/protocols/grpc_framing.c', '../../support/base/bytes.c'),
       'generated': [],
       'libraries': [],
@@ -51,7 +46,6 @@ if has_fuzzer and not sanitized
     'table': table,
     'xlsx': table,
     'value': {
-      'suite': 'cluster',
       'sources': files('../../cluster/files/cell.c', '../../cluster/files/cell_time.c', '../../cluster/output/json.c', '../../cluster/cli/moment.c', '../../cluster/cli/spelling.c',
         '../../support/base/first_bytes.c') + base_parsers,
       'generated': [],
@@ -59,7 +53,6 @@ if has_fuzzer and not sanitized
       'seeds': base_dep,
     },
     'config': {
-      'suite': 'node',
       'sources': files('memory_file.c', '../../support/daemon/config_file.c', '../../support/daemon/host_names.c', '../../support/daemon/log.c', '../../support/daemon/log_file.c', '../../support/daemon/option_list.c',
         '../../support/daemon/log_options.c', '../../support/daemon/option_sources.c', '../../support/daemon/option_value.c', '../../support/daemon/trace_options.c', '../../node/config/access_options.c', '../../node/config/data_path.c', '../../node/config/memory_plan.c', '../../support/base/machine_memory.c', '../../node/config/option_members.c', '../../node/config/option_table.c', '../../node/config/options.c', '../../node/config/recovery_options.c') + tls_sources + base_parsers,
       'generated': [],
@@ -67,14 +60,12 @@ if has_fuzzer and not sanitized
       'seeds': base_dep,
     },
     'jwt': {
-      'suite': 'node',
       'sources': files('../../rpc/json/base64.c', '../../support/tls/secret.c') + jwt_sources + base_parsers,
       'generated': [],
       'libraries': ['-ljansson', '-lcrypto', '-lisal', '-lm'],
       'seeds': base_dep,
     },
     'event': {
-      'suite': 'gateway',
       'sources': files('memory_file.c', '../../support/daemon/config_file.c', '../../support/daemon/option_value.c',
         '../../gateway/event_time.c', '../../rpc/json/well_known.c', '../../gateway/queue/event_reader.c', '../../gateway/queue/event_rows.c') + base_parsers,
       'generated': [],
@@ -82,7 +73,6 @@ if has_fuzzer and not sanitized
       'seeds': base_dep,
     },
     'rocketmq': {
-      'suite': 'gateway',
       'sources': files('../../gateway/queue/broker_url.c', '../../gateway/queue/rocketmq/rocketmq.c', '../../gateway/queue/rocketmq/rocketmq_group.c',
         '../../gateway/queue/rocketmq/rocketmq_link.c', '../../gateway/queue/rocketmq/rocketmq_message.c', '../../gateway/queue/rocketmq/rocketmq_publish.c',
         '../../gateway/queue/rocketmq/rocketmq_route.c', '../../gateway/queue/rocketmq/rocketmq_topics.c') + base_parsers,
@@ -92,7 +82,6 @@ if has_fuzzer and not sanitized
       'seeds': zlib,
     },
     'request': {
-      'suite': 'node',
       'sources': files('../../node/requests/admission.c', '../../node/requests/command_reader.c', '../../node/requests/decode_arena.c', '../../node/telemetry/hot_skus.c', '../../node/requests/message_check.c', '../../node/query/page_token.c', '../../node/requests/proto_time.c',
         '../../node/query/query.c', '../../node/query/query_checks.c', '../../node/query/query_gets.c', '../../node/query/query_history.c', '../../node/query/query_items.c', '../../node/query/query_lists.c',
         '../../node/query/query_report.c', '../../node/query/query_settings.c', '../../node/query/query_sums.c', '../../node/query/query_users.c', '../../node/requests/reply.c', '../../node/requests/reply_users.c', '../../node/watch/watch_position.c', '../lib/memory_store.c') + ledger_sources + base_parsers,
@@ -101,14 +90,12 @@ if has_fuzzer and not sanitized
       'seeds': [declare_dependency(include_directories: '../../node', sources: node_method_list), rpc_json_dep, ledger_dep, proto_dep],
     },
     'stored': {
-      'suite': 'storage',
       'sources': files('../../storage/snapshot/backup.c', '../../storage/snapshot/checkpoint.c', '../../storage/log/log_batch.c', '../../storage/directory/manifest.c') + base_parsers,
       'generated': [],
       'libraries': ['-lisal'],
       'seeds': declare_dependency(dependencies: storage_dep, include_directories: '../../storage'),
     },
     'archive': {
-      'suite': 'archive',
       'sources': files('../../archive/base.c', '../../archive/catalog.c', '../../archive/choose.c', '../../archive/log.c', '../../archive/names.c',
         '../../archive/s3_xml.c') + base_parsers,
       'generated': [],
@@ -116,7 +103,6 @@ if has_fuzzer and not sanitized
       'seeds': declare_dependency(dependencies: archive_dep, include_directories: '../../archive'),
     },
     'frame': {
-      'suite': 'raft',
       'sources': raft_codec_sources + files('../../raft/configuration.c', '../../raft/entry.c', '../../raft/message.c') + base_parsers,
       'generated': [peer_proto[0]],
       'libraries': [raft_fuzzed, '-lprotobuf-c', '-lisal'],
@@ -165,10 +151,11 @@ if has_fuzzer and not sanitized
       output: name + '_fuzz',
       command: [fuzzed, '-o', '@OUTPUT@', '@INPUT@', parts['libraries']])
     seeds = executable(name + '_seeds', name + '_seeds.c', 'seeds.c', dependencies: [parts['seeds'], base_dep])
-    test('fuzz-' + name.replace('_', '-'), find_program('run-fuzzer'), args: [fuzzer, seeds], suite: parts['suite'], timeout: 60)
+    test('fuzz-' + name.replace('_', '-'), find_program('run-fuzzer'), args: [fuzzer, seeds], suite: ['fuzz', 'full'], timeout: 60)
   endforeach
 elif not sanitized
-  test('fuzz', skip, args: ['all fuzzers', 'clang with libFuzzer is not installed: apt-get install clang libclang-rt-dev'])
+  test('fuzz', skip, args: ['all fuzzers', 'clang with libFuzzer is not installed: apt-get install clang libclang-rt-dev'],
+    suite: ['fuzz', 'full'])
 endif
 
 # clang-tidy takes its flags from the compilation database, which has no entries for custom targets.

@@ -18,6 +18,8 @@ list_calls = executable('list-calls', 'list_calls.c', dependencies: [gateway_dep
 
 # These install and start a real broker. They run only at the full level, one at a time.
 real_brokers = ['kafka', 'queues', 'rabbitmq4', 'rocketmq']
+# The gate runs these. All others are in the suite 'full'.
+gateway_gate = ['broker_options', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service']
 
 # name, seconds
 foreach each : [
@@ -48,9 +50,9 @@ foreach each : [
   test('gateway_' + each[0], python,
     args: files('test_' + each[0] + '.py'),
     suite: ['gateway', 'integration'] + ('gateway_' + each[0] in left_to_sanitizers ? ['left-to-sanitizers'] : [])
-      + (each[0] in real_brokers ? ['full'] : []),
+      + (each[0] in real_brokers ? ['servers'] : []) + (each[0] in gateway_gate ? [] : ['full']),
     is_parallel: each[0] not in real_brokers,
-    env: integration_environment,
+    env: each[0] in gateway_gate ? gate_environment : integration_environment,
     depends: [gateway, list_calls, holdfastd, holdfast, integration_stubs, gateway_stubs],
     timeout: each[1])
 endforeach

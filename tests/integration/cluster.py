@@ -209,6 +209,10 @@ class Cluster:
         self.directory = WORK.new(name)
         self.election_timeout_ms = int(election_timeout_ms * harness.ELECTION_FACTOR * harness.crowding())
         self.flags = tuple(flags)
+        if self.election_timeout_ms < harness.MIN_ELECTION_TIMEOUT_MS:
+            # Heartbeats keep their interval, because they carry the commit index that tests wait for.
+            self.flags = ("--heartbeat-ms", self.election_timeout_ms // 4, *self.flags)
+            self.election_timeout_ms = harness.MIN_ELECTION_TIMEOUT_MS
         self.nodes = [Node(self, node_id, self.directory) for node_id in range(1, size + 1)]
         self.initial_cluster = ",".join(f"{node.id}={node.peer_address}" for node in self.nodes)
         for node in self.nodes:

@@ -8,7 +8,7 @@ at that moment (stalls.py, `at_this_pace`), and nodes of a crowded machine get l
 
 Environment: HOLDFAST_BUILD is the build directory (default: build/ beside the sources); HOLDFAST_TIME_FACTOR stretches every time for slow builds
 (sanitizers), HOLDFAST_ELECTION_FACTOR the election timeouts, by no more than what such nodes need to keep them: tests wait for those at each start
-and after each fault; HOLDFAST_KEEP=1 keeps the working directory.
+and after each fault; HOLDFAST_MIN_ELECTION_TIMEOUT_MS raises every election timeout to at least that; HOLDFAST_KEEP=1 keeps the working directory.
 """
 
 import atexit
@@ -35,6 +35,7 @@ HOLDFASTD_NEXT = BUILD / "tests" / "integration" / "holdfastd-next"  # next_buil
 HOLDFAST = BUILD / "cluster" / "holdfast"
 TIME_FACTOR = float(os.environ.get("HOLDFAST_TIME_FACTOR", "1"))
 ELECTION_FACTOR = float(os.environ.get("HOLDFAST_ELECTION_FACTOR", "1"))
+MIN_ELECTION_TIMEOUT_MS = int(os.environ.get("HOLDFAST_MIN_ELECTION_TIMEOUT_MS", "0"))
 SANITIZED = os.environ.get("HOLDFAST_SANITIZED", "") == "1"
 PATIENCE = 5  # of a limit, with a machine that is slow or busy
 TASKS_PER_CORE = 4  # that tests which run side by side make by themselves

@@ -1,5 +1,5 @@
 # Real processes, sockets and disks, driven from Python: harness.py says how. Each test program has loopback addresses of its own, so they may
-# run side by side, more of them than there are cores (run-all); what needs the machine to itself to be meaningful (elections under load, memory
+# run side by side, more of them than there are cores (./dev test); what needs the machine to itself to be meaningful (elections under load, memory
 # under overload) does not.
 python = find_program('/usr/bin/python3', 'python3')
 grpc_python_plugin = find_program('grpc_python_plugin', required: false)
@@ -21,7 +21,7 @@ else
   warning('grpc_python_plugin (protobuf-compiler-grpc) is missing: the integration tests will be skipped')
 endif
 
-integration_environment = environment({
+integration_variables = {
   'HOLDFAST_BUILD': meson.project_build_root(),
   'HOLDFAST_TIME_FACTOR': sanitized ? '4' : '1',
   'HOLDFAST_ELECTION_FACTOR': sanitized ? '2' : '1',
@@ -29,7 +29,10 @@ integration_environment = environment({
   'PYTHONDONTWRITEBYTECODE': '1',
   'ASAN_OPTIONS': asan_options + ':detect_stack_use_after_return=1',
   'UBSAN_OPTIONS': 'halt_on_error=1:print_stacktrace=1',
-})
+}
+integration_environment = environment(integration_variables)
+# For the gate's tests: a stall of the machine must not start an election.
+gate_environment = environment(integration_variables + {'HOLDFAST_MIN_ELECTION_TIMEOUT_MS': '3000'})
 
 spoil_state = executable('spoil_state', 'spoil_state.c', dependencies: [base_dep, ledger_dep, rocksdb])
 # A release that does not exist yet, whose clock can be set.
@@ -40,6 +43,28 @@ watchers = executable('watchers', 'watchers.c', dependencies: [client_dep, threa
 
 # Thousands of clients in TLS that all come at once.
 crowd = executable('crowd', 'crowd.c', dependencies: [rpc_dep, uv])
+
+# The gate runs these programs whole. All others are in the suite 'full'.
+gate_programs = [
+  'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
+  'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'released_data', 'stored_data',
+]
+# Of these it runs some cases, as the test NAME_short.
+gate_cases = {
+  'access': ['EachMethod', 'Changes'],
+  'archive': ['Survival.test_a_base_backup_and_the_log_after_it_restore'],
+  'backup': ['WhileOrdersGoOn.test_digest_index_and_requests', 'Formats'],
+  'failover': ['Failover.test_no_order_is_lost_when_the_leader_is_killed'],
+  'last_unit': ['LastUnit.test_orders_of_two_skus'],
+  'power_cut': ['PowerCut.test_once_at_all_nodes'],
+  'released_upgrade': ['FromSecondRelease.test_there_and_back_under_load'],
+  'rpcs': ['SetStock', 'Counts', 'AdjustStock', 'Approvals', 'Orders', 'Execute', 'Reads', 'EveryNode', 'ClusterService'],
+}
+integration_programs = [holdfastd, holdfastd_next, holdfast, gateway, disk_faults, integration_stubs]
+foreach name, cases : sanitized ? {} : gate_cases
+  test(name + '_short', python, args: [files('test_' + name + '.py'), cases], env: gate_environment, depends: integration_programs,
+    suite: ['integration'] + (name.startswith('released_') ? ['releases'] : []), timeout: 120, priority: 1)
+endforeach
 
 # name, seconds, in how many parts that run side by side; 0: alone, after all others, for nothing runs beside it. The long ones come first, so that
 # no core ends idle.
@@ -67,7 +92,7 @@ foreach each : [
     ['import', 120, 2],
     ['feeds', 120, 1],
     ['ephemeral', 120, 1],
-    ['feed_scale', 120, 1],
+    ['feed_levels', 120, 1],
     ['against', 180, 1],
     ['membership_verbs', 120, 1],
     ['expiry', 60, 1],
@@ -104,7 +129,7 @@ foreach each : [
     ['cli_orders', 60, 1],
     ['cli_history', 60, 1],
     ['cli_cluster', 90, 1],
-    ['playground', 60, 1],
+    ['playground', 180, 1],
     ['cli_tables', 60, 1],
     ['export_round_trip', 120, 1],
     ['startup', 90, 1],
@@ -137,12 +162,18 @@ foreach each : [
     continue
   endif
   parts = each[2] > 1 ? each[2] : 1
+  in_gate = each[0] in gate_programs
+  suites = ['integration']
+  suites += in_gate ? [] : 'full'
+  suites += each[0].startswith('released_') ? 'releases' : []
+  suites += each[0].endswith('_s3') ? 'servers' : []
+  suites += each[0] in left_to_sanitizers ? 'left-to-sanitizers' : []
   foreach part : range(1, parts + 1)
     test(parts > 1 ? '@0@_@1@'.format(each[0], part) : each[0], python,
       args: [files('test_' + each[0] + '.py'), parts > 1 ? ['--part', '@0@/@1@'.format(part, parts)] : []],
-      suite: ['integration'] + (each[0].startswith('released_') or each[0].endswith('_s3') ? ['full'] : []) + (each[0] in left_to_sanitizers ? ['left-to-sanitizers'] : []),
-      env: integration_environment,
-      depends: [against, recheck, holdfastd, holdfastd_next, holdfast, gateway, order_example, order_example_static, disk_faults, integration_stubs, spoil_state, watchers, crowd],
+      suite: suites,
+      env: in_gate ? gate_environment : integration_environment,
+      depends: integration_programs + (in_gate ? [] : [against, recheck, order_example, order_example_static, spoil_state, watchers, crowd]),
       timeout: each[1],
       is_parallel: each[2] > 0,
       priority: each[2] > 0 ? 0 : -1)
@@ -151,21 +182,29 @@ endforeach
 
 # Real peers, for a second each. Sanitizers would see nothing that other tests do not.
 if not sanitized
-  test('peers_checkout', python, args: files('test_peers_checkout.py'), suite: 'integration', env: integration_environment,
+  test('peers_checkout', python, args: files('test_peers_checkout.py'), suite: ['integration', 'full'], env: integration_environment,
     depends: [holdfastd, holdfastd_short_retention, holdfast, integration_stubs], timeout: 400)
 endif
 
 foreach name, script : faults_tests
   foreach part : [1, 2]
-    test('@0@_@1@'.format(name, part), python, args: [script, holdfast_faults, '--part', '@0@/2'.format(part)], suite: 'cluster',
+    test('@0@_@1@'.format(name, part), python, args: [script, holdfast_faults, '--part', '@0@/2'.format(part)], suite: ['cluster', 'integration', 'full'],
       env: integration_environment, depends: [holdfastd, holdfastd_next, holdfast, integration_stubs], timeout: 180)
   endforeach
 endforeach
 
-test('chain_size', python, suite: 'integration',
+test('stall_rule', python, args: files('test_stall_rule.py'), suite: 'scripts', env: integration_environment, timeout: 60)
+
+if not sanitized
+  # It looks for free ports from 7070 on, so it runs alone.
+  test('demo', python, args: [files('../test_demo.py'), meson.project_build_root()], suite: ['integration', 'full'],
+    env: integration_environment, depends: [holdfastd, holdfast], is_parallel: false, timeout: 120)
+endif
+
+test('chain_size', python, suite: ['integration', 'full'],
   args: [files('../../bench/chain-size'), '--levels', '2000', '--orders', '200', '--settle', '0'],
   env: integration_environment, depends: [holdfastd, holdfast, integration_stubs], timeout: 240)
 
 # Needs no node, so that it is quick to build while you work on the ledger.
-test('released_digests', python, args: files('test_released_digests.py'), suite: ['integration', 'full'],
+test('released_digests', python, args: files('test_released_digests.py'), suite: ['ledger', 'releases'],
   env: integration_environment, depends: [ledger_transcript, integration_stubs], timeout: 600)

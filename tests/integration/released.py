@@ -8,6 +8,7 @@ Each release is built once, into a directory that all build directories share: b
 """
 
 import fcntl
+import hashlib
 import json
 import os
 import pathlib
@@ -25,7 +26,8 @@ COMMITS = (FIRST, SECOND)
 LEDGER_VERSIONS = {FIRST: 1, SECOND: 3}
 DIRECTORY = pathlib.Path(os.environ.get("HOLDFAST_RELEASED") or harness.SOURCES / "build" / "deps" / "released").resolve()
 TARGETS = ("node/holdfastd", "cluster/holdfast", "client/order", "tests/integration/stubs.stamp")
-JOBS = 2  # other tests run meanwhile
+JOBS = len(os.sched_getaffinity(0))
+TRANSCRIPT = harness.SOURCES / "tests" / "model" / "transcript.c"
 # Time without a leader postpones the expiry of a hold, and message texts are no interface.
 STORED_VARIES = re.compile("^(expires_at|message)$")
 
@@ -143,6 +145,26 @@ def gateway_of(release):
     return program
 
 
+def transcript_of(release):
+    """Returns today's transcript program, compiled with the ledger and the generator of the second release."""
+    text = TRANSCRIPT.read_bytes()
+    program = release.directory / f"ledger-transcript-{hashlib.sha256(text).hexdigest()[:12]}"
+    with (release.directory / "lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not program.exists():
+            model = release.sources / "tests" / "model"
+            lib = release.sources / "tests" / "lib"
+            source = release.directory / TRANSCRIPT.name  # beside the original, the compiler would find today's headers
+            source.write_bytes(text)
+            includes = [model, lib, release.sources / "ledger" / "include", release.sources / "base" / "include"]
+            sources = [source, *sorted(model.glob("generate*.c")), model / "sequence.c", lib / "memory_store.c"]
+            libraries = [release.build / "ledger" / "libledger.a", release.build / "base" / "libbase.a", "-lxxhash", "-lisal"]
+            partial = program.with_suffix(".partial")
+            _run("cc", "-std=c17", "-D_GNU_SOURCE", *(f"-I{each}" for each in includes), "-o", partial, *sources, *libraries)
+            partial.rename(program)
+    return program
+
+
 def stored_parts(line):
     """An answer without the log's index as of when it was given; a line of history has one of its own."""
     answer = json.loads(line)
@@ -173,6 +195,7 @@ if __name__ == "__main__":
     try:
         for each in COMMITS:
             print(find(each).directory)
+        transcript_of(find(SECOND))
         gateway_of(find(SECOND))
     except unittest.SkipTest as missing:
-        harness.skip_program(missing)
+        print(f"The tests of earlier releases will be skipped: {missing}")

@@ -140,6 +140,14 @@ class Survival(ArchiveCase):
         second = self.archiver(cluster, "--base-every", "1s")  # it reviews the archive before each
         wait_until(lambda: self.write(cluster) and "another archiver" in second.log(), "the warning", 30, pause=0.2)
 
+    def test_a_base_backup_and_the_log_after_it_restore(self) -> None:
+        cluster = self.open_cluster(1)
+        archiver = self.archiver(cluster)
+        self.archive_one(cluster, archiver)
+        index = self.archive_one(cluster, archiver)
+        archiver.stop()
+        self.assert_restores(index)
+
     def test_stopping_uploads_what_is_left(self) -> None:
         cluster = self.open_cluster(1)
         archiver = self.archiver(cluster, "--interval", "10m")

@@ -45,6 +45,17 @@ class Failover(harness.TestCase):
         self.assertTrue(all(gap < limit for gap, limit in zip(gaps, limits)), (gaps, limits))
         load.check(self)
 
+    def test_no_order_is_lost_when_the_leader_is_killed(self):
+        cluster, load = self.open_loaded()
+        old = cluster.leader()
+        old.kill()
+        load.wait_more(100)
+        self.assertIsNot(cluster.leader(), old)
+        old.start()
+        cluster.wait_caught_up(old)
+        load.stop()
+        load.check(self)
+
     def test_followers_are_killed(self):
         cluster, load = self.open_loaded()
         for turn in range(4):

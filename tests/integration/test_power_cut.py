@@ -13,6 +13,7 @@ import random
 import signal
 
 import harness  # first: it finds grpcio and the stubs
+import test_mode
 from cluster import Cluster
 from disk_faults import Disk
 from harness import wait_until
@@ -39,7 +40,7 @@ def has_begun_to_stop(process):
 
 class PowerCut(harness.TestCase):
     def setUp(self):
-        self.seed = int.from_bytes(os.urandom(4), "big")
+        self.seed = test_mode.seed(1)
         self.random = random.Random(self.seed)
         print(f"\n  moments drawn from seed {self.seed}", flush=True)
 
@@ -138,6 +139,15 @@ class PowerCut(harness.TestCase):
                 self.cut(node)
                 node.start()
             cluster.wait_caught_up(node)
+        load.stop()
+        load.check(self)
+
+    def test_once_at_all_nodes(self):
+        cluster, load = self.open_loaded()
+        self.cut(*cluster.nodes)
+        for node in cluster.nodes:
+            node.start()
+        load.wait_more(50)
         load.stop()
         load.check(self)
 

@@ -5,9 +5,7 @@ The entries come from the generator of that release, so they stay the same whate
 ledgers apply them (tests/model/transcript.c), and the transcripts must be equal line by line.
 """
 
-import atexit
 import collections
-import functools
 import itertools
 import pathlib
 import re
@@ -18,7 +16,6 @@ import unittest
 import harness
 import released
 
-SOURCE = harness.SOURCES / "tests" / "model" / "transcript.c"
 TODAY = harness.BUILD / "tests" / "model" / "ledger-transcript"
 # First seed, number of seeds, commands per seed. The seed selects the kind of shop: see generate_sequence().
 ORDINARY = [(3501, 98, 2000)]
@@ -28,22 +25,8 @@ WIDE = [(199, 1, 2000)]
 ONLY_FROM_READS = {"WAREHOUSE_NOT_FOUND"}
 
 
-@functools.cache
 def released_program() -> pathlib.Path:
-    """Compiles the transcript program with the ledger and the generator of the release."""
-    release = released.find(released.SECOND)
-    model = release.sources / "tests" / "model"
-    lib = release.sources / "tests" / "lib"
-    directory = harness.WORK.new("released")
-    source = directory / SOURCE.name  # beside the original, the compiler would find today's headers
-    source.write_bytes(SOURCE.read_bytes())
-    includes = [model, lib, release.sources / "ledger" / "include", release.sources / "base" / "include"]
-    sources = [source, *sorted(model.glob("generate*.c")), model / "sequence.c", lib / "memory_store.c"]
-    libraries = [release.build / "ledger" / "libledger.a", release.build / "base" / "libbase.a", "-lxxhash", "-lisal"]
-    program = directory / "ledger-transcript"
-    flags = ["-std=c17", "-D_GNU_SOURCE", *(f"-I{each}" for each in includes)]
-    subprocess.run(["cc", *flags, "-o", program, *sources, *libraries], check=True)
-    return program
+    return released.transcript_of(released.find(released.SECOND))
 
 
 def output_of(*command: object, given: bytes = b"") -> bytes:
@@ -79,5 +62,4 @@ class Digests(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    atexit.register(harness.WORK.finish)
     sys.exit(harness.skips.run())  # harness.main() would require a built node

@@ -9,6 +9,7 @@
 # jepsen, whose checkers know nothing of the ledger. trace knows base, daemon and rpc's client half. api, what a node tells of its own API, knows base, messages and the numbers of statuses. node/core, what a node does, knows ledger,
 # storage and raft, and no libuv. node wires them all and is known by nobody.
 
+link_checks = []
 foreach each : [
     ['base', base_lib, [xxhash, isal]],
     ['daemon', daemon_lib, [base_dep, tls_dep, uv]],
@@ -32,11 +33,12 @@ foreach each : [
     ['gateway', gateway_lib, [base_dep, daemon_dep, trace_dep, client_dep, rpc_server_dep, gateway_proto_dep, tls_token_dep, jansson, rabbitmq, rdkafka, zlib]],
     ['jepsen', jepsen_lib, [base_dep, threads, math]],
   ]
-  executable('link-' + each[0], 'empty.c',
+  link_checks += executable('link-' + each[0], 'empty.c',
     objects: each[1].extract_all_objects(recursive: false),
     link_with: each.get(3, []),
     dependencies: each[2])
 endforeach
+alias_target('layers', link_checks)
 
 test('includes', python,
   args: [files('check-includes'), meson.project_source_root()],

@@ -19,10 +19,14 @@ foreach name, fixture : {'model': [], 'shrink': ledger_fixture, 'side_by_side': 
     suite: 'model', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 120)
 endforeach
 
-# Fixed seeds gate, about half a minute of them; a build with sanitizers runs some ten times slower and takes fewer. They begin where a hundred meet every verdict of
+# About half a minute of fixed seeds; a build with sanitizers runs some ten times slower and takes fewer. They begin where a hundred meet every verdict of
 # every command, which the test asks for. Seed 799 is a wide world, of orders with thousands of lines.
 model_seeds = sanitized ? '100' : '400'
-test('model_seeds', model_test, args: ['--seed', '3501', '--seeds', model_seeds, '--verbose'], suite: 'model', protocol: 'exitcode', timeout: 240)
+test('model_seeds', model_test, args: ['--seed', '3501', '--seeds', model_seeds, '--verbose'], suite: ['model', 'full'], protocol: 'exitcode', timeout: 240)
+if not sanitized
+  test('model_seeds_short', model_test, args: ['--seed', '3501', '--seeds', '100', '--verbose'], suite: ['model', 'seeds'], protocol: 'exitcode',
+    timeout: 240)
+endif
 test('model_wide', model_test, args: ['--seed', '799'], suite: 'model', protocol: 'exitcode', timeout: 240)
 
 # What ever failed, as short as it was made then: entries, which mean the same whatever becomes of the generator. A file begins with

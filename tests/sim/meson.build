@@ -29,7 +29,7 @@ foreach name : ['sim_net', 'witnesses', 'world']
     suite: 'sim', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 endforeach
 
-# Fixed seeds gate; fresh ones look for what nobody has seen, and print where they began. A build with sanitizers runs some eight times
+# Fixed seeds find regressions; fresh ones look for what nobody has seen, and print where they began. A build with sanitizers runs some eight times
 # slower, so it takes fewer. The longest begin before all other tests, so that no core ends idle.
 sim_runs = {
   # So many that everything must befall them (--complete). 50 don't meet everything: with sanitizers memory and undefined behaviour are looked at,
@@ -58,8 +58,21 @@ endif
 # Meson has the C library fill what is freed (MALLOC_PERTURB_). After some seeds there are free chunks of hundreds of megabytes, and a block that
 # grows into one fills what is left of it, each time: 76 s of the processor for sim_disorder instead of 11. Sanitizers look for such reads.
 foreach name, arguments : sim_runs
-  test('sim_' + name, sim, args: arguments, suite: 'sim', protocol: 'exitcode', timeout: 600, priority: name in ['seeds', 'fresh'] ? 1 : 0,
-    env: ['MALLOC_PERTURB_=0'])
+  test('sim_' + name, sim, args: arguments, suite: ['sim', 'seeds', 'full'], protocol: 'exitcode', timeout: 600,
+    priority: name in ['seeds', 'fresh'] ? 1 : 0, env: ['MALLOC_PERTURB_=0'])
+endforeach
+
+# The gate runs the first seeds of each of those runs that has fixed seeds. The last --seeds option counts.
+foreach name, arguments : sanitized ? {} : sim_runs
+  if '--seed' not in arguments
+    continue
+  endif
+  short = []
+  foreach argument : arguments
+    short += argument == '--complete' ? [] : argument
+  endforeach
+  test('sim_' + name + '_short', sim, args: [short, '--seeds', {'seeds': '60', 'five_nodes': '4', 'repeats': '4'}.get(name, '15')],
+    suite: ['sim', 'seeds'], protocol: 'exitcode', timeout: 600, env: ['MALLOC_PERTURB_=0'])
 endforeach
 
 # The same with bugs that can be chosen at run time.
@@ -68,5 +81,5 @@ sim_planted = executable('sim-planted', sim_main, c_args: '-DHOLDFAST_PLANT_BUGS
 # Each bug is caught by a check that is meant for it.
 if 'sim_planted' not in not_sanitized
   test('sim_planted', find_program('/usr/bin/python3', 'python3'), args: [files('planted_test.py'), sim_planted],
-    suite: 'sim', protocol: 'tap', timeout: 1200, priority: 2, env: ['MALLOC_PERTURB_=0'])
+    suite: ['sim', 'seeds'], protocol: 'tap', timeout: 1200, is_parallel: false, priority: 2, env: ['MALLOC_PERTURB_=0'])
 endif

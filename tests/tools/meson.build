@@ -1,5 +1,7 @@
 # The tools that judge the rest: each must be able to fail.
-foreach name : ['coverage_report', 'folder_sizes', 'lint', 'test_results']
+foreach name : ['coverage_report', 'folder_sizes', 'lint_changed', 'runner', 'test_results']
   test('tools-' + name, python, args: files('test_@0@.py'.format(name)), suite: 'scripts', timeout: 120)
 endforeach
+# It installs the linters of every language.
+test('tools-lint', python, args: files('test_lint.py'), suite: ['scripts', 'full'], timeout: 120)
 test('version-copies', python, args: [files('../../tools/version.py'), '--check'], suite: 'scripts', timeout: 30)
