@@ -2,7 +2,7 @@
 if 'console' not in not_sanitized
   test('console', python,
     args: files('test_console.py'),
-    suite: ['integration', 'full'],
+    suite: ['console', 'integration', 'full'],
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs],
     timeout: 600,
@@ -11,7 +11,7 @@ endif
 if 'console' not in not_sanitized
   test('console-tasks', python,
     args: files('test_tasks.py'),
-    suite: ['integration', 'full'],
+    suite: ['console', 'integration', 'full'],
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs],
     timeout: 1500,
@@ -19,19 +19,19 @@ if 'console' not in not_sanitized
   # The gate's test: one task, checked in the ledger. Like every task, it fails on a JavaScript error.
   test('smoke_console', python,
     args: [files('test_tasks.py'), 'Desktop.test_an_order_is_cancelled'],
-    suite: 'integration',
-    env: integration_environment,
+    suite: ['console', 'integration'],
+    env: gate_environment,
     depends: [holdfastd, holdfast, integration_stubs],
     timeout: 120)
   test('console-login', python,
     args: files('test_login.py'),
-    suite: ['integration', 'full'],
+    suite: ['console', 'integration', 'full'],
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs],
     timeout: 300)
   test('console-old-ledger', python,
     args: files('test_old_ledger.py'),
-    suite: ['integration', 'full'],
+    suite: ['console', 'integration', 'full'],
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs],
     timeout: 600)
