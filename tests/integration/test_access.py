@@ -346,17 +346,17 @@ class Changes(AccessCase):
             self.assertEqual(json.loads(user("export", "stock", "--json", "--warehouse", warehouse))["on_hand"], on_hand)
 
     def test_confirming_and_checking_sources_stay_within_the_scope(self):
-        self.set_user("till", Grant(role=Grant.SELL, warehouse=2))
+        self.set_user("till", Grant(role=Grant.SELL, warehouse=4))
         till, admin = self.command_line_of(self.add_token("till")), self.command_line_of(self.admin)
-        for warehouse in (1, 2):
+        for warehouse in (1, 4):
             admin("stock", "set", "jug", 10, "--warehouse", warehouse)
         admin("order", "reserve", "elsewhere", "jug=1@1")
         till("order", "confirm", "elsewhere", status=DENIED)
-        till("order", "reserve", "elsewhere", "jug=1@2", "--add-lines", "--confirm", status=DENIED)
-        till("order", "reserve", "own", "jug=1@2", "--confirm")
-        till("order", "reserve", "elsewhere", "jug=1@2", "--add-lines", "--replaces", "own", status=DENIED)
-        till("stock", "check", "jug=1", "--sources", "2")
-        till("stock", "check", "jug=1", "--sources", "2,1", status=DENIED)
+        till("order", "reserve", "elsewhere", "jug=1@4", "--add-lines", "--confirm", status=DENIED)
+        till("order", "reserve", "own", "jug=1@4", "--confirm")
+        till("order", "reserve", "elsewhere", "jug=1@4", "--add-lines", "--replaces", "own", status=DENIED)
+        till("stock", "check", "jug=1", "--sources", "4")
+        till("stock", "check", "jug=1", "--sources", "4,1", status=DENIED)
 
     def test_a_user_with_a_prefix_counts_and_exports_its_skus(self):
         self.set_user("tea", Grant(role=Grant.STOCK, sku_prefix="TEA"))
