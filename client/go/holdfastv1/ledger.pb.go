@@ -8,10 +8,11 @@
 //    gRPC library or a proxy, and the command may have been executed. Retrying with the same order id or request id is
 //    always safe.
 //  - A call without a deadline never times out.
-//  - request_id is the idempotency key. Retries use the same request_id and requested_at, and may differ only in
-//    `resent`, trace_id and remark. Every new request needs a new id, even for the same order; reusing one for a
-//    different command returns IDEMPOTENCY_MISMATCH. From ledger version 4, different authenticated users may use the
-//    same id for different commands (see docs/operating/security.md).
+//  - request_id is the idempotency key. Retries use the same request_id and requested_at. Every new request needs a
+//    new id, even for the same order; reusing one for a different command returns IDEMPOTENCY_MISMATCH. The ledger does
+//    not compare actor, remark, trace_id, `resent`, requested_at, the ttl of a Reserve or the order of the lines: a
+//    retry that changes them gets the original verdict. From ledger version 4, different authenticated users may use
+//    the same id for different commands (see docs/operating/security.md).
 //  - Reserve, and Deduct and Release without lines, are idempotent by order id, so their request_id is optional. A
 //    refused request does not use up its order id.
 //  - A refusal is final if the request has an id and every retry sets `resent`. Otherwise a delayed first attempt may
