@@ -21,8 +21,8 @@ if not sanitized
     ]
     test('smoke_' + each[0], python,
       args: [files('test_smoke.py'), each[1]],
-      suite: ['clients', 'integration'],
-      env: integration_environment,
+      suite: ['clients', 'integration'] + (each[0] == 'medusa' ? ['medusa'] : []),
+      env: gate_environment,
       depends: [holdfastd, holdfast, integration_stubs, each[2]],
       timeout: 120)
   endforeach

@@ -243,7 +243,7 @@ class Shelf(paths.TestCase):
         before = self.post("cleanup-expired")[1]["expired_count"]
         for product in (a, b):
             self.post("reserve", self.line(product, timeout_seconds=1))
-        harness.wait_until(lambda: self.stock_of(a) == (5, 0), "the reservation has not expired")
+        harness.wait_until(lambda: self.stock_of(a) == self.stock_of(b) == (5, 0), "a reservation has not expired")
         self.assertDone(self.post("cleanup-expired", {}), expired_count=before + 2)
         self.assertFailed(self.post("deduct", {"product_id": a, "order_id": self.order}), 409, "failed_precondition", "expired")
         log = self.call("GET", f"/inventory/logs/{a}")[1]["logs"][0]

@@ -498,7 +498,7 @@ class Execute(LedgerCase):
         # What a turn computes is no machine's fault: it must not come near an election timeout.
         for node in self.cluster.nodes:
             for turn in node.log_events("slow-turn"):
-                self.assertLess(turn["cpu_ms"], self.cluster.election_timeout_ms / 3, f"node {node.id}: {turn}")
+                self.assertLess(turn["cpu_ms"], 1000 * harness.ELECTION_FACTOR / 3, f"node {node.id}: {turn}")
 
     def test_form_is_judged_before_anything_is_done(self):
         sku = self.tag
@@ -718,6 +718,7 @@ class EveryNode(LedgerCase):
 
 class ClusterService(LedgerCase):
     def test_status(self):
+        self.cluster.wait_settled()
         statuses = {node.id: node.status() for node in self.cluster.nodes}
         self.assertEqual({status.node_id for status in statuses.values()}, {1, 2, 3})
         self.assertEqual(len({status.cluster_id for status in statuses.values()}), 1)

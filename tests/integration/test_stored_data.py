@@ -68,7 +68,7 @@ class StoredData(harness.TestCase):
             [HOLDFAST, "playground", "--dir", directory / "pg", "--port", PORT, "--holdfastd", HOLDFASTD_NEXT],
             stdout=subprocess.PIPE,
             text=True,
-            env={**os.environ, **self.clock_of(fixture)},
+            env={**os.environ, **self.clock_of(fixture), "HOLDFAST_ELECTION_TIMEOUT_MS": "3000"},
         )
         self.addCleanup(playground.communicate)
         self.addCleanup(playground.terminate)

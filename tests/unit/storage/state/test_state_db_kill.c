@@ -324,7 +324,8 @@ static void test_kill_at_any_moment(void **state)
         uint64_t before = atomic_load(committed);
         uint64_t kept = model->index;
         struct report report = kill_one(path, model, committed, round);
-        assert_true(report.applied_index <= before);
+        /* The child can be killed after a commit is flushed and before it publishes the index. */
+        assert_true(report.applied_index <= before + 1);
         went_back += report.applied_index < before;
         went_on += report.applied_index > kept;
         advance_model(model, report.applied_index);
