@@ -56,19 +56,24 @@ class Part:
     steps: Mapping[str, Sequence[str]] = field(default_factory=dict)  # commands that run before its tests
 
 
-RELEASES = {"earlier releases": ["/usr/bin/python3", "-B", "tests/integration/released.py"]}
+def releases(build: Build) -> dict[str, list[str]]:
+    """Returns the step that builds the earlier releases. It needs the Python stubs of the given build."""
+    command = ["/usr/bin/python3", "-B", "tests/integration/released.py"]
+    return {"earlier releases": ["env", f"HOLDFAST_BUILD={build.directory}", *command]}
+
+
 # A test belongs to the first part of its build that lists one of its suites. "*" matches every test.
 PARTS = {
     "lint": Part(PLAIN, targets=("all",), steps={"lint": ["./dev", "lint"]}),
     "simulation": Part(PLAIN, ("sim", "model"), steps={"gcc and clang": ["./dev", "compare-compilers"]}),
     "chaos": Part(PLAIN, ("chaos",)),
-    "clients": Part(PLAIN, ("clients", "console"), steps=RELEASES),
+    "clients": Part(PLAIN, ("clients", "console"), steps=releases(PLAIN)),
     "gateway": Part(PLAIN, ("gateway",)),
     "conformance": Part(PLAIN, ("interop",)),
-    "releases": Part(PLAIN, ("releases", "packages"), steps=RELEASES),
+    "releases": Part(PLAIN, ("releases", "packages"), steps=releases(PLAIN)),
     "integration": Part(PLAIN, ("integration",)),
     "unit": Part(PLAIN, ("*",)),
-    "asan-services": Part(ASAN, ("gateway", "chaos", "interop", "servers", "releases"), steps=RELEASES),
+    "asan-services": Part(ASAN, ("gateway", "chaos", "interop", "servers", "releases"), steps=releases(ASAN)),
     "asan-integration": Part(ASAN, ("integration",)),
     "asan-unit": Part(ASAN, ("*",)),
     "tsan": Part(TSAN),
