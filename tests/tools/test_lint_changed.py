@@ -23,6 +23,9 @@ FILES = {
     "node/reply.c": '#include "v1/ledger.pb-c.h"\n',
     "api/facts.py": "",
     "api/openapi.py": "from facts import VERDICTS\n",
+    "shop/probe.py": "",
+    "shop/sync.py": "from shop import calls, probe\n",
+    "shop/loop.py": "from . import (\n    probe,\n)\n",
     "tests/changes": "#!/bin/sh\n",
     "dev": "#!/bin/sh\n. tests/changes\n",
     "ruff.toml": "",
@@ -73,6 +76,7 @@ class Changed(unittest.TestCase):
             "base/include/base/bytes.h": {"ledger/store.h", "ledger/store.c", "tests/test_store.c"},
             "proto/v1/ledger.proto": {"node/reply.c"},
             "api/facts.py": {"api/openapi.py"},
+            "shop/probe.py": {"shop/sync.py", "shop/loop.py"},
             "tests/changes": {"dev"},
         }.items():
             with self.subTest(changed):

@@ -13,6 +13,7 @@ SETTINGS = re.compile(
 )
 C_INCLUDE = re.compile(r'^\s*#\s*include\s+["<]([^">]+)[">]', re.MULTILINE)
 PYTHON_IMPORT = re.compile(r"^\s*(?:from|import)\s+([\w.]+)", re.MULTILINE)
+PYTHON_NAMES = re.compile(r"^\s*from\s+([\w.]+)\s+import\s+(\([^)]*\)|.*)", re.MULTILINE)
 SHELL_SOURCE = re.compile(r"^\s*(?:\.|source)\s+([\w./-]+)$", re.MULTILINE)
 # ESLint checks one file at a time, and go vet whole packages, so their languages need no entry.
 REFERENCES = {"c": C_INCLUDE, "python": PYTHON_IMPORT, "shell": SHELL_SOURCE}
@@ -51,7 +52,12 @@ def changed_since(commit: str) -> set[str]:
 
 def references(path: str, language: str) -> Iterator[str]:
     """Yields how the path of each file that this one includes or imports ends."""
-    for name in REFERENCES[language].findall(Path(path).read_text(errors="replace")):
+    text = Path(path).read_text(errors="replace")
+    names = REFERENCES[language].findall(text)
+    if language == "python":  # an imported name may be a module of the package
+        imports = PYTHON_NAMES.findall(text)
+        names += [f"{package}.{name}" for package, listed in imports for name in re.findall(r"\w+", listed)]
+    for name in names:
         if language == "python":
             yield name.strip(".").replace(".", "/") + ".py"
         else:
