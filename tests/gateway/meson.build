@@ -16,7 +16,7 @@ endif
 # What there is to call, for tests of all of it.
 list_calls = executable('list-calls', 'list_calls.c', dependencies: [gateway_dep, rpc_json_dep], build_by_default: true)
 
-# These install and start a real broker. They run only at the full level, one at a time.
+# These install and start a real broker. They run only in the full suite, one at a time.
 real_brokers = ['kafka', 'queues', 'rabbitmq4', 'rocketmq']
 # The gate runs these. All others are in the suite 'full'.
 gateway_gate = ['broker_options', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service']

@@ -36,7 +36,7 @@ foreach name : ['options', 'schedule']
     suite: 'jepsen', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 endforeach
 
-# Real processes: beside those of tests/integration (tests/run-all).
+# Real processes: beside those of tests/integration (tools/testing/run.py).
 test('jepsen_nodes', executable('test_jepsen_nodes', 'test_nodes.c', dependencies: [jepsen_run_dep, cmocka]),
   suite: ['jepsen', 'integration', 'full'], protocol: 'tap', timeout: 480, depends: [holdfastd, disk_faults],
   env: {'CMOCKA_MESSAGE_OUTPUT': 'TAP', 'HOLDFASTD': holdfastd.full_path(), 'DISK_FAULTS_LIBRARY': disk_faults.full_path(),
