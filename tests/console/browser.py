@@ -106,18 +106,11 @@ class Browser:
         root = ("--no-sandbox",) if os.geteuid() == 0 else ()
         here_out, there_in = os.pipe()[::-1]
         there_out, here_in = os.pipe()[::-1]
-
-        def give_pipes():
-            # It reads from 3 and writes to 4. Whichever numbers they have, neither takes the other's place.
-            spare_in, spare_out = os.dup(there_in), os.dup(there_out)
-            while min(spare_in, spare_out) < 5:
-                spare_in, spare_out = os.dup(spare_in), os.dup(spare_out)
-            os.dup2(spare_in, 3)
-            os.dup2(spare_out, 4)
-
+        # Chromium reads from descriptor 3 and writes to 4. A shell moves the pipes there, because preexec_fn can deadlock with gRPC's threads.
+        shell = ["sh", "-c", 'exec "$@" 3<&0 4>&1 </dev/null >&2', "sh"]
         command = [PROGRAM, *OPTIONS, *root, f"--user-data-dir={self.profile}", "--remote-debugging-pipe", "about:blank"]
         self.log = open(pathlib.Path(self.profile) / "log", "wb")  # noqa: SIM115
-        self.process = subprocess.Popen(command, preexec_fn=give_pipes, pass_fds=(3, 4), stdout=self.log, stderr=self.log)
+        self.process = subprocess.Popen([*shell, *command], stdin=there_in, stdout=there_out, stderr=self.log)
         os.close(there_in)
         os.close(there_out)
         self.input, self.output = here_in, here_out

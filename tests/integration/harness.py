@@ -48,6 +48,8 @@ from skips import skip_program  # noqa: E402
 sys.path.insert(0, str(BUILD / "tests" / "integration" / "stubs"))
 # grpcio looks after a lost connection only while a call waits on its channel, and else every 5 s: too seldom for nodes that come back at once.
 os.environ.setdefault("GRPC_CLIENT_CHANNEL_BACKUP_POLL_INTERVAL_MS", "20")
+# No child uses gRPC before it executes another program, and gRPC's fork handlers can wait forever for its threads.
+os.environ["GRPC_ENABLE_FORK_SUPPORT"] = "0"
 try:
     import grpc  # noqa: F401
 except ImportError:
