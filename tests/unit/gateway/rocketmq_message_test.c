@@ -9,7 +9,7 @@
 static void put(struct buffer *buffer, uint64_t value, int len)
 {
     while (len-- > 0) {
-        uint8_t byte = (uint8_t)(value >> 8 * len);
+        uint8_t byte = (uint8_t)(len < 8 ? value >> 8 * len : 0);
         buffer_append(buffer, &byte, 1);
     }
 }
