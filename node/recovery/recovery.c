@@ -106,8 +106,10 @@ static void describe_contact(const struct recovery *recovery)
     }
     int64_t ago_ms = build_wall_ms() - contact->time_ms;
     printf("  last heard from the leader at %s, %" PRId64 " s ago by this machine's clock\n"
-           "  it has every write that was acknowledged before that time\n",
-           new_cluster_time_text(contact->time_ms, time), ago_ms > 0 ? ago_ms / 1000 : 0);
+           "  it has every write that was acknowledged before that time, if that clock was right\n"
+           "  it has every write up to log index %" PRIu64 "\n",
+           new_cluster_time_text(contact->time_ms, time), ago_ms > 0 ? ago_ms / 1000 : 0,
+           contact->index);
 }
 
 static void describe(const struct recovery *recovery)

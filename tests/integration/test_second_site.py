@@ -25,8 +25,13 @@ def recorded_time(standby: Node) -> float:
 
 
 class SecondSite(RecoveryCase):
-    def add_standby(self, cluster: Cluster) -> tuple[Node, DelayLine]:
+    def add_standby(self, cluster: Cluster, clock_ahead: int = 0) -> tuple[Node, DelayLine]:
         standby = Node(cluster, 4, cluster.directory)
+        if clock_ahead:
+            clock = cluster.directory / "clock"
+            clock.write_text(f"{clock_ahead * 1000}\n")
+            standby.program = harness.HOLDFASTD_NEXT
+            standby.environment = {"HOLDFAST_TEST_CLOCK_FILE": str(clock), "HOLDFAST_TEST_SAME_VERSION": "1"}
         cluster.others.append(standby)
         link = DelayLine(standby.peer_address, DELAY)
         self.addCleanup(link.close)
@@ -38,21 +43,44 @@ class SecondSite(RecoveryCase):
         self.manual("Setting up a remote standby", 0, addresses, endpoints=cluster.endpoints)
         return standby, link
 
-    def fail_over(self, standby: Node) -> tuple[Cluster, float]:
-        """Returns the new cluster, and the time that the failover reported."""
+    def fail_over(self, standby: Node) -> tuple[Cluster, float, int]:
+        """Returns the new cluster, and the time and the log index that the failover reported."""
         new = self.new_cluster(1, flags=("--remote", "on"))
         (node,) = new.nodes
         node.id, node.peer_address = standby.id, standby.peer_address
         paths = {"/var/lib/holdfast": standby.data, "/var/lib/holdfast-new": node.data}
         report = self.manual("Recovering from quorum loss", 0, paths, status=1).stdout
         self.assertFalse(node.data.exists())
-        heard = re.search(r"last heard from the leader at (\S+), .*--confirm-data-loss (\w+)", report, re.DOTALL)
+        heard = re.search(
+            r"last heard from the leader at (\S+), .*up to log index (\d+).*-data-loss (\w+)", report, re.DOTALL
+        )
         assert heard is not None, report
-        self.manual("Recovering from quorum loss", 1, {**paths, "3f2a9c0d11aa22bb": heard[2]})
+        self.manual("Recovering from quorum loss", 1, {**paths, "3f2a9c0d11aa22bb": heard[3]})
         node.told = ["--peer-address", node.peer_address]
         new.start()
         self.manual("Recovering from quorum loss", 2, {"10.0.0.1:7070": node.client_address})
-        return new, unix_time(heard[1])
+        return new, unix_time(heard[1]), int(heard[2])
+
+    def freeze(self, cluster: Cluster) -> int:
+        """Makes the main site read-only, and returns the index that the manual says to note."""
+        shown = self.manual("Switching sites without loss", 0, {}, endpoints=cluster.endpoints)
+        self.assertIn("COMMIT", shown.stdout)
+        return cluster.leader().status(5).commit_index
+
+    def test_a_standby_with_a_fast_clock_that_misses_orders_fails_the_check(self) -> None:
+        cluster = self.open_cluster(2, election_timeout_ms=1000)
+        standby, link = self.add_standby(cluster, clock_ahead=600)
+        self.holdfast(cluster, "stock", "set", "MUG", 7)
+        wait_until(lambda: recorded_time(standby), "the standby records no contact", 60)
+        link.is_cut = True
+        for number in range(3):
+            self.holdfast(cluster, "order", "sell", f"order-{number}", "MUG=1")
+        committed = self.freeze(cluster)
+        frozen = time.time()
+        self.assertEqual(standby.terminate(), 0)
+        _, reported, index = self.fail_over(standby)
+        self.assertGreater(reported, frozen)  # a comparison of times would pass
+        self.assertLessEqual(index, committed - 4)
 
     def test_the_failover_keeps_what_it_reports(self) -> None:
         cluster = self.open_cluster(3, election_timeout_ms=1000)
@@ -82,7 +110,7 @@ class SecondSite(RecoveryCase):
         shop.stop()
         standby.kill()
 
-        new, reported = self.fail_over(standby)
+        new, reported, _ = self.fail_over(standby)
         print(f"the failover reports {cut - reported:.3f} s before the link was cut")
         self.assertTrue(sales[-1].acknowledged < reported < cut, (sales[-1], reported, cut))
         self.assertEqual(self.missing_orders(new, [sale for sale in shop.sales if sale.acknowledged < reported]), [])
@@ -110,12 +138,13 @@ class SecondSite(RecoveryCase):
         )
 
         self.holdfast(cluster, "stock", "set", "MUG", 7)
-        self.manual("Switching sites without loss", 0, {}, endpoints=cluster.endpoints)
+        committed = self.freeze(cluster)
         frozen = time.time()
         wait_until(lambda: recorded_time(standby) > frozen, "the standby stays behind", 60)
         self.assertEqual(standby.terminate(), 0)
-        new, reported = self.fail_over(standby)
+        new, reported, index = self.fail_over(standby)
         self.assertGreater(reported, frozen)
+        self.assertGreaterEqual(index, committed)
         self.manual("Switching sites without loss", 1, {"10.1.0.1:7070": new.endpoints})
         self.holdfast(new, "order", "sell", "order-1", "MUG=7")
         # The old site still runs, and stays fenced across a restart.
