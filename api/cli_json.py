@@ -58,6 +58,7 @@ RELEASED: dict[str, tuple[str, tuple[str, ...]]] = {
     "setting": ("Setting", ()),
     "snapshot": ("TakeSnapshotResponse", ()),
     "status": ("StatusResponse", ("members", "fetching", "digests_agree", "damage")),
+    "time_confirmation": ("ConfirmTimeResponse", ()),
     "upgrade": ("RaiseLedgerVersionResponse", ()),
     "verification": ("VerifyResponse", ("violations",)),
     "warehouse": ("Warehouse", ()),

@@ -88,6 +88,7 @@ node_sources = files(
   'services/reflection_service.c',
   'services/service.c',
   'services/snapshot_service.c',
+  'services/time_service.c',
   'services/upgrade_service.c',
   'services/verify_service.c',
   'telemetry/call_trace.c',

@@ -93,3 +93,18 @@ hf_verdict hf_raise_ledger_version(hf_client *client, uint32_t to, const hf_call
     }
     return request_wait(&request, METHOD_PATH(raise_ledger_version), options, out);
 }
+
+hf_verdict hf_confirm_time(hf_client *client, int64_t expected_time_ms,
+                           const hf_call_options *options, hf_time_confirmation **out)
+{
+    struct request request;
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_TIME_CONFIRMATION, ROOM_BYTES)) {
+        Holdfast__V1__ConfirmTimeRequest message = HOLDFAST__V1__CONFIRM_TIME_REQUEST__INIT;
+        Google__Protobuf__Timestamp expected = GOOGLE__PROTOBUF__TIMESTAMP__INIT;
+        expected.seconds = expected_time_ms / 1000;
+        expected.nanos = (int32_t)(expected_time_ms % 1000) * 1000000;
+        message.expected_time = expected_time_ms != 0 ? &expected : NULL;
+        pack(&request, &message.base);
+    }
+    return request_wait(&request, METHOD_PATH(confirm_time), options, out);
+}

@@ -91,6 +91,7 @@
     X(NULL, cluster_transfer_leader) \
     X(NULL, cluster_snapshot) \
     X(NULL, cluster_upgrade) \
+    X(NULL, cluster_confirm_time) \
     X("TLS certificates", cert_ca) \
     X(NULL, cert_node) \
     X(NULL, cert_gateway) \

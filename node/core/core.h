@@ -32,6 +32,7 @@
 #include "core/snapshot/fetching.h"
 #include "core/snapshot/log_holds.h"
 #include "core/snapshot/snapshots.h"
+#include "core/time/clock_steps.h"
 #include "core/time/ledger_clock.h"
 #include "digests.h"
 #include "disk_watch.h"
@@ -177,6 +178,7 @@ struct core {
     struct damages damages;
     struct repair repair;
     struct ledger_clock clock;
+    struct clock_steps clock_steps;
     struct wall_clocks wall_clocks;
     bool clock_warned; /* something is wrong with it, and was said: */
     uint64_t clock_warned_ms;

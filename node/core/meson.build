@@ -31,6 +31,7 @@ node_core_sources = files(
   'snapshot/fetching_install.c',
   'snapshot/log_holds.c',
   'snapshot/snapshots.c',
+  'time/clock_steps.c',
   'time/ledger_clock.c',
   'time/timekeeping.c',
   'time/wall_clocks.c')

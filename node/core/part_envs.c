@@ -93,6 +93,7 @@ static void applier_applied(void *context, const struct entry *entry)
     }
     if (entry->type == ENTRY_COMMAND && core_leads(core) && entry->term == core->term) {
         ledger_clock_begun(&core->clock); /* it is our barrier, or after it */
+        ledger_clock_applied(&core->clock, core->applier.facts.time_ms);
     }
     if (digests_wants(core->digests, entry->index)) {
         digests_applied(core->digests, entry->index, core->applier.facts.digest);

@@ -129,6 +129,10 @@ static bool admit(struct filling *filling, struct admitted *admitted, struct err
     if (!may_be_sent(command, admitted, error)) {
         return false;
     }
+    if (command->requested_at_ms > admitted->times.after_ms &&
+        command->requested_at_ms <= admitted->times.until_ms) {
+        command->requested_at_ms = admitted->times.mean_ms;
+    }
     count_skus(filling);
     encode(filling, admitted);
     admitted->line_count += ledger_command_weight(command);

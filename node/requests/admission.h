@@ -43,6 +43,12 @@ struct admitted {
     /* Why all commands are refused but those that change settings; NULL: they are not. */
     const char *read_only;
     const struct command_follower *follower; /* NULL: nobody follows them */
+    /* A requested_at in (after_ms, until_ms] is replaced by mean_ms: core_request_times. */
+    struct {
+        int64_t after_ms;
+        int64_t until_ms;
+        int64_t mean_ms;
+    } times;
 
     struct buffer encoded;
     uint32_t command_count;

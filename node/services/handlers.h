@@ -41,6 +41,7 @@ void cluster_service_verify(void *context, struct rpc_call *call, struct bytes m
 
 /* The context is the struct requests. */
 void upgrade_service_raise(void *context, struct rpc_call *call, struct bytes message);
+void time_service_confirm(void *context, struct rpc_call *call, struct bytes message);
 void snapshot_service_take(void *context, struct rpc_call *call, struct bytes message);
 void enrollment_service_get(void *context, struct rpc_call *call, struct bytes message);
 void enrollment_service_prepare(void *context, struct rpc_call *call, struct bytes message);

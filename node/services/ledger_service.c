@@ -10,6 +10,7 @@
  */
 #include <stdio.h>
 
+#include "core/time/timekeeping.h"
 #include "handlers.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "requests/call_limits.h"
@@ -110,10 +111,12 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
     struct call_batch counting = call_batch_of(service->limits, call);
     const struct command_following following =
         call_trace_follow(service->traces, call, shape == PENDING_SINGLE);
+    const struct request_times times = core_request_times(requests->core);
     struct admitted admitted = {
         .resent = rpc_call_was_sent_before(call),
         .turn = turn,
         .ledger_version = requests->core->applier.facts.version,
+        .times = {times.after_ms, times.until_ms, times.mean_ms},
         .follower = tracer_is_on(service->traces->tracer) ? &following.follower : NULL};
     struct error error;
     struct error read_only;

@@ -39,6 +39,7 @@ static void describe_cluster(const char *name, const struct service_contexts *co
         {"FinishBackup", backup_service_finish, contexts->backup, false},
         {"ReadLog", log_service_read, contexts->log, false},
         {"RaiseLedgerVersion", upgrade_service_raise, contexts->requests, false},
+        {"ConfirmTime", time_service_confirm, contexts->requests, false},
         {"GetEnrollment", enrollment_service_get, contexts->requests, true},
         {"PrepareEnrollment", enrollment_service_prepare, contexts->requests, false},
         {"CommitEnrollment", enrollment_service_commit, contexts->requests, false},

@@ -214,6 +214,9 @@ static void tell_state(const struct metrics *metrics, struct metrics_text *text)
         db != NULL ? state_db_stock_prefetched(db) : 0);
     metric_gauge_ms(text, "holdfast_ledger_time_seconds", "Ledger time, as Unix time.",
                     facts->time_ms);
+    metric_gauge_ms(text, "holdfast_ledger_time_offset_seconds",
+                    "Offset of ledger time from the voters' wall clocks; positive if it is ahead.",
+                    -core_wall_offset_ms(core));
     metric_gauge(text, "holdfast_ledger_version", "Current ledger version.", facts->version);
     int64_t confirmed_age_ms = core->env.wall_ms(core->env.context) - facts->oldest_confirmed_ms;
     metric_gauge_ms(text, "holdfast_oldest_confirmed_order_age_seconds",

@@ -44,6 +44,7 @@ tests:
       - {series: 'holdfast_disk_free_bytes{job="holdfast", instance="a"}', values: "100000000000-1000x360"}
       - {series: 'holdfast_disk_reserve_bytes{job="holdfast", instance="a"}', values: "536870912x360"}
       - {series: 'holdfast_clock_wrong{job="holdfast", instance="a"}', values: "0x360"}
+      - {series: 'holdfast_ledger_time_offset_seconds{job="holdfast", instance="a"}', values: "59x360"}
       - {series: 'holdfast_states_differ{job="holdfast", instance="a"}', values: "0x360"}
       - {series: 'holdfast_damage_repaired_total{job="holdfast", instance="a", kind="state"}', values: "1x360"}
       - {series: 'holdfast_scrub_timestamp_seconds{job="holdfast", instance="a"}', values: "1x360"}
@@ -153,6 +154,7 @@ tests:
       - {series: 'holdfast_disk_free_bytes{job="holdfast", instance="b"}', values: "1000000-400x120"}
       - {series: 'holdfast_disk_reserve_bytes{job="holdfast", instance="b"}', values: "400000x120"}
       - {series: 'holdfast_clock_wrong{job="holdfast", instance="a"}', values: "1x120"}
+      - {series: 'holdfast_ledger_time_offset_seconds{job="holdfast", instance="a"}', values: "-61x120"}
       - {series: 'holdfast_states_differ{job="holdfast", instance="a"}', values: "1x120"}
       - {series: 'holdfast_damage_info{job="holdfast", instance="a", kind="state", file="7.sst", message="bad"}', values: "1x120"}
       - {series: 'holdfast_damage_repaired_total{job="holdfast", instance="a", kind="log"}', values: "0x60 1x59"}
@@ -189,6 +191,7 @@ tests:
           - {labels: '{alertname="HoldfastDiskFillsUp", instance="a"}', value: 1}
           - {labels: '{alertname="HoldfastDiskFillsUp", instance="b"}', value: 1}
           - {labels: '{alertname="HoldfastClockWrong", instance="a"}', value: 1}
+          - {labels: '{alertname="HoldfastLedgerTimeWrong"}', value: 1}
           - {labels: '{alertname="HoldfastDiskDamaged", instance="a"}', value: 1}
           - {labels: '{alertname="HoldfastDamageRepaired", instance="a"}', value: 1}
           - {labels: '{alertname="HoldfastScrubOverdue", instance="a"}', value: 1}

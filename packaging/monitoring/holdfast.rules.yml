@@ -123,6 +123,16 @@ groups:
             A three-node cluster tolerates one wrong clock, but not two. Correct the clock and check that NTP is
             running.
 
+      - alert: HoldfastLedgerTimeWrong
+        expr: max by (job) (abs(holdfast_ledger_time_offset_seconds)) > 60
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "ledger time differs from the voters' clocks by {{ $value | humanizeDuration }}"
+          description: >-
+            If the clocks are wrong, correct them now: ledger time follows a forward step after 15 minutes. If they are
+            right, run `holdfast cluster confirm-time`.
+
       - alert: HoldfastDiskDamaged
         expr: holdfast_damage_info == 1
         for: 1m

@@ -55,11 +55,9 @@ class Shop:
         self.port = int(announced.rpartition(":")[2])
 
     def catch_up(self) -> None:
-        """A sole voter steps its clock only when it starts."""
-        self.node.terminate()
         self.clock.write_text("0\n")
-        self.node.start()
-        self.cluster.wait_ready()
+        confirmed = harness.holdfast("cluster", "confirm-time", endpoints=self.cluster.endpoints)
+        self.test.assertEqual(confirmed.returncode, 0, confirmed.stderr)
 
     def request(self, method: str, path: str, body: object = None) -> Answer:
         """Repeats the request after a 503, as the service asks its callers to."""

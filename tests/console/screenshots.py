@@ -108,8 +108,7 @@ class Shop:
         set_clock(self.clock, days_ago)
 
         def has_arrived() -> bool:
-            self.do("release", orderId="clock")  # the ledger's time steps with an entry
-            self.flush()
+            harness.holdfast("cluster", "confirm-time", "--force", endpoints=self.cluster.endpoints)
             now = datetime.datetime.fromisoformat(self.call("Cluster/Status")["ledgerTime"]).timestamp()
             return now > time.time() - days_ago * DAY - 60
 

@@ -142,6 +142,7 @@ foreach each : [
     ['http', 120, 1],
     ['example', 60, 1],
     ['clocks', 120, 1],
+    ['clock_steps', 300, 1],
     ['metrics', 180, 1],
     ['samples', 60, 1],
     ['last_unit', 90, 1],

@@ -13,6 +13,9 @@
  * Ledger time is ahead of what a majority of the voters' wall clocks have reached by a bound at
  * most. Beyond it, it goes on from the entry before at its own rate only. What the node knows of
  * the others' clocks may be old: so each counts with the latest that it has shown lately.
+ *
+ * A node that has received a ledger time since its start follows no step of the wall clocks before
+ * CLOCK_STEP_WAIT_MS have passed.
  */
 #include "checks_internal.h"
 
@@ -51,6 +54,11 @@ void checks_heard(struct checks *checks, size_t node)
     struct clock_view *clock = &checks->nodes[node].clock;
     clock->has_heard = true;
     clock->heard_us = checks->world->now_us;
+}
+
+void checks_told_time(struct checks *checks, size_t node, int64_t time_ms)
+{
+    checks->nodes[node].clock.knows_time |= time_ms != 0;
 }
 
 /* ---- wall clocks ---- */
@@ -213,6 +221,20 @@ static void check_bound(struct checks *checks, size_t node, const struct entry *
     }
 }
 
+/* A leader may start up to LIMIT_CLOCK_STEP_MS ahead, and so may one whose barrier was lost. */
+static void check_step(struct checks *checks, size_t node, const struct entry *entry,
+                       const struct passage *passage)
+{
+    uint64_t now_us = checks->world->now_us;
+    int64_t step_ms = passage->to_ms - passage->from_ms - most_passed_ms(now_us - passage->from_us);
+    if (checks->nodes[node].clock.knows_time && passage->from_ms != 0 &&
+        step_ms > INT64_C(3) * LIMIT_CLOCK_STEP_MS && most_passed_ms(now_us) < CLOCK_STEP_WAIT_MS) {
+        world_fail(checks->world, CHECK_CLOCK,
+                   "n%zu follows a step of %" PRId64 " ms with entry %" PRIu64 " without waiting",
+                   node + 1, step_ms, entry->index);
+    }
+}
+
 static void check_barrier(struct checks *checks, size_t node, const struct entry *entry,
                           const struct ledger_entry_header *header, const struct passage *passage)
 {
@@ -276,6 +298,7 @@ void checks_stamped(struct checks *checks, size_t node, const struct entry *entr
     known->ledger_ms = passage.to_ms;
     check_holds(checks, node, entry, &passage);
     check_bound(checks, node, entry, &passage);
+    check_step(checks, node, entry, &passage);
     if (view->clock.owes_barrier) {
         check_barrier(checks, node, entry, &reader.header, &passage);
     } else {

@@ -68,6 +68,7 @@ struct asked_write {
 struct clock_view {
     bool has_heard; /* of a leader, in this life */
     uint64_t heard_us;
+    bool knows_time;   /* a leader has sent it a ledger time, in this life */
     bool owes_barrier; /* it leads and has not stamped an entry yet; else, when it did: */
     uint64_t begin_us;
     int64_t begin_ms;        /* its stamp then; */

@@ -8,6 +8,7 @@
 
 #include <errno.h>
 
+#include "clock_faults.h"
 #include "sim_node_internal.h"
 
 /* What a piece of work in the pool takes, at the most, when nothing is wrong. */
@@ -339,6 +340,7 @@ static void fault_wall_jump(const struct fault_context *fault)
                (uint64_t)jump_ms);
     checks_wall_is_set(fault->node->checks, fault->node->number);
     fault->node->clock.wall_offset_ms += jump_ms;
+    clock_faults_spread_jump(fault->faults, fault->node, jump_ms, fault->us);
 }
 
 static void fault_drift(const struct fault_context *fault)

@@ -2,7 +2,7 @@
 # the model (tests/model). main.c says how to run seeds by hand.
 sim_sources = files(
   'checks.c', 'checks_clock.c', 'checks_commit.c', 'checks_history.c', 'checks_log.c', 'checks_members.c', 'checks_model.c', 'checks_said.c',
-  'checks_snapshot.c', 'checks_sums.c', 'checks_transfer.c', 'checks_version.c',
+  'checks_snapshot.c', 'checks_sums.c', 'checks_transfer.c', 'checks_version.c', 'clock_faults.c',
   'cluster.c', 'damages.c', 'drills.c', 'faults.c', 'handovers.c', 'low_disks.c', 'membership.c', 'moves.c', 'operation.c', 'plan.c', 'replacements.c', 'request.c', 'shelf.c', 'sim_client.c', 'sim_net.c', 'sim_node.c', 'sim_node_env.c',
   'sim_node_damage.c', 'sim_node_log.c', 'sim_node_pool.c', 'sim_node_room.c', 'sim_node_turn.c',
   'space.c', 'spoilt.c', 'stats.c', 'trace.c', 'upgrades.c', 'witnesses.c', 'world.c')

@@ -178,6 +178,7 @@ CAUGHT = {
     "stamp-by-wall-clock": Planted(("clock",), 20),
     "wall-not-borne-out": Planted(("clock",), 20),
     "no-slew": Planted(("clock",), 20),
+    "step-followed-at-once": Planted(("clock",), 60),
     "credit-by-wall-clock": Planted(("clock",), 20),
     "digest-keeps-replaced": Planted(("invariants",), 5),
 }

@@ -342,6 +342,7 @@ void sim_node_receive(struct sim_node *node, size_t from, struct peer_message *m
     }
     trace_received(&node->world->trace, node->number, from, message);
     uint64_t led_term = message->type == PEER_APPEND_ENTRIES ? message->append_entries.term : 0;
+    int64_t told_ms = led_term != 0 ? message->append_entries.ledger_time_ms : 0;
     if (message->type == PEER_CHECKPOINT_PART) {
         world_count(node->world, STAT_FETCHES);
     }
@@ -349,6 +350,7 @@ void sim_node_receive(struct sim_node *node, size_t from, struct peer_message *m
     if (node_survives(node, ok, &error)) {
         if (led_term == node->core.term && node->core.leader_id == from + 1) {
             checks_heard(node->checks, node->number);
+            checks_told_time(node->checks, node->number, told_ms);
             node->damage.leader_seen_us = node->world->now_us;
         }
         node_after_event(node);

@@ -122,6 +122,7 @@
     X(POOL_REFUSALS, "audits the pool refused", true)                                              \
     /* faults: clocks */                                                                           \
     X(WALL_JUMPS, "jumps of a wall clock", true)                                                   \
+    X(MAJORITY_JUMPS, "jumps of a majority of the wall clocks", true)                              \
     X(DRIFTS, "changes of a clock's rate", true)                                                   \
     X(CLOCK_WARNINGS, "warnings of a wrong clock", true)                                           \
     /* faults: network */                                                                          \

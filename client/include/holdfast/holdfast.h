@@ -1741,6 +1741,25 @@ HF_API HF_MUST_CHECK hf_verdict hf_raise_ledger_version(hf_client *client, uint3
                                                         const hf_call_options *options,
                                                         hf_upgrade **out);
 
+typedef struct hf_time_confirmation {
+    hf_verdict verdict;
+    bool may_have_executed;
+    const char *message;
+    uint32_t attempts;
+    /* with HF_OK */
+    int64_t previous_time_ms; /* ledger time before the call */
+    int64_t ledger_time_ms;
+    bool unchanged;
+    uint64_t log_index;
+} hf_time_confirmation;
+
+/* Confirms that the voters' clocks are right, and sets ledger time to their time if it differs by
+ * more than a minute. Unless expected_time_ms is 0, the clocks must be within a minute of that Unix
+ * time. With HF_REFUSED, `message` has the reason. */
+HF_API HF_MUST_CHECK hf_verdict hf_confirm_time(hf_client *client, int64_t expected_time_ms,
+                                                const hf_call_options *options,
+                                                hf_time_confirmation **out);
+
 /* ---- enrollment ---- */
 
 /* These calls give an empty node that runs with --join its identity. `holdfast cluster init` and

@@ -99,6 +99,7 @@ extern const struct reply_shape REPLY_SNAPSHOT;
 extern const struct reply_shape REPLY_MEMBERSHIP;
 extern const struct reply_shape REPLY_LEADERSHIP;
 extern const struct reply_shape REPLY_UPGRADE;
+extern const struct reply_shape REPLY_TIME_CONFIRMATION;
 
 /* A WatchEvent. False: the bytes are none; the reason is in the error. */
 bool decode_event(hf_event *event, struct bytes message, struct error *error);

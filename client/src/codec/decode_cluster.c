@@ -331,3 +331,40 @@ static void fail_upgrade(void *object, const struct reply_failure *failure)
 
 const struct reply_shape REPLY_UPGRADE = {sizeof(hf_upgrade), false, decode_upgrade, fail_upgrade,
                                           .says_resent = false};
+
+static hf_verdict decode_time_confirmation(void *object, struct bytes reply, uint32_t attempts,
+                                           struct error *error)
+{
+    hf_time_confirmation *confirmation = object;
+    struct scratch scratch;
+    const Holdfast__V1__ConfirmTimeResponse *message =
+        decode_unpack(&scratch, &holdfast__v1__confirm_time_response__descriptor, reply, error);
+    bool good = message != NULL;
+    if (good && message->ledger_time == NULL) {
+        good = error_set(error, "the reply has no ledger time");
+    }
+    if (good) {
+        confirmation->verdict = HF_OK;
+        confirmation->message = hf_verdict_text(HF_OK);
+        confirmation->attempts = attempts;
+        confirmation->previous_time_ms = decode_timestamp_ms(message->previous_time);
+        confirmation->ledger_time_ms = decode_timestamp_ms(message->ledger_time);
+        confirmation->unchanged = message->unchanged;
+        confirmation->log_index = message->log_index;
+    }
+    arena_free(&scratch.arena);
+    return good ? HF_OK : HF_VERDICT_UNSPECIFIED;
+}
+
+static void fail_time_confirmation(void *object, const struct reply_failure *failure)
+{
+    hf_time_confirmation *confirmation = object;
+    confirmation->verdict = failure->verdict;
+    confirmation->may_have_executed = failure->may_have_executed;
+    confirmation->message = arena_copy_string(object_arena(object), failure->message);
+    confirmation->attempts = failure->attempts;
+}
+
+const struct reply_shape REPLY_TIME_CONFIRMATION = {sizeof(hf_time_confirmation), false,
+                                                    decode_time_confirmation,
+                                                    fail_time_confirmation, .says_resent = false};

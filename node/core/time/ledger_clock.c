@@ -25,7 +25,8 @@ int64_t ledger_clock_peek(const struct ledger_clock *clock, uint64_t monotonic_m
 
 int64_t ledger_clock_told(const struct ledger_clock *clock, uint64_t monotonic_ms)
 {
-    if (!clock->is_leading || !clock->is_begun || clock->base_ms == 0) {
+    if (!clock->is_leading || !clock->is_begun || clock->base_ms == 0 ||
+        ledger_clock_is_blind(clock)) {
         return 0;
     }
     return ledger_clock_peek(clock, monotonic_ms) - clock->stepped_ms;
@@ -115,6 +116,13 @@ void ledger_clock_begun(struct ledger_clock *clock)
     clock->is_begun = true;
 }
 
+void ledger_clock_applied(struct ledger_clock *clock, int64_t applied_ms)
+{
+    if (clock->owed_ms == 0 && applied_ms >= clock->stepped_stamp_ms) {
+        clock->stepped_ms = 0;
+    }
+}
+
 /* What may be slewed now, as much as has been earned: only time in which it was known where to
  * counts. */
 static int64_t slew_ms(int64_t elapsed_ms, int64_t behind_ms)
@@ -135,8 +143,10 @@ static void settle(struct ledger_clock *clock, uint64_t monotonic_ms, const stru
     int64_t elapsed_ms = (int64_t)(monotonic_ms - clock->base_monotonic_ms);
     int64_t now_ms = clock->base_ms + elapsed_ms;
     int64_t behind_ms = wall->is_known ? wall->ms - now_ms : 0;
-    bool is_step = behind_ms > 0 &&
-                   (!clock->is_settled || (behind_ms > LIMIT_CLOCK_STEP_MS && !wall->is_lone));
+    bool is_step = behind_ms > (clock->is_settled ? LIMIT_CLOCK_STEP_MS : 0);
+    if (is_step && ledger_clock_is_blind(clock)) {
+        clock->is_begun = false; /* the time before this step was not a running time */
+    }
     clock->is_settled = clock->is_settled || wall->is_known;
     if (is_step) {
         clock->owed_ms += behind_ms;
@@ -154,9 +164,7 @@ struct ledger_stamp ledger_clock_stamp(struct ledger_clock *clock, uint64_t mono
     if (ledger_clock_peek(clock, monotonic_ms) < applied_ms) {
         set_base(clock, monotonic_ms, applied_ms);
     }
-    if (clock->owed_ms == 0 && applied_ms >= clock->stepped_stamp_ms) {
-        clock->stepped_ms = 0;
-    }
+    ledger_clock_applied(clock, applied_ms);
     settle(clock, monotonic_ms, wall);
     ledger_clock_heard(clock, monotonic_ms, wall->own_ms, ledger_clock_told(clock, monotonic_ms));
     return give(clock, monotonic_ms, clock->owed_ms);

@@ -10,8 +10,8 @@
  * A base is the largest of the last stamp and the time to go by. It is taken
  * - when a lead begins; if no majority's clocks are known then, ledger time goes on from where this
  *   node last heard it, by the monotonic clock, and the base is taken as soon as they are;
- * - in the midst of a lead, when a majority of more than one bears out a time that lies more than
- *   LIMIT_CLOCK_STEP_MS ahead: all of them were wrong, and have been set.
+ * - during a term, when the time to go by is more than LIMIT_CLOCK_STEP_MS ahead. The caller holds
+ *   such a step back for a while (clock_steps.h).
  *
  * Holds are kept in ledger time without credits, and that runs only while somebody leads: a new
  * leader's first entry credits all that lies between the ledger time which was last heard of a
@@ -74,6 +74,9 @@ struct ledger_stamp ledger_clock_lead(struct ledger_clock *clock, uint64_t monot
  * not known yet, the entry may be stamped as those before it are. */
 void ledger_clock_begun(struct ledger_clock *clock);
 
+/* An entry with this time is applied. If it had the last step, the step can no longer be lost. */
+void ledger_clock_applied(struct ledger_clock *clock, int64_t applied_ms);
+
 /* A leader's next stamp. */
 struct ledger_stamp ledger_clock_stamp(struct ledger_clock *clock, uint64_t monotonic_ms,
                                        const struct wall_time *wall, int64_t applied_ms);
@@ -83,7 +86,8 @@ int64_t ledger_clock_now(const struct ledger_clock *clock, uint64_t monotonic_ms
 int64_t ledger_clock_peek(const struct ledger_clock *clock, uint64_t monotonic_ms);
 /* What a leader tells the others, and itself for later: 0, nothing, until its first entry is
  * applied, and then without the steps that are not applied yet. Whatever of it lies after an entry
- * that could still be lost would come without the entry's credit, and holds would pay for it. */
+ * that could still be lost would come without the entry's credit, and holds would pay for it. A
+ * blind leader returns 0 too, or its followers would take the end of an outage for a step. */
 int64_t ledger_clock_told(const struct ledger_clock *clock, uint64_t monotonic_ms);
 /* Has a leader been silent for so long that it should stamp an entry, if there are holds? */
 bool ledger_clock_is_idle(const struct ledger_clock *clock, uint64_t monotonic_ms);

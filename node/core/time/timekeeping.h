@@ -18,6 +18,29 @@ int64_t core_ledger_time_ms(const struct core *core);
 /* Would an entry of commands have work to do though nobody asks for one? */
 bool core_wants_tick(const struct core *core);
 
+/* How far the voters' wall clocks are ahead of ledger time; the latest of them if no majority
+ * agrees. 0 if either is unknown. */
+int64_t core_wall_offset_ms(const struct core *core);
+
+/* The ledger refuses a requested_at that is far ahead of ledger time, although the sender's clock
+ * may be the right one. So the leader replaces a requested_at in (after_ms, until_ms] by mean_ms.
+ * That field is not part of a request's hash. */
+struct request_times {
+    int64_t after_ms;
+    int64_t until_ms;
+    int64_t mean_ms;
+};
+struct request_times core_request_times(const struct core *core);
+
+struct time_change {
+    int64_t from_ms;
+    int64_t to_ms; /* equal to from_ms if there is no step to follow */
+};
+/* Makes the leader's next entry follow the voters' clocks. If expected_ms is not 0, they must show
+ * that time. Returns false, with the reason, if nothing has changed. */
+bool core_confirm_time(struct core *core, int64_t expected_ms, struct time_change *change,
+                       struct error *why);
+
 /* A message for the clocks: PEER_PING, PEER_PONG. */
 void core_clocks_receive(struct core *core, uint64_t peer_id, const struct peer_message *message);
 /* An append of the leader's has been received. */
@@ -28,7 +51,7 @@ void core_clocks_upkeep(struct core *core);
 /* How far a member's wall clock is ahead of this node's; false: not heard of lately. */
 bool core_clock_offset(const struct core *core, uint64_t id, int64_t *offset_ms);
 /* What an operator should know of this node's clock; empty: nothing. */
-#define CLOCK_WARNING_BYTES 256
+#define CLOCK_WARNING_BYTES 320
 void core_clock_warning(const struct core *core, char text[CLOCK_WARNING_BYTES]);
 
 #endif

@@ -155,7 +155,13 @@ struct wall_time wall_clocks_time(const struct wall_clocks *clocks, uint64_t own
         return time;
     }
     time.is_known = true;
-    time.is_lone = voter_count == 1 && voters[0] == own_id;
+    size_t agreeing = 0;
+    for (size_t i = 0; i < voter_count; i++) {
+        agreeing += least_ms[i] <= borne_most_ms + LIMIT_CLOCK_SKEW_MS &&
+                    most_ms[i] >= borne_ms - LIMIT_CLOCK_SKEW_MS;
+    }
+    time.is_agreed = agreeing > voter_count / 2;
+    time.latest_ms = least_ms[0];
     time.borne_ms = borne_ms;
     time.is_own = (wall_ms - borne_most_ms <= LIMIT_CLOCK_SKEW_MS &&
                    borne_ms - wall_ms <= LIMIT_CLOCK_SKEW_MS) ||

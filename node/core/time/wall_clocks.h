@@ -64,11 +64,12 @@ bool wall_clocks_offset(const struct wall_clocks *clocks, uint64_t id, uint64_t 
 /* What to go by. */
 struct wall_time {
     bool is_known;  /* a majority of the voters' clocks is; else all but own_ms is 0 */
-    bool is_lone;   /* the own clock is the majority */
+    bool is_agreed; /* the clocks of a majority are within LIMIT_CLOCK_SKEW_MS of borne_ms */
     bool is_own;    /* `ms` is the own clock's */
     int64_t ms;     /* Unix time */
     int64_t own_ms; /* what the own clock shows */
     int64_t borne_ms;
+    int64_t latest_ms; /* of all voters' clocks that are known */
 };
 struct wall_time wall_clocks_time(const struct wall_clocks *clocks, uint64_t own_id,
                                   const uint64_t *voters, size_t voter_count, uint64_t monotonic_ms,

@@ -66,7 +66,7 @@ class Ledger:
         self.clock.write_text(str(int(ahead * 1000)))
 
     def take_step(self, step: str) -> None:
-        if step.startswith("@"):  # a sole voter follows a jump of its clock only when it starts
+        if step.startswith("@"):  # a node follows a jump of its clock at once only when it starts
             self.cluster.stop()
             self.set_clock(step)
             self.cluster.start()

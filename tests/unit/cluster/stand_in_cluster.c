@@ -363,6 +363,18 @@ hf_verdict hf_raise_ledger_version(hf_client *client, uint32_t to, const hf_call
     return (*out)->verdict;
 }
 
+/* Tested against real nodes (tests/integration/test_clock_steps.py). */
+hf_verdict hf_confirm_time(hf_client *client, int64_t expected_time_ms,
+                           const hf_call_options *options, hf_time_confirmation **out)
+{
+    (void)client;
+    (void)expected_time_ms;
+    (void)options;
+    *out = memory_zalloc(sizeof **out);
+    **out = (hf_time_confirmation){.verdict = HF_UNSUPPORTED, .message = "no such method"};
+    return HF_UNSUPPORTED;
+}
+
 /* Enrollment is tested against real nodes (tests/integration/test_join.py). */
 static hf_verdict no_enrollment(hf_enrollment **out)
 {

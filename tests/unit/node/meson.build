@@ -54,7 +54,7 @@ test('node-core-digests',
   executable('node-core-digests-test', 'core/core_digests_test.c', link_with: core_world,
     dependencies: [in_memory_dep, node_core_dep, cmocka], include_directories: test_support),
   suite: 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 120)
-foreach name : ['time', 'upgrade']
+foreach name : ['time', 'clock_steps', 'upgrade']
   test('node-core-' + name,
     executable('node-core-' + name + '-test', 'core/core_' + name + '_test.c', link_with: core_world,
       dependencies: [in_memory_dep, node_core_dep, cmocka], include_directories: test_support),

@@ -397,9 +397,10 @@
 /* How far a node's wall clock may be off the time that a majority of the voters bears out, and be
  * believed: NTP keeps machines within a tenth of that. */
 #define LIMIT_CLOCK_SKEW_MS 1000
-/* A majority that is so far ahead of ledger time in the midst of a lead has been set: what lies
- * below is slewed, in ten minutes at most. */
+/* A larger difference between the majority's time and ledger time is a step, which is followed only
+ * after CLOCK_STEP_WAIT_MS. A smaller one is slewed, in ten minutes at most. */
 #define LIMIT_CLOCK_STEP_MS 60000
+#define CLOCK_STEP_WAIT_MS  900000
 /* The leader of a new cluster waits so long for the other founders to tell which version of the
  * ledger they know, before it says that it serves: they have long been asked. */
 #define FOUNDING_WAIT_MS 3000

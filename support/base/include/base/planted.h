@@ -224,6 +224,8 @@
     X(WALL_NOT_BORNE_OUT, "wall-not-borne-out", "ledger time",                                     \
       "a leader goes by its own wall clock, whatever the others' show")                            \
     X(NO_SLEW, "no-slew", "ledger time", "ledger time follows the wall clock at once")             \
+    X(STEP_FOLLOWED_AT_ONCE, "step-followed-at-once", "ledger time",                               \
+      "a leader follows a step of a majority's clocks without waiting")                            \
     X(CREDIT_BY_WALL_CLOCK, "credit-by-wall-clock", "holds outlive outages",                       \
       "time without a leader is told by the own wall clock")                                       \
     X(DIGEST_KEEPS_REPLACED, "digest-keeps-replaced", "equal states",                              \

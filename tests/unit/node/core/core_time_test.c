@@ -67,6 +67,13 @@ static void ask_with_an_honest_time(struct world *world, enum ledger_verdict ver
     WORLD_UNTIL(world, 5000, open == 0);
 }
 
+static void confirm_time(struct world *world)
+{
+    struct time_change change;
+    struct error why;
+    assert_true(core_confirm_time(&world->nodes[world_leader(world)].core, 0, &change, &why));
+}
+
 static bool has_warned(const struct world_node *node, const char *words)
 {
     for (size_t i = 0; i < node->warning_count; i++) {
@@ -183,6 +190,7 @@ static void all_clocks_are_set_ahead(void **state)
         world->nodes[id].wall_off_ms = 3 * HOUR_MS;
     }
     world_go(world, 2000);
+    confirm_time(world);
     assert_in_range(ledger_off_ms(world), 3 * HOUR_MS - 2000, 3 * HOUR_MS + 2000);
     credits_ms =
         ledger_credits_ms(world->nodes[world_leader(world)].core.applier.ledger) - credits_ms;
@@ -197,7 +205,7 @@ static void all_clocks_are_set_back(void **state)
     struct world *world = world_of(3);
     world_write(world, 1);
     for (uint64_t id = 1; id <= 3; id++) {
-        world->nodes[id].wall_off_ms = -HOUR_MS;
+        world->nodes[id].wall_off_ms = -50000;
     }
     int64_t before_ms = ledger_time_ms(world->nodes[world_leader(world)].core.applier.ledger);
     for (int i = 0; i < 100; i++) {
@@ -216,8 +224,7 @@ static void all_clocks_are_set_back(void **state)
     world_free(world);
 }
 
-/* Nobody else bears it out, and nobody says it is wrong: slewed while it leads, believed when it
- * starts. */
+/* A step is held back while it leads, and accepted when it starts. */
 static void a_lone_node_believes_its_clock_slowly(void **state)
 {
     (void)state;
@@ -379,7 +386,7 @@ static void an_idle_cluster_removes_old_history(void **state)
         world->nodes[id].wall_off_ms = 2 * HOUR_MS;
     }
     world_go(world, 2000); /* so that the nodes have asked each other */
-    world_write(world, 1); /* an idle leader does not look for clocks that were set */
+    confirm_time(world);
     world_go(world, 10000);
     for (uint64_t id = 1; id <= 3; id++) {
         const struct ledger *ledger = world->nodes[id].core.applier.ledger;

@@ -12,13 +12,6 @@ static struct wall_time at(int64_t ms)
     return (struct wall_time){.is_known = true, .is_own = true, .ms = ms, .own_ms = ms};
 }
 
-static struct wall_time alone_at(int64_t ms)
-{
-    struct wall_time wall = at(ms);
-    wall.is_lone = true;
-    return wall;
-}
-
 /* Nobody's clock is known but the own one. */
 static struct wall_time unknown(int64_t own_ms)
 {
@@ -145,16 +138,16 @@ static void a_jump_of_the_time_is_slewed(void **state)
 {
     (void)state;
     struct ledger_clock clock = {0};
-    lead(&clock, 0, alone_at(1000000), 0);
+    lead(&clock, 0, at(1000000), 0);
     int64_t later = 0;
     for (uint64_t t = 10; t <= 1000; t += 10) {
-        later = stamp(&clock, t, alone_at(1000000 + (int64_t)t + HOUR_MS)).time_ms;
+        later = stamp(&clock, t, at(1000000 + (int64_t)t + LIMIT_CLOCK_STEP_MS)).time_ms;
     }
     assert_in_range(later, 1001050, 1001100);
     /* And back by a day: never back. */
     int64_t before = later;
     for (uint64_t t = 1010; t <= 3000; t += 10) {
-        int64_t now = stamp(&clock, t, alone_at(1000000 - 24 * HOUR_MS)).time_ms;
+        int64_t now = stamp(&clock, t, at(1000000 - 24 * HOUR_MS)).time_ms;
         assert_true(now >= before);
         before = now;
     }
@@ -238,7 +231,12 @@ static void nor_is_it_where_clocks_are_behind_or_unknown(void **state)
     lead(&clock, 100, unknown(0), 1000000);
     assert_int_equal(ledger_clock_told(&clock, 150), 0);
     ledger_clock_begun(&clock);
-    assert_int_equal(ledger_clock_told(&clock, 150), 1000050);
+    assert_int_equal(ledger_clock_told(&clock, 150), 0); /* it is blind */
+    stamp(&clock, 150, at(1000150 + HOUR_MS));
+    assert_int_equal(ledger_clock_told(&clock, 150), 0); /* its first time is not applied yet */
+    ledger_clock_begun(&clock);
+    ledger_clock_applied(&clock, 1000150 + HOUR_MS);
+    assert_int_equal(ledger_clock_told(&clock, 150), 1000150 + HOUR_MS);
     lead(&clock, 200, unknown(0), 1000000);
     assert_int_equal(ledger_clock_told(&clock, 250), 0);
 }

@@ -26,7 +26,7 @@ static void agreeing_clocks_leave_the_own_one(void **state)
     tell(&clocks, 2, 20, 0);
     tell(&clocks, 3, -20, 0);
     struct wall_time time = told(&clocks, 3, 300);
-    assert_true(time.is_known && time.is_own && !time.is_lone);
+    assert_true(time.is_known && time.is_own && time.is_agreed);
     assert_int_equal(time.ms, NOW_MS + 300);
     assert_int_equal(time.borne_ms, NOW_MS + 20);
 }
@@ -102,12 +102,12 @@ static void a_lone_voter_is_its_own_majority(void **state)
     (void)state;
     struct wall_clocks clocks = {0};
     struct wall_time time = told(&clocks, 1, 5 * DAY_MS);
-    assert_true(time.is_known && time.is_own && time.is_lone);
+    assert_true(time.is_known && time.is_own && time.is_agreed);
     assert_int_equal(time.ms, NOW_MS + 5 * DAY_MS);
     /* Another one's standby asks it, and is not alone. */
     tell(&clocks, 2, 0, 0);
     time = wall_clocks_time(&clocks, 1, voters + 1, 1, 1000, NOW_MS + DAY_MS);
-    assert_true(time.is_known && !time.is_own && !time.is_lone);
+    assert_true(time.is_known && !time.is_own && time.is_agreed);
     assert_int_equal(time.ms, NOW_MS);
 }
 

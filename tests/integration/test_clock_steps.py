@@ -1,0 +1,145 @@
+#!/usr/bin/python3
+"""Wrong majorities of wall clocks on real nodes: they destroy nothing and stop no order."""
+
+import json
+import time
+import urllib.request
+
+import harness  # first: it finds grpcio and the stubs
+
+# isort: split
+
+from harness import HOLDFASTD_NEXT, seconds, wait_until
+from holdfast.v1 import ledger_pb2 as pb
+
+from cluster import Client, Cluster, Node, adjust_stock, deduct, get_order, get_stock, reserve, set_stock
+
+HOUR = 3600
+DAY = 24 * HOUR
+YEAR = 365 * DAY
+
+
+def set_clock(node: Node, ahead: float) -> None:
+    fresh = node.log_path.with_suffix(".new")
+    fresh.write_text(f"{int(ahead * 1000)}\n")
+    fresh.rename(node.log_path.with_suffix(".clock"))
+
+
+def at(ahead: float = 0) -> dict[str, int]:
+    whole, nanos = divmod(time.time_ns() + int(ahead * 10**9), 10**9)
+    return {"seconds": whole, "nanos": nanos}
+
+
+def offset_metric(node: Node) -> float:
+    with urllib.request.urlopen(f"http://{node.client_address}/metrics", timeout=seconds(10)) as page:
+        lines = page.read().decode().splitlines()
+    return next(float(line.split()[1]) for line in lines if line.startswith("holdfast_ledger_time_offset_seconds "))
+
+
+class ClockSteps(harness.TestCase):
+    def start(self, size: int, ahead: float = 0) -> Cluster:
+        self.cluster = self.new_cluster(size, program=HOLDFASTD_NEXT, election_timeout_ms=1000)
+        for node in self.cluster.nodes:
+            set_clock(node, ahead)
+            clock = str(node.log_path.with_suffix(".clock"))
+            node.environment = {"HOLDFAST_TEST_CLOCK_FILE": clock, "HOLDFAST_TEST_SAME_VERSION": "1"}
+        self.cluster.start()
+        self.client = Client([node.client_address for node in self.cluster.nodes], attempt_timeout=seconds(5))
+        self.addCleanup(self.client.close)
+        self.ok("SetStock", set_stock("mug", 100))
+        return self.cluster
+
+    def ok(self, method: str, request: object) -> pb.CommandResult:
+        result = self.client.call(method, request)
+        self.assertEqual(result.verdict, pb.OK, result)
+        return result
+
+    def on_hand(self) -> int:
+        return self.ok("GetStock", get_stock("mug")).stock.on_hand
+
+    def take_one(self, request_id: str, ahead: float = 0) -> pb.AdjustStockRequest:
+        """Sends a request twice, from a client whose clock is so far ahead, and checks that it is applied once."""
+        before = self.on_hand()
+        request = adjust_stock("mug", -1, request_id, requested_at=at(ahead))
+        self.assertFalse(self.ok("AdjustStock", request).replayed)
+        self.assertTrue(self.ok("AdjustStock", request).replayed)
+        self.assertEqual(self.on_hand(), before - 1)
+        return request
+
+    def wait_warning(self, part: str) -> None:
+        def has_warning(node: Node) -> bool:
+            status = node.status(5)
+            return status is not None and (part in status.clock_warning if part else not status.clock_warning)
+
+        running = [node for node in self.cluster.nodes if node.running]
+        wait_until(lambda: all(map(has_warning, running)), f"no clock warning with {part!r}", 60, 0.05)
+
+    def assert_ledger_time(self, ahead: float) -> None:
+        self.assertAlmostEqual(self.cluster.leader().status(5).ledger_time.seconds, time.time() + ahead, delta=50)
+
+    def confirm(self, *options: str, status: int = 0) -> str:
+        run = harness.holdfast("cluster", "confirm-time", "-o", "json", *options, endpoints=self.cluster.endpoints)
+        self.assertEqual(run.returncode, status, run.stderr)
+        return run.stdout + run.stderr
+
+    def test_two_of_three_clocks_are_a_year_ahead_for_a_while(self) -> None:
+        cluster = self.start(3)
+        self.ok("Reserve", reserve("sold", ("mug", 1)))
+        self.ok("Deduct", deduct("sold"))
+        earlier = self.take_one("before")
+        for node in cluster.nodes[:2]:
+            set_clock(node, YEAR)
+        self.wait_warning("365 days ahead of ledger time")
+        self.assertAlmostEqual(offset_metric(cluster.leader()), -YEAR, delta=50)
+        self.take_one("old-time")
+        self.take_one("new-time", YEAR)
+        far = adjust_stock("mug", -1, "far", requested_at=at(YEAR + DAY))
+        self.assertEqual(self.client.call("AdjustStock", far).verdict, pb.REQUEST_EXPIRED)
+        self.assertIn("ahead of the caller's", self.confirm(status=1))
+
+        moved = harness.holdfast("cluster", "transfer-leader", endpoints=cluster.endpoints)
+        self.assertEqual(moved.returncode, 0, moved.stderr)
+        self.take_one("other-leader")
+        self.assert_ledger_time(0)
+
+        for node in cluster.nodes:
+            set_clock(node, 0)
+        self.wait_warning("")
+        self.take_one("after")
+        self.assertTrue(self.ok("AdjustStock", earlier).replayed)
+        self.assertEqual(self.ok("GetOrder", get_order("sold")).order.state, pb.Order.DEDUCTED)
+        self.assertTrue(json.loads(self.confirm())["unchanged"])
+        self.assert_ledger_time(0)
+
+    def test_a_confirmed_step_repeats_no_request(self) -> None:
+        cluster = self.start(1, -3 * DAY)
+        set_clock(cluster.nodes[0], 0)
+        self.wait_warning("confirm-time")
+        meanwhile = self.take_one("meanwhile")
+        self.assertFalse(json.loads(self.confirm())["unchanged"])
+        self.assert_ledger_time(0)
+        self.take_one("after")
+        self.client.call("AdjustStock", meanwhile)
+        self.assertEqual(self.on_hand(), 98)
+
+    def test_two_nodes_start_after_an_outage_and_one_clock_is_behind(self) -> None:
+        cluster = self.start(3, -2 * HOUR)
+        for node in cluster.nodes:
+            node.terminate()
+        slow, right, late = cluster.nodes
+        set_clock(right, 0)
+        set_clock(late, 0)
+        slow.start()
+        right.start()
+        self.wait_warning("no majority of the voters' clocks agrees")
+        self.take_one("two-nodes")
+        self.assertIn("no majority", self.confirm(status=1))
+        late.start()
+        self.wait_warning("confirm-time")
+        self.confirm()
+        self.take_one("three-nodes")
+        self.assert_ledger_time(0)
+
+
+if __name__ == "__main__":
+    harness.main()
