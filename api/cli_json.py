@@ -50,6 +50,7 @@ RELEASED: dict[str, tuple[str, tuple[str, ...]]] = {
     "count": ("Count", ("totals",)),
     "count_totals": ("CountTotals", ()),
     "damage": ("Damage", ()),
+    "fence": ("LiftFenceResponse", ()),
     "fetching": ("Fetching", ()),
     "leadership": ("TransferLeadershipResponse", ()),
     "member": ("Member", ("clock_offset_ms",)),

@@ -54,6 +54,7 @@ node_sources = files(
   'query/view_breaks.c',
   'query/view_query.c',
   'recovery/backup_copy.c',
+  'recovery/fence.c',
   'recovery/new_cluster.c',
   'recovery/recovery.c',
   'recovery/restore.c',

@@ -390,7 +390,7 @@ static void tell_health(struct node *node, bool serving)
 static void follow_health(struct node *node)
 {
     bool has_ledger = core_applied_index(&node->core) > 0; /* not so while it awaits its snapshot */
-    bool serving = has_ledger && core_can_serve(&node->core) &&
+    bool serving = has_ledger && core_can_serve(&node->core) && !fence_is_set(&node->peers.fence) &&
                    (core_leads(&node->core) || forwarder_leader(node->peers.forwarder) != NULL);
     if (node->stopping.state != STOPPING_NOT) {
         return;
@@ -472,7 +472,8 @@ static void connect_parts(struct node *node)
     arena_init(&requests->arena, LIMIT_DECODE_BYTES);
     arena_init(&requests->replies, LIMIT_REPLY_ARENA_BYTES);
     watches_open(&node->watches, requests);
-    node->cluster = (struct cluster_service){.guard = &node->guard, .changes.requests = requests};
+    node->cluster = (struct cluster_service){
+        .guard = &node->guard, .peers = &node->peers, .changes.requests = requests};
     node->verify.requests = requests;
     node->backup =
         (struct backup_service){.requests = requests, .bucket = &node->bulk_sender.bucket};

@@ -28,7 +28,7 @@ static void on_peer_message(void *context, uint64_t peer_id, struct peer_message
 {
     struct peers *peers = context;
     struct error error;
-    if (peers->core->is_abandoned) {
+    if (peers->core->is_abandoned || fence_is_set(&peers->fence)) {
         peer_message_free(message);
         return;
     }
@@ -104,8 +104,43 @@ static void on_told_wiped(void *context, uint64_t peer_id, const char *reason)
     rejection_received(peers->core, peer_id, reason);
 }
 
+static struct fence_sighting sighting_of(const struct peers *peers,
+                                         const struct transport_relative *node, bool is_successor)
+{
+    struct fence_sighting sighting = {.cluster_id = node->cluster_id,
+                                      .node_id = node->node_id,
+                                      .seen_ms = core_now_ms(peers->core),
+                                      .is_successor = is_successor};
+    snprintf(sighting.address, sizeof sighting.address, "%s", node->address);
+    return sighting;
+}
+
+static void on_met_predecessor(void *context, const struct transport_relative *node)
+{
+    struct peers *peers = context;
+    const struct fence_sighting sighting = sighting_of(peers, node, false);
+    fence_saw_predecessor(&peers->fence, &sighting, node->is_fenced);
+}
+
+static void on_met_successor(void *context, const struct transport_relative *node)
+{
+    struct peers *peers = context;
+    const struct fence_sighting sighting = sighting_of(peers, node, true);
+    fence_saw_successor(&peers->fence, &sighting, node->replaces_predecessor);
+    transport_set_fenced(peers->transport, fence_is_set(&peers->fence));
+}
+
+bool peers_lift_fence(struct peers *peers)
+{
+    transport_set_fenced(peers->transport, false);
+    return fence_lift(&peers->fence);
+}
+
 bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
 {
+    if (!fence_open(&peers->fence, peers->core->directory, error)) {
+        return false;
+    }
     const char *peer_address = peers->options->advertise_peer != NULL
                                    ? peers->options->advertise_peer
                                    : peers->core->address;
@@ -113,6 +148,8 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
     const struct transport_config transport = {
         .cluster_id = peers->core->cluster_id,
         .predecessor_id = data_directory_predecessor(peers->core->directory),
+        .replaces_predecessor = peers->fence.is_replacement,
+        .is_fenced = fence_is_set(&peers->fence),
         .node_id = peers->options->id,
         .incarnation = data_directory_incarnation(peers->core->directory),
         .listen_address = peers->options->peer_address != NULL ? peers->options->peer_address
@@ -136,6 +173,8 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
         .told_wiped = on_told_wiped,
         .refused = on_refused,
         .turned_away = on_turned_away,
+        .met_predecessor = on_met_predecessor,
+        .met_successor = on_met_successor,
     };
     peers->transport = transport_open(loop, &transport, &events, error);
     if (peers->transport == NULL) {
@@ -224,8 +263,11 @@ static void note_unreached(struct peers *peers, const struct replica_member *mem
     }
 }
 
-bool peers_miss_us(const struct peers *peers, struct error *why)
+bool peers_exclude_us(const struct peers *peers, struct error *why)
 {
+    if (fence_refuses(&peers->fence, why)) {
+        return true;
+    }
     if (peers->is_unreached) {
         error_set(why, "the other nodes cannot reach this node at %s", peers->core->address);
     }
@@ -235,7 +277,7 @@ bool peers_miss_us(const struct peers *peers, struct error *why)
 bool peers_describe_outsider(const struct peers *peers, char *text, size_t size)
 {
     struct error why;
-    if (peers_miss_us(peers, &why)) {
+    if (peers_exclude_us(peers, &why)) {
         snprintf(text, size, "%s; nothing was executed, try another node", why.text);
         return true;
     }
@@ -291,6 +333,9 @@ void peers_follow(struct peers *peers)
         .committed_index = replica_committed_members_index(replica),
         .nobody = was_removed,
     };
+    if (transport_replaces_predecessor(peers->transport)) {
+        fence_learn_replacement(&peers->fence);
+    }
     note_removal(peers);
     note_unreached(peers, members, replica_members(replica, members, LIMIT_NODES));
     if (peers->is_following && now.version == peers->followed.version &&

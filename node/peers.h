@@ -11,6 +11,7 @@
 #include "config/options.h"
 #include "core/core.h"
 #include "raft/transport.h"
+#include "recovery/fence.h"
 #include "refusals.h"
 #include "requests/forwarder.h"
 
@@ -20,6 +21,7 @@ struct peers {
     struct certificates *certificates;
     struct transport *transport;
     struct forwarder *forwarder;
+    struct fence fence;
 
     /* The rest is private. */
     struct refusals refusals;
@@ -49,8 +51,12 @@ void peers_follow_leader(struct peers *peers);
 /* Logs a change of the leader: who led, who leads, and how long there was none. */
 void peers_note_leader(struct peers *peers);
 
-/* True, with the reason, if this node has reached others for some seconds, and none reaches it. */
-bool peers_miss_us(const struct peers *peers, struct error *why);
+/* Returns false if this node was not fenced. */
+bool peers_lift_fence(struct peers *peers);
+
+/* True, with the reason, if this node is fenced, or if it has reached others for some seconds and
+ * none reaches it. */
+bool peers_exclude_us(const struct peers *peers, struct error *why);
 /* True, with a message for clients, if this node is not a working member of its cluster. */
 bool peers_describe_outsider(const struct peers *peers, char *text, size_t size);
 /* Fails a call that was not executed with UNAVAILABLE: `prefix`, the reason, and who leads. */

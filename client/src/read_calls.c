@@ -403,3 +403,13 @@ hf_verdict hf_take_snapshot(hf_client *client, const char *endpoint, const hf_ca
     }
     return request_wait(&request, METHOD_PATH(take_snapshot), options, out);
 }
+
+hf_verdict hf_lift_fence(hf_client *client, const char *endpoint, const hf_call_options *options,
+                         hf_fence **out)
+{
+    struct request request;
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_FENCE, READ_ROOM_BYTES)) {
+        request_ask_only(&request, endpoint);
+    }
+    return request_wait(&request, METHOD_PATH(lift_fence), options, out);
+}

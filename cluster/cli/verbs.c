@@ -92,6 +92,7 @@
     X(NULL, cluster_snapshot) \
     X(NULL, cluster_upgrade) \
     X(NULL, cluster_confirm_time) \
+    X(NULL, cluster_unfence) \
     X("TLS certificates", cert_ca) \
     X(NULL, cert_node) \
     X(NULL, cert_gateway) \

@@ -132,6 +132,15 @@ void render_verification(struct json *json, uint64_t node_id, const char *endpoi
     json_object_end(json);
 }
 
+void render_fence(struct json *json, const char *endpoint, const hf_fence *fence)
+{
+    begin_node(json, endpoint, fence->verdict, fence->message);
+    if (fence->verdict == HF_OK) {
+        render_hf_fence_fields(json, fence);
+    }
+    json_object_end(json);
+}
+
 void render_snapshot(struct json *json, const char *endpoint, const hf_snapshot *snapshot)
 {
     begin_node(json, endpoint, snapshot->verdict, snapshot->message);

@@ -29,6 +29,7 @@ void render_membership(struct json *json, const hf_membership *membership);
 void render_status(struct json *json, const char *endpoint, const hf_status *status);
 void render_verification(struct json *json, uint64_t node_id, const char *endpoint,
                          const hf_verification *verification, const char *error);
+void render_fence(struct json *json, const char *endpoint, const hf_fence *fence);
 void render_snapshot(struct json *json, const char *endpoint, const hf_snapshot *snapshot);
 
 #endif

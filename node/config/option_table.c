@@ -209,6 +209,12 @@ const struct option_row option_table[OPTION_COUNT] = {
                             .help =
                                 "for --restore and --force-new-cluster: the highest log index "
                                 "that any earlier cluster reached; new indexes begin far above it"},
+    [OPTION_FENCE_PREDECESSOR] = {.name = "fence-predecessor",
+                                  .value = "off|on",
+                                  .default_words = "off",
+                                  .help = "for --restore and --force-new-cluster; on: the new "
+                                          "cluster replaces the old one, whose nodes stop serving "
+                                          "when they find it at a member's address"},
     [OPTION_CHECK_BACKUP] = {.name = "check-backup",
                              .value = "BACKUP",
                              .kind = OPTION_PATH,

@@ -45,6 +45,7 @@ struct node_options {
     uint64_t timeline_id;
     uint64_t above_index;
     bool drop_tokens;
+    bool fence_predecessor;
     bool remote;
     char *check_backup; /* one to check (backup_copy.h): then nothing else is set */
     enum tls_step tls;

@@ -107,11 +107,16 @@ bool options_take_restore_point(struct node_options *options, const struct told 
             return error_set(error, "%s requires --restore", told->where[of_restore[i]]);
         }
     }
-    if (options->restore == NULL && options->force_new_cluster == NULL &&
-        told->value[OPTION_ABOVE_INDEX] != NULL) {
-        return error_set(error, "%s requires --restore or --force-new-cluster",
-                         told->where[OPTION_ABOVE_INDEX]);
+    static const enum option_name of_recovery[] = {OPTION_ABOVE_INDEX, OPTION_FENCE_PREDECESSOR};
+    for (size_t i = 0; i < sizeof of_recovery / sizeof of_recovery[0]; i++) {
+        if (options->restore == NULL && options->force_new_cluster == NULL &&
+            told->value[of_recovery[i]] != NULL) {
+            return error_set(error, "%s requires --restore or --force-new-cluster",
+                             told->where[of_recovery[i]]);
+        }
     }
-    return take_until(options, told, error) &&
+    return options_take_switch(told, OPTION_FENCE_PREDECESSOR, &options->fence_predecessor,
+                               error) &&
+           take_until(options, told, error) &&
            options_take_switch(told, OPTION_DROP_TOKENS, &options->drop_tokens, error);
 }

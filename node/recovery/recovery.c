@@ -26,6 +26,7 @@
 #include "core/core.h"
 #include "core/membership/found.h"
 #include "daemon/log.h"
+#include "fence.h"
 #include "new_cluster.h"
 #include "standby_contact.h"
 #include "storage/state_db.h"
@@ -177,7 +178,9 @@ static bool open_new(struct recovery *recovery, struct error *error)
     uint64_t applied_index;
     recovery->directory = data_directory_open(&options, error);
     if (recovery->directory == NULL ||
-        !data_directory_store_predecessor(recovery->directory, recovery->old.cluster_id, error)) {
+        !data_directory_store_predecessor(recovery->directory, recovery->old.cluster_id, error) ||
+        (recovery->options->fence_predecessor &&
+         !fence_declare_replacement(recovery->directory, error))) {
         return false;
     }
     const char *path = data_directory_state_path(recovery->directory);

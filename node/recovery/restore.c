@@ -18,6 +18,7 @@
 
 #include "build.h"
 #include "core/membership/upgrade.h"
+#include "fence.h"
 #include "new_cluster.h"
 #include "restore_progress.h"
 #include "restore_source.h"
@@ -98,8 +99,14 @@ static bool make_directory(struct restore *restore, struct error *error)
 /* It was empty before, and its lock is ours. */
 static void remove_made(const struct restore *restore)
 {
-    static const char *const names[] = {"manifest", "manifest.new", "log",
-                                        "state.1",  "state.2",      "lock"};
+    static const char *const names[] = {"manifest",
+                                        "manifest.new",
+                                        "log",
+                                        "state.1",
+                                        "state.2",
+                                        "lock",
+                                        FENCE_REPLACEMENT_NOTE,
+                                        FENCE_REPLACEMENT_NOTE ".new"};
     const struct file_system *files = &file_system_posix;
     struct buffer path = {0};
     struct error ignored;
@@ -235,6 +242,8 @@ static bool install(struct restore *restore, struct error *error)
                                  error) &&
            data_directory_store_predecessor(restore->directory, restore->timeline.predecessor_id,
                                             error) &&
+           (!restore->options->fence_predecessor ||
+            fence_declare_replacement(restore->directory, error)) &&
            data_directory_store_hard_state(restore->directory, FIRST_TERM, 0, error) &&
            data_directory_install(restore->directory, &snapshot, &nobody, error);
 }

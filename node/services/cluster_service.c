@@ -104,9 +104,14 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     struct error refuses = {0};
     disk_watch_free_bytes(peers->core->disk_watch,
                           &response.disk_free_bytes); /* 0: not yet known */
-    (void)(peers_miss_us(peers, &refuses) || disk_watch_refuses(peers->core->disk_watch, &refuses));
+    (void)(peers_exclude_us(peers, &refuses) ||
+           disk_watch_refuses(peers->core->disk_watch, &refuses));
     response.disk_reserve_bytes = peers->options->disk_reserve_bytes;
     response.refuses = refuses.text;
+    struct error split_brain = {0};
+    (void)fence_split_brain(&peers->fence, core_now_ms(peers->core), &split_brain);
+    response.split_brain = split_brain.text;
+    response.fenced = fence_is_set(&peers->fence);
     struct error read_only = {0};
     (void)read_only_is_on(peers->core, &read_only);
     response.read_only = read_only.text;
@@ -114,6 +119,19 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     describe_damage(peers->core, &damage, &response);
 
     requests_reply(call, &response.base);
+}
+
+void cluster_service_lift_fence(void *context, struct rpc_call *call, struct bytes message)
+{
+    const struct cluster_service *service = context;
+    struct requests *requests = service->changes.requests;
+    if (requests_decode(requests, call, &holdfast__v1__lift_fence_request__descriptor, message) !=
+        NULL) {
+        Holdfast__V1__LiftFenceResponse response = HOLDFAST__V1__LIFT_FENCE_RESPONSE__INIT;
+        response.node_id = requests->core->config.id;
+        response.unchanged = !peers_lift_fence(service->peers);
+        requests_reply(call, &response.base);
+    }
 }
 
 /* ---- changes ---- */

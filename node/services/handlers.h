@@ -22,9 +22,11 @@ void ledger_service_identify(void *context, struct rpc_call *call, struct bytes 
 
 struct cluster_service {
     const struct cluster_guard *guard;
+    struct peers *peers;
     struct cluster_changes changes;
 };
 void cluster_service_status(void *context, struct rpc_call *call, struct bytes message);
+void cluster_service_lift_fence(void *context, struct rpc_call *call, struct bytes message);
 void cluster_service_add_server(void *context, struct rpc_call *call, struct bytes message);
 void cluster_service_promote_server(void *context, struct rpc_call *call, struct bytes message);
 void cluster_service_remove_server(void *context, struct rpc_call *call, struct bytes message);

@@ -92,6 +92,10 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
 {
     struct requests *requests = service->requests;
     struct access_judgement judgement = {.access = requests->access};
+    if (fence_is_set(&requests->peers->fence)) {
+        refuse_leaderless(requests, call);
+        return;
+    }
     if (passed_on(requests, call, message)) {
         return;
     }
@@ -190,7 +194,7 @@ void ledger_service_read(void *context, struct rpc_call *call, struct bytes mess
         pass_on(requests, call, message, true);
     } else if (freshness.consistency == READ_STALE) {
         pending_call_read(requests, call, query, &freshness, message);
-    } else if (!core_knows_leader(requests->core)) {
+    } else if (!core_knows_leader(requests->core) || fence_is_set(&requests->peers->fence)) {
         refuse_leaderless(requests, call);
     } else if (!core_leads(requests->core) && core_is_behind(requests->core) &&
                forwarder_leader(requests->peers->forwarder) != NULL) {

@@ -34,6 +34,7 @@ static void describe_cluster(const char *name, const struct service_contexts *co
         {"RemoveServer", cluster_service_remove_server, contexts->cluster, false},
         {"TransferLeadership", cluster_service_transfer_leadership, contexts->cluster, false},
         {"TakeSnapshot", snapshot_service_take, contexts->requests, false},
+        {"LiftFence", cluster_service_lift_fence, contexts->cluster, false},
         {"BeginBackup", backup_service_begin, contexts->backup, false},
         {"ReadBackup", backup_service_read, contexts->backup, false},
         {"FinishBackup", backup_service_finish, contexts->backup, false},

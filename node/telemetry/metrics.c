@@ -183,7 +183,11 @@ static void tell_disk(const struct metrics *metrics, struct metrics_text *text)
                  metrics->peers->options->disk_reserve_bytes);
     metric_gauge(text, "holdfast_refuses_commands",
                  "1 if this node rejects commands, or would as leader. Status reports the reason.",
-                 peers_miss_us(metrics->peers, &why) || disk_watch_refuses(core->disk_watch, &why));
+                 peers_exclude_us(metrics->peers, &why) ||
+                     disk_watch_refuses(core->disk_watch, &why));
+    metric_gauge(text, "holdfast_split_brain",
+                 "1 if this node is in contact with another running cluster of the same history.",
+                 fence_split_brain(&metrics->peers->fence, core_now_ms(core), &why));
 }
 
 static void tell_state(const struct metrics *metrics, struct metrics_text *text)

@@ -79,6 +79,27 @@ tests:
         eval_time: 6h
         exp_samples: [{labels: "{}", value: 0}]
 
+  - name: several clusters, but not an election or two jobs
+    interval: 15s
+    input_series:
+      - {series: 'holdfast_split_brain{job="split", instance="a"}', values: "1x20"}
+      - {series: 'holdfast_split_brain{job="split", instance="b"}', values: "0x20"}
+      - {series: 'holdfast_build_info{job="ids", instance="a", cluster="1"}', values: "1x20"}
+      - {series: 'holdfast_build_info{job="ids", instance="b", cluster="2"}', values: "1x20"}
+      - {series: 'holdfast_raft_leader{job="leaders", instance="a"}', values: "1x20"}
+      - {series: 'holdfast_raft_leader{job="leaders", instance="b"}', values: "1x20"}
+      - {series: 'holdfast_build_info{job="election", instance="a", cluster="3", version="1"}', values: "1x20"}
+      - {series: 'holdfast_build_info{job="election", instance="b", cluster="3", version="2"}', values: "1x20"}
+      - {series: 'holdfast_raft_leader{job="election", instance="a"}', values: "1x20"}
+      - {series: 'holdfast_raft_leader{job="election", instance="b"}', values: "0x14 1x5"}
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})'
+        eval_time: 4m
+        exp_samples:
+          - {labels: '{alertname="HoldfastSplitBrain", job="split"}', value: 1}
+          - {labels: '{alertname="HoldfastSeveralClusters", job="ids"}', value: 1}
+          - {labels: '{alertname="HoldfastSeveralClusters", job="leaders"}', value: 1}
+
   - name: a node that is down
     interval: 15s
     input_series:

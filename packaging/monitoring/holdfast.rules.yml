@@ -31,6 +31,27 @@ groups:
           description: >-
             An election needs a majority of the voters. Look for nodes that are down or cannot reach each other.
 
+      - alert: HoldfastSplitBrain
+        expr: holdfast_split_brain == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is in contact with another running cluster of the same history"
+          description: >-
+            Both clusters can sell the same units. `holdfast cluster status` names the other one. Stop one of them.
+
+      - alert: HoldfastSeveralClusters
+        expr: >-
+          count by (job) (count by (job, cluster) (holdfast_build_info)) > 1
+          or sum by (job) (holdfast_raft_leader) > 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "the nodes of {{ $labels.job }} form more than one cluster"
+          description: >-
+            Each cluster can sell the same units. This happens if a backup is restored on several nodes, or if an old
+            cluster comes back after a recovery. Keep one cluster, and stop the others.
+
       - alert: HoldfastNotServing
         expr: holdfast_serving == 0
         for: 2m

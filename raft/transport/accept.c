@@ -242,6 +242,28 @@ static bool was_removed(const struct transport *transport, const struct hello *t
            events->removed_at(events->context, theirs->node_id) != 0;
 }
 
+/* Its host is not a member's, but it must learn which cluster runs at this address. */
+static void refuse_predecessor(struct connection *connection, const struct hello *theirs)
+{
+    struct transport *transport = connection->transport;
+    const struct transport_events *events = &transport->events;
+    const struct transport_relative node = {
+        .cluster_id = theirs->cluster_id,
+        .node_id = theirs->node_id,
+        .address = address_plain(connection->remote_host),
+        .is_fenced = theirs->is_fenced,
+    };
+    struct error why;
+    if (events->met_predecessor != NULL) {
+        events->met_predecessor(events->context, &node);
+    }
+    error_set(&why,
+              "node %" PRIu64 " belongs to cluster %016" PRIx64 ", from which cluster %016" PRIx64
+              " was recovered. Only one of the two may run: stop the nodes of the other",
+              theirs->node_id, theirs->cluster_id, transport->self.cluster_id);
+    refuse(connection, theirs, why.text, 0);
+}
+
 static bool stranger_on_frame(struct connection *connection, struct frame_content *content,
                               struct error *error)
 {
@@ -253,6 +275,10 @@ static bool stranger_on_frame(struct connection *connection, struct frame_conten
     }
     if (connection->refused) {
         return error_set(error, "the peer kept sending after it was refused");
+    }
+    if (!lacks_tls(connection) && hello_succeeds(&connection->transport->self, &content->hello)) {
+        refuse_predecessor(connection, &content->hello);
+        return true;
     }
     struct peer *peer = NULL;
     struct error why;

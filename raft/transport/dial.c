@@ -217,6 +217,21 @@ static void note_wiped(struct peer *peer, const struct frame_content *answer)
     }
 }
 
+static void note_successor(struct peer *peer, const struct hello *theirs)
+{
+    const struct transport_events *events = &peer->transport->events;
+    if (events->met_successor != NULL && peer->is_member &&
+        hello_succeeds(theirs, &peer->transport->self)) {
+        const struct transport_relative node = {
+            .cluster_id = theirs->cluster_id,
+            .node_id = theirs->node_id,
+            .address = peer->dialled_text,
+            .replaces_predecessor = theirs->replaces_predecessor,
+        };
+        events->met_successor(events->context, &node);
+    }
+}
+
 static bool dialled_on_frame(struct connection *connection, struct frame_content *content,
                              struct error *error)
 {
@@ -232,6 +247,7 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
         return error_set(error, "%s", content->refusal);
     }
     if (content->refusal[0] != '\0') {
+        note_successor(peer, &content->hello);
         note_wiped(peer, content);
         if (!connection->ended) {
             refused(peer, content->refusal, content->removed_index);

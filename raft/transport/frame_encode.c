@@ -65,6 +65,8 @@ static Hello hello_to_proto(const struct hello *hello)
     proto.peer_address = (char *)(uintptr_t)hello->peer_address;
     proto.purpose = hello->purpose;
     proto.checks_hosts = hello->checks_hosts;
+    proto.replaces_predecessor = hello->replaces_predecessor;
+    proto.is_fenced = hello->is_fenced;
     return proto;
 }
 

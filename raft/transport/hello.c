@@ -63,6 +63,12 @@ bool hello_check(const struct hello *ours, const struct hello *theirs, struct er
     return true;
 }
 
+bool hello_succeeds(const struct hello *successor, const struct hello *predecessor)
+{
+    return successor->predecessor_id != 0 && successor->predecessor_id == predecessor->cluster_id &&
+           successor->cluster_id != predecessor->cluster_id;
+}
+
 bool hello_is_older(const struct hello *hello, uint64_t session, uint64_t connection)
 {
     return hello->session == session && hello->connection <= connection;

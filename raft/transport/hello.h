@@ -29,8 +29,10 @@ struct hello {
     char client_address[LIMIT_ADDRESS_BYTES + 1]; /* empty: none */
     char peer_address[LIMIT_ADDRESS_BYTES + 1];   /* where to answer it; empty: as members do */
     uint32_t purpose;
-    uint64_t predecessor_id; /* 0: none, or unknown to the sender */
-    bool checks_hosts;       /* the sender understands member_hosts and temporary refusals */
+    uint64_t predecessor_id;   /* 0: none, or unknown to the sender */
+    bool checks_hosts;         /* the sender understands member_hosts and temporary refusals */
+    bool replaces_predecessor; /* the predecessor's nodes must fence themselves */
+    bool is_fenced;
 };
 
 #define MEMBER_HOSTS_BYTES ((size_t)LIMIT_NODES * (LIMIT_HOST_BYTES + 1))
@@ -44,6 +46,9 @@ struct member_hosts {
 /* Does `theirs` come from another node of our cluster that means us and speaks our protocol? False
  * and the reason, worded so that it reads right in the logs of both. */
 bool hello_check(const struct hello *ours, const struct hello *theirs, struct error *why);
+
+/* Returns whether the cluster of `successor` was restored or forced from that of `predecessor`. */
+bool hello_succeeds(const struct hello *successor, const struct hello *predecessor);
 
 /* Was the hello sent before the session's connection of this number? Of different sessions nothing
  * is known: the one heard last counts as the newer. */

@@ -44,6 +44,7 @@ void transport_keep_client_address(struct peer *peer, const struct hello *hello)
     memcpy(peer->client_address, hello->client_address, sizeof peer->client_address);
     peer->incarnation = hello->incarnation;
     peer->predecessor_id = hello->predecessor_id;
+    peer->transport->self.replaces_predecessor |= hello->replaces_predecessor;
 }
 
 /* ---- timers and the end of the turn ---- */
@@ -144,6 +145,8 @@ static bool copy_identity(struct transport *transport, const struct transport_co
         .protocol_version = PEER_PROTOCOL_VERSION,
         .cluster_id = config->cluster_id,
         .predecessor_id = config->predecessor_id,
+        .replaces_predecessor = config->replaces_predecessor,
+        .is_fenced = config->is_fenced,
         .node_id = config->node_id,
         .incarnation = config->incarnation,
         .checks_hosts = true,
@@ -277,6 +280,16 @@ uint64_t transport_incarnation(const struct transport *transport, uint64_t peer_
 {
     const struct peer *peer = transport_find_peer(transport, peer_id);
     return peer != NULL ? peer->incarnation : 0;
+}
+
+bool transport_replaces_predecessor(const struct transport *transport)
+{
+    return transport->self.replaces_predecessor;
+}
+
+void transport_set_fenced(struct transport *transport, bool is_fenced)
+{
+    transport->self.is_fenced = is_fenced;
 }
 
 uint64_t transport_learn_predecessor(struct transport *transport)

@@ -110,6 +110,7 @@ foreach each : [
     ['backup', 180, 1],
     ['timelines', 120, 1],
     ['second_site', 180, 1],
+    ['fencing', 240, 1],
     ['restore', 240, 2],
     ['drill', 300, 1],
     ['drill_s3', 600, 1],

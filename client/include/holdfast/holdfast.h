@@ -1502,7 +1502,9 @@ typedef struct hf_status {
      * this cluster's own entries begin; both 0 if there is no predecessor or they are unknown. */
     uint64_t branch_index;
     uint64_t timeline_start_index;
-    bool remote; /* the node is a standby at another site */
+    bool remote;             /* the node is a standby at another site */
+    const char *split_brain; /* describes another running cluster with the same history; "": none */
+    bool fenced;             /* a recovery has replaced the cluster; see hf_lift_fence */
 } hf_status;
 
 HF_API HF_MUST_CHECK hf_verdict hf_get_status(hf_client *client, const char *endpoint,
@@ -1549,6 +1551,19 @@ typedef struct hf_snapshot {
 /* Takes a snapshot on a node and trims its log. Refused while it is sending a snapshot. */
 HF_API HF_MUST_CHECK hf_verdict hf_take_snapshot(hf_client *client, const char *endpoint,
                                                  const hf_call_options *options, hf_snapshot **out);
+
+typedef struct hf_fence {
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+    /* with HF_OK */
+    uint64_t node_id;
+    bool unchanged; /* the node was not fenced */
+} hf_fence;
+
+/* Lets a node serve again after a recovery has fenced it. Safe to retry. */
+HF_API HF_MUST_CHECK hf_verdict hf_lift_fence(hf_client *client, const char *endpoint,
+                                              const hf_call_options *options, hf_fence **out);
 
 typedef struct hf_backup_file {
     const char *name;

@@ -96,6 +96,7 @@ extern const struct reply_shape REPLY_HISTORY;
 extern const struct reply_shape REPLY_STATUS;
 extern const struct reply_shape REPLY_VERIFICATION;
 extern const struct reply_shape REPLY_SNAPSHOT;
+extern const struct reply_shape REPLY_FENCE;
 extern const struct reply_shape REPLY_MEMBERSHIP;
 extern const struct reply_shape REPLY_LEADERSHIP;
 extern const struct reply_shape REPLY_UPGRADE;

@@ -41,6 +41,8 @@ static void fill_status(hf_status *status, struct arena *arena,
     status->branch_index = reply->branch_index;
     status->timeline_start_index = reply->timeline_start_index;
     status->remote = reply->remote;
+    status->split_brain = decode_text(arena, reply->split_brain);
+    status->fenced = reply->fenced;
     status->node_id = reply->node_id;
     status->incarnation = decode_text(arena, reply->incarnation);
     status->version = decode_text(arena, reply->version);
@@ -215,6 +217,40 @@ static void fail_snapshot(void *object, const struct reply_failure *failure)
 /* Another one harms nobody. */
 const struct reply_shape REPLY_SNAPSHOT = {sizeof(hf_snapshot), true, decode_snapshot,
                                            fail_snapshot, .says_resent = false};
+
+static hf_verdict decode_fence(void *object, struct bytes reply, uint32_t attempts,
+                               struct error *error)
+{
+    hf_fence *fence = object;
+    struct scratch scratch;
+    const Holdfast__V1__LiftFenceResponse *message =
+        decode_unpack(&scratch, &holdfast__v1__lift_fence_response__descriptor, reply, error);
+    bool good = message != NULL;
+    if (good && message->node_id == 0) {
+        good = error_set(error, "the reply has no node id");
+    }
+    if (good) {
+        fence->verdict = HF_OK;
+        fence->message = hf_verdict_text(HF_OK);
+        fence->attempts = attempts;
+        fence->node_id = message->node_id;
+        fence->unchanged = message->unchanged;
+    }
+    arena_free(&scratch.arena);
+    return good ? HF_OK : HF_VERDICT_UNSPECIFIED;
+}
+
+static void fail_fence(void *object, const struct reply_failure *failure)
+{
+    hf_fence *fence = object;
+    fence->verdict = failure->verdict;
+    fence->message = arena_copy_string(object_arena(object), failure->message);
+    fence->attempts = failure->attempts;
+}
+
+/* Lifting a fence twice is harmless, so the call is retried like a read. */
+const struct reply_shape REPLY_FENCE = {sizeof(hf_fence), true, decode_fence, fail_fence,
+                                        .says_resent = false};
 
 /* ---- changes ---- */
 

@@ -14,6 +14,7 @@
 #include "leadership.h"
 #include "output/render.h"
 #include "output/table.h"
+#include "split_brain.h"
 #include "status_table.h"
 
 /* How long a node may take to say how it is, while nobody says otherwise. */
@@ -164,20 +165,6 @@ static void tell_troubles(struct verb *verb, const struct nodes *nodes)
     }
 }
 
-/* Endpoints of two clusters look like one whose nodes don't answer each other. */
-static void tell_strangers(const struct nodes *nodes)
-{
-    const hf_status *authority = nodes_authority(nodes);
-    for (size_t i = 0; i < nodes->count; i++) {
-        const struct node_answer *answer = &nodes->items[i];
-        if (node_answered(answer) &&
-            strcmp(answer->status->cluster_id, authority->cluster_id) != 0) {
-            fprintf(stderr, "warning: %s belongs to another cluster: %s, not %s\n",
-                    answer->endpoint, answer->status->cluster_id, authority->cluster_id);
-        }
-    }
-}
-
 /* Usually the sign of a node that was added and never promoted. */
 static void warn_of_even_voters(const struct nodes *nodes)
 {
@@ -238,7 +225,7 @@ static void print_status(struct verb *verb, const struct endpoints *endpoints,
     tell_troubles(verb, nodes);
     if (any) {
         tell_read_only(nodes);
-        tell_strangers(nodes);
+        (void)split_brain_print(nodes, "warning: ");
         warn_of_even_voters(nodes);
         suggest_upgrade(nodes);
         verb->exit_code = verb->exit_code == EXIT_CODE_UNREACHED ? EXIT_CODE_DONE : verb->exit_code;

@@ -26,6 +26,7 @@
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/table.h"
+#include "split_brain.h"
 
 /* A look at a node that may be down. */
 #define STATUS_TIMEOUT_MS 5000
@@ -380,8 +381,10 @@ static void print_verdict(struct verify_run *run)
     struct verb *verb = run->verb;
     size_t wrong = count_of(run, is_wrong);
     size_t unchecked = count_of(run, is_unchecked);
-    const char *verdict = wrong > 0 ? "WRONG" : unchecked > 0 ? "INCOMPLETE" : "EQUAL";
-    verb->exit_code = wrong > 0       ? EXIT_CODE_REFUSED
+    bool is_split = split_brain_print(&run->known, "holdfast cluster verify: ");
+    bool has_failed = wrong > 0 || is_split;
+    const char *verdict = has_failed ? "WRONG" : unchecked > 0 ? "INCOMPLETE" : "EQUAL";
+    verb->exit_code = has_failed      ? EXIT_CODE_REFUSED
                       : unchecked > 0 ? EXIT_CODE_UNREACHED
                                       : EXIT_CODE_DONE;
     struct buffer line = {0};
@@ -393,6 +396,9 @@ static void print_verdict(struct verify_run *run)
         json_field_uint(&json, "nodes", run->count);
         list_ids(&json, "wrong", run, is_wrong);
         list_ids(&json, "unchecked", run, is_unchecked);
+        if (is_split) {
+            json_field_bool(&json, "split_brain", true);
+        }
         json_object_end(&json);
     } else {
         char text[200];
@@ -407,7 +413,7 @@ static void print_verdict(struct verify_run *run)
         snprintf(text, sizeof text, "%s: %zu %s %s: %zu consistent, %zu failed, %zu not checked",
                  verdict, run->count, readable_words(run->count, "node", "nodes"), at,
                  run->count - wrong - unchecked, wrong, unchecked);
-        buffer_append(&line, text, strlen(text));
+        buffer_printf(&line, "%s%s", text, is_split ? "; more than one cluster is running" : "");
     }
     verb_print_line(&line);
     buffer_free(&line);
@@ -478,7 +484,9 @@ const struct subcommand cluster_verify_subcommand = {
         "Any endpoint is enough to find the members. Each member stays online while it "
         "recomputes its state digest, checks the ledger's invariants and verifies its file "
         "checksums. Nodes that fail are listed with the reason. The last line reports EQUAL, "
-        "INCOMPLETE (no problem found, but some nodes were not checked) or WRONG.\n\n"
+        "INCOMPLETE (no problem found, but some nodes were not checked) or WRONG. It is also WRONG "
+        "if the endpoints belong to several clusters, or if a node is in contact with another "
+        "running cluster of the same history.\n\n"
         "On an idle cluster, the leader writes a few empty entries to reach the target index. "
         "Without a leader, each node is checked at its current index, and only nodes at the "
         "same index are compared.",

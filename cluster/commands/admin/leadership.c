@@ -26,7 +26,10 @@ void leadership_append(struct buffer *line, const struct nodes *nodes)
     const hf_status *authority = nodes_authority(nodes);
     size_t voters = count_voters(nodes, false);
     size_t answered = count_voters(nodes, true);
-    if (leader != NULL && leader->transferring_to != 0) {
+    if (authority->fenced) {
+        buffer_printf(line, "Node %" PRIu64 " is fenced: a recovery has replaced this cluster",
+                      authority->node_id);
+    } else if (leader != NULL && leader->transferring_to != 0) {
         buffer_printf(line,
                       "Node %" PRIu64 " is transferring leadership to node %" PRIu64
                       "; commands are queued",

@@ -56,6 +56,8 @@ static void tabulate_state(struct table *table, const struct row *row)
         table_text(table, row->answer->is_waiting ? "WAITING TO JOIN" : "UNREACHABLE");
     } else if (status->removed_index != 0) {
         table_text(table, "REMOVED");
+    } else if (status->fenced) {
+        table_text(table, "FENCED");
     } else if (status->state == HF_SERVER_LEADER && status->transferring_to != 0) {
         table_text(table, "STEPPING DOWN");
     } else if (fetching != NULL && fetching->installing) {

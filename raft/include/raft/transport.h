@@ -56,7 +56,9 @@ struct transport_tls {
 /* Copied by transport_open. */
 struct transport_config {
     uint64_t cluster_id;
-    uint64_t predecessor_id; /* the cluster that this one replaces; 0: none, or unknown */
+    uint64_t predecessor_id; /* the cluster that this one was recovered from; 0: none, or unknown */
+    bool replaces_predecessor; /* the predecessor's nodes must fence themselves */
+    bool is_fenced;
     uint64_t node_id;
     uint64_t incarnation;
     const char *listen_address; /* host:port; IPv4, [IPv6] or a host name, of which every address is
@@ -72,6 +74,16 @@ struct transport_config {
     const struct replica_member *members; /* to begin with; this node may be among them */
     size_t member_count;
     size_t send_bytes; /* that may wait for one peer; 0: LIMIT_PEER_SEND_BYTES */
+};
+
+/* A running node of this cluster's predecessor, or of a cluster that was recovered from this one.
+ */
+struct transport_relative {
+    uint64_t cluster_id;
+    uint64_t node_id;
+    const char *address;
+    bool is_fenced;
+    bool replaces_predecessor;
 };
 
 struct transport_events {
@@ -100,6 +112,12 @@ struct transport_events {
      * talked rubbish, or a member that talked rubbish. For the log; repetitions are left out. May
      * be NULL. */
     void (*turned_away)(void *context, const char *who, const char *reason);
+    /* A node of the predecessor has connected, and is refused. May be NULL. */
+    void (*met_predecessor)(void *context, const struct transport_relative *node);
+    /* A node of a successor has answered at a member's address. Only a connection that this node
+     * made counts, so with TLS the other end has proved that it is the member's host. `refused` is
+     * called too. May be NULL. Neither of these two may close the transport. */
+    void (*met_successor)(void *context, const struct transport_relative *node);
 };
 
 /* Resolves the listen address (this blocks, where it is a host name), binds, listens, begins to
@@ -151,6 +169,10 @@ uint64_t transport_incarnation(const struct transport *transport, uint64_t peer_
 /* Returns the predecessor cluster: the configured one, or else one that an admitted peer has
  * reported, which is then passed on in this node's hellos. 0: none is known. */
 uint64_t transport_learn_predecessor(struct transport *transport);
+/* Returns whether the configuration or an admitted peer says that the cluster is a replacement. */
+bool transport_replaces_predecessor(const struct transport *transport);
+/* Replaces transport_config.is_fenced. */
+void transport_set_fenced(struct transport *transport, bool is_fenced);
 /* The port that is listened on. */
 uint16_t transport_port(const struct transport *transport);
 

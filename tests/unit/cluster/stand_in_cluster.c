@@ -318,6 +318,7 @@ hf_verdict hf_get_status(hf_client *client, const char *endpoint, const hf_call_
                           .last_index = 12,
                           .digest = "00",
                           .clock_warning = "",
+                          .split_brain = "",
                           .ledger_version = 1,
                           .ledger_version_known = 2,
                           .ledger_version_ready = getenv("STAND_IN_READY") != NULL ? 2 : 0,
@@ -407,6 +408,16 @@ hf_verdict hf_commit_enrollment(hf_client *client, const char *endpoint, const c
     (void)cluster_id;
     (void)node_id;
     return hf_get_enrollment(client, endpoint, options, out);
+}
+
+hf_verdict hf_lift_fence(hf_client *client, const char *endpoint, const hf_call_options *options,
+                         hf_fence **out)
+{
+    (void)client;
+    (void)options;
+    *out = memory_zalloc(sizeof **out);
+    **out = (hf_fence){.verdict = HF_OK, .message = "done", .node_id = (uint64_t)port_of(endpoint)};
+    return HF_OK;
 }
 
 hf_verdict hf_take_snapshot(hf_client *client, const char *endpoint, const hf_call_options *options,

@@ -1,0 +1,77 @@
+/*
+ * cluster_unfence.c - `holdfast cluster unfence`: lifts the fence on every member of a cluster that
+ * a recovery has replaced (node/recovery/fence.h).
+ */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "cli/subcommand.h"
+#include "every_node.h"
+#include "output/render.h"
+#include "split_brain.h"
+
+static void lift(struct verb *verb, const struct node_answer *node)
+{
+    hf_fence *fence;
+    hf_verdict verdict = VERB_CALL(verb, hf_lift_fence(verb->client, node->endpoint, NULL, &fence));
+    if (verb->output == OUTPUT_JSON) {
+        PRINT_JSON(render_fence, node->endpoint, fence);
+    } else if (verdict == HF_OK) {
+        printf("node %" PRIu64 " (%s): %s\n", fence->node_id, node->endpoint,
+               fence->unchanged ? "was not fenced" : "the fence is lifted");
+    }
+    if (verdict != HF_OK) {
+        verb_fail_node(verb, node->endpoint, verdict, fence->message, "");
+    }
+    hf_free(fence);
+}
+
+static void lift_all(struct verb *verb, const struct nodes *nodes)
+{
+    for (size_t i = 0; i < nodes->count; i++) {
+        const struct node_answer *node = &nodes->items[i];
+        if (node_answered(node)) {
+            lift(verb, node);
+        } else if (node->status != NULL) {
+            verb_fail_node(verb, node->endpoint, node->status->verdict, node->status->message, "");
+        } else {
+            /* Usually the member whose address the replacement has taken over. */
+            fprintf(stderr,
+                    "warning: node %" PRIu64 " was skipped, because its client address is "
+                    "unknown. If it is running, name it in --endpoints\n",
+                    node->node_id);
+        }
+    }
+}
+
+static void run_unfence(struct verb *verb)
+{
+    struct endpoints endpoints;
+    if (!verb_split_endpoints(verb, &endpoints)) {
+        return;
+    }
+    if (verb_open(verb)) {
+        struct nodes nodes;
+        nodes_ask(&nodes, verb->client, &endpoints, (uint32_t)verb->timeout_ms);
+        if (!split_brain_print_other_clusters(&nodes, "holdfast cluster unfence: ")) {
+            lift_all(verb, &nodes);
+        } else {
+            verb_fail(verb, EXIT_CODE_REFUSED,
+                      "nothing was changed. Name only the fenced cluster's nodes in --endpoints");
+        }
+        nodes_free(&nodes);
+    }
+    endpoints_free(&endpoints);
+}
+
+const struct subcommand cluster_unfence_subcommand = {
+    .name = "cluster unfence",
+    .title = "Let a fenced cluster serve again",
+    .summary = "Lift the fence on every member of a cluster that was replaced by a recovery. Exits "
+               "with status 3 if a node cannot be reached.",
+    .details = "A recovery with --fence-predecessor fences the old cluster. Stop the new cluster "
+               "before you lift the fence, or both will sell the same units. The same recovery "
+               "cannot fence these nodes again.",
+    .examples = "holdfast cluster unfence --endpoints db1.example.com:7070\n",
+    .run = run_unfence,
+};

@@ -1,0 +1,181 @@
+#!/usr/bin/python3
+"""Two clusters with one history: both report it, and a declared replacement fences its predecessor."""
+
+import json
+import urllib.request
+
+import harness  # first: it finds grpcio and the stubs
+
+# isort: split
+
+from harness import WORK, seconds, wait_until
+from recovery import RecoveryCase, run
+from test_node_identity import IdentityCase, host_of
+
+from cluster import Cluster, Node
+
+REPLACE = ("--fence-predecessor", "on")
+
+
+def status(node: Node):
+    return wait_until(lambda: node.status(5), f"node {node.id} does not answer", 30)
+
+
+def split_brain_metric(node: Node) -> str:
+    with urllib.request.urlopen(f"http://{node.client_address}/metrics", timeout=seconds(30)) as page:
+        (line,) = (line for line in page.read().decode().splitlines() if line.startswith("holdfast_split_brain "))
+    return line.split()[1]
+
+
+class FencingCase(RecoveryCase):
+    def force(self, old: Node, new: Cluster, cluster_id: str, *options: str) -> Node:
+        """Starts a new cluster from a stopped node, at that node's peer address."""
+        (node,) = new.nodes
+        node.id, node.peer_address = old.id, old.peer_address
+        confirmed = ("--force-new-cluster", node.data, "--confirm-data-loss", cluster_id)
+        self.expect(run(old.program, "--data", old.data, *confirmed, *options))
+        self.start_alone(new)
+        return node
+
+    def wait_fenced(self, nodes: list[Node]) -> None:
+        wait_until(lambda: all(status(node).fenced for node in nodes), "the old nodes are not fenced", 60)
+
+
+class Fencing(FencingCase):
+    def lose_cluster(self, size: int = 3) -> tuple[Cluster, str]:
+        """Returns a stopped cluster with one mug, and its id."""
+        old = self.open_cluster(size)
+        self.holdfast(old, "stock", "set", "MUG", 1)
+        old.wait_settled()
+        cluster_id = status(old.leader()).cluster_id
+        for node in old.nodes:
+            node.kill()
+        return old, cluster_id
+
+    def test_a_replacement_fences_its_predecessor_until_the_fence_is_lifted(self) -> None:
+        old, cluster_id = self.lose_cluster()
+        new = self.new_cluster(1)
+        successor = self.force(old.nodes.pop(), new, cluster_id, *REPLACE)
+        self.holdfast(new, "order", "sell", "order-1", "MUG=1")
+
+        for node in old.nodes:
+            node.start()
+        self.wait_fenced(old.nodes)
+        refused = self.holdfast(old, "order", "sell", "order-2", "MUG=1", "--timeout", "2s", status=3)
+        self.assertIn("fenced", refused.stderr)
+        self.assertIn("fenced", self.holdfast(old, "stock", "get", "MUG", "--timeout", "2s", status=3).stderr)
+        self.assertIn("FENCED", self.holdfast(old, "cluster", "status").stdout)
+        wait_until(lambda: not status(successor).split_brain, "fenced nodes count as a running cluster", 60)
+
+        # The fence needs the replacement only once.
+        successor.kill()
+        for node in old.nodes:
+            node.kill()
+            node.start()
+        self.wait_fenced(old.nodes)
+        self.assertFalse(any(node.serving() for node in old.nodes))
+
+        wait_until(lambda: status(old.nodes[0]).members[1].client_address, "the nodes do not connect", 60)
+        lifted = self.manual("Fencing the old cluster", 0, {"10.0.0.1:7070": old.nodes[0].client_address})
+        self.assertEqual(lifted.stdout.count("the fence is lifted"), 2, lifted)
+        old.wait_ready(60)
+        self.holdfast(old, "order", "sell", "order-2", "MUG=1")
+
+        # The lift lasts too, although the replacement comes back.
+        new.start()
+        for node in old.nodes:
+            node.kill()
+            node.start()
+        wait_until(lambda: all(status(node).split_brain for node in old.nodes), "the replacement goes unnoticed", 60)
+        self.assertFalse(any(status(node).fenced for node in old.nodes))
+        again = self.holdfast(old, "cluster", "unfence", "-o", "json")
+        self.assertEqual([json.loads(line)["unchanged"] for line in again.stdout.splitlines()], [True, True])
+
+    def test_a_plain_recovery_raises_the_alarm_and_fences_nothing(self) -> None:
+        old, cluster_id = self.lose_cluster()
+        new = self.new_cluster(1)
+        successor = self.force(old.nodes.pop(), new, cluster_id)
+        self.assertEqual(split_brain_metric(successor), "0")
+        self.holdfast(new, "cluster", "verify")
+
+        old.start()
+        everyone = [successor, *old.nodes]
+        wait_until(lambda: all(status(node).split_brain for node in everyone), "a node reports no split brain", 60)
+        self.assertIn(cluster_id, status(successor).split_brain)
+        self.assertEqual([split_brain_metric(node) for node in everyone], ["1"] * 3)
+        self.assertTrue(all(node.log_events("split-brain") for node in everyone))
+        self.holdfast(old, "order", "sell", "order-1", "MUG=1")
+        self.assertIn("stop one of them", self.holdfast(new, "cluster", "status").stderr)
+        verified = self.holdfast(new, "cluster", "verify", status=1)
+        self.assertIn("WRONG", verified.stdout)
+        self.assertIn(cluster_id, verified.stderr)
+
+        for node in old.nodes:
+            node.kill()
+        wait_until(lambda: not status(successor).split_brain, "the alarm outlasts the old cluster", 60)
+        self.holdfast(new, "cluster", "verify")
+
+    def test_a_node_that_joins_a_restored_replacement_fences_a_lone_voter(self) -> None:
+        old = self.open_cluster(1)
+        self.holdfast(old, "stock", "set", "MUG", 1)
+        backup = WORK.new("backups") / "copy"
+        self.holdfast(old, "backup", backup)
+        new, _ = self.restored(backup, *REPLACE)
+        joiner = new.new_node(2)
+        joiner.start()
+        self.holdfast(new, "cluster", "add", 2, joiner.peer_address)
+        wait_until((joiner.data / "replacement").exists, "the new node does not store the declaration", 60)
+        new.nodes[0].kill()
+        joiner.kill()
+        joiner.start()
+
+        # No member of the old cluster has either address yet.
+        self.holdfast(old, "order", "reserve", "order-1", "MUG=1")
+        self.assertFalse(status(old.nodes[0]).fenced)
+        self.holdfast(old, "cluster", "add", 2, joiner.peer_address)
+        self.wait_fenced(old.nodes)
+        self.assertIn("fenced", self.holdfast(old, "order", "deduct", "order-1", "--timeout", "2s", status=3).stderr)
+        self.assertIn("fenced", self.holdfast(old, "stock", "get", "MUG", "--timeout", "2s", status=3).stderr)
+        wait_until(lambda: not old.nodes[0].serving(), "a fenced leader reports SERVING", 30)
+        self.assertIn("MUG", self.holdfast(old, "stock", "get", "MUG", "--stale").stdout)
+
+    def test_a_backup_restored_on_every_node_fails_verification(self) -> None:
+        old = self.open_cluster(1)
+        self.holdfast(old, "stock", "set", "MUG", 1)
+        backup = WORK.new("backups") / "copy"
+        self.holdfast(old, "backup", backup)
+        endpoints = ",".join(self.restored(backup)[0].endpoints for _ in range(3))
+        verified = self.expect(harness.holdfast("cluster", "verify", "-o", "json", endpoints=endpoints), 1)
+        summary = json.loads(verified.stdout.splitlines()[-1])
+        self.assertEqual((summary["verdict"], summary["split_brain"]), ("WRONG", True))
+        self.assertEqual(verified.stderr.count("belongs to another cluster"), 2)
+        refused = self.expect(harness.holdfast("cluster", "unfence", endpoints=endpoints), 1)
+        self.assertIn("nothing was changed", refused.stderr)
+
+    def test_the_option_belongs_to_a_recovery(self) -> None:
+        refused = self.expect(run(harness.HOLDFASTD, "--data", WORK.new("data"), *REPLACE), 2)
+        self.assertIn("requires --restore or --force-new-cluster", refused.stderr)
+
+
+class FencingWithTls(IdentityCase, FencingCase):
+    def test_the_old_hosts_are_fenced_although_they_are_not_members(self) -> None:
+        old = self.start(3)
+        old.wait_settled()
+        cluster_id = status(old.leader()).cluster_id
+        for node in old.nodes:
+            node.kill()
+        new = self.new_cluster(1, flags=old.flags)
+        self.place(new.nodes[0], host_of(3))
+        successor = self.force(old.nodes.pop(), new, cluster_id, *REPLACE)
+        for node in old.nodes:
+            node.start()
+        self.wait_fenced(old.nodes)
+        self.assertNotIn("--node-hosts", successor.log_path.read_text())
+
+        successor.kill()
+        self.assertEqual(self.run_verb("cluster", "unfence").count("the fence is lifted"), 2)
+        old.wait_ready(60)
+
+
+if __name__ == "__main__":
+    harness.main()
