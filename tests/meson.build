@@ -10,7 +10,8 @@ asan_options = 'halt_on_error=1:malloc_context_size=8:quarantine_size_mb=64'
 # A coverage build is slow too, and needs the same selection of tests: those that reach lines that no other test does.
 sanitized = get_option('b_sanitize') != 'none' or get_option('b_coverage')
 add_test_setup('patient', is_default: true, timeout_multiplier: sanitized ? 25 : 10,
-  env: {'ASAN_OPTIONS': asan_options, 'TSAN_OPTIONS': 'suppressions=' + meson.current_source_dir() / 'threads/suppressions.txt'})
+  # The invalid endpoint keeps every test away from Amazon S3; see integration/harness.py.
+  env: {'AWS_ENDPOINT_URL': 'none-in-tests', 'AWS_ENDPOINT_URL_S3': '', 'ASAN_OPTIONS': asan_options, 'TSAN_OPTIONS': 'suppressions=' + meson.current_source_dir() / 'threads/suppressions.txt'})
 
 # Sanitizers look at what our own code does with its memory. These are not run again with them: their time goes elsewhere, and others run the same
 # code. docs/internals/testing.md, Sanitizers, says which.

@@ -28,8 +28,8 @@ DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 def environment_with(variables: Mapping[str, str]) -> dict[str, str]:
-    """This process's environment without its own Holdfast and AWS settings."""
-    kept = {name: value for name, value in os.environ.items() if not name.startswith(("HOLDFAST_", "AWS_"))}
+    """This process's environment without its own Holdfast settings. The harness has replaced its AWS settings."""
+    kept = {name: value for name, value in os.environ.items() if not name.startswith("HOLDFAST_")}
     return {**kept, "no_proxy": "*", **variables}
 
 

@@ -41,6 +41,12 @@ PATIENCE = 5  # of a limit, with a machine that is slow or busy
 TASKS_PER_CORE = 4  # that tests which run side by side make by themselves
 LONGEST_PAUSE = 0.025  # between two questions, so that a test sees what does not last
 
+# Without an endpoint, a bucket is at Amazon. This one is invalid, so a test that names no server of its own sends no request at all.
+NO_S3_ENDPOINT = "none-in-tests"
+for _name in [name for name in os.environ if name.startswith("AWS_")]:
+    del os.environ[_name]
+os.environ["AWS_ENDPOINT_URL"] = NO_S3_ENDPOINT
+
 sys.path.insert(0, str(SOURCES / "tests" / "lib"))
 import skips  # noqa: E402
 from skips import skip_program  # noqa: E402
