@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/limits.h"
+#include "base/shown_path.h"
 #include "cluster_token.h"
 #include "daemon/audit_log.h"
 #include "daemon/log.h"
@@ -343,7 +344,7 @@ void door_enter(struct door *door, struct rpc_call *call, struct bytes message)
 bool door_check(const char *tokens, const char *audit_log, struct error *error)
 {
     return (tokens == NULL || access(tokens, R_OK | X_OK) == 0 ||
-            error_set(error, "%s: %s", tokens, strerror(errno))) &&
+            error_set(error, "%s: %s", shown_path(tokens), strerror(errno))) &&
            (audit_log == NULL || log_file_check(audit_log, error));
 }
 

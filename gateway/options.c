@@ -10,6 +10,7 @@
 #include "base/address.h"
 #include "base/bytes.h"
 #include "base/limits.h"
+#include "base/shown_path.h"
 #include "daemon/host_names.h"
 #include "daemon/log_options.h"
 #include "daemon/trace_options.h"
@@ -305,6 +306,12 @@ static bool take_broker_tls(struct broker_address *broker, const struct told *to
         if (told->value[files[i]] != NULL && (broker == NULL || !broker->has_tls)) {
             return error_set(error, "%s requires --broker-url amqps://... or kafkas://...",
                              told->where[files[i]]);
+        }
+        /* The brokers' libraries would log it. */
+        const char *path = told->value[files[i]];
+        if (path != NULL && !path_may_be_shown(path)) {
+            return error_set(error, "%s: %s: no such file", told->where[files[i]],
+                             shown_path(path));
         }
     }
     if (broker == NULL) {

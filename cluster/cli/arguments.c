@@ -188,7 +188,7 @@ static bool refuse_unknown(const struct command_syntax *syntax, const char *word
     }
     return nearest != NULL
                ? error_set(error, "unknown option %s; did you mean --%s?", name, nearest)
-               : error_set(error, "unknown option %.64s", word);
+               : error_set(error, "unknown option %s", name);
 }
 
 static bool option_choose(const struct command_option *option, const char *what, const char *value,

@@ -20,8 +20,8 @@
 #include "commands/admin/leadership.h"
 #include "output/json.h"
 #include "reach.h"
-#include "tls/token.h"
 #include "verb.h"
+#include "verb_token.h"
 
 /* How long a node may take to say how it is, when another call has failed. */
 #define PROBE_TIMEOUT_MS 500
@@ -117,51 +117,6 @@ static bool find_tls(struct verb *verb, const hf_tls **tls)
     return true;
 }
 
-/* The first line of the file. */
-static bool read_token(struct verb *verb, char token[LIMIT_TOKEN_BYTES + 2])
-{
-    FILE *file = fopen(verb->token_file, "re");
-    if (file == NULL || fgets(token, LIMIT_TOKEN_BYTES + 2, file) == NULL) {
-        const char *why = file == NULL || ferror(file) ? strerror(errno) : "the file is empty";
-        verb_fail(verb, EXIT_CODE_USAGE, "--token-file %s: %s", verb->token_file, why);
-        if (file != NULL) {
-            fclose(file);
-        }
-        return false;
-    }
-    fclose(file);
-    token[strcspn(token, " \t\r\n")] = '\0';
-    return true;
-}
-
-/* Where the token is that is shown; NULL: there is none. An option counts for more than the
- * environment. Never a token in the arguments: every user of the machine can read them. */
-static const char *token_source(const struct verb *verb)
-{
-    const char *token = getenv("HOLDFAST_TOKEN");
-    if (verb->token_file != NULL && (token == NULL || verb->token_given)) {
-        return verb->token_file;
-    }
-    return token != NULL && *token != '\0' ? "HOLDFAST_TOKEN" : NULL;
-}
-
-static bool show_token(struct verb *verb)
-{
-    char read[LIMIT_TOKEN_BYTES + 2];
-    const char *source = token_source(verb);
-    if (source == NULL) {
-        return true;
-    }
-    bool is_file = source == verb->token_file;
-    if (is_file && !read_token(verb, read)) {
-        return false;
-    }
-    const char *token = is_file ? read : getenv("HOLDFAST_TOKEN");
-    verb->token_is_malformed = token != NULL && !token_is_well_formed(token);
-    return token == NULL || *token == '\0' || hf_client_set_token(verb->client, token) == HF_OK ||
-           verb_fail(verb, EXIT_CODE_USAGE, "%s: %s", source, hf_last_error());
-}
-
 bool verb_open(struct verb *verb)
 {
     hf_options options;
@@ -191,7 +146,7 @@ bool verb_open(struct verb *verb)
         return verb_fail(verb, EXIT_CODE_USAGE, "%s", hf_last_error());
     }
     hf_client_set_leader_hints(verb->client, verb->leader_hints == 0);
-    return show_token(verb);
+    return verb_load_token(verb);
 }
 
 static void fail_unreached(struct verb *verb, const char *reason, bool listens, const char *more)
@@ -428,7 +383,7 @@ static const char *advise_options(const struct verb *verb, const char *message, 
 static const char *explain(const struct verb *verb, hf_verdict verdict, const char *message,
                            struct error *text)
 {
-    const char *source = token_source(verb);
+    const char *source = verb_token_source(verb);
     if (verdict != HF_DENIED) {
         return message;
     }

@@ -14,6 +14,7 @@
 
 #include "base/bytes.h"
 #include "base/json_text.h"
+#include "base/shown_path.h"
 #include "daemon/log.h"
 
 /* ---- the file ---- */
@@ -21,7 +22,7 @@
 static bool open_file(struct audit_log *log, struct error *error)
 {
     log->fd = open(log->path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NOCTTY, 0640);
-    return log->fd >= 0 || error_set(error, "%s: %s", log->path, strerror(errno));
+    return log->fd >= 0 || error_set(error, "%s: %s", shown_path(log->path), strerror(errno));
 }
 
 bool audit_log_open(struct audit_log *log, const char *path, uint64_t node_id, struct error *error)

@@ -10,8 +10,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/shown_path.h"
 #include "base/text_reader.h"
 #include "daemon/option_value.h"
+
+/* No name is as long as a generated token, or a line of a key in PEM format. */
+#define MIN_SECRET_BYTES 40
 
 static long read_stream(void *user, void *into, size_t size, struct error *error)
 {
@@ -60,7 +64,7 @@ bool config_file_open(struct config_file *file, const char *path, const char *pr
     }
     if (!done) {
         buffer_free(&file->text);
-        return error_wrap(error, "cannot read the configuration file %s", path);
+        return error_wrap(error, "cannot read the configuration file %s", shown_path(path));
     }
     file->rest = (char *)file->text.data;
     return true;
@@ -106,6 +110,12 @@ static bool split(struct config_file *file, char *line, const char **name, char 
         return error_set(error,
                          "%s:%u: sections such as '%s' are not supported; use one file per %s",
                          file->path, file->line, line, file->program);
+    }
+    if (len >= MIN_SECRET_BYTES && strcspn(line, " \t") >= len) {
+        return error_set(error,
+                         "%s:%u: expected `name = value`, found what may be a token or a key; put "
+                         "it into a file of its own",
+                         file->path, file->line);
     }
     if (line[len] == '\0') {
         return error_set(error, "%s:%u: expected `name = value`, found '%.100s'", file->path,

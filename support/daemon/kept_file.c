@@ -8,6 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/shown_path.h"
+
 #define LOOK_EVERY_MS 1000
 
 static bool is_same(const struct stat *a, const struct stat *b)
@@ -31,7 +33,7 @@ bool kept_file_read(struct kept_file *file, size_t most, struct buffer *text, st
 {
     int fd = open(file->path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (fd < 0) {
-        return error_set(error, "%s: %s", file->path, strerror(errno));
+        return error_set(error, "%s: %s", shown_path(file->path), strerror(errno));
     }
     bool good = fstat(fd, &file->used) == 0 && read_all(fd, most, text);
     int code = errno;

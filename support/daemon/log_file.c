@@ -18,6 +18,7 @@
 
 #include "base/bytes.h"
 #include "base/limits.h"
+#include "base/shown_path.h"
 #include "daemon/log.h"
 
 #define FLUSH_S 1
@@ -151,7 +152,7 @@ static bool start_thread(struct error *error)
 
 static bool refuse(const char *path, int code, struct error *error)
 {
-    return error_set(error, "cannot write the log to %s: %s", path, strerror(code));
+    return error_set(error, "cannot write the log to %s: %s", shown_path(path), strerror(code));
 }
 
 /* What waits for the present file still goes there; with the mutex. */

@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/shown_path.h"
+
 #define NUMBER_BYTES 32
 
 /* The value that holds; "" where there is none. `number` is for the text of one. */
@@ -49,14 +51,21 @@ static void print_place(const struct told *told, int option)
     printf("  # %.*s\n", where != NULL ? (int)len : 7, where != NULL ? where : "default");
 }
 
+/* The content of a file may have been given in place of its name. */
+static bool is_hidden(const struct option_row *row, const char *value)
+{
+    return row->secret || (row->kind == OPTION_PATH && strcmp(row->value, "FILE") == 0 &&
+                           !path_may_be_shown(value));
+}
+
 void told_print(const struct told *told)
 {
     for (int i = 0; i < told->list->count; i++) {
         const struct option_row *row = &told->list->rows[i];
         char number[NUMBER_BYTES];
         const char *value = shown(told, i, number);
-        if (told->value[i] != NULL && (row->secret || i == told->list->config)) {
-            printf("# %s: %s", row->name, row->secret ? "set (hidden)" : value);
+        if (told->value[i] != NULL && (is_hidden(row, value) || i == told->list->config)) {
+            printf("# %s: %s", row->name, is_hidden(row, value) ? "set (hidden)" : value);
             print_place(told, i);
         } else if (told->value[i] != NULL || value[0] != '\0') {
             printf("%s = ", row->name);
@@ -81,7 +90,7 @@ static void add_change(struct buffer *list, const struct option_row *row, const 
                        const char *after)
 {
     add(list, row->name);
-    if (!row->secret) {
+    if (!is_hidden(row, before) && !is_hidden(row, after)) {
         buffer_printf(list, ": %s -> %s", before[0] != '\0' ? before : "none",
                       after[0] != '\0' ? after : "none");
     }

@@ -7,6 +7,8 @@
 
 #include <ctype.h>
 
+#include "base/shown_path.h"
+
 static bool is_blank(char c)
 {
     return isspace((unsigned char)c) != 0;
@@ -54,7 +56,10 @@ char *option_value(const char *text, enum option_kind kind, bool in_file, struct
     }
     const uint8_t *end = memchr(value.data + 1, quote, value.len - 1);
     if (end == NULL) {
-        error_set(why, "unterminated quote in %.200s", text);
+        error_set(why, "unterminated quote in %.200s",
+                  kind != OPTION_PATH || path_may_be_shown(text + strspn(text, " \t\"'"))
+                      ? text
+                      : "the file name");
         return NULL;
     }
     struct bytes quoted = bytes_of(value.data + 1, (size_t)(end - value.data) - 1);

@@ -18,6 +18,7 @@
 
 #include "authorities.h"
 #include "base/bytes.h"
+#include "base/shown_path.h"
 #include "verify.h"
 
 #define LOOK_EVERY_MS 1000
@@ -34,7 +35,7 @@ static bool file_look(const char *path, struct file_stamp *stamp, struct error *
         return true;
     }
     if (stat(path, &status) != 0) {
-        return error_set(error, "%s: %s", path, strerror(errno));
+        return error_set(error, "%s: %s", shown_path(path), strerror(errno));
     }
     if (!S_ISREG(status.st_mode)) {
         return error_set(error, "%s: not a regular file", path);

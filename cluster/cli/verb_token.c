@@ -1,0 +1,86 @@
+/*
+ * verb_token.c - see verb_token.h.
+ */
+#include "verb_token.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "base/limits.h"
+#include "base/shown_path.h"
+#include "tls/token.h"
+
+#define LINE_BYTES (LIMIT_TOKEN_BYTES + 2)
+
+/* The token is the first word of the file. */
+static bool read_token(const char *path, char token[LINE_BYTES], struct error *error)
+{
+    FILE *file = fopen(path, "re");
+    bool is_read = file != NULL && fgets(token, LINE_BYTES, file) != NULL;
+    if (is_read) {
+        token[strcspn(token, " \t\r\n")] = '\0';
+    } else {
+        const char *why = file == NULL || ferror(file) ? strerror(errno) : "the file is empty";
+        error_set(error, "--token-file %s: %s", shown_path(path), why);
+    }
+    if (file != NULL) {
+        fclose(file);
+    }
+    return is_read;
+}
+
+static bool use_token(const struct verb *verb, const char *token, struct error *error)
+{
+    return *token == '\0' || hf_client_set_token(verb->client, token) == HF_OK ||
+           error_set(error, "%s: %s", verb_token_source(verb), hf_last_error());
+}
+
+const char *verb_token_source(const struct verb *verb)
+{
+    const char *token = getenv("HOLDFAST_TOKEN");
+    if (verb->token_file != NULL && (token == NULL || verb->token_given)) {
+        return verb->token_file;
+    }
+    return token != NULL && *token != '\0' ? "HOLDFAST_TOKEN" : NULL;
+}
+
+static bool is_from_file(const struct verb *verb)
+{
+    return verb->token_file != NULL && verb_token_source(verb) == verb->token_file;
+}
+
+bool verb_load_token(struct verb *verb)
+{
+    char line[LINE_BYTES];
+    struct error error;
+    const char *token = is_from_file(verb) ? line : getenv("HOLDFAST_TOKEN");
+    if (token == NULL) {
+        return true;
+    }
+    if ((token == line && !read_token(verb->token_file, line, &error)) ||
+        !use_token(verb, token, &error)) {
+        return verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);
+    }
+    verb->token_is_malformed = verb_token_source(verb) != NULL && !token_is_well_formed(token);
+    return true;
+}
+
+void verb_reload_token(struct verb *verb)
+{
+    static bool has_warned;
+    char token[LINE_BYTES];
+    struct error error;
+    struct stat status;
+    /* A pipe can be read only once. */
+    if (!is_from_file(verb) || (stat(verb->token_file, &status) == 0 && !S_ISREG(status.st_mode))) {
+        return;
+    }
+    bool is_loaded = read_token(verb->token_file, token, &error) && use_token(verb, token, &error);
+    if (!is_loaded && !has_warned) {
+        verb_note(verb, "warning: cannot load a new token: %s", error.text);
+    }
+    has_warned = !is_loaded;
+}
