@@ -32,8 +32,10 @@ struct backend_ops {
 struct archive_store {
     const struct backend_ops *ops;
     char *name;
-    const atomic_bool *cancelled; /* may be NULL */
-    struct s3 *s3;                /* NULL for a directory */
+    const atomic_bool *cancelled;      /* may be NULL */
+    archive_report_retry report_retry; /* NULL: requests are retried only briefly */
+    void *retry_context;
+    struct s3 *s3; /* NULL for a directory */
 };
 
 extern const struct backend_ops directory_backend;

@@ -3,6 +3,7 @@
  * ListObjectsV2; libcurl signs the requests. Every request is safe to retry. Redirects are not
  * followed, so credentials are used with the configured endpoint only.
  */
+#include <openssl/evp.h>
 #include <openssl/sha.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,12 +14,16 @@
 #include "s3_config.h"
 #include "s3_xml.h"
 
-#define CONNECT_SECONDS 10L
-#define STALL_SECONDS   30L /* with less than a kilobyte per second */
-#define ATTEMPTS        4
-#define FIRST_PAUSE_MS  100L
+#define CONNECT_SECONDS  10L
+#define STALL_SECONDS    30L /* with less than a kilobyte per second */
+#define ATTEMPTS         4
+#define FIRST_PAUSE_MS   100L /* doubles with each attempt */
+#define MAX_PAUSE_MS     5000L
+#define PATIENT_ATTEMPTS 128 /* their pauses add up to ten minutes */
+#define REPORT_EVERY     6   /* attempts of a patient read */
 
 enum {
+    HTTP_UNAUTHORIZED = 401,
     HTTP_FORBIDDEN = 403,
     HTTP_NOT_FOUND = 404,
     HTTP_TIMEOUT = 408,
@@ -35,6 +40,8 @@ struct s3 {
     CURL *handle; /* keeps the connection open */
     struct s3_config config;
     bool lacks_conditional_put;
+    bool has_answered;  /* the address is right */
+    bool has_succeeded; /* and so were the credentials */
 };
 
 struct request {
@@ -89,6 +96,21 @@ static struct curl_slist *add_header(const struct s3 *s3, struct curl_slist *lis
     return memory_require(s3->curl->list_append(list, text), strlen(text));
 }
 
+/* A bucket with Object Lock refuses a write without a checksum. Content-MD5 is the one that all
+ * services know. */
+static struct curl_slist *add_checksum(const struct s3 *s3, struct curl_slist *list,
+                                       struct bytes body)
+{
+    unsigned char hash[EVP_MAX_MD_SIZE];
+    char line[sizeof "Content-MD5: " + 2 * sizeof hash] = "Content-MD5: ";
+    size_t len;
+    if (EVP_Q_digest(NULL, "MD5", "-fips", body.data, body.len, hash, &len) != 1) {
+        return list; /* this system forbids MD5; a bucket that needs it says so */
+    }
+    EVP_EncodeBlock((unsigned char *)line + strlen(line), hash, (int)len);
+    return add_header(s3, list, line);
+}
+
 static struct curl_slist *make_headers(const struct s3 *s3, const struct request *request)
 {
     unsigned char hash[SHA256_DIGEST_LENGTH];
@@ -106,6 +128,7 @@ static struct curl_slist *make_headers(const struct s3 *s3, const struct request
     }
     if (request->body.len > 0) {
         list = add_header(s3, list, "Content-Type: application/octet-stream");
+        list = add_checksum(s3, list, request->body);
     }
     if (request->is_conditional) {
         list = add_header(s3, list, "If-None-Match: *");
@@ -160,7 +183,7 @@ static bool has_succeeded(const struct request *request)
 
 static void attempt(struct archive_store *store, struct request *request)
 {
-    const struct s3 *s3 = store->s3;
+    struct s3 *s3 = store->s3;
     struct curl_slist *headers = make_headers(s3, request);
     struct error ignored; /* an error response need not be XML */
     buffer_clear(&request->response);
@@ -175,19 +198,36 @@ static void attempt(struct archive_store *store, struct request *request)
     }
     s3->curl->reset(s3->handle);
     s3->curl->list_free(headers);
+    s3->has_answered |= request->code == CURLE_OK || request->code == CURLE_PARTIAL_FILE;
+    s3->has_succeeded |= has_succeeded(request);
     if (request->code == CURLE_OK && !has_succeeded(request)) {
         (void)s3_xml_parse(buffer_bytes(&request->response), &request->document, NULL, NULL,
                            &ignored);
     }
 }
 
+/* ---- failures ---- */
+
+static bool has_code(const struct request *request, const char *code)
+{
+    return strcmp(request->document.code, code) == 0;
+}
+
+/* Amazon S3 reports ExpiredToken and InvalidToken with status 400. */
+static bool is_denied(const struct request *request)
+{
+    return request->status == HTTP_UNAUTHORIZED || request->status == HTTP_FORBIDDEN ||
+           strstr(request->document.code, "Token") != NULL;
+}
+
 static bool is_transient(const struct request *request)
 {
     long status = request->status;
     if (request->code != CURLE_OK) {
-        return request->code != CURLE_OPERATION_TIMEDOUT; /* that has taken long enough */
+        return request->code != CURLE_WRITE_ERROR; /* the object is too large */
     }
     return status == HTTP_TIMEOUT || status == HTTP_CONFLICT || status == HTTP_TOO_MANY_REQUESTS ||
+           has_code(request, "RequestTimeout") || has_code(request, "BadDigest") ||
            (status >= HTTP_SERVER_ERROR && status != HTTP_NOT_IMPLEMENTED &&
             status != HTTP_INSUFFICIENT_STORAGE);
 }
@@ -201,21 +241,20 @@ static const char *advice(const struct request *request)
     if (request->status == HTTP_INSUFFICIENT_STORAGE || strstr(code, "Quota") != NULL) {
         return "; the destination is full: free some space, or lower --keep";
     }
-    if (request->status == HTTP_FORBIDDEN) {
+    if (strcmp(code, "SecondLevelDomainForbidden") == 0 ||
+        strcmp(code, "PathStyleDomainForbidden") == 0) {
+        return "; set AWS_S3_ADDRESSING_STYLE=virtual";
+    }
+    if (is_denied(request)) {
         return "; check the credentials, their permissions and this machine's clock";
     }
     return request->status / 100 == 3 ? "; check AWS_REGION and AWS_ENDPOINT_URL" : "";
 }
 
 /* Returns false, with an error, unless the response has a 2xx status. */
-static bool perform(struct archive_store *store, struct request *request, struct error *error)
+static bool check_response(const struct archive_store *store, const struct request *request,
+                           struct error *error)
 {
-    attempt(store, request);
-    for (int i = 1; i < ATTEMPTS && is_transient(request) && !is_cancelled(store); i++) {
-        const struct timespec pause = {.tv_nsec = (FIRST_PAUSE_MS << (i - 1)) * 1000000};
-        nanosleep(&pause, NULL);
-        attempt(store, request);
-    }
     if (request->code != CURLE_OK) {
         return error_set(error, "cannot reach %s: %s", store->name,
                          request->failure[0] != '\0' ? request->failure
@@ -229,12 +268,76 @@ static bool perform(struct archive_store *store, struct request *request, struct
                      document->message[0] != '\0' ? ")" : "", advice(request));
 }
 
+/* ---- retries ---- */
+
+/* An address that has never answered is more likely wrong than unavailable. */
+static bool is_patient(const struct archive_store *store, const struct request *request)
+{
+    return store->report_retry != NULL && strcmp(request->method, "GET") == 0 &&
+           (store->s3->has_answered || request->code == CURLE_OPERATION_TIMEDOUT);
+}
+
+/* Credentials can expire shortly before their file is replaced. */
+static bool awaits_credentials(const struct s3 *s3, const struct request *request)
+{
+    return s3->config.has_credentials_file && s3->has_succeeded && is_denied(request) &&
+           !has_code(request, "AccessDenied");
+}
+
+static bool should_retry(const struct archive_store *store, const struct request *request,
+                         unsigned attempts)
+{
+    const struct s3 *s3 = store->s3;
+    if (is_patient(store, request)) {
+        unsigned limit = s3->config.max_attempts != 0 ? s3->config.max_attempts : PATIENT_ATTEMPTS;
+        return attempts < limit && (is_transient(request) || awaits_credentials(s3, request));
+    }
+    /* A timeout has taken long enough. */
+    return attempts < ATTEMPTS && is_transient(request) &&
+           request->code != CURLE_OPERATION_TIMEDOUT;
+}
+
+static void pause_for(const struct archive_store *store, long ms)
+{
+    const struct timespec step = {.tv_nsec = FIRST_PAUSE_MS * 1000000};
+    for (; ms > 0 && !is_cancelled(store); ms -= FIRST_PAUSE_MS) {
+        nanosleep(&step, NULL);
+    }
+}
+
+static void attempt_with_current_credentials(struct archive_store *store, struct request *request)
+{
+    attempt(store, request);
+    if (is_denied(request) && s3_config_reload_credentials(&store->s3->config)) {
+        attempt(store, request);
+    }
+}
+
+/* Returns false, with an error, unless a response has a 2xx status. */
+static bool perform(struct archive_store *store, struct request *request, struct error *error)
+{
+    long pause_ms = FIRST_PAUSE_MS;
+    for (unsigned attempts = 1;; attempts++) {
+        struct error failure;
+        attempt_with_current_credentials(store, request);
+        if (is_cancelled(store) || !should_retry(store, request, attempts)) {
+            return check_response(store, request, error);
+        }
+        if (is_patient(store, request) && attempts % REPORT_EVERY == 1 &&
+            !check_response(store, request, &failure)) {
+            store->report_retry(store->retry_context, failure.text);
+        }
+        pause_for(store, pause_ms);
+        pause_ms = 2 * pause_ms < MAX_PAUSE_MS ? 2 * pause_ms : MAX_PAUSE_MS;
+    }
+}
+
 /* ---- objects ---- */
 
 /* A 404 from something other than S3, or for the bucket, says nothing about the object. */
 static bool is_absent(const struct request *request)
 {
-    return request->status == HTTP_NOT_FOUND && strcmp(request->document.code, "NoSuchKey") == 0;
+    return request->status == HTTP_NOT_FOUND && has_code(request, "NoSuchKey");
 }
 
 static enum backend_result put(struct archive_store *store, const char *name, struct bytes object,
@@ -247,7 +350,8 @@ static enum backend_result put(struct archive_store *store, const char *name, st
                               .is_conditional = !store->s3->lacks_conditional_put};
     bool stored = perform(store, &request, error);
     /* Objects with the same name are interchangeable, so the condition is only a precaution. */
-    if (request.is_conditional && request.status == HTTP_NOT_IMPLEMENTED) {
+    if (request.is_conditional &&
+        (request.status == HTTP_NOT_IMPLEMENTED || has_code(&request, "NotImplemented"))) {
         store->s3->lacks_conditional_put = true;
         request.is_conditional = false;
         stored = perform(store, &request, error);

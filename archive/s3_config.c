@@ -8,13 +8,16 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 
 #include "base/bytes.h"
+#include "base/shown_path.h"
 
 #define NAME_CHARACTERS  "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._"
 #define MAX_BUCKET_BYTES 63
 #define MAX_PREFIX_BYTES 512
 #define MAX_LINE_BYTES   16384
+#define MAX_ATTEMPTS     100000
 
 static const char *variable(const char *name)
 {
@@ -50,9 +53,13 @@ static void read_setting(struct bytes line, struct s3_config *config)
         const char *key;
         char **field;
     } settings[] = {
-        {"aws_access_key_id", &config->key_id},        {"aws_secret_access_key", &config->secret},
-        {"aws_session_token", &config->session_token}, {"region", &config->region},
-        {"endpoint_url", &config->endpoint},           {"ca_bundle", &config->ca_bundle},
+        {"aws_access_key_id", &config->key_id},
+        {"aws_secret_access_key", &config->secret},
+        {"aws_session_token", &config->session_token},
+        {"region", &config->region},
+        {"endpoint_url", &config->endpoint},
+        {"ca_bundle", &config->ca_bundle},
+        {"addressing_style", &config->addressing_style},
     };
     const uint8_t *equals = memchr(line.data, '=', line.len);
     if (equals == NULL) {
@@ -103,8 +110,10 @@ static bool read_credentials_file(struct s3_config *config, struct error *error)
     }
     bool is_read = (file != NULL && read_profile(file, profile, config)) ||
                    error_refuse(error, ERROR_ARGUMENT, "cannot read the credentials in %s: %s",
-                                path, strerror(errno));
+                                shown_path(path), strerror(errno));
     if (file != NULL) {
+        struct stat status; /* a pipe can be read only once */
+        config->has_credentials_file = fstat(fileno(file), &status) == 0 && S_ISREG(status.st_mode);
         fclose(file);
     }
     return is_read && ((config->key_id != NULL && config->secret != NULL) ||
@@ -139,11 +148,16 @@ static bool is_one_word(const char *text)
     return true;
 }
 
+static bool has_valid_key(const struct s3_config *config)
+{
+    return is_one_word(config->key_id) && is_one_word(config->secret) &&
+           is_one_word(config->session_token);
+}
+
 static bool check_values(const struct s3_config *config, struct error *error)
 {
     const char *endpoint = config->endpoint;
-    if (!is_one_word(config->key_id) || !is_one_word(config->secret) ||
-        !is_one_word(config->session_token)) {
+    if (!has_valid_key(config)) {
         return error_refuse(error, ERROR_ARGUMENT,
                             "the bucket's credentials contain a space or a line break: remove it");
     }
@@ -173,22 +187,82 @@ static bool check_destination(const char *destination, struct bytes bucket, cons
                         destination);
 }
 
+static bool has_style(const struct s3_config *config, const char *style)
+{
+    return strcmp(config->addressing_style, style) == 0;
+}
+
+/* What follows the scheme of a valid endpoint. */
+static const char *host_of(const char *endpoint)
+{
+    return strstr(endpoint, "://") + strlen("://");
+}
+
+static bool is_ip_address(const char *host)
+{
+    return host[0] == '[' || strspn(host, "0123456789.") == strcspn(host, ":/");
+}
+
+static bool check_style(const struct s3_config *config, struct error *error)
+{
+    if (!has_style(config, "auto") && !has_style(config, "path") && !has_style(config, "virtual")) {
+        return error_refuse(error, ERROR_ARGUMENT,
+                            "invalid addressing style '%.64s': set AWS_S3_ADDRESSING_STYLE to "
+                            "auto, path or virtual",
+                            config->addressing_style);
+    }
+    return !has_style(config, "virtual") || config->endpoint == NULL ||
+           !is_ip_address(host_of(config->endpoint)) ||
+           error_refuse(
+               error, ERROR_ARGUMENT,
+               "virtual-hosted addresses need a host name: set AWS_ENDPOINT_URL to one, or "
+               "AWS_S3_ADDRESSING_STYLE to path");
+}
+
+static bool is_virtual_hosted(const struct s3_config *config, struct bytes bucket)
+{
+    /* Amazon's certificate covers one label. */
+    bool by_default = config->endpoint == NULL && memchr(bucket.data, '.', bucket.len) == NULL;
+    return has_style(config, "auto") ? by_default : has_style(config, "virtual");
+}
+
 static char *make_bucket_url(const struct s3_config *config, struct bytes bucket)
 {
     struct buffer url = {0};
-    const char *name = (const char *)bucket.data;
-    int len = (int)bucket.len;
+    const char *endpoint = config->endpoint != NULL ? config->endpoint : "https://";
+    const char *host = host_of(endpoint);
+    bool is_virtual = is_virtual_hosted(config, bucket);
+    buffer_append(&url, endpoint, (size_t)(host - endpoint));
+    if (is_virtual) {
+        buffer_printf(&url, "%.*s.", (int)bucket.len, (const char *)bucket.data);
+    }
     if (config->endpoint != NULL) {
-        buffer_printf(&url, "%s", config->endpoint);
+        buffer_printf(&url, "%s", host);
         url.len -= url.data[url.len - 1] == '/';
-        buffer_printf(&url, "/%.*s", len, name);
-    } else if (memchr(name, '.', bucket.len) != NULL) { /* the certificate covers one label */
-        buffer_printf(&url, "https://s3.%s.amazonaws.com/%.*s", config->region, len, name);
     } else {
-        buffer_printf(&url, "https://%.*s.s3.%s.amazonaws.com", len, name, config->region);
+        buffer_printf(&url, "s3.%s.amazonaws.com", config->region);
+    }
+    if (!is_virtual) {
+        buffer_printf(&url, "/%.*s", (int)bucket.len, (const char *)bucket.data);
     }
     buffer_append(&url, "", 1);
     return (char *)url.data;
+}
+
+/* ---- all of it ---- */
+
+static bool load_max_attempts(struct s3_config *config, struct error *error)
+{
+    const char *text = variable("AWS_MAX_ATTEMPTS");
+    if (text == NULL) {
+        return true;
+    }
+    unsigned long count = text[strspn(text, "0123456789")] == '\0' ? strtoul(text, NULL, 10) : 0;
+    config->max_attempts = (unsigned)count;
+    return (count > 0 && count <= MAX_ATTEMPTS) ||
+           error_refuse(error, ERROR_ARGUMENT,
+                        "invalid AWS_MAX_ATTEMPTS '%.32s': set it to a number from 1 to %d", text,
+                        MAX_ATTEMPTS);
 }
 
 bool s3_config_load(const char *destination, struct s3_config *config, struct error *error)
@@ -202,13 +276,16 @@ bool s3_config_load(const char *destination, struct s3_config *config, struct er
     set_from(&config->region, "AWS_REGION");
     set_from(&config->region, "AWS_DEFAULT_REGION");
     set_from(&config->ca_bundle, "AWS_CA_BUNDLE");
+    set_from(&config->addressing_style, "AWS_S3_ADDRESSING_STYLE");
     if (!check_destination(destination, bucket, prefix, error) ||
         !load_credentials(config, error)) {
         return false;
     }
     set_from(&config->ca_bundle, "SSL_CERT_FILE");
     set(&config->region, BYTES_LITERAL("us-east-1"));
-    if (!check_values(config, error)) {
+    set(&config->addressing_style, BYTES_LITERAL("auto"));
+    if (!check_values(config, error) || !check_style(config, error) ||
+        !load_max_attempts(config, error)) {
         return false;
     }
     config->bucket_url = make_bucket_url(config, bucket);
@@ -217,6 +294,30 @@ bool s3_config_load(const char *destination, struct s3_config *config, struct er
         snprintf(config->prefix, strlen(prefix) + 1, "%s/", prefix + 1);
     }
     return true;
+}
+
+/* Returns true if the texts differ. */
+static bool swap(char **a, char **b)
+{
+    char *first = *a;
+    *a = *b;
+    *b = first;
+    return !bytes_equal(bytes_of_string(*a), bytes_of_string(*b));
+}
+
+bool s3_config_reload_credentials(struct s3_config *config)
+{
+    struct s3_config fresh = {0};
+    struct error ignored; /* the caller reports the denial that led here */
+    bool has_changed = false;
+    if (config->has_credentials_file && read_credentials_file(&fresh, &ignored) &&
+        has_valid_key(&fresh)) {
+        has_changed |= swap(&config->key_id, &fresh.key_id);
+        has_changed |= swap(&config->secret, &fresh.secret);
+        has_changed |= swap(&config->session_token, &fresh.session_token);
+    }
+    s3_config_free(&fresh);
+    return has_changed;
 }
 
 void s3_config_free(struct s3_config *config)
@@ -232,5 +333,6 @@ void s3_config_free(struct s3_config *config)
     free(config->secret);
     free(config->session_token);
     free(config->ca_bundle);
+    free(config->addressing_style);
     *config = (struct s3_config){0};
 }

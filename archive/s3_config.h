@@ -17,11 +17,17 @@ struct s3_config {
     char *secret;
     char *session_token;
     char *ca_bundle;
+    char *addressing_style;
+    bool has_credentials_file; /* the key is not from the environment */
+    unsigned max_attempts;     /* of a patient read; 0: the default */
 };
 
 /* `destination` is s3://BUCKET[/PREFIX]. Fails with ERROR_ARGUMENT. The caller frees the
  * configuration, also after a failure. */
 bool s3_config_load(const char *destination, struct s3_config *config, struct error *error);
+/* Reads the credentials file again, for its key only. Returns true if the key has changed. A file
+ * that is missing or incomplete, as it may be while it is replaced, changes nothing. */
+bool s3_config_reload_credentials(struct s3_config *config);
 void s3_config_free(struct s3_config *config);
 
 #endif

@@ -57,6 +57,13 @@ void archive_store_cancel_on(struct archive_store *store, const atomic_bool *can
     store->cancelled = cancelled;
 }
 
+void archive_store_retry_reads(struct archive_store *store, archive_report_retry report,
+                               void *context)
+{
+    store->report_retry = report;
+    store->retry_context = context;
+}
+
 static bool strip_trailer(const struct archive_store *store, const char *name,
                           struct buffer *object, struct error *error)
 {

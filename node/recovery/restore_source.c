@@ -56,6 +56,13 @@ static bool open_backup(struct restore_source *source, const struct node_options
                      path, source->highest_index);
 }
 
+static void report_retry(void *context, const char *failure)
+{
+    (void)context;
+    log_warning("restore", LOG_TEXT("message", failure),
+                LOG_TEXT("next", "the request is retried"));
+}
+
 bool restore_source_open(struct restore_source *source, const struct node_options *options,
                          const atomic_bool *cancelled, struct error *error)
 {
@@ -71,6 +78,7 @@ bool restore_source_open(struct restore_source *source, const struct node_option
         return false;
     }
     archive_store_cancel_on(source->store, cancelled);
+    archive_store_retry_reads(source->store, report_retry, NULL);
     if (!archive_catalog_load(source->store, &source->catalog, error)) {
         return false;
     }

@@ -48,12 +48,14 @@ crowd = executable('crowd', 'crowd.c', dependencies: [rpc_dep, uv])
 gate_programs = [
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'released_data', 'stored_data',
+  'misplaced_secrets',
 ]
 # Of these it runs some cases, as the test NAME_short.
 gate_cases = {
   'access': ['EachMethod', 'Changes'],
   'archive': ['Survival.test_a_base_backup_and_the_log_after_it_restore'],
   'backup': ['WhileOrdersGoOn.test_digest_index_and_requests', 'Formats'],
+  'buckets': ['Services', 'Retries.test_a_check_outlasts_throttling', 'Rotation'],
   'failover': ['Failover.test_no_order_is_lost_when_the_leader_is_killed'],
   'last_unit': ['LastUnit.test_orders_of_two_skus'],
   'power_cut': ['PowerCut.test_once_at_all_nodes'],
@@ -116,6 +118,7 @@ foreach each : [
     ['drill_s3', 600, 1],
     ['archive', 180, 2],
     ['archive_s3', 300, 1],
+    ['buckets', 360, 1],
     ['cluster_guard', 120, 1],
     ['history', 90, 1],
     ['availability', 90, 1],
@@ -153,6 +156,7 @@ foreach each : [
     ['kubernetes', 180, 1],
     ['shipped_files', 60, 1],
     ['discovery', 60, 1],
+    ['misplaced_secrets', 120, 1],
     ['texts', 60, 1],
     ['memory', 240, 1],
     ['prefetch', 120, 1],

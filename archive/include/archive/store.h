@@ -30,6 +30,12 @@ void archive_store_close(struct archive_store *store); /* NULL is allowed */
 const char *archive_store_name(const struct archive_store *store);
 /* Once another thread sets *cancelled, requests to a bucket fail within about a second. */
 void archive_store_cancel_on(struct archive_store *store, const atomic_bool *cancelled);
+/* Makes each read of a bucket outlast at least ten minutes of throttling, server errors, timeouts
+ * and expired credentials, instead of a second. `report` receives the failure now and then
+ * meanwhile. */
+typedef void (*archive_report_retry)(void *context, const char *failure);
+void archive_store_retry_reads(struct archive_store *store, archive_report_retry report,
+                               void *context);
 
 /* Succeeds without writing if an intact object with this name exists. */
 bool archive_store_put(struct archive_store *store, const char *name, struct bytes content,

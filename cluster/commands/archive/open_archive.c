@@ -11,12 +11,20 @@ bool fail_with_archive_error(struct verb *verb, const struct error *error)
     return verb_fail(verb, code, "%s", error->text);
 }
 
+static void report_retry(void *verb, const char *failure)
+{
+    verb_note(verb, "%s; retrying", failure);
+}
+
 void with_archive(struct verb *verb, void (*use)(struct verb *verb, struct archive_store *store,
                                                  const struct archive_catalog *catalog))
 {
     struct error error;
     struct archive_catalog catalog = {0};
     struct archive_store *store = archive_store_open(verb->arguments.operands[0], &error);
+    if (store != NULL) {
+        archive_store_retry_reads(store, report_retry, verb);
+    }
     if (store != NULL && archive_catalog_load(store, &catalog, &error)) {
         use(verb, store, &catalog);
     } else {

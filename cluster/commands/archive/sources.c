@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "archiver.h"
+#include "cli/verb_token.h"
 
 #define ROUND_MS 1000
 
@@ -17,6 +18,7 @@ struct probe {
     hf_log_hold hold;
     hf_log *log;       /* NULL unless the node has answered */
     hf_status *status; /* likewise */
+    bool is_denied;
 };
 
 static void ask(void *item)
@@ -27,6 +29,7 @@ static void ask(void *item)
     const char *endpoint = probe->source.endpoint;
     if (hf_read_log(client, endpoint, 0, &probe->hold, &options, &probe->log) != HF_OK ||
         hf_get_status(client, endpoint, &options, &probe->status) != HF_OK) {
+        probe->is_denied = probe->log->verdict == HF_DENIED;
         hf_free(probe->log);
         hf_free(probe->status);
         probe->log = NULL;
@@ -128,9 +131,14 @@ static void ask_all(struct archiver *archiver, struct probe *probes)
     nodes_ask_each(ask, probes, count, sizeof *probes);
     learn(archiver_lock(archiver), probes, count);
     archiver_unlock(archiver);
+    bool is_denied = false;
     for (size_t i = 0; i < count; i++) {
+        is_denied |= probes[i].is_denied;
         hf_free(probes[i].log);
         hf_free(probes[i].status);
+    }
+    if (is_denied) {
+        verb_reload_token(archiver->verb);
     }
 }
 

@@ -1,3 +1,7 @@
 test('archive_library',
   executable('test_archive', 'test_archive.c', include_directories: test_support, dependencies: [archive_dep, cmocka]),
   suite: ['archive', 'asan'], protocol: 'tap', timeout: 60, env: ['CMOCKA_MESSAGE_OUTPUT=TAP'])
+test('archive_s3_config',
+  executable('test_s3_config', 'test_s3_config.c', '../../../archive/s3_config.c',
+    include_directories: [test_support, include_directories('../../../archive')], dependencies: [base_dep, cmocka]),
+  suite: ['archive', 'asan'], protocol: 'tap', timeout: 60, env: ['CMOCKA_MESSAGE_OUTPUT=TAP'])
