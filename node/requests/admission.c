@@ -12,6 +12,7 @@
 #include "base/limits.h"
 #include "command_reader.h"
 #include "holdfast/v1/ledger.pb-c.h"
+#include "read_only.h"
 
 /* The log has fixed widths where a message has few bytes or none: with this and twice the message
  * nearly all commands are encoded without growing. */
@@ -97,7 +98,7 @@ static bool may_be_sent(const struct ledger_command *command, const struct admit
         !admitted->count(admitted->counting, command->kind, error)) {
         return false;
     }
-    return admitted->read_only == NULL || command->kind == LEDGER_CHANGE_SETTINGS ||
+    return admitted->read_only == NULL || read_only_allows(command) ||
            command->kind == LEDGER_BATCH || /* each of its commands was asked for */
            error_refuse(error, ERROR_PRECONDITION, "%s", admitted->read_only);
 }

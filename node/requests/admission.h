@@ -40,7 +40,7 @@ struct admitted {
     /* Is there room for a command of an Execute? false: an error. NULL: nobody counts them. */
     bool (*count)(void *counting, enum ledger_command_kind kind, struct error *error);
     void *counting;
-    /* Why all commands are refused but those that change settings; NULL: they are not. */
+    /* Why commands are refused unless read_only_allows them; NULL: they are not. */
     const char *read_only;
     const struct command_follower *follower; /* NULL: nobody follows them */
     /* A requested_at in (after_ms, until_ms] is replaced by mean_ms: core_request_times. */

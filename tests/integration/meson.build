@@ -48,7 +48,7 @@ crowd = executable('crowd', 'crowd.c', dependencies: [rpc_dep, uv])
 gate_programs = [
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'released_data', 'stored_data',
-  'misplaced_secrets',
+  'misplaced_secrets', 'revocation',
 ]
 # Of these it runs some cases, as the test NAME_short.
 gate_cases = {
@@ -157,6 +157,7 @@ foreach each : [
     ['shipped_files', 60, 1],
     ['discovery', 60, 1],
     ['misplaced_secrets', 120, 1],
+    ['revocation', 60, 1],
     ['texts', 60, 1],
     ['memory', 240, 1],
     ['prefetch', 120, 1],
