@@ -230,8 +230,10 @@ static bool name_only_member(struct recovery *recovery, struct error *error)
 {
     struct snapshot snapshot = {.index = recovery->timeline.start_index,
                                 .term = recovery->last_term};
+    const char *moved_to = recovery->options->advertise_peer;
+    const char *address = moved_to != NULL ? moved_to : recovery->old.address;
     /* The state's directory, by name, before the manifest says what it has reached. */
-    return new_cluster_snapshot(recovery->old.config.id, recovery->old.address, &snapshot, error) &&
+    return new_cluster_snapshot(recovery->old.config.id, address, &snapshot, error) &&
            file_system_posix.sync_directory(file_system_posix.context,
                                             recovery->options->force_new_cluster, error) &&
            data_directory_store_hard_state(recovery->directory, recovery->term, 0, error) &&

@@ -158,6 +158,7 @@ foreach each : [
     ['discovery', 60, 1],
     ['misplaced_secrets', 120, 1],
     ['revocation', 60, 1],
+    ['new_addresses', 120, 1],
     ['texts', 60, 1],
     ['memory', 240, 1],
     ['prefetch', 120, 1],
