@@ -374,14 +374,31 @@ static void on_outcome(void *context, const struct rpc_call_outcome *outcome)
 
 /* ---- upkeep: what nobody asks for ---- */
 
+/* A disruption budget lets one pod go while all are ready. A standby must not count as ready if
+ * that could take a voter which the cluster cannot spare. */
+static bool counts_for_quorum(const struct node *node)
+{
+    struct replica_member members[LIMIT_NODES];
+    size_t count = replica_members(node->core.replica, members, LIMIT_NODES);
+    size_t voters = 0;
+    bool is_voter = false;
+    for (size_t i = 0; i < count; i++) {
+        voters += members[i].role == REPLICA_VOTER;
+        is_voter |= members[i].role == REPLICA_VOTER && members[i].id == node->options->id;
+    }
+    return is_voter || voters >= 3;
+}
+
 /* "commands" is for balancers that would rather not send a command where the ledger is read-only.
  */
 static void tell_health(struct node *node, bool serving)
 {
     node->reported.takes_commands = serving && !node->core.applier.facts.is_read_only;
+    node->reported.counts_for_quorum = serving && counts_for_quorum(node);
     rpc_server_set_serving(node->server, "", serving);
     rpc_server_set_serving(node->server, "holdfast.v1.Ledger", serving);
     rpc_server_set_serving(node->server, "commands", node->reported.takes_commands);
+    rpc_server_set_serving(node->server, "quorum", node->reported.counts_for_quorum);
 }
 
 /* The health service says SERVING of a node whose answers come in the time that they take, and
@@ -396,7 +413,8 @@ static void follow_health(struct node *node)
         return;
     }
     if (serving == node->metrics.is_serving) {
-        if (serving && node->reported.takes_commands == node->core.applier.facts.is_read_only) {
+        if (serving && (node->reported.takes_commands == node->core.applier.facts.is_read_only ||
+                        node->reported.counts_for_quorum != counts_for_quorum(node))) {
             tell_health(node, serving);
         }
         return;

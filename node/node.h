@@ -63,6 +63,7 @@ struct node {
 
     struct {
         bool takes_commands;       /* as grpc.health.v1 was last told */
+        bool counts_for_quorum;    /* likewise */
         uint64_t serving_since_ms; /* or not serving: since the start, or the last change */
         uint64_t notice_ms;
         uint64_t slow_turn_ms;

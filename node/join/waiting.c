@@ -339,6 +339,7 @@ static bool open_server(struct waiting *waiting, struct error *error)
     rpc_server_set_serving(waiting->server, "holdfast.v1.Ledger", false);
     rpc_server_set_serving(waiting->server, "holdfast.v1.Cluster", false);
     rpc_server_set_serving(waiting->server, "commands", false);
+    rpc_server_set_serving(waiting->server, "quorum", false);
     return true;
 }
 

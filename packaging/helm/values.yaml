@@ -10,8 +10,13 @@ image:
 replicas: 3
 clusterDomain: cluster.local
 
+# Refuse an upgrade or a rollback whose rolling update would stop the cluster, because a voter is already down.
+upgradeCheck: true
+# Of the StatefulSet. With the type OnDelete, a pod is updated only when you evict or delete it.
+updateStrategy: {type: RollingUpdate}
+
 storage:
-  size: 20Gi
+  size: 20Gi # to raise it later, see "Growing the volumes" in the manual
   className: "" # default: the cluster's default class. Choose one with low sync latency.
 
 # A node's memory budget is half of the limit, unless the option `memory` is set. Request at least the budget.
@@ -57,14 +62,16 @@ archive:
   destination: "" # s3://BUCKET/PREFIX, or a directory under /archive
   claimName: "" # your PersistentVolumeClaim, mounted at /archive. The chart never creates or deletes it.
   envSecret: "" # environment variables, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
+  credentialsSecret: "" # key `credentials`: an AWS credentials file. Unlike variables, it can rotate without a restart.
+  caSecret: "" # key `ca.crt`: the CA of the bucket's server, if it is a private one
   tokenSecret: "" # key `token`: of a user with the role backup. Required with access control.
   extraArgs: [] # such as [--keep, 30d]
   resources:
     requests: {cpu: 100m, memory: 128Mi}
     limits: {memory: 2Gi}
 
-# While this is enabled, no node runs, and a Job restores the first node's volume. It uses archive.claimName and
-# archive.envSecret.
+# While this is enabled, no node runs, and a Job restores the first node's volume. It uses the claim and the
+# bucket's Secrets from `archive`, and refuses to begin while node pods exist.
 restore:
   enabled: false
   from: "" # an archive or a backup; default: archive.destination

@@ -50,6 +50,7 @@ spec:
   serviceName: holdfast-nodes
   replicas: 3
   podManagementPolicy: Parallel # one node alone never becomes ready
+  updateStrategy: {"type":"RollingUpdate"}
   selector:
     matchLabels: {app: holdfast}
   template:
@@ -111,7 +112,12 @@ spec:
             - {name: clients, containerPort: 7070}
             - {name: nodes, containerPort: 7071}
           readinessProbe:
-            httpGet: {path: /health, port: clients, scheme: HTTP}
+            httpGet:
+              path: /health
+              port: clients
+              scheme: HTTP
+              # Keeps the disruption budget from counting a standby in place of a voter. Earlier images ignore it.
+              httpHeaders: [{name: Holdfast-Health-Service, value: quorum}]
             periodSeconds: 2
           # A node does not listen until it has read its log. Allow ten minutes for that.
           startupProbe:

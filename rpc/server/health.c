@@ -188,12 +188,15 @@ static void on_check(void *context, struct rpc_call *call, struct bytes message)
     if (request == NULL) {
         return;
     }
-    size_t i = find(health, bytes_of_string(request->service));
+    /* Earlier releases ignore the header, so a probe that uses it also works with them. */
+    const char *header = rpc_call_metadata(call, "holdfast-health-service");
+    const char *service = request->service[0] == '\0' && header != NULL ? header : request->service;
+    size_t i = find(health, bytes_of_string(service));
     if (i < health->count) {
         uint8_t space[RESPONSE_BYTES];
         rpc_call_reply(call, pack(status_of(health, i), space));
     } else {
-        rpc_call_fail(call, RPC_NOT_FOUND, "unknown service %.255s", request->service);
+        rpc_call_fail(call, RPC_NOT_FOUND, "unknown service %.255s", service);
     }
     grpc__health__v1__health_check_request__free_unpacked(request, NULL);
 }

@@ -22,9 +22,9 @@ def by_name(text):
     return {(each["kind"], each["metadata"]["name"]): each for each in yaml.safe_load_all(text) if each}
 
 
-def render(name, values):
+def render(name, values, hooks=False):
     """Raises ValueError if the chart refuses the values."""
-    command = [helm(), "template", name, CHART, "--values", "-"]
+    command = [helm(), "template", name, CHART, "--values", "-", f"--no-hooks={not hooks}"]
     environment = {"HOME": str(WORK.new("helm"))}
     done = subprocess.run(
         command, input=json.dumps(values), env=environment, capture_output=True, text=True, check=False
@@ -34,10 +34,17 @@ def render(name, values):
     return by_name(done.stdout)
 
 
+def hook(name, values):
+    """Returns the Job that runs before an upgrade or a rollback to these values, or None."""
+    objects = render(name, values, hooks=True).values()
+    return next((each for each in objects if "helm.sh/hook" in each["metadata"].get("annotations", {})), None)
+
+
 class Namespace:
     def __init__(self, name):
         self.name = name
         self.network = containers.Network()
+        self.network.publish("127.0.0.1", "kubernetes.default.svc.cluster.local.")
         self.secrets = {}  # name: {key: text}
         self.claims = {}  # name: directory
         self.pods = {}  # name: container
@@ -90,7 +97,9 @@ class Namespace:
         request = container[probe]["httpGet"]
         (port,) = (each["containerPort"] for each in container["ports"] if each["name"] == request["port"])
         pod = self.pods[name]
-        pod.wait_for_status(f"{request.get('scheme', 'HTTP').lower()}://{pod.address}:{port}{request['path']}", status)
+        url = f"{request.get('scheme', 'HTTP').lower()}://{pod.address}:{port}{request['path']}"
+        headers = [word for each in request.get("httpHeaders", []) for word in ("-H", "{name}: {value}".format(**each))]
+        pod.wait_for_status(url, status, *headers)
 
     def create_claim(self, name):
         if name not in self.claims:
@@ -103,7 +112,8 @@ class Namespace:
             claim = f"{template['metadata']['name']}-{name}"
             self.create_claim(claim)
             claims.append({"name": template["metadata"]["name"], "persistentVolumeClaim": {"claimName": claim}})
-        hosts = [self.host(f"{name}.{stateful['spec']['serviceName']}")]
+        service = self.host(stateful["spec"]["serviceName"])
+        hosts = [f"{name}.{service}", f"{service}."]
         if number == 0:  # it stands in for the Service
             hosts.append(f"{stateful['metadata']['name']}.{self.name}")
         return self.start(name, stateful["spec"]["template"]["spec"], hosts, claims)
@@ -114,5 +124,14 @@ class Namespace:
         return self.start(name, deployment["spec"]["template"]["spec"], [f"{name}.{self.name}"])
 
     def run_job(self, job):
-        pod = self.start(job["metadata"]["name"], job["spec"]["template"]["spec"])
-        return pod.process.wait(seconds(120)), pod.log.read_text()
+        """Runs its containers in turn, until one fails. Returns the exit status and the output of this run."""
+        name, spec = job["metadata"]["name"], job["spec"]["template"]["spec"]
+        if name in self.pods:
+            self.pods[name].log.write_text("")
+        for container in [*spec.get("initContainers", []), *spec["containers"]]:
+            # /etc/hosts has no cache to wait for.
+            env = [each | {"value": "1"} if each["name"] == "WAIT_SECONDS" else each for each in container["env"]]
+            pod = self.start(name, spec | {"containers": [container | {"env": env}]})
+            if pod.process.wait(seconds(120)) != 0:
+                break
+        return pod.process.returncode, pod.log.read_text()

@@ -107,10 +107,10 @@ class Container:
 
         return wait_until(final_status, f"{url} is unavailable", 30, pause=0.1)
 
-    def wait_for_status(self, url, status):
+    def wait_for_status(self, url, status, *options):
         def has_status():
             assert self.process.poll() is None, f"{self.name} has ended:\n{self.log.read_text()}"
-            return self.curl(url, "--insecure")[0] == status
+            return self.curl(url, "--insecure", *options)[0] == status
 
         wait_until(has_status, f"{url} does not return {status}; see {self.log}", 30, pause=0.1)
 

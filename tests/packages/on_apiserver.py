@@ -1,26 +1,30 @@
 #!/usr/bin/python3
 """Installs the Helm chart on a real Kubernetes control plane, in a private network. Needs root and micromamba.
 
-There is no kubelet: the machines are only objects, and pods are admitted and scheduled but never start.
+There is no kubelet: the machines are only objects, and pods are admitted and scheduled but never start. The test
+sets their status instead.
 """
 
 import json
 import os
+import re
 import secrets
 import subprocess
+import tempfile
 
 import chart  # first: it finds the other modules
 import containers
 import harness
 from harness import SOURCES, WORK, wait_until
-from test_helm import EVERYTHING
+from test_helm import EVERYTHING, MANUAL
 
 import tools
 
 # Most machines are in one zone, so spreading over machines alone would not reach all zones.
 ZONES = "aaaaaabc"
 CONTROLLERS = (
-    "statefulset,deployment,replicaset,job,serviceaccount,persistentvolume-binder,pvc-protection,garbagecollector"
+    "statefulset,deployment,replicaset,job,serviceaccount,persistentvolume-binder,pvc-protection,garbagecollector,"
+    "disruption"
 )
 
 
@@ -78,7 +82,11 @@ class ControlPlane(harness.TestCase):
             capacity = {"cpu": "8", "memory": "32Gi", "pods": "20"}
             objects.append({"kind": "Node", "metadata": metadata, "status": {"capacity": capacity}})
             volume = {"capacity": {"storage": "20Gi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": "/none"}}
+            volume["storageClassName"] = "fast"
             objects.append({"kind": "PersistentVolume", "metadata": {"name": f"volume-{number}"}, "spec": volume})
+        default = {"storageclass.kubernetes.io/is-default-class": "true"}
+        expandable = {"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "allowVolumeExpansion": True}
+        objects.append(expandable | {"metadata": {"name": "fast", "annotations": default}, "provisioner": "none"})
         items = [{"apiVersion": "v1"} | each for each in objects]
         self.do("kubectl", "create", "-f", "-", input=json.dumps({"apiVersion": "v1", "kind": "List", "items": items}))
 
@@ -98,12 +106,33 @@ class ControlPlane(harness.TestCase):
         self.assertEqual((done.returncode, done.stderr), (0, ""), done)
         return done.stdout
 
-    def helm(self, verb, values, refusal=None):
-        arguments = ("helm", verb, "holdfast", chart.CHART, "--values", "-")
+    def set_status(self, pod, status):
+        self.do("kubectl", "patch", "pod", pod, "--subresource=status", "--patch", json.dumps({"status": status}))
+
+    def with_hook(self, phase, *arguments):
+        """Runs Helm, and ends the pod of its hook in this phase. Returns Helm's errors; "" if it has succeeded."""
+        ended = {pod["metadata"]["name"] for pod in self.get("pods", "holdfast-check")}
+        with tempfile.TemporaryFile("w+") as log:
+            process = harness.spawn([self.programs["helm"], *arguments], env=self.environment, stdout=log, stderr=log)
+
+            def has_ended():
+                for pod in self.get("pods", "holdfast-check"):
+                    if pod["metadata"]["name"] not in ended and "nodeName" in pod["spec"]:
+                        ended.add(pod["metadata"]["name"])
+                        self.set_status(pod["metadata"]["name"], {"phase": phase})
+                return process.poll() is not None
+
+            wait_until(has_ended, f"helm {arguments}", 60, 1)
+            log.seek(0)
+            return "" if process.returncode == 0 else log.read() or "no message"
+
+    def helm(self, verb, values, refusal=None, hook="Succeeded"):
+        (self.directory / "values.json").write_text(json.dumps(values))
+        errors = self.with_hook(hook, verb, "holdfast", chart.CHART, "--values", self.directory / "values.json")
         if refusal is None:
-            self.do(*arguments, input=json.dumps(values))
+            self.assertEqual(errors, "")
         else:
-            self.assertIn(refusal, self.attempt(*arguments, input=json.dumps(values)).stderr)
+            self.assertIn(refusal, errors)
 
     def get(self, kind, app):
         return json.loads(self.do("kubectl", "get", kind, "-l", f"app={app}", "-o", "json"))["items"]
@@ -157,6 +186,84 @@ class ControlPlane(harness.TestCase):
             {"claimName": "data-holdfast-0"}, [v.get("persistentVolumeClaim") for v in first["spec"]["volumes"]]
         )
         self.assertEqual(self.get("pvc", "holdfast")[0]["metadata"]["uid"], restored["metadata"]["uid"])
+
+    def pod_ids(self):
+        return [
+            pod["metadata"]["uid"] for pod in self.get("pods", "holdfast") if "deletionTimestamp" not in pod["metadata"]
+        ]
+
+    def set_ready(self, *states):
+        for number, is_ready in enumerate(states):
+            conditions = [{"type": "Ready", "status": str(is_ready)}]
+            self.set_status(f"holdfast-{number}", {"phase": "Running", "conditions": conditions})
+
+    def test_a_live_cluster_is_never_stopped_unasked(self):
+        values = {"archive": {"enabled": True, "destination": "s3://shop/holdfast"}}
+        restoring = values | {"restore": {"enabled": True}}
+        self.helm("install", restoring)
+        self.helm("upgrade", values)
+        self.wait_for_pods("holdfast", 3)
+        self.set_ready(True, True, True)
+        pods = self.pod_ids()
+
+        def stateful():
+            return self.get("statefulset", "holdfast")[0]
+
+        generation = stateful()["metadata"]["generation"]
+        self.assertIn("holdfast-check", self.with_hook("Failed", "rollback", "holdfast", "1"))
+        self.assertEqual(self.with_hook("Succeeded", "rollback", "holdfast", "2"), "")  # as the manual says
+        changed = values | {"options": {"log-level": "debug"}}
+        self.helm("upgrade", changed, refusal="holdfast-check", hook="Failed")
+        rendered = self.do("helm", "template", "holdfast", chart.CHART, "--values", "-", input=json.dumps(restoring))
+        self.assertEqual(self.attempt("kubectl", "apply", "-f", "-", input=rendered).returncode, 0)
+        self.assertEqual((stateful()["metadata"]["generation"], self.pod_ids()), (generation, pods))
+        self.assertEqual(self.get("deployment", "holdfast-archive")[0]["spec"]["replicas"], 1)
+
+        # With OnDelete, the operator evicts each pod, and the budget refuses while another one is not ready.
+        self.set_ready(False, True, True)
+        self.helm("upgrade", changed | {"updateStrategy": {"type": "OnDelete"}}, hook="Failed")
+        wait_until(lambda: stateful()["status"]["observedGeneration"] > generation, "the controller acts", 30, 1)
+        self.assertEqual(self.pod_ids(), pods)
+
+        def allowed():
+            return self.do("kubectl", "get", "pdb", "holdfast", "-o", "jsonpath={.status.currentHealthy}")
+
+        def evict():
+            eviction = json.dumps({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "holdfast-2"}})
+            path = "/api/v1/namespaces/shop/pods/holdfast-2/eviction?dryRun=All"
+            return self.attempt("kubectl", "create", "--raw", path, "-f", "-", input=eviction)
+
+        wait_until(lambda: allowed() == "2", "the budget counts two pods", 30, 1)
+        self.assertIn("disruption budget", evict().stderr)
+        self.set_ready(True, True, True)
+        wait_until(lambda: allowed() == "3", "the budget counts three pods", 30, 1)
+        self.assertEqual(evict().returncode, 0)
+
+        # With the override, a rolling update stops a second pod.
+        self.set_ready(False, True, True)
+        self.helm("upgrade", changed | {"upgradeCheck": False}, hook="Failed")
+        wait_until(lambda: self.pod_ids() == pods[:2], "the last pod is stopped", 30, 1)
+
+    def test_the_volumes_grow_as_the_manual_says(self):
+        self.helm("install", {})
+        self.wait_for_pods("holdfast", 3)
+        self.set_ready(True, True, True)
+        pods = self.pod_ids()
+        larger = {"storage": {"size": "50Gi"}}
+        self.helm("upgrade", larger, refusal="Forbidden")
+        (commands,) = re.findall(r"## Growing the volumes\n.*?```sh\n(.*?)helm upgrade", MANUAL, re.DOTALL)
+        path = f"{self.programs['kubectl'].parent}:{os.defpath}"
+        subprocess.run(["bash", "-euc", commands], env=self.environment | {"PATH": path}, check=True)
+        self.helm("upgrade", larger)
+
+        def adopted():
+            status = self.get("statefulset", "holdfast")[0]["status"]
+            return status.get("updatedReplicas") == 3
+
+        wait_until(adopted, "the new StatefulSet adopts the pods", 30, 1)
+        self.assertEqual(self.pod_ids(), pods)
+        claims = [*self.get("pvc", "holdfast"), *self.get("statefulset", "holdfast")[0]["spec"]["volumeClaimTemplates"]]
+        self.assertEqual([claim["spec"]["resources"]["requests"]["storage"] for claim in claims], ["50Gi"] * 4)
 
 
 if __name__ == "__main__":

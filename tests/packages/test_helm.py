@@ -58,7 +58,8 @@ class Rendering(harness.TestCase):
                 chart.render("holdfast", values)
 
     def test_services_select_only_their_own_pods(self):
-        objects = chart.render("stock", EVERYTHING | {"restore": {"enabled": True}, "zoneSpreading": "required"})
+        objects = chart.render("stock", EVERYTHING | {"zoneSpreading": "required"}, hooks=True)
+        objects = chart.render("stock", EVERYTHING | {"restore": {"enabled": True}}, hooks=True) | objects
         pods = {name: each["spec"]["template"] for (_, name), each in objects.items() if "template" in each["spec"]}
         for (kind, name), service in objects.items():
             if kind == "Service":
@@ -91,7 +92,7 @@ class Rendering(harness.TestCase):
         self.assertRegex(variables["HOLDFAST_HOST_NAMES"], r"^holdfast\.\$\(NAMESPACE\), .*, stock\.example\.com$")
 
 
-class Pods(harness.TestCase):
+class PodsCase(harness.TestCase):
     def setUp(self):
         self.shop = chart.Namespace("shop")
         self.addCleanup(self.shop.close)
@@ -130,6 +131,8 @@ class Pods(harness.TestCase):
     def on_hand(self, pod, *options):
         return json.loads(pod.holdfast("stock", "get", "TEAPOT", "-o", "json", *options))["stock"]["on_hand"]
 
+
+class Pods(PodsCase):
     def test_a_secured_cluster_serves_through_a_gateway_and_scales(self):
         objects = chart.render("holdfast", SECURED | {"gateway": GATEWAY})
         first = self.install(objects)
@@ -176,7 +179,8 @@ class Pods(harness.TestCase):
         set_and_archive(9)  # the base backup is complete, so the next entry is a restorable point
         point = set_and_archive(7)
         set_and_archive(0)
-        check = archiver.run("holdfast", "archive", "check", self.shop.claims["archive"] / "shop")
+        read_only_root = ("sh", "-c", 'mount -t tmpfs -o ro tmpfs /var/tmp && exec "$@"', "sh")
+        check = archiver.run(*read_only_root, "holdfast", "archive", "check", self.shop.claims["archive"] / "shop")
         self.assertEqual(check.returncode, 0, check)
 
         # The site is lost, except for the archive and the Secrets.
@@ -186,8 +190,8 @@ class Pods(harness.TestCase):
         self.shop.secrets, self.shop.claims = lost.secrets, {"archive": lost.claims["archive"]}
 
         restoring = chart.render("holdfast", values | {"restore": {"enabled": True, "until": point}})
-        self.assertEqual(restoring[STATEFUL]["spec"]["replicas"], 0)
-        self.assertEqual(restoring["Deployment", "holdfast-archive"]["spec"]["replicas"], 0)
+        self.assertNotIn(STATEFUL, restoring)
+        self.assertNotIn(("Deployment", "holdfast-archive"), restoring)
         (claim,) = (name for kind, name in restoring if kind == "PersistentVolumeClaim")
         self.shop.create_claim(claim)
         job = restoring["Job", "holdfast-restore-1"]

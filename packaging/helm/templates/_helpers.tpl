@@ -136,3 +136,55 @@ resources:
 {{- fail (printf "%s is %q. Set it to s3://BUCKET/PREFIX, or to a directory under /archive and set archive.claimName." (last .) $location) }}
 {{- end }}
 {{- end }}
+
+{{/* The settings of a container that runs a script from files/. Takes (list ROOT FILE_NAME). */}}
+{{- define "holdfast.script" -}}
+{{ include "holdfast.container" (first .) }}
+command:
+  - sh
+  - -c
+  - |
+    {{- (first .).Files.Get (printf "files/%s" (last .)) | trim | nindent 4 }}
+resources: {requests: {cpu: 50m, memory: 64Mi}, limits: {memory: 256Mi}}
+{{- end }}
+
+{{/* A container that fails while the release has node pods. It waits for longer than DNS caches their names. */}}
+{{- define "holdfast.checkNoNodes" -}}
+- name: check-no-nodes
+  {{- include "holdfast.script" (list . "check-no-nodes.sh") | nindent 2 }}
+  env:
+    {{- include "holdfast.names" . | nindent 4 }}
+    - {name: RELEASE, value: {{ quote .Release.Name }}}
+    - {name: WAIT_SECONDS, value: '45'}
+{{- end }}
+
+{{/* The files for a bucket, which the archive service and the restore share. Unlike variables, they can be replaced
+while a pod runs. */}}
+{{- define "holdfast.bucketVariables" -}}
+{{- if .Values.archive.caSecret }}
+- {name: AWS_CA_BUNDLE, value: /etc/holdfast/bucket-ca/ca.crt}
+{{- end }}
+{{- if .Values.archive.credentialsSecret }}
+- {name: AWS_SHARED_CREDENTIALS_FILE, value: /etc/holdfast/bucket-credentials/credentials}
+{{- end }}
+{{- end }}
+
+{{- define "holdfast.bucketMounts" -}}
+{{- if .Values.archive.caSecret }}
+- {name: bucket-ca, mountPath: /etc/holdfast/bucket-ca, readOnly: true}
+{{- end }}
+{{- if .Values.archive.credentialsSecret }}
+- {name: bucket-credentials, mountPath: /etc/holdfast/bucket-credentials, readOnly: true}
+{{- end }}
+{{- end }}
+
+{{- define "holdfast.bucketVolumes" -}}
+{{- with .Values.archive.caSecret }}
+- name: bucket-ca
+  secret: {secretName: {{ quote . }}, items: [{key: ca.crt, path: ca.crt}]}
+{{- end }}
+{{- with .Values.archive.credentialsSecret }}
+- name: bucket-credentials
+  secret: {secretName: {{ quote . }}, defaultMode: 288} # 0440
+{{- end }}
+{{- end }}

@@ -12,6 +12,7 @@ spec:
   selector: {app: {{ $name }}}
   ports:
     - {name: metrics, port: 7075}
+{{- if not .Values.restore.enabled }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -19,7 +20,7 @@ metadata:
   name: {{ $name }}
   labels: {app: {{ $name }}}
 spec:
-  replicas: {{ .Values.restore.enabled | ternary 0 1 }}
+  replicas: 1
   strategy: {type: Recreate} # the volume may attach to only one machine
   selector:
     matchLabels: {app: {{ $name }}}
@@ -38,6 +39,8 @@ spec:
           {{- end }}
           env:
             {{- include "holdfast.clientVariables" (list . "archive" "HOLDFAST_") | nindent 12 }}
+            {{- include "holdfast.bucketVariables" . | indent 12 }}
+            - {name: TMPDIR, value: /tmp} # for `holdfast archive check`; the root file system is read-only
           ports:
             - {name: metrics, containerPort: 7075}
           livenessProbe:
@@ -46,16 +49,19 @@ spec:
             failureThreshold: 6
           resources: {{ toJson $archive.resources }}
           volumeMounts:
-            - {name: scratch, mountPath: /tmp} # for `holdfast archive check`
+            - {name: scratch, mountPath: /tmp}
+            {{- include "holdfast.bucketMounts" . | indent 12 }}
             {{- include "holdfast.clientMounts" (list . "archive") | indent 12 }}
             {{- if $archive.claimName }}
             - {name: archive, mountPath: /archive}
             {{- end }}
       volumes:
         - {name: scratch, emptyDir: {}}
+        {{- include "holdfast.bucketVolumes" . | indent 8 }}
         {{- include "holdfast.clientVolumes" (list . "archive") | indent 8 }}
         {{- with $archive.claimName }}
         - name: archive
           persistentVolumeClaim: {claimName: {{ quote . }}}
         {{- end }}
+{{- end }}
 {{- end }}

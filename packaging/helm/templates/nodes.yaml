@@ -31,6 +31,8 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {app: {{ $name }}}
+{{- /* During a restore it is absent, not scaled to 0: `kubectl apply` then leaves a live cluster alone. */}}
+{{- if not .Values.restore.enabled }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -39,8 +41,11 @@ metadata:
   labels: {app: {{ $name }}}
 spec:
   serviceName: {{ $name }}-nodes
-  replicas: {{ .Values.restore.enabled | ternary 0 .Values.replicas }}
+  replicas: {{ .Values.replicas }}
   podManagementPolicy: Parallel # one node alone never becomes ready
+  {{- $strategy := .Values.updateStrategy | default (dict "type" "RollingUpdate") }}
+  {{- /* The API server adds rollingUpdate by default, and refuses it with OnDelete. */}}
+  updateStrategy: {{ eq (get $strategy "type") "OnDelete" | ternary "{type: OnDelete, rollingUpdate: null}" (toJson $strategy) }}
   selector:
     matchLabels: {app: {{ $name }}}
   template:
@@ -93,7 +98,12 @@ spec:
             - {name: clients, containerPort: 7070}
             - {name: nodes, containerPort: 7071}
           readinessProbe:
-            httpGet: {path: /health, port: clients, scheme: {{ empty .Values.tls.secret | ternary "HTTP" "HTTPS" }}}
+            httpGet:
+              path: /health
+              port: clients
+              scheme: {{ empty .Values.tls.secret | ternary "HTTP" "HTTPS" }}
+              # Keeps the disruption budget from counting a standby in place of a voter. Earlier images ignore it.
+              httpHeaders: [{name: Holdfast-Health-Service, value: quorum}]
             periodSeconds: 2
           # A node does not listen until it has read its log. Allow ten minutes for that.
           startupProbe:
@@ -126,3 +136,4 @@ spec:
         name: data
       spec:
         {{- include "holdfast.claim" . | nindent 8 }}
+{{- end }}

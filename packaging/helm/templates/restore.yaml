@@ -33,6 +33,9 @@ spec:
     spec:
       restartPolicy: Never
       {{- include "holdfast.pod" . | nindent 6 }}
+      # `lookup` finds nothing under `helm template` and Argo CD, and `kubectl apply` waits for no hook.
+      initContainers:
+        {{- include "holdfast.checkNoNodes" . | nindent 8 }}
       containers:
         - name: restore
           {{- include "holdfast.container" . | nindent 10 }}
@@ -60,15 +63,18 @@ spec:
           env:
             {{- include "holdfast.names" . | nindent 12 }}
             - {name: HOLDFAST_ADVERTISE_CLIENT, value: '{{ $name }}-0.$(NODES):7070'}
+            {{- include "holdfast.bucketVariables" . | indent 12 }}
           resources: {{ toJson .Values.resources }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/holdfast}
+            {{- include "holdfast.bucketMounts" . | indent 12 }}
             {{- if .Values.archive.claimName }}
             - {name: archive, mountPath: /archive, readOnly: true}
             {{- end }}
       volumes:
         - name: data
           persistentVolumeClaim: {claimName: data-{{ $name }}-0}
+        {{- include "holdfast.bucketVolumes" . | indent 8 }}
         {{- with .Values.archive.claimName }}
         - name: archive
           persistentVolumeClaim: {claimName: {{ quote . }}}

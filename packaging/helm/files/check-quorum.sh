@@ -1,0 +1,56 @@
+#!/bin/sh
+# Fails if a rolling update would take the quorum from a cluster that has one. It uses only what every release's image
+# has, because an upgrade may also go back to an earlier image. Variables: RELEASE and LAST_POD.
+set -u
+
+refuse() {
+    echo "The upgrade was refused, and nothing has changed: $1. To upgrade anyway, set upgradeCheck=false; to roll back" \
+        "anyway, pass --no-hooks." >&2
+    exit 1
+}
+
+# Prints the lines of $1 that match $2.
+matching() {
+    printf '%s\n' "$1" | grep -E "$2"
+}
+
+# Nodes that answer without a leader may be in an election.
+for pause in 2 4 0; do
+    status=$(holdfast cluster status -o json)
+    leader=$(matching "$status" '"state":"LEADER"' | head -n 1)
+    if [ -n "$leader" ] || ! matching "$status" '"state":' >/dev/null; then
+        break
+    fi
+    sleep "$pause"
+done
+if [ -z "$leader" ]; then
+    if matching "$status" '"error":"[^"]*authentication is required' >/dev/null; then
+        refuse "the nodes do not accept the token in access.adminTokenSecret, so the quorum cannot be checked"
+    fi
+    echo "No leader was found, so there is no quorum to protect."
+    exit 0
+fi
+
+members=$(printf '%s\n' "$leader" | grep -o '{"node_id":[^}]*}')
+following=$(matching "$status" '"leader_id":[1-9]' | sed -e '/"fetching":{/d' -e 's/"members":.*//')
+voters=0
+spared=0
+down=
+for id in $(matching "$members" '"role":"VOTER"' | sed 's/^{"node_id":\([0-9]*\).*/\1/'); do
+    voters=$((voters + 1))
+    # The update begins with the last pod, and goes no further until that one is ready.
+    if matching "$following" "\"node_id\":$id," >/dev/null ||
+        matching "$members" "\"node_id\":$id,.*\"peer_address\":\"${LAST_POD}[.]" >/dev/null; then
+        spared=$((spared + 1))
+    else
+        down="$down $id"
+    fi
+done
+
+if [ -n "$down" ] && [ $((spared - 1)) -le $((voters / 2)) ]; then
+    refuse "restarting a pod would stop the cluster, because these of its $voters voters are down:$down. Repair or replace them first"
+fi
+if [ "$voters" -lt 3 ] && matching "$members" '"role":"STANDBY"' | grep -q "\"peer_address\":\"$RELEASE-[0-9]"; then
+    refuse "restarting a pod would stop the cluster, which has fewer than three voters. Promote its standbys first"
+fi
+echo "The update can begin: $spared of $voters voters are available."
