@@ -46,11 +46,20 @@ def oldest_glibc(binaries: Sequence[Path]) -> str:
     return "{}.{}".format(*max((int(major), int(minor)) for major, minor in required))
 
 
+def binaries_of(tree: Path) -> list[Path]:
+    return sorted(tree.glob("bin/*")) + [path for path in tree.glob("lib/**/*.so.*") if not path.is_symlink()]
+
+
+def libraries_for(tree: Path) -> dict[str, Path]:
+    """Returns what must be bundled with the programs and libraries in `tree`."""
+    return {name: path for binary in binaries_of(tree) for name, path in needed_libraries(binary).items()}
+
+
 def add_libraries(tree: Path, build: Path, compiled_in: Sequence[notices.Notice]) -> str:
     """Bundles what the files in bin/ and lib/ of `tree` need, with notices. Returns the oldest glibc that runs them."""
     programs = sorted(tree.glob("bin/*"))
-    binaries = programs + [path for path in tree.glob("lib/*.so.*") if not path.is_symlink()]
-    libraries = {name: path for binary in binaries for name, path in needed_libraries(binary).items()}
+    binaries = binaries_of(tree)
+    libraries = libraries_for(tree)
     directory = tree / LIBRARIES
     directory.mkdir(parents=True)
     for name, path in libraries.items():

@@ -56,7 +56,7 @@ def file_mode(path: Path) -> int:
 
 
 def write_tarball(target: Path, tree: Path, top: str) -> None:
-    """Writes `tree` as the directory `top` of a compressed tar archive."""
+    """Writes `tree` as the directory `top` of a tar archive, which is compressed unless its name ends with .tar."""
 
     def normalize(member: tarfile.TarInfo) -> tarfile.TarInfo:
         member.uid = member.gid = 0
@@ -66,7 +66,9 @@ def write_tarball(target: Path, tree: Path, top: str) -> None:
         return member
 
     with (
-        gzip.GzipFile(target, "wb", COMPRESSION_LEVEL, mtime=commit_time()) as compressed,
-        tarfile.open(fileobj=compressed, mode="w") as archive,
+        target.open("wb")
+        if target.suffix == ".tar"
+        else gzip.GzipFile(target, "wb", COMPRESSION_LEVEL, mtime=commit_time()) as file,
+        tarfile.open(fileobj=file, mode="w") as archive,
     ):
         archive.add(tree, top, filter=normalize)

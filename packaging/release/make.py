@@ -14,6 +14,7 @@ from pathlib import Path
 
 import bundle
 import client_packages
+import library_sources
 import notices
 import server_packages
 from common import SOURCES, ReleaseError, copy_sources, run, version, write_tarball
@@ -91,6 +92,12 @@ def server(build: Build, output: Path, work: Path) -> None:
     server_packages.write_npm_package(output, tree)
 
 
+def sources(build: Build, output: Path, work: Path) -> None:
+    libraries = bundle.libraries_for(build.install(work, "/usr/local"))
+    packages = {notices.of_package(notices.package_of(path)).source for path in libraries.values()}
+    library_sources.write(output / f"holdfast-library-sources-{version()}.tar", packages, work)
+
+
 def debian(build: Build, output: Path, work: Path) -> None:
     tree = build.install(work, "/usr")
     run(SOURCES / "packaging/debs", output, "--prebuilt", tree, notices.write(work, build.compiled_in()))
@@ -108,7 +115,12 @@ def containers(output: Path, work: Path) -> None:
     write_tarball(output / f"{name}.tar.gz", work / name, name)
 
 
-PROGRAM_PARTS: dict[str, Callable[[Build, Path, Path], None]] = {"tarball": tarball, "server": server, "debian": debian}
+PROGRAM_PARTS: dict[str, Callable[[Build, Path, Path], None]] = {
+    "tarball": tarball,
+    "server": server,
+    "sources": sources,
+    "debian": debian,
+}
 SOURCE_PARTS: dict[str, Callable[[Path, Path], None]] = {
     "python": client_packages.python,
     "node": client_packages.node,

@@ -12,8 +12,9 @@ FILE_NAME = "THIRD-PARTY-NOTICES"
 COMMON_LICENSES = Path("/usr/share/common-licenses")
 INTRODUCTION = """\
 These programs contain, or are distributed with, the libraries listed below. The libraries are unmodified builds from
-Debian. The source code of each is the Debian source package of the given name and version, which is available at
-https://snapshot.debian.org/. A shared library in lib/holdfast can be replaced with a compatible build of your own.
+Debian. The source code of each is the Debian source package of the given name and version. For the shared libraries in
+lib/holdfast, these packages are in the file holdfast-library-sources-*.tar of the same release. You can replace such a
+library with a compatible build of your own.
 
 This file does not state the license of Holdfast itself.
 """
