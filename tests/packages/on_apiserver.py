@@ -187,6 +187,12 @@ class ControlPlane(harness.TestCase):
         )
         self.assertEqual(self.get("pvc", "holdfast")[0]["metadata"]["uid"], restored["metadata"]["uid"])
 
+    def run_manual(self, beginning):
+        """Runs the kubectl commands of the manual's block that begins so."""
+        (commands,) = re.findall(rf"```sh\n({beginning}.*?)(?:helm upgrade|```)", MANUAL, re.DOTALL)
+        path = f"{self.programs['kubectl'].parent}:{os.defpath}"
+        subprocess.run(["bash", "-euc", commands], env=self.environment | {"PATH": path}, check=True)
+
     def pod_ids(self):
         return [
             pod["metadata"]["uid"] for pod in self.get("pods", "holdfast") if "deletionTimestamp" not in pod["metadata"]
@@ -211,7 +217,7 @@ class ControlPlane(harness.TestCase):
 
         generation = stateful()["metadata"]["generation"]
         self.assertIn("holdfast-check", self.with_hook("Failed", "rollback", "holdfast", "1"))
-        self.assertEqual(self.with_hook("Succeeded", "rollback", "holdfast", "2"), "")  # as the manual says
+        self.run_manual("kubectl delete secret")
         changed = values | {"options": {"log-level": "debug"}}
         self.helm("upgrade", changed, refusal="holdfast-check", hook="Failed")
         rendered = self.do("helm", "template", "holdfast", chart.CHART, "--values", "-", input=json.dumps(restoring))
@@ -244,6 +250,19 @@ class ControlPlane(harness.TestCase):
         self.helm("upgrade", changed | {"upgradeCheck": False}, hook="Failed")
         wait_until(lambda: self.pod_ids() == pods[:2], "the last pod is stopped", 30, 1)
 
+    def test_a_release_of_the_earlier_chart_is_upgraded_with_its_values(self):
+        earlier = subprocess.check_output(["git", "archive", "5a1dc353:packaging/helm"], cwd=SOURCES)
+        directory = WORK.new("chart")
+        subprocess.run(["tar", "-x", "-C", directory], input=earlier, check=True)
+        self.do("helm", "install", "holdfast", directory, "--set=archive.enabled=true,archive.destination=s3://shop/a")
+        self.wait_for_pods("holdfast", 3)
+        upgrade = ("upgrade", "holdfast", chart.CHART, "--reuse-values")
+        self.assertEqual(self.with_hook("Succeeded", *upgrade), "")
+        self.run_manual("kubectl patch statefulset")
+        for strategy in ("OnDelete", "RollingUpdate"):
+            self.assertEqual(self.with_hook("Succeeded", *upgrade, f"--set=updateStrategy.type={strategy}"), "")
+            self.assertEqual(self.get("statefulset", "holdfast")[0]["spec"]["updateStrategy"]["type"], strategy)
+
     def test_the_volumes_grow_as_the_manual_says(self):
         self.helm("install", {})
         self.wait_for_pods("holdfast", 3)
@@ -251,9 +270,7 @@ class ControlPlane(harness.TestCase):
         pods = self.pod_ids()
         larger = {"storage": {"size": "50Gi"}}
         self.helm("upgrade", larger, refusal="Forbidden")
-        (commands,) = re.findall(r"## Growing the volumes\n.*?```sh\n(.*?)helm upgrade", MANUAL, re.DOTALL)
-        path = f"{self.programs['kubectl'].parent}:{os.defpath}"
-        subprocess.run(["bash", "-euc", commands], env=self.environment | {"PATH": path}, check=True)
+        self.run_manual("for claim in")
         self.helm("upgrade", larger)
 
         def adopted():
