@@ -4,6 +4,7 @@ All libraries are included, so that no license has to be classified. apt verifie
 index. It works in a directory of its own, so the machine needs no deb-src entries and stays unchanged.
 """
 
+import re
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -25,6 +26,17 @@ def source_entries() -> list[str]:
     return sorted(set(listed.splitlines()))
 
 
+def check_available(packages: list[str], options: list[str]) -> None:
+    listed = run("apt-cache", *options, "showsrc", "--only-source", *(each.split()[0] for each in packages))
+    available = {" ".join(found) for found in re.findall(r"(?ms)^Package: (\S+)$.*?^Version: (\S+)$", listed)}
+    if missing := [each for each in packages if each not in available]:
+        raise ReleaseError(
+            f"the Debian mirror no longer has the sources of {', '.join(missing)}, because newer versions replace them. "
+            "Run apt-get update and apt-get upgrade, and try again. For files that you do not pass on, name the parts "
+            "that you need, such as: ./dev release tarball debian"
+        )
+
+
 def write(target: Path, packages: Iterable[str], work: Path) -> None:
     """Each package is a name and a version, with a space between them."""
     wanted = sorted(packages)
@@ -33,12 +45,10 @@ def write(target: Path, packages: Iterable[str], work: Path) -> None:
         directory.mkdir(parents=True)
     (state / "sources.list").write_text("".join(f"{entry}\n" for entry in source_entries()))
     places = {"Etc::SourceList": "sources.list", "Etc::SourceParts": "parts", "State::Lists": "lists", "Cache": ""}
-    apt = ["apt-get", *(f"--option=Dir::{name}={state / place}" for name, place in places.items())]
-    run(*apt, "--error-on=any", "update")
-    try:
-        run(*apt, "source", "--download-only", "--only-source", *(each.replace(" ", "=") for each in wanted), cwd=tree)
-    except ReleaseError as error:
-        advice = "A mirror drops superseded versions: upgrade the machine's packages, and build the release again."
-        raise ReleaseError(f"cannot download the sources of the bundled libraries. {advice}\n{error}") from None
+    options = [f"--option=Dir::{name}={state / place}" for name, place in places.items()]
+    run("apt-get", *options, "--error-on=any", "update")
+    check_available(wanted, options)
+    exact = [each.replace(" ", "=") for each in wanted]
+    run("apt-get", *options, "source", "--download-only", "--only-source", *exact, cwd=tree)
     (tree / "README").write_text(README + "".join(f"{each}\n" for each in wanted))
     write_tarball(target, tree, target.stem)

@@ -116,9 +116,9 @@ def containers(output: Path, work: Path) -> None:
 
 
 PROGRAM_PARTS: dict[str, Callable[[Build, Path, Path], None]] = {
+    "sources": sources,  # first, because it fails on a machine that lacks updates
     "tarball": tarball,
     "server": server,
-    "sources": sources,
     "debian": debian,
 }
 SOURCE_PARTS: dict[str, Callable[[Path, Path], None]] = {

@@ -69,7 +69,7 @@ class Sources(unittest.TestCase):
         self.assertEqual(names, ["README", "gmp_6.2-1.dsc", "gmp_6.2-1.tar.xz"])
 
     def test_a_missing_version_fails_the_release(self) -> None:
-        with self.assertRaisesRegex(ReleaseError, "upgrade the machine's packages"):
+        with self.assertRaisesRegex(ReleaseError, "no longer has the sources of gmp 2:6.1-1, because"):
             library_sources.write(self.target, ["unused 1-1", "gmp 2:6.1-1"], self.root / "work")
         self.assertFalse(self.target.exists())
 
