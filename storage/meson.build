@@ -1,5 +1,9 @@
 # What a node keeps on disk: the log, the manifest, the state database. Of ledger it knows the store interface only: a header.
 ledger_store_dep = declare_dependency(include_directories: '../ledger/include', dependencies: base_dep)
+# The checks of RocksDB's files need no RocksDB. The archive uses them too.
+state_check_lib = static_library('state-check', 'check/copy_check.c', 'check/direct_file.c', 'check/state_manifest.c', 'check/table.c',
+  include_directories: 'include', dependencies: [base_dep, lz4])
+state_check_dep = declare_dependency(link_with: state_check_lib, include_directories: 'include', dependencies: [base_dep, lz4])
 # What needs no RocksDB: a simulator has another state database.
 storage_log_sources = files(
   'directory/data_directory.c',
@@ -15,11 +19,8 @@ storage_log_sources = files(
   'snapshot/checkpoint.c',
   'snapshot/checkpoint_receiver.c')
 storage_sources = [storage_log_sources, files(
-  'check/direct_file.c',
   'check/file_check.c',
   'check/log_segment.c',
-  'check/state_manifest.c',
-  'check/table.c',
   'file_posix.c',
   'directory/empty_directory.c',
   'state/chunks.c',
@@ -38,8 +39,8 @@ storage_sources = [storage_log_sources, files(
   'state/state_options.c',
   'state/state_read.c')]
 storage_lib = static_library('storage', storage_sources,
-  include_directories: 'include', dependencies: [base_dep, ledger_store_dep, rocksdb, lz4, threads])
+  include_directories: 'include', dependencies: [base_dep, ledger_store_dep, state_check_dep, rocksdb, lz4, threads])
 storage_dep = declare_dependency(link_with: storage_lib, include_directories: 'include',
-  dependencies: [base_dep, ledger_store_dep, rocksdb, lz4, threads])
+  dependencies: [base_dep, ledger_store_dep, state_check_dep, rocksdb, lz4, threads])
 # The tests of storage see its private headers.
 storage_private = include_directories('.')

@@ -60,6 +60,13 @@ bool direct_file_open(struct direct_file *file, const char *path, struct error *
     return true;
 }
 
+void direct_file_open_copy(struct direct_file *file, const struct copied_file *copy,
+                           struct error *error)
+{
+    *file = (struct direct_file){
+        .path = copy->name, .size = copy->size, .error = error, .copy = copy, .fd = -1};
+}
+
 void direct_file_close(struct direct_file *file)
 {
     if (file->fd >= 0) {
@@ -71,7 +78,19 @@ void direct_file_close(struct direct_file *file)
 bool direct_file_has_grown(const struct direct_file *file)
 {
     struct stat status;
-    return fstat(file->fd, &status) == 0 && (uint64_t)status.st_size != file->size;
+    return file->copy == NULL && fstat(file->fd, &status) == 0 &&
+           (uint64_t)status.st_size != file->size;
+}
+
+static bool fill_from_copy(struct direct_file *file, uint64_t begin, size_t len)
+{
+    len = file->size - begin < len ? (size_t)(file->size - begin) : len;
+    if (!file->copy->read(file->copy->context, begin, file->window, len, file->error)) {
+        file->failure = file->error->kind == ERROR_DAMAGED ? CHECK_DAMAGED : CHECK_FAILED;
+        return false;
+    }
+    file->window_len = len;
+    return true;
 }
 
 /* Reads from the aligned offset `begin` to the end of the window or of the file. */
@@ -86,6 +105,9 @@ static bool fill_window(struct direct_file *file, uint64_t begin, size_t len)
         if (file->window == NULL) {
             return fail_with_errno(file, ENOMEM);
         }
+    }
+    if (file->copy != NULL) {
+        return fill_from_copy(file, begin, len);
     }
     if (!file->is_direct) {
         (void)posix_fadvise(file->fd, (off_t)begin, (off_t)len, POSIX_FADV_DONTNEED);

@@ -6,7 +6,7 @@
 #define STORAGE_CHECK_DIRECT_FILE_H
 
 #include "base/bytes.h"
-#include "storage/file_check.h"
+#include "storage/copy_check.h"
 
 struct direct_file {
     const char *path;
@@ -15,6 +15,7 @@ struct direct_file {
     enum check_result failure; /* after a call has returned false */
     struct error *error;
 
+    const struct copied_file *copy; /* read instead of `fd`; NULL: a local file */
     int fd;
     bool is_direct;
     uint8_t *window; /* aligned */
@@ -25,6 +26,8 @@ struct direct_file {
 
 /* `path` and `error` must outlive the file. Close it even if this fails. */
 bool direct_file_open(struct direct_file *file, const char *path, struct error *error);
+void direct_file_open_copy(struct direct_file *file, const struct copied_file *copy,
+                           struct error *error);
 void direct_file_close(struct direct_file *file);
 /* Returns a view of exactly `len` bytes, valid until the next read. Reads ahead. */
 bool direct_file_read(struct direct_file *file, uint64_t offset, uint64_t len, struct bytes *data);

@@ -7,11 +7,29 @@
 #ifndef STORAGE_CHECK_FORMATS_H
 #define STORAGE_CHECK_FORMATS_H
 
+#include "base/codec.h"
 #include "direct_file.h"
 
 bool check_table(struct direct_file *file, struct file_check *check, uint64_t max_bytes);
 bool check_state_manifest(struct direct_file *file, struct file_check *check, uint64_t max_bytes);
 bool check_log_segment(struct direct_file *file, struct file_check *check, uint64_t max_bytes);
+
+/* Checks a whole MANIFEST, and appends the data of its records. */
+bool read_state_manifest(struct direct_file *file, struct buffer *data);
+
+static inline uint64_t rocksdb_read_varint(struct reader *in)
+{
+    uint64_t value = 0;
+    for (unsigned shift = 0; shift < 64; shift += 7) {
+        uint8_t byte = read_u8(in);
+        value |= (uint64_t)(byte & 0x7f) << shift;
+        if (byte < 0x80) {
+            return value;
+        }
+    }
+    in->failed = true;
+    return 0;
+}
 
 /* RocksDB stores a CRC rotated and offset, so that data which embeds CRCs still checks well. */
 static inline uint32_t rocksdb_masked_crc(uint32_t crc)

@@ -14,7 +14,9 @@
 #define BLOCK_BYTES  32768u
 #define HEADER_BYTES 7u
 
-static bool check_block(struct direct_file *file, uint64_t offset, struct bytes block)
+/* `data` may be NULL. */
+static bool check_block(struct direct_file *file, uint64_t offset, struct bytes block,
+                        struct buffer *data)
 {
     struct reader in = reader_of(block);
     while (reader_left(&in) >= HEADER_BYTES) {
@@ -31,11 +33,15 @@ static bool check_block(struct direct_file *file, uint64_t offset, struct bytes 
             return direct_file_damaged(file, "record checksum mismatch at offset %" PRIu64,
                                        record_offset);
         }
+        if (data != NULL) {
+            buffer_append(data, record.data + 1, len);
+        }
     }
     return true;
 }
 
-bool check_state_manifest(struct direct_file *file, struct file_check *check, uint64_t max_bytes)
+static bool check_blocks(struct direct_file *file, struct file_check *check, uint64_t max_bytes,
+                         struct buffer *data)
 {
     /* An offset from before a restart belongs to an earlier MANIFEST, but is still aligned. */
     uint64_t end = check->offset + max_bytes;
@@ -44,10 +50,20 @@ bool check_state_manifest(struct direct_file *file, struct file_check *check, ui
         struct bytes block;
         if (!direct_file_read(file, check->offset, left < BLOCK_BYTES ? left : BLOCK_BYTES,
                               &block) ||
-            !check_block(file, check->offset, block)) {
+            !check_block(file, check->offset, block, data)) {
             return false;
         }
         check->offset += block.len;
     }
     return file->size > 0 || direct_file_damaged(file, "the file is empty");
+}
+
+bool check_state_manifest(struct direct_file *file, struct file_check *check, uint64_t max_bytes)
+{
+    return check_blocks(file, check, max_bytes, NULL);
+}
+
+bool read_state_manifest(struct direct_file *file, struct buffer *data)
+{
+    return check_blocks(file, &(struct file_check){0}, file->size, data);
 }

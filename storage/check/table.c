@@ -55,24 +55,10 @@ struct table {
     bool is_index_partitioned;
 };
 
-static uint64_t read_varint(struct reader *in)
-{
-    uint64_t value = 0;
-    for (unsigned shift = 0; shift < 64; shift += 7) {
-        uint8_t byte = read_u8(in);
-        value |= (uint64_t)(byte & 0x7f) << shift;
-        if (byte < 0x80) {
-            return value;
-        }
-    }
-    in->failed = true;
-    return 0;
-}
-
 static struct handle read_handle(struct reader *in)
 {
-    uint64_t offset = read_varint(in);
-    return (struct handle){offset, read_varint(in)};
+    uint64_t offset = rocksdb_read_varint(in);
+    return (struct handle){offset, rocksdb_read_varint(in)};
 }
 
 static bool read_footer(struct table *table)
@@ -162,7 +148,7 @@ static bool load_block(const struct table *table, struct handle handle, struct b
         return true;
     }
     struct reader in = reader_of(contents_of(block));
-    uint64_t len = read_varint(&in);
+    uint64_t len = rocksdb_read_varint(&in);
     if (compression_of(block) != COMPRESSION_LZ4 || in.failed || len > MAX_INDEX_BYTES ||
         LZ4_decompress_safe((const char *)in.next, (char *)buffer_reserve(out, (size_t)len),
                             (int)reader_left(&in), (int)len) != (int)len) {
@@ -192,9 +178,9 @@ static bool next_entry(struct reader *in, struct buffer *key, struct bytes *valu
     if (reader_left(in) == 0) {
         return false;
     }
-    uint64_t shared = read_varint(in);
-    uint64_t unshared = read_varint(in);
-    uint64_t value_len = read_varint(in);
+    uint64_t shared = rocksdb_read_varint(in);
+    uint64_t unshared = rocksdb_read_varint(in);
+    uint64_t value_len = rocksdb_read_varint(in);
     struct bytes suffix = read_raw(in, (size_t)unshared);
     *value = read_raw(in, (size_t)value_len);
     in->failed = in->failed || shared > key->len;
@@ -211,8 +197,8 @@ static bool next_handle(struct reader *in, struct handle *handle)
     if (reader_left(in) == 0) {
         return false;
     }
-    uint64_t shared = read_varint(in);
-    read_raw(in, (size_t)read_varint(in));
+    uint64_t shared = rocksdb_read_varint(in);
+    read_raw(in, (size_t)rocksdb_read_varint(in));
     *handle = read_handle(in);
     in->failed = in->failed || shared != 0;
     return !in->failed;

@@ -5,6 +5,7 @@
 #include "state_fixture.h"
 
 #include <fcntl.h>
+#include <glob.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <rocksdb/c.h>
@@ -13,6 +14,7 @@
 
 #include "base/hash.h"
 #include "state/state_options.h"
+#include "storage/copy_check.h"
 #include "storage/data_directory.h"
 #include "storage/file_check.h"
 #include "storage/log_store.h"
@@ -113,6 +115,45 @@ static void test_every_byte_of_a_table_is_covered(void **state)
     (void)state;
     struct file_check check = write_state(60, true); /* two data blocks */
     assert_int_equal(count_missed(check, path, size_of(path), 1), 0);
+}
+
+static bool read_copy(void *context, uint64_t offset, uint8_t *out, size_t len,
+                      struct error *unused)
+{
+    (void)unused;
+    assert_int_equal(pread(*(int *)context, out, len, (off_t)offset), len);
+    return true;
+}
+
+static enum check_result check_copy(struct copy_check *check, const char *name)
+{
+    int fd = open(name, O_RDONLY | O_CLOEXEC);
+    const struct copied_file file = {strrchr(name, '/') + 1, size_of(name), read_copy, &fd};
+    enum check_result result = copy_check_file(check, &file, &error);
+    assert_int_equal(close(fd), 0);
+    return result;
+}
+
+static void test_every_byte_of_a_copied_table_is_covered(void **state)
+{
+    (void)state;
+    struct copy_check check = {0};
+    char pattern[PATH_MAX];
+    glob_t found;
+    write_state(60, true);
+    snprintf(pattern, sizeof pattern, "%s/MANIFEST-*", directory);
+    assert_int_equal(glob(pattern, 0, NULL, &found), 0);
+    assert_int_equal(check_copy(&check, found.gl_pathv[0]), CHECK_SOUND);
+    assert_int_equal(check_copy(&check, path), CHECK_SOUND);
+    for (uint64_t offset = 0; offset < size_of(path); offset++) {
+        flip(path, offset);
+        assert_int_equal(check_copy(&check, path), CHECK_DAMAGED);
+        flip(path, offset);
+    }
+    flip(found.gl_pathv[0], 20);
+    assert_int_equal(check_copy(&check, found.gl_pathv[0]), CHECK_DAMAGED);
+    globfree(&found);
+    copy_check_free(&check);
 }
 
 static void test_a_large_table_is_checked_in_steps(void **state)
@@ -309,6 +350,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(test_every_byte_of_a_table_is_covered),
+        TEST(test_every_byte_of_a_copied_table_is_covered),
         TEST(test_a_large_table_is_checked_in_steps),
         TEST(test_compacted_tables_are_sound),
         TEST(test_partitioned_tables_are_covered),
