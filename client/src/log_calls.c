@@ -23,6 +23,14 @@ static void fill_log(hf_log *log, struct arena *arena, const Holdfast__V1__ReadL
         nodes[i] = (hf_registration){reply->registrations[i]->node_id,
                                      strtoull(reply->registrations[i]->incarnation, NULL, 16)};
     }
+    hf_ancestor *ancestors = arena_zalloc_array(arena, reply->n_ancestors, sizeof(*ancestors));
+    for (size_t i = 0; i < reply->n_ancestors; i++) {
+        const Holdfast__V1__Ancestor *ancestor = reply->ancestors[i];
+        ancestors[i] = (hf_ancestor){decode_text(arena, ancestor->cluster_id),
+                                     ancestor->known_index, decode_timestamp_ms(ancestor->left_at)};
+    }
+    log->ancestor_count = reply->n_ancestors;
+    log->ancestors = ancestors;
     log->cluster_id = decode_text(arena, reply->cluster_id);
     log->predecessor_cluster_id = decode_text(arena, reply->predecessor_cluster_id);
     log->node_id = reply->node_id;

@@ -2,11 +2,74 @@
  * timeline_record.c - see ledger/timeline.h.
  *
  *   timeline  id u64, predecessor id u64, branch index u64, start index u64
+ *   ancestry  timeline id u64, purpose u8, count u8; for each: id u64, known index u64, left i64
+ *
+ * A release that knows only the first record replaces that one, and leaves the second behind.
  */
 #include "ledger/timeline.h"
 #include "records/record_parts.h"
 
 #define TIMELINE_KEY "timeline"
+#define ANCESTRY_KEY "ancestry"
+
+static void add_ancestor(struct ledger_timeline *timeline, struct ledger_ancestor ancestor)
+{
+    if (timeline->ancestor_count < TIMELINE_ANCESTORS) {
+        timeline->ancestors[timeline->ancestor_count++] = ancestor;
+    }
+}
+
+static bool load_ancestry(struct ledger_store store, struct ledger_timeline *timeline,
+                          struct error *error)
+{
+    const struct ledger_ancestor predecessor = {timeline->predecessor_id, timeline->branch_index,
+                                                0};
+    struct bytes value;
+    enum store_result result =
+        store.ops->get(store.store, LEDGER_KIND_META, BYTES_LITERAL(ANCESTRY_KEY), &value, error);
+    if (result != STORE_FOUND) {
+        add_ancestor(timeline, predecessor);
+        return result == STORE_ABSENT;
+    }
+    struct reader in = reader_of(value);
+    if (!read_format(&in, ANCESTRY_KEY, error)) {
+        return false;
+    }
+    bool is_current = read_u64(&in) == timeline->id;
+    uint8_t purpose = read_u8(&in);
+    in.failed = in.failed || purpose > TIMELINE_READ_ONLY;
+    if (is_current) {
+        timeline->purpose = (enum timeline_purpose)purpose;
+    } else {
+        add_ancestor(timeline, predecessor);
+    }
+    for (unsigned count = read_u8(&in); count > 0; count--) {
+        struct ledger_ancestor ancestor = {.id = read_u64(&in)};
+        ancestor.known_index = read_u64(&in);
+        ancestor.left_ms = read_i64(&in);
+        add_ancestor(timeline, ancestor);
+    }
+    return read_end(&in, ANCESTRY_KEY, error);
+}
+
+static bool store_ancestry(struct ledger_store store, const struct ledger_timeline *timeline,
+                           struct error *error)
+{
+    struct buffer value = {0};
+    write_u8(&value, RECORD_FORMAT);
+    write_u64(&value, timeline->id);
+    write_u8(&value, (uint8_t)timeline->purpose);
+    write_u8(&value, (uint8_t)timeline->ancestor_count);
+    for (uint32_t i = 0; i < timeline->ancestor_count; i++) {
+        write_u64(&value, timeline->ancestors[i].id);
+        write_u64(&value, timeline->ancestors[i].known_index);
+        write_i64(&value, timeline->ancestors[i].left_ms);
+    }
+    bool stored = store.ops->put(store.store, LEDGER_KIND_META, BYTES_LITERAL(ANCESTRY_KEY),
+                                 buffer_bytes(&value), error);
+    buffer_free(&value);
+    return stored;
+}
 
 bool ledger_timeline_load(struct ledger_store store, struct ledger_timeline *timeline,
                           struct error *error)
@@ -26,7 +89,22 @@ bool ledger_timeline_load(struct ledger_store store, struct ledger_timeline *tim
     timeline->predecessor_id = read_u64(&in);
     timeline->branch_index = read_u64(&in);
     timeline->start_index = read_u64(&in);
-    return read_end(&in, TIMELINE_KEY, error);
+    return read_end(&in, TIMELINE_KEY, error) && load_ancestry(store, timeline, error);
+}
+
+bool ledger_timeline_inherit(struct ledger_store store, struct ledger_ancestor predecessor,
+                             struct ledger_timeline *timeline, struct error *error)
+{
+    struct ledger_timeline previous;
+    if (!ledger_timeline_load(store, &previous, error)) {
+        return false;
+    }
+    timeline->ancestor_count = 0;
+    add_ancestor(timeline, predecessor);
+    for (uint32_t i = 0; i < previous.ancestor_count; i++) {
+        add_ancestor(timeline, previous.ancestors[i]);
+    }
+    return true;
 }
 
 bool ledger_timeline_store(struct ledger_store store, const struct ledger_timeline *timeline,
@@ -41,5 +119,5 @@ bool ledger_timeline_store(struct ledger_store store, const struct ledger_timeli
     bool stored = store.ops->put(store.store, LEDGER_KIND_META, BYTES_LITERAL(TIMELINE_KEY),
                                  buffer_bytes(&value), error);
     buffer_free(&value);
-    return stored;
+    return stored && store_ancestry(store, timeline, error);
 }

@@ -242,10 +242,14 @@ static bool name_only_member(struct recovery *recovery, struct error *error)
 
 static bool recover(struct recovery *recovery, struct error *error)
 {
-    recovery->timeline.predecessor_id = recovery->old.cluster_id;
+    const struct ledger_ancestor predecessor = {recovery->old.cluster_id, recovery->last_index,
+                                                build_wall_ms()};
+    recovery->timeline.predecessor_id = predecessor.id;
     return is_vacant(recovery->options->force_new_cluster, error) &&
            new_cluster_random(&recovery->timeline.id, error) && open_new(recovery, error) &&
            apply_log(recovery, error) &&
+           ledger_timeline_inherit(recovery->state.ops->records(recovery->state.state), predecessor,
+                                   &recovery->timeline, error) &&
            new_cluster_start_timeline(&recovery->state, recovery->options->above_index,
                                       &recovery->timeline, error) &&
            close_state(recovery, error) && name_only_member(recovery, error);

@@ -108,6 +108,30 @@ static void attach_entries(struct log_read *read, Holdfast__V1__ReadLogResponse 
     }
 }
 
+struct ancestor_messages {
+    Holdfast__V1__Ancestor messages[TIMELINE_ANCESTORS];
+    Holdfast__V1__Ancestor *pointers[TIMELINE_ANCESTORS];
+    Google__Protobuf__Timestamp times[TIMELINE_ANCESTORS];
+    char ids[TIMELINE_ANCESTORS][CLUSTER_ID_TEXT_BYTES];
+};
+
+static void attach_ancestors(const struct ledger_timeline *timeline, struct ancestor_messages *out,
+                             Holdfast__V1__ReadLogResponse *response)
+{
+    for (size_t i = 0; i < timeline->ancestor_count; i++) {
+        const struct ledger_ancestor *ancestor = &timeline->ancestors[i];
+        Holdfast__V1__Ancestor *message = &out->messages[i];
+        holdfast__v1__ancestor__init(message);
+        message->cluster_id = cluster_id_text(out->ids[i], ancestor->id);
+        message->known_index = ancestor->known_index;
+        message->left_at =
+            ancestor->left_ms != 0 ? proto_time_to(&out->times[i], ancestor->left_ms) : NULL;
+        out->pointers[i] = message;
+    }
+    response->n_ancestors = timeline->ancestor_count;
+    response->ancestors = out->pointers;
+}
+
 static void reply(struct log_read *read)
 {
     const struct core *core = read->service->requests->core;
@@ -115,6 +139,7 @@ static void reply(struct log_read *read)
     char digest[DIGEST_TEXT_BYTES];
     Google__Protobuf__Timestamp ledger_time;
     Google__Protobuf__Duration age;
+    struct ancestor_messages ancestors;
     Holdfast__V1__Registration *nodes = memory_alloc((applier->node_count + 1) * sizeof *nodes);
     char(*incarnations)[CLUSTER_ID_TEXT_BYTES] =
         memory_alloc((applier->node_count + 1) * sizeof *incarnations);
@@ -139,6 +164,7 @@ static void reply(struct log_read *read)
         response.registrations[i] = &nodes[i];
     }
     attach_entries(read, &response);
+    attach_ancestors(&applier->timeline, &ancestors, &response);
     requests_reply(read->call, &response.base);
     free((void *)response.entries);
     free((void *)response.registrations);

@@ -1651,6 +1651,12 @@ typedef struct hf_registration {
     uint64_t incarnation;
 } hf_registration;
 
+typedef struct hf_ancestor {
+    const char *cluster_id;
+    uint64_t known_index;
+    int64_t left_at_ms; /* 0 if it is not known */
+} hf_ancestor;
+
 /* The members are described in ReadLogResponse (cluster.proto). */
 typedef struct hf_log {
     hf_verdict verdict;
@@ -1672,6 +1678,8 @@ typedef struct hf_log {
     const hf_log_entry *entries;
     size_t registration_count;
     const hf_registration *registrations;
+    size_t ancestor_count;
+    const hf_ancestor *ancestors;
 } hf_log;
 
 /* Asks a node not to trim its log from this index on, as far as its limits allow. */

@@ -14,13 +14,35 @@
 
 struct ledger;
 
+/* The values are stored. */
+enum timeline_purpose {
+    TIMELINE_SERVICE = 0,
+    TIMELINE_REHEARSAL = 1, /* it succeeds no cluster */
+    TIMELINE_READ_ONLY = 2, /* likewise; it also takes no commands, and its time stands still */
+};
+
+#define TIMELINE_ANCESTORS 32 /* older ones are dropped */
+
+struct ledger_ancestor {
+    uint64_t id;
+    uint64_t known_index; /* its last entry that the recovery which left it knew of */
+    int64_t left_ms;      /* Unix time of that recovery; 0: an earlier release did not record it */
+};
+
 /* All zero in a state that was never restored. */
 struct ledger_timeline {
     uint64_t id; /* an earlier release that restores the state leaves the old id here */
     uint64_t predecessor_id;
     uint64_t branch_index; /* the last entry of the predecessor that the state contains */
     uint64_t start_index;  /* the timeline's own entries follow this index */
+    enum timeline_purpose purpose;
+    struct ledger_ancestor ancestors[TIMELINE_ANCESTORS]; /* the predecessor first */
+    uint32_t ancestor_count;
 };
+
+/* Gives a new timeline its ancestors: the cluster that the state comes from, and that one's. */
+bool ledger_timeline_inherit(struct ledger_store store, struct ledger_ancestor predecessor,
+                             struct ledger_timeline *timeline, struct error *error);
 
 bool ledger_timeline_load(struct ledger_store store, struct ledger_timeline *timeline,
                           struct error *error);
