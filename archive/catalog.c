@@ -34,6 +34,37 @@ const struct archive_timeline *archive_catalog_find(const struct archive_catalog
     return NULL;
 }
 
+bool archive_lists_base(const struct archive_timeline *timeline, const struct archive_base *base)
+{
+    for (size_t i = 0; i < timeline->base_count; i++) {
+        if (timeline->bases[i].index == base->index &&
+            timeline->bases[i].taken_ms == base->taken_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool archive_has_diverged(const struct archive_catalog *catalog)
+{
+    for (size_t i = 0; i < catalog->timeline_count; i++) {
+        if (catalog->timelines[i].diverges_from != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const struct archive_timeline *archive_current_timeline(const struct archive_catalog *catalog)
+{
+    for (size_t i = catalog->timeline_count; i-- > 0;) {
+        if (!catalog->timelines[i].is_abandoned) {
+            return &catalog->timelines[i];
+        }
+    }
+    return NULL;
+}
+
 /* ---- the listing ---- */
 
 struct loading {
@@ -69,12 +100,26 @@ static bool is_too_new(const struct loading *loading, uint64_t id, uint64_t firs
     return timeline == NULL || first_index > timeline->last_index;
 }
 
+/* Two archivers that start together both store an origin. */
+static void add_origin(struct archive_timeline *timeline, const struct archive_timeline *origin)
+{
+    if (origin->sequence > timeline->sequence ||
+        (origin->sequence == timeline->sequence && origin->creator > timeline->creator)) {
+        timeline->sequence = origin->sequence;
+        timeline->creator = origin->creator;
+        timeline->predecessor = origin->predecessor;
+        timeline->witness_node_id = origin->witness_node_id;
+        timeline->witness_incarnation = origin->witness_incarnation;
+    }
+}
+
 static bool add_object(void *context, const struct archive_object *object, struct error *error)
 {
     struct loading *loading = context;
     struct archive_timeline origin;
     struct archive_segment segment;
     struct archive_base base;
+    struct archive_step step;
     uint64_t id;
     if (++loading->object_count > MAX_LISTED_OBJECTS ||
         loading->catalog->timeline_count > MAX_TIMELINES) {
@@ -95,13 +140,15 @@ static bool add_object(void *context, const struct archive_object *object, struc
         timeline->bases[timeline->base_count++] = base;
         raise_to(&timeline->last_index, base.index);
     } else if (parse_origin(object->name, &origin)) {
-        struct archive_timeline *timeline = find_or_add(loading->catalog, origin.id);
-        /* Two archivers that start together both store an origin. */
-        raise_to(&timeline->sequence, origin.sequence);
-        raise_to(&timeline->creator, origin.creator);
-        timeline->predecessor = origin.predecessor;
-        timeline->witness_node_id = origin.witness_node_id;
-        timeline->witness_incarnation = origin.witness_incarnation;
+        add_origin(find_or_add(loading->catalog, origin.id), &origin);
+    } else if (parse_step(object->name, &id, &step)) {
+        struct archive_timeline *timeline = find_or_add(loading->catalog, id);
+        timeline->steps = array_grow(timeline->steps, timeline->step_count, sizeof step);
+        timeline->steps[timeline->step_count++] = step;
+    } else if (parse_abandoned(object->name, &id)) {
+        find_or_add(loading->catalog, id)->is_abandoned = true;
+    } else if (parse_fork(object->name, &id)) {
+        find_or_add(loading->catalog, id)->has_fork = true;
     }
     return true;
 }
@@ -139,6 +186,48 @@ static int compare_timelines(const void *left, const void *right)
                                           : compare_u64(a->id, b->id);
 }
 
+static int compare_steps(const void *left, const void *right)
+{
+    return compare_u64(((const struct archive_step *)left)->index,
+                       ((const struct archive_step *)right)->index);
+}
+
+static bool has_step(const struct archive_timeline *timeline, uint64_t after, uint64_t up_to)
+{
+    for (size_t i = 0; i < timeline->step_count; i++) {
+        if (timeline->steps[i].index > after && timeline->steps[i].index <= up_to) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Includes an entry in the range. The range's end has the latest time since the last step. */
+static void advance(const struct archive_timeline *timeline, struct archive_range *range,
+                    uint64_t index, int64_t time_ms)
+{
+    if (has_step(timeline, range->last_index, index) ||
+        (time_ms > range->last_ms && !has_step(timeline, index, range->last_index))) {
+        range->last_ms = time_ms;
+    }
+    raise_to(&range->last_index, index);
+}
+
+/* Steps are not pruned, and each is stored before its entry. */
+static void drop_steps_outside_ranges(struct archive_timeline *timeline)
+{
+    size_t kept = 0;
+    for (size_t i = 0; timeline->range_count > 0 && i < timeline->step_count; i++) {
+        uint64_t index = timeline->steps[i].index;
+        if (index > timeline->ranges[0].first_index &&
+            index <= timeline->ranges[timeline->range_count - 1].last_index &&
+            (kept == 0 || timeline->steps[kept - 1].index != index)) {
+            timeline->steps[kept++] = timeline->steps[i];
+        }
+    }
+    timeline->step_count = kept;
+}
+
 /* Extends the range by the segments from `next` on. Returns the first that does not connect. */
 static size_t extend(const struct archive_timeline *timeline, size_t next,
                      struct archive_range *range)
@@ -150,8 +239,7 @@ static size_t extend(const struct archive_timeline *timeline, size_t next,
             break;
         }
         if (segment->last_index > range->last_index) {
-            range->last_index = segment->last_index;
-            range->last_ms = segment->last_ms > range->last_ms ? segment->last_ms : range->last_ms;
+            advance(timeline, range, segment->last_index, segment->last_ms);
         }
     }
     return next;
@@ -165,8 +253,7 @@ static void find_ranges(struct archive_timeline *timeline)
     for (size_t i = 0; i < timeline->base_count; i++) {
         const struct archive_base *base = &timeline->bases[i];
         if (range != NULL && base->index <= range->last_index + 1) {
-            raise_to(&range->last_index, base->index);
-            range->last_ms = base->time_ms > range->last_ms ? base->time_ms : range->last_ms;
+            advance(timeline, range, base->index, base->time_ms);
             range->is_log_missing = false;
         } else {
             if (range != NULL) {
@@ -216,7 +303,9 @@ static bool load(struct archive_store *store, const struct archive_catalog *earl
         array_sort(timeline->bases, timeline->base_count, sizeof *timeline->bases, compare_bases);
         array_sort(timeline->segments, timeline->segment_count, sizeof *timeline->segments,
                    compare_segments);
+        array_sort(timeline->steps, timeline->step_count, sizeof *timeline->steps, compare_steps);
         find_ranges(timeline);
+        drop_steps_outside_ranges(timeline);
         raise_to(&catalog->last_index, timeline->last_index);
     }
     array_sort(catalog->timelines, catalog->timeline_count, sizeof *catalog->timelines,
@@ -260,6 +349,7 @@ void archive_catalog_free(struct archive_catalog *catalog)
         free(catalog->timelines[i].bases);
         free(catalog->timelines[i].segments);
         free(catalog->timelines[i].ranges);
+        free(catalog->timelines[i].steps);
     }
     free(catalog->timelines);
     *catalog = (struct archive_catalog){0};

@@ -9,6 +9,8 @@
 
 #include "archive/catalog.h"
 
+#define MAX_NAMED_DIVERGENCES 4 /* as many as fit into an error */
+
 /* Negative if the target is before the range, 0 if it is inside, positive if it is after. */
 static int locate(const struct archive_target *target, const struct archive_range *range)
 {
@@ -90,9 +92,9 @@ static bool refuse(const struct archive_timeline *timeline, const struct archive
 static const struct archive_timeline *nearest(const struct archive_catalog *catalog,
                                               const struct archive_target *target)
 {
-    const struct archive_timeline *found = &catalog->timelines[catalog->timeline_count - 1];
+    const struct archive_timeline *found = archive_current_timeline(catalog);
     for (size_t i = catalog->timeline_count; i-- > 0;) {
-        if (catalog->timelines[i].range_count > 0) {
+        if (catalog->timelines[i].range_count > 0 && !catalog->timelines[i].is_abandoned) {
             found = &catalog->timelines[i];
             if (locate(target, &found->ranges[0]) >= 0) {
                 break;
@@ -102,38 +104,81 @@ static const struct archive_timeline *nearest(const struct archive_catalog *cata
     return found;
 }
 
+bool archive_require_timeline(const struct archive_catalog *catalog, uint64_t id,
+                              struct error *error)
+{
+    return archive_catalog_find(catalog, id) != NULL ||
+           error_refuse(error, ERROR_ARGUMENT,
+                        "the archive has no timeline %016" PRIx64
+                        "; `holdfast archive list` shows its timelines",
+                        id);
+}
+
+static bool refuse_diverged(const struct archive_catalog *catalog, struct error *error)
+{
+    struct buffer list = {0};
+    size_t count = 0;
+    for (size_t i = 0; i < catalog->timeline_count; i++) {
+        const struct archive_timeline *timeline = &catalog->timelines[i];
+        if (timeline->diverges_from != 0 && count++ < MAX_NAMED_DIVERGENCES) {
+            buffer_printf(&list, "%s%016" PRIx64 " took commands after %016" PRIx64 " was created",
+                          count > 1 ? "; " : "", timeline->id, timeline->diverges_from);
+        }
+    }
+    error_refuse(
+        error, ERROR_PRECONDITION,
+        "the archive's timelines have diverged: %.*s%s. Compare them with `holdfast archive "
+        "list`. Then choose one with --timeline, or mark each that is out of service with "
+        "`holdfast archive abandon DEST TIMELINE`",
+        (int)list.len, (const char *)list.data, count > MAX_NAMED_DIVERGENCES ? "; and more" : "");
+    buffer_free(&list);
+    return false;
+}
+
+bool archive_require_default(const struct archive_catalog *catalog, struct error *error)
+{
+    const struct archive_timeline *current = archive_current_timeline(catalog);
+    if (current == NULL) {
+        return error_refuse(error, ERROR_ARGUMENT,
+                            catalog->timeline_count == 0
+                                ? "the archive is empty: it has no base backup yet"
+                                : "all timelines are abandoned: choose one with --timeline");
+    }
+    for (const struct archive_timeline *timeline = catalog->timelines; timeline < current;
+         timeline++) {
+        if (timeline->sequence == 0 && !timeline->is_abandoned && timeline->last_index != 0) {
+            return error_refuse(
+                error, ERROR_DAMAGED,
+                "timeline %016" PRIx64 " has lost its origin object, so the latest "
+                "timeline is unknown. Restore with --timeline. To repair the archive, "
+                "restart the archiver if it archives that timeline; otherwise replace "
+                "the object from a copy, or abandon the timeline",
+                timeline->id);
+        }
+    }
+    return !archive_has_diverged(catalog) || refuse_diverged(catalog, error);
+}
+
 bool archive_choose(const struct archive_catalog *catalog, const struct archive_target *target,
                     struct archive_point *point, struct error *error)
 {
-    const struct archive_timeline *named = archive_catalog_find(catalog, target->timeline);
-    if (target->timeline != 0 && named == NULL) {
-        return error_refuse(error, ERROR_ARGUMENT,
-                            "the archive has no timeline %016" PRIx64
-                            "; `holdfast archive list` shows its timelines",
-                            target->timeline);
+    if (target->timeline != 0 ? !archive_require_timeline(catalog, target->timeline, error)
+                              : !archive_require_default(catalog, error)) {
+        return false;
     }
-    if (catalog->timeline_count == 0) {
-        return error_refuse(error, ERROR_ARGUMENT,
-                            "the archive is empty: it has no base backup yet");
-    }
-    if (named == NULL && catalog->timeline_count > 1 && catalog->timelines[0].sequence == 0) {
-        return error_refuse(error, ERROR_DAMAGED,
-                            "timeline %016" PRIx64 " has lost its origin object, so the latest "
-                            "timeline is unknown. Restore with --timeline. To repair the archive, "
-                            "restart the archiver if it archives that timeline; otherwise replace "
-                            "the object from a copy, or delete the timeline",
-                            catalog->timelines[0].id);
-    }
+    const struct archive_timeline *named =
+        target->timeline != 0 ? archive_catalog_find(catalog, target->timeline) : NULL;
     struct archive_target wanted = *target;
     if (wanted.index == 0 && wanted.time_ms == 0) {
-        named = named != NULL ? named : &catalog->timelines[catalog->timeline_count - 1];
+        named = named != NULL ? named : archive_current_timeline(catalog);
         wanted.index = named->last_index;
     }
     if (named != NULL) {
         return choose_in(named, &wanted, point) || refuse(named, &wanted, error);
     }
     for (size_t i = catalog->timeline_count; i-- > 0;) {
-        if (choose_in(&catalog->timelines[i], &wanted, point)) {
+        if (!catalog->timelines[i].is_abandoned &&
+            choose_in(&catalog->timelines[i], &wanted, point)) {
             return true;
         }
     }

@@ -11,8 +11,20 @@
 #include <inttypes.h>
 #include <lz4.h>
 
+#include "arrays.h"
 #include "base/codec.h"
 #include "names.h"
+
+/* Of the ledger's entries (raft/entry.h, ledger/entry_codec.c). These are stored formats. */
+#define TYPE_COMMANDS        1
+#define COMMAND_COUNT_OFFSET 20
+
+bool archive_entry_has_commands(const struct archive_entry *entry)
+{
+    struct reader in = reader_of(entry->data);
+    read_raw(&in, COMMAND_COUNT_OFFSET);
+    return entry->type == TYPE_COMMANDS && (read_u32(&in) != 0 || in.failed);
+}
 
 struct archive_link archive_link_of(const struct archive_entry *entry)
 {
@@ -178,7 +190,9 @@ bool archive_segment_read(struct archive_store *store, uint64_t timeline,
 /* ---- across segments ---- */
 
 struct replay {
-    const struct archive_point *point;
+    uint64_t timeline;
+    uint64_t last_index;
+    int64_t until_ms; /* 0: no limit */
     archive_visit_entry visit;
     void *context;
     uint64_t next_index;
@@ -187,12 +201,13 @@ struct replay {
     struct archive_segment segment;
     bool has_visited; /* an entry of the current segment */
     bool is_done;
+    struct archive_segment *unreadable; /* those that contain next_index */
+    size_t unreadable_count;
 };
 
 static bool replay_entry(void *context, const struct archive_entry *entry, struct error *error)
 {
     struct replay *replay = context;
-    const struct archive_point *point = replay->point;
     struct archive_link link =
         entry->index == replay->last.index ? archive_link_of(entry) : replay->previous;
     replay->has_visited = true;
@@ -201,7 +216,7 @@ static bool replay_entry(void *context, const struct archive_entry *entry, struc
         return error_refuse(error, ERROR_DAMAGED,
                             "the log segments of timeline %016" PRIx64
                             " disagree about entry %" PRIu64 ": they are from different clusters",
-                            point->timeline->id, link.index);
+                            replay->timeline, link.index);
     }
     if (entry->index == replay->segment.last_index) {
         replay->last = archive_link_of(entry);
@@ -209,83 +224,116 @@ static bool replay_entry(void *context, const struct archive_entry *entry, struc
     if (entry->index != replay->next_index || replay->is_done) {
         return true;
     }
-    if (point->until_ms != 0 && entry->time_ms > point->until_ms) {
+    if (replay->until_ms != 0 && entry->time_ms > replay->until_ms) {
         replay->is_done = true;
         return true;
     }
-    replay->is_done = replay->next_index++ == point->last_index;
+    replay->is_done = replay->next_index++ == replay->last_index;
     return replay->visit(replay->context, entry, error);
 }
 
-/* The segment that contains `index` and reaches furthest, or NULL. Searches from *cursor on, and
- * advances it past the segments that are of no use for later indexes. */
+static bool is_unreadable(const struct replay *replay, const struct archive_segment *segment)
+{
+    for (size_t i = 0; i < replay->unreadable_count; i++) {
+        const struct archive_segment *other = &replay->unreadable[i];
+        if (other->first_index == segment->first_index &&
+            other->last_index == segment->last_index && other->writer == segment->writer) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The untried segment that contains the next index and reaches furthest, or NULL. Searches from
+ * *cursor on, and advances it past the segments that end before that index. */
 static const struct archive_segment *find_segment(const struct archive_timeline *timeline,
-                                                  size_t *cursor, uint64_t index)
+                                                  const struct replay *replay, size_t *cursor)
 {
     const struct archive_segment *best = NULL;
-    for (; timeline != NULL && *cursor < timeline->segment_count; ++*cursor) {
-        const struct archive_segment *segment = &timeline->segments[*cursor];
-        if (segment->first_index > index) {
-            break;
-        }
-        if (segment->last_index >= (best != NULL ? best->last_index + 1 : index)) {
+    uint64_t index = replay->next_index;
+    if (timeline == NULL) {
+        return NULL;
+    }
+    while (*cursor < timeline->segment_count && timeline->segments[*cursor].last_index < index) {
+        ++*cursor;
+    }
+    for (size_t i = *cursor;
+         i < timeline->segment_count && timeline->segments[i].first_index <= index; i++) {
+        const struct archive_segment *segment = &timeline->segments[i];
+        if (segment->last_index >= (best != NULL ? best->last_index + 1 : index) &&
+            !is_unreadable(replay, segment)) {
             best = segment;
         }
     }
     return best;
 }
 
-/* An archiver may have merged the unreadable segment into a longer one since the catalog was
- * loaded. Reloads the catalog, and returns the timeline if so. */
-static const struct archive_timeline *find_merged(struct archive_store *store,
-                                                  const struct replay *replay,
-                                                  struct archive_catalog *catalog)
+/* Returns false for a failure that another copy would not avoid. */
+static bool try_segment(struct archive_store *store, struct replay *replay,
+                        const struct archive_segment *segment, struct error *error)
 {
-    struct error ignored; /* the caller reports the segment */
-    size_t cursor = 0;
-    archive_catalog_free(catalog);
-    if (!archive_catalog_load(store, catalog, &ignored)) {
-        return NULL;
+    replay->segment = *segment;
+    replay->has_visited = false;
+    if (archive_segment_read(store, replay->timeline, segment, &replay->previous, replay_entry,
+                             replay, error)) {
+        replay->unreadable_count = 0;
+        return true;
     }
-    const struct archive_timeline *timeline =
-        archive_catalog_find(catalog, replay->point->timeline->id);
-    const struct archive_segment *segment = find_segment(timeline, &cursor, replay->next_index);
-    bool is_other = segment != NULL && (segment->first_index != replay->segment.first_index ||
-                                        segment->last_index != replay->segment.last_index ||
-                                        segment->writer != replay->segment.writer);
-    return is_other ? timeline : NULL;
+    replay->unreadable = array_grow(replay->unreadable, replay->unreadable_count, sizeof *segment);
+    replay->unreadable[replay->unreadable_count++] = *segment;
+    return !replay->has_visited && error->kind == ERROR_DAMAGED;
+}
+
+static bool run_replay(struct archive_store *store, const struct archive_timeline *timeline,
+                       struct replay *replay, struct error *error)
+{
+    struct archive_catalog reloaded = {0};
+    size_t cursor = 0;
+    bool ok = true;
+    replay->timeline = timeline->id;
+    replay->is_done = replay->next_index > replay->last_index;
+    while (ok && !replay->is_done) {
+        const struct archive_segment *segment = find_segment(timeline, replay, &cursor);
+        if (segment == NULL && replay->unreadable_count == 0) {
+            ok = error_refuse(error, ERROR_DAMAGED,
+                              "the log segment with entry %" PRIu64 " is missing from %s",
+                              replay->next_index, archive_store_name(store));
+        } else if (segment == NULL) {
+            /* An archiver may have merged the segments since the catalog was loaded. */
+            const struct error damage = *error;
+            archive_catalog_free(&reloaded);
+            ok = archive_catalog_load(store, &reloaded, error);
+            timeline = archive_catalog_find(&reloaded, replay->timeline);
+            cursor = 0;
+            if (ok && find_segment(timeline, replay, &cursor) == NULL) {
+                *error = damage;
+                ok = false;
+            }
+        } else {
+            ok = try_segment(store, replay, segment, error);
+        }
+    }
+    archive_catalog_free(&reloaded);
+    free(replay->unreadable);
+    return ok;
 }
 
 bool archive_log_read(struct archive_store *store, const struct archive_point *point,
                       archive_visit_entry visit, void *context, struct error *error)
 {
-    struct replay replay = {.point = point,
+    struct replay replay = {.next_index = point->base->index + 1,
+                            .last_index = point->last_index,
+                            .until_ms = point->until_ms,
                             .visit = visit,
-                            .context = context,
-                            .next_index = point->base->index + 1,
-                            .is_done = point->base->index >= point->last_index};
-    struct archive_catalog reloaded = {0};
-    const struct archive_timeline *timeline = point->timeline;
-    size_t cursor = 0;
-    while (timeline != NULL && !replay.is_done) {
-        const struct archive_segment *segment = find_segment(timeline, &cursor, replay.next_index);
-        if (segment == NULL) {
-            error_refuse(error, ERROR_DAMAGED,
-                         "the log segment with entry %" PRIu64 " is missing from %s",
-                         replay.next_index, archive_store_name(store));
-            timeline = NULL;
-            break;
-        }
-        replay.segment = *segment;
-        replay.has_visited = false;
-        if (!archive_segment_read(store, timeline->id, segment, &replay.previous, replay_entry,
-                                  &replay, error)) {
-            bool is_unreadable = !replay.has_visited && error->kind == ERROR_DAMAGED;
-            timeline = is_unreadable ? find_merged(store, &replay, &reloaded) : NULL;
-            cursor = 0;
-        }
-    }
-    bool is_read = timeline != NULL;
-    archive_catalog_free(&reloaded);
-    return is_read;
+                            .context = context};
+    return run_replay(store, point->timeline, &replay, error);
+}
+
+bool archive_log_read_range(struct archive_store *store, const struct archive_timeline *timeline,
+                            uint64_t first_index, uint64_t last_index, archive_visit_entry visit,
+                            void *context, struct error *error)
+{
+    struct replay replay = {
+        .next_index = first_index, .last_index = last_index, .visit = visit, .context = context};
+    return run_replay(store, timeline, &replay, error);
 }

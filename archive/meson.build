@@ -1,15 +1,20 @@
 # The archive's format and destinations. `holdfast archive` writes it, and `holdfastd --restore` reads it.
 # libcurl is loaded only when a bucket is used (curl_library.h), so the build needs just its headers.
-archive_libraries = [base_dep, lz4, expat, openssl, threads, dependency('dl')]
+archive_libraries = [base_dep, state_check_dep, lz4, expat, openssl, threads, dependency('dl')]
 archive_lib = static_library('archive',
+  'ages.c',
   'base.c',
+  'base_verify.c',
   'catalog.c',
   'choose.c',
+  'choose_time.c',
   'curl_library.c',
   'directory.c',
+  'divergence.c',
   'log.c',
   'maintain.c',
   'names.c',
+  'prune.c',
   's3.c',
   's3_config.c',
   's3_xml.c',

@@ -9,11 +9,16 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define ORIGIN  FOLDER_TIMELINES "X/origin-D-X-D-X-X"
-#define BASE    FOLDER_TIMELINES "X/bases/I-D-D-D-D"
-#define SEGMENT FOLDER_TIMELINES "X/log/I-I-D-D-X-D"
-#define CHUNK   FOLDER_CHUNKS "XX"
-#define CHECK   FOLDER_CHECKS "D"
+#define ORIGIN      FOLDER_TIMELINES "X/origin-D-X-D-X-X"
+#define BASE        FOLDER_TIMELINES "X/bases/I-D-D-D-D"
+#define SEGMENT     FOLDER_TIMELINES "X/log/I-I-D-D-X-D"
+#define FORK        FOLDER_TIMELINES "X/fork"
+#define ABANDONED   FOLDER_TIMELINES "X/abandoned"
+#define STEP        FOLDER_TIMELINES "X/step-I-D-D"
+#define AGES_FOLDER FOLDER_TIMELINES "X/ages/"
+#define AGES        AGES_FOLDER "D-X"
+#define CHUNK       FOLDER_CHUNKS "XX"
+#define CHECK       FOLDER_CHECKS "D"
 
 #define INDEX_DIGITS 17
 /* Larger numbers are not ours, and sums of smaller ones cannot overflow. */
@@ -139,6 +144,60 @@ bool parse_segment(const char *name, uint64_t *timeline, struct archive_segment 
                                         .writer = n[5],
                                         .is_start = n[6] == 1};
     return matches && n[1] > 0 && n[1] <= n[2] && n[6] <= 1;
+}
+
+const char *name_of_fork(uint64_t timeline, object_name name)
+{
+    return format(FORK, &timeline, name);
+}
+
+bool parse_fork(const char *name, uint64_t *timeline)
+{
+    return parse(FORK, name, timeline);
+}
+
+const char *name_of_abandoned(uint64_t timeline, object_name name)
+{
+    return format(ABANDONED, &timeline, name);
+}
+
+bool parse_abandoned(const char *name, uint64_t *timeline)
+{
+    return parse(ABANDONED, name, timeline);
+}
+
+const char *name_of_step(uint64_t timeline, const struct archive_step *step, object_name name)
+{
+    const uint64_t numbers[] = {timeline, step->index, (uint64_t)step->from_ms,
+                                (uint64_t)step->to_ms};
+    return format(STEP, numbers, name);
+}
+
+bool parse_step(const char *name, uint64_t *timeline, struct archive_step *step)
+{
+    uint64_t n[4] = {0};
+    bool matches = parse(STEP, name, n);
+    *timeline = n[0];
+    *step = (struct archive_step){.index = n[1], .from_ms = (int64_t)n[2], .to_ms = (int64_t)n[3]};
+    return matches && step->to_ms < step->from_ms;
+}
+
+const char *name_of_ages(uint64_t timeline, int64_t clock_ms, uint64_t writer, object_name name)
+{
+    return format(AGES, (const uint64_t[]){timeline, (uint64_t)clock_ms, writer}, name);
+}
+
+const char *name_of_ages_folder(uint64_t timeline, object_name name)
+{
+    return format(AGES_FOLDER, &timeline, name);
+}
+
+bool parse_ages(const char *name, int64_t *clock_ms)
+{
+    uint64_t n[3] = {0};
+    bool matches = parse(AGES, name, n);
+    *clock_ms = (int64_t)n[1];
+    return matches;
 }
 
 const char *name_of_chunk(struct hash128 hash, object_name name)

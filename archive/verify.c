@@ -1,5 +1,5 @@
 /*
- * verify.c - reads a whole archive. A shared chunk is read once.
+ * verify.c - reads a whole archive. A shared file is read once.
  *
  * An archiver may prune meanwhile, so an object that has disappeared counts as damage only if a
  * fresh catalog still needs it.
@@ -14,13 +14,13 @@
 struct verification {
     struct archive_store *store;
     struct archive_findings *findings;
-    struct archive_chunks chunks; /* marked once read */
-    struct buffer data;
+    struct archive_chunks chunks; /* marked once their file is verified */
     struct archive_catalog fresh;
 };
 
-static void count_bytes(struct verification *run, uint64_t bytes)
+static void count_bytes(void *context, uint64_t bytes)
 {
+    struct verification *run = context;
     run->findings->bytes_read += bytes;
     run->findings->progress(run->findings->context, run->findings->bytes_read);
 }
@@ -29,17 +29,6 @@ static void report(struct verification *run, const struct error *damage)
 {
     run->findings->damage_count++;
     run->findings->damage(run->findings->context, damage->text);
-}
-
-static bool lists_base(const struct archive_timeline *timeline, const struct archive_base *base)
-{
-    for (size_t i = 0; i < timeline->base_count; i++) {
-        if (timeline->bases[i].index == base->index &&
-            timeline->bases[i].taken_ms == base->taken_ms) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* True if the segment was removed because it is too old, or was merged into a longer one. */
@@ -66,7 +55,7 @@ static bool is_pruned(const struct archive_catalog *catalog, uint64_t id,
     if (timeline == NULL) {
         return false;
     }
-    return base != NULL ? timeline->base_count > 0 && !lists_base(timeline, base)
+    return base != NULL ? timeline->base_count > 0 && !archive_lists_base(timeline, base)
                         : is_superseded(timeline, segment);
 }
 
@@ -94,34 +83,40 @@ static bool note_failure(struct verification *run, uint64_t id, const struct arc
 
 /* ---- base backups ---- */
 
-static bool read_file(struct verification *run, const struct archive_file *file,
-                      struct error *error)
+/* Returns whether all chunks of the file were marked before. */
+static bool mark_chunks(struct verification *run, const struct archive_file *file, bool marks)
 {
-    if (!archive_chunks_have(&run->chunks, file, error)) {
-        return false;
-    }
+    bool were_marked = true;
     for (size_t i = 0; i < archive_chunk_count(file->size); i++) {
         struct archive_chunk *chunk = archive_chunks_find(&run->chunks, file->chunks[i]);
-        if (chunk->is_marked) {
-            continue;
-        }
-        if (!archive_chunk_get(run->store, chunk->hash, &run->data, error)) {
+        were_marked = were_marked && chunk->is_marked;
+        chunk->is_marked |= marks;
+    }
+    return were_marked;
+}
+
+static bool verify_files(struct verification *run, struct archive_manifest *manifest,
+                         struct error *error)
+{
+    for (size_t i = 0; i < manifest->file_count; i++) {
+        if (!archive_chunks_have(&run->chunks, &manifest->files[i], error)) {
             return false;
         }
-        chunk->is_marked = true;
-        count_bytes(run, chunk->size);
+        manifest->files[i].is_verified = mark_chunks(run, &manifest->files[i], false);
     }
-    return true;
+    bool is_sound = archive_base_verify(run->store, manifest, count_bytes, run, error);
+    for (size_t i = 0; i < manifest->file_count; i++) {
+        mark_chunks(run, &manifest->files[i], manifest->files[i].is_verified);
+    }
+    return is_sound;
 }
 
 static bool verify_base(struct verification *run, uint64_t id, const struct archive_base *base,
                         struct error *error)
 {
     struct archive_manifest manifest;
-    bool is_read = archive_manifest_load(run->store, id, base, &manifest, error);
-    for (size_t i = 0; is_read && i < manifest.file_count; i++) {
-        is_read = read_file(run, &manifest.files[i], error);
-    }
+    bool is_read = archive_manifest_load(run->store, id, base, &manifest, error) &&
+                   verify_files(run, &manifest, error);
     archive_manifest_free(&manifest);
     if (!is_read) {
         object_name name;
@@ -162,9 +157,6 @@ static bool verify_log(struct verification *run, const struct archive_timeline *
     struct chain chain = {0};
     for (size_t i = 0; i < timeline->segment_count; i++) {
         const struct archive_segment *segment = &timeline->segments[i];
-        if (segment->last_index <= chain.last.index) {
-            continue; /* a duplicate, which no restore reads */
-        }
         chain.segment_last_index = segment->last_index;
         if (!archive_segment_read(run->store, timeline->id, segment, &chain.previous, check_entry,
                                   &chain, error) &&
@@ -208,6 +200,5 @@ bool archive_verify(struct archive_store *store, const struct archive_catalog *c
     }
     archive_catalog_free(&run.fresh);
     archive_chunks_free(&run.chunks);
-    buffer_free(&run.data);
     return is_read;
 }

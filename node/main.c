@@ -25,6 +25,7 @@
 #include "recovery/backup_copy.h"
 #include "recovery/recovery.h"
 #include "recovery/restore.h"
+#include "recovery/restore_directory.h"
 
 struct daemon {
     struct node node;
@@ -140,6 +141,9 @@ int main(int argc, char **argv)
     }
     if (options.restore != NULL) {
         return restore(&options);
+    }
+    if (!restore_directory_is_finished(options.data, &error)) {
+        log_fatal("start", error.text);
     }
     enum identity_outcome identity = identity_find(&options, &error);
     switch (identity) {

@@ -58,6 +58,7 @@ node_sources = files(
   'recovery/new_cluster.c',
   'recovery/recovery.c',
   'recovery/restore.c',
+  'recovery/restore_directory.c',
   'recovery/restore_progress.c',
   'recovery/restore_source.c',
   'recovery/restored_users.c',

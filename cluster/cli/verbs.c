@@ -80,6 +80,8 @@
     X(NULL, archive) \
     X(NULL, archive_list) \
     X(NULL, archive_check) \
+    X(NULL, archive_abandon) \
+    X(NULL, archive_prune) \
     X(NULL, cluster_prepare) \
     X(NULL, cluster_init) \
     X(NULL, cluster_status) \

@@ -201,6 +201,17 @@ const struct option_row option_table[OPTION_COUNT] = {
                             .value = "off|on",
                             .default_words = "off",
                             .help = "on: revoke the tokens of all users in the restored ledger"},
+    [OPTION_REHEARSAL] = {.name = "rehearsal",
+                          .value = "off|on",
+                          .default_words = "off",
+                          .help =
+                              "on: restore a copy that succeeds no cluster, so that neither the "
+                              "archive nor clients take it for the one in service"},
+    [OPTION_READ_ONLY] = {.name = "read-only",
+                          .value = "off|on",
+                          .default_words = "off",
+                          .help = "on: restore a rehearsal that stays read-only, and in which "
+                                  "nothing expires or is purged"},
     [OPTION_ABOVE_INDEX] = {.name = "above-index",
                             .value = "INDEX",
                             .kind = OPTION_NUMBER,

@@ -46,6 +46,8 @@ struct node_options {
     uint64_t above_index;
     bool drop_tokens;
     bool fence_predecessor;
+    bool is_rehearsal;
+    bool is_read_only;
     bool remote;
     char *check_backup; /* one to check (backup_copy.h): then nothing else is set */
     enum tls_step tls;

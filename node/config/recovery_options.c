@@ -100,8 +100,8 @@ static bool take_until(struct node_options *options, const struct told *told, st
 bool options_take_restore_point(struct node_options *options, const struct told *told,
                                 struct error *error)
 {
-    static const enum option_name of_restore[] = {OPTION_UNTIL, OPTION_TIMELINE,
-                                                  OPTION_DROP_TOKENS};
+    static const enum option_name of_restore[] = {OPTION_UNTIL, OPTION_TIMELINE, OPTION_DROP_TOKENS,
+                                                  OPTION_REHEARSAL, OPTION_READ_ONLY};
     for (size_t i = 0; i < sizeof of_restore / sizeof of_restore[0]; i++) {
         if (options->restore == NULL && told->value[of_restore[i]] != NULL) {
             return error_set(error, "%s requires --restore", told->where[of_restore[i]]);
@@ -118,5 +118,12 @@ bool options_take_restore_point(struct node_options *options, const struct told 
     return options_take_switch(told, OPTION_FENCE_PREDECESSOR, &options->fence_predecessor,
                                error) &&
            take_until(options, told, error) &&
-           options_take_switch(told, OPTION_DROP_TOKENS, &options->drop_tokens, error);
+           options_take_switch(told, OPTION_REHEARSAL, &options->is_rehearsal, error) &&
+           options_take_switch(told, OPTION_READ_ONLY, &options->is_read_only, error) &&
+           options_take_switch(told, OPTION_DROP_TOKENS, &options->drop_tokens, error) &&
+           (!options->fence_predecessor || !(options->is_rehearsal || options->is_read_only) ||
+            error_set(error,
+                      "%s cannot be combined with --rehearsal or --read-only, because a rehearsal "
+                      "replaces no cluster",
+                      told->where[OPTION_FENCE_PREDECESSOR]));
 }

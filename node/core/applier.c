@@ -76,7 +76,7 @@ static void learn_facts(struct applier *applier)
         .has_holds = ledger_has_holds(ledger),
         .oldest_confirmed_ms = ledger_oldest_confirmed_ms(ledger),
         .history_waits = ledger_history_waits(ledger),
-        .is_read_only = ledger_is_read_only(ledger),
+        .is_read_only = ledger_is_read_only(ledger) || applier_is_frozen(applier),
         .users_changed = ledger_users_changed(ledger),
         .digest = ledger_digest(ledger),
     };

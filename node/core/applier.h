@@ -136,4 +136,20 @@ void applier_add_node(struct applier *applier, uint64_t node_id, uint64_t incarn
 bool applier_replace(struct applier *applier, const struct state_store *state,
                      struct state_store *old_state, struct error *error);
 
+/* Was the state restored with --read-only? */
+static inline bool applier_is_frozen(const struct applier *applier)
+{
+    return applier->timeline.purpose == TIMELINE_READ_ONLY;
+}
+
+/* Keeps a new entry of such a state at the state's time, so that nothing expires or is purged. */
+static inline void applier_hold_time(const struct applier *applier,
+                                     struct ledger_entry_header *header)
+{
+    if (applier_is_frozen(applier)) {
+        header->time_ms = applier->facts.time_ms;
+        header->outage_credit_ms = 0;
+    }
+}
+
 #endif

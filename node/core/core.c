@@ -157,7 +157,8 @@ bool core_upkeep(struct core *core, struct error *error)
     }
     core_register_members(core);
     core_raise_new_ledger(core);
-    if (core_wants_tick(core) && status.applied_index == status.last_index) {
+    if (!applier_is_frozen(&core->applier) && core_wants_tick(core) &&
+        status.applied_index == status.last_index) {
         proposer_want_tick(core->proposer);
     }
     return flush(core, error);

@@ -160,6 +160,7 @@ static void proposer_stamp(void *context, struct ledger_entry_header *header)
     header->ledger_version = (uint16_t)core->applier.facts.version;
     header->time_ms = stamp.time_ms;
     header->outage_credit_ms = stamp.credit_ms;
+    applier_hold_time(&core->applier, header);
     if (PLANTED(STAMP_BY_WALL_CLOCK)) {
         header->time_ms = core->env.wall_ms(core->env.context);
     }

@@ -125,12 +125,13 @@ static void replica_make_barrier(void *context, uint64_t term, struct buffer *ou
     (void)term;
     struct ledger_stamp stamp = core_stamp_lead(core);
     unsigned version = core->applier.facts.version; /* 0 without a state; 1 is always valid */
-    const struct ledger_entry_header header = {
+    struct ledger_entry_header header = {
         .format = LEDGER_ENTRY_FORMAT,
         .ledger_version = (uint16_t)(version != 0 ? version : 1),
         .time_ms = stamp.time_ms,
         .outage_credit_ms = PLANTED(CREDIT_LOST) ? 0 : stamp.credit_ms,
     };
+    applier_hold_time(&core->applier, &header);
     ledger_entry_begin(out, &header);
     ledger_entry_finish(out, 0);
 }

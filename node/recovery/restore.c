@@ -5,25 +5,25 @@
  * sender: create the directory; copy and verify the files into the next state generation; replay
  * the archived log, if any; verify the state; start a timeline; name it all in the manifest.
  *
- * After a failure or a signal, whatever was created is removed. A crash leaves a directory without
- * a state, whose node would wait for a cluster that does not exist.
+ * After a failure or a signal, whatever was created is removed. After a crash, the directory is
+ * marked as unfinished (restore_directory.h).
  */
 #include "restore.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "build.h"
 #include "core/membership/upgrade.h"
 #include "fence.h"
 #include "new_cluster.h"
+#include "restore_directory.h"
 #include "restore_progress.h"
 #include "restore_source.h"
 #include "restored_users.h"
 #include "storage/data_directory.h"
+#include "storage/file_check.h"
 #include "storage/state_db.h"
 
 #define FIRST_TERM 1
@@ -31,7 +31,8 @@
 struct restore {
     const struct node_options *options;
     struct restore_source source;
-    bool had_directory; /* options->data existed before */
+    int64_t begun_ms; /* Unix time, before the source was opened */
+    struct restore_directory claim;
     struct data_directory *directory;
     struct state_store state; /* ops NULL: not open */
     struct ledger_timeline timeline;
@@ -39,32 +40,6 @@ struct restore {
 };
 
 /* ---- where to ---- */
-
-/* What an open that failed may leave is nobody's data. */
-static bool note_first(void *context, const char *name)
-{
-    char *first = context;
-    if (strcmp(name, "lost+found") == 0 || strcmp(name, "lock") == 0 ||
-        strcmp(name, "manifest.new") == 0) {
-        return true;
-    }
-    snprintf(first, LIMIT_CHECKPOINT_NAME_BYTES, "%s", name);
-    return false;
-}
-
-static bool is_vacant(const char *path, struct error *error)
-{
-    const struct file_system *files = &file_system_posix;
-    char first[LIMIT_CHECKPOINT_NAME_BYTES] = "";
-    if (access(path, F_OK) != 0 && errno == ENOENT) {
-        return true;
-    }
-    return files->list(files->context, path, note_first, first, error) &&
-           (first[0] == '\0' ||
-            error_set(error,
-                      "%s is not empty (it contains %s): restore into an empty or new directory",
-                      path, first));
-}
 
 static bool has_room(const struct restore *restore, struct error *error)
 {
@@ -91,37 +66,8 @@ static bool make_directory(struct restore *restore, struct error *error)
         .node_id = restore->options->id,
         .new_incarnation = core_new_incarnation(random, build_ledger_version_known()),
     };
-    restore->had_directory = access(options.path, F_OK) == 0;
     restore->directory = data_directory_open(&options, error);
     return restore->directory != NULL;
-}
-
-/* It was empty before, and its lock is ours. */
-static void remove_made(const struct restore *restore)
-{
-    static const char *const names[] = {"manifest",
-                                        "manifest.new",
-                                        "log",
-                                        "state.1",
-                                        "state.2",
-                                        "lock",
-                                        FENCE_REPLACEMENT_NOTE,
-                                        FENCE_REPLACEMENT_NOTE ".new"};
-    const struct file_system *files = &file_system_posix;
-    struct buffer path = {0};
-    struct error ignored;
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        buffer_clear(&path);
-        buffer_printf(&path, "%s/%s", restore->options->data, names[i]);
-        buffer_append(&path, "", 1);
-        if (unlink((const char *)path.data) != 0 && errno != ENOENT) {
-            files->remove_tree(files->context, (const char *)path.data, &ignored);
-        }
-    }
-    buffer_free(&path);
-    if (!restore->had_directory) {
-        rmdir(restore->options->data);
-    }
 }
 
 /* ---- the state ---- */
@@ -154,25 +100,6 @@ static bool copy_files(struct restore *restore, struct error *error)
     return copied;
 }
 
-/* If an archive's base backup is damaged, an earlier one and more of the log give the same state.
- */
-static bool copy_intact_backup(struct restore *restore, struct error *error)
-{
-    const struct file_system *files = &file_system_posix;
-    const char *staging = data_directory_staging_path(restore->directory);
-    while (!restore_source_describe(&restore->source, error) || !has_room(restore, error) ||
-           !copy_files(restore, error)) {
-        if (!restore_source_fall_back(&restore->source, error)) {
-            return false;
-        }
-        *error = (struct error){0};
-        if (access(staging, F_OK) == 0 && !files->remove_tree(files->context, staging, error)) {
-            return false;
-        }
-    }
-    return true;
-}
-
 static bool open_state(struct restore *restore, struct error *error)
 {
     bool is_foreign;
@@ -200,16 +127,74 @@ static bool close_state(struct restore *restore, struct error *error)
     return closed;
 }
 
-static bool replay_and_verify(struct restore *restore, struct backup_findings *findings,
-                              struct error *error)
+/* An earlier release may have archived files that were already damaged on the node. */
+static bool check_files(const struct restore *restore, struct error *error)
+{
+    return restore->source.store == NULL ||
+           file_check_state(data_directory_staging_path(restore->directory), error) == CHECK_SOUND;
+}
+
+/* After a failure, *may_be_base says whether the base backup can be the cause. */
+static bool build_state(struct restore *restore, struct backup_findings *findings,
+                        bool *may_be_base, struct error *error)
 {
     uint64_t index;
-    if (!restore_source_replay(&restore->source, &restore->state, &index, error)) {
+    if (!restore_source_describe(&restore->source, error) || !has_room(restore, error) ||
+        !copy_files(restore, error)) {
+        *may_be_base = error->kind == ERROR_DAMAGED;
+        return false;
+    }
+    *may_be_base = true;
+    if (!check_files(restore, error) || !open_state(restore, error) ||
+        !restore_source_replay(&restore->source, &restore->state, &index, may_be_base, error)) {
         return false;
     }
     printf("progress        verifying every record\n");
     fflush(stdout);
     return backup_judge(&restore->source.copy, &restore->state, index, findings, error);
+}
+
+/* An earlier base backup and more of the log give the same state. */
+static bool build_sound_state(struct restore *restore, struct backup_findings *findings,
+                              struct error *error)
+{
+    const struct file_system *files = &file_system_posix;
+    const char *staging = data_directory_staging_path(restore->directory);
+    bool may_be_base;
+    while (!build_state(restore, findings, &may_be_base, error)) {
+        struct error ignored; /* the state is discarded, or the first error stands */
+        if (!may_be_base || error->kind == ERROR_NEWER || !restore_may_continue(&ignored) ||
+            !restore_source_fall_back(&restore->source, error)) {
+            return false;
+        }
+        close_state(restore, &ignored);
+        *error = (struct error){0};
+        if (access(staging, F_OK) == 0 && !files->remove_tree(files->context, staging, error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A rehearsal has no ancestors, so no archiver takes it for the successor of a timeline. */
+static bool record_descent(struct restore *restore, struct error *error)
+{
+    const struct node_options *options = restore->options;
+    const struct restore_source *source = &restore->source;
+    const struct backup_description *description = &source->copy.description;
+    const struct ledger_ancestor predecessor = {
+        .id = description->cluster_id,
+        .known_index =
+            source->store != NULL ? source->point.timeline->last_index : description->index,
+        .left_ms = restore->begun_ms,
+    };
+    restore->timeline.predecessor_id = predecessor.id;
+    restore->timeline.purpose = options->is_read_only   ? TIMELINE_READ_ONLY
+                                : options->is_rehearsal ? TIMELINE_REHEARSAL
+                                                        : TIMELINE_SERVICE;
+    return restore->timeline.purpose != TIMELINE_SERVICE ||
+           ledger_timeline_inherit(restore->state.ops->records(restore->state.state), predecessor,
+                                   &restore->timeline, error);
 }
 
 /* The old registrations go, because the new cluster's nodes may have the old ids. */
@@ -224,8 +209,7 @@ static bool start_timeline(struct restore *restore, struct error *error)
                    ledger_forget_nodes(ledger, error) &&
                    (!options->drop_tokens || ledger_drop_tokens(ledger, error));
     ledger_close(ledger);
-    restore->timeline.predecessor_id = restore->source.copy.description.cluster_id;
-    return changed &&
+    return changed && record_descent(restore, error) &&
            new_cluster_start_timeline(
                state, options->above_index > known_index ? options->above_index : known_index,
                &restore->timeline, error);
@@ -240,8 +224,9 @@ static bool install(struct restore *restore, struct error *error)
                                 error) &&
            files->sync_directory(files->context, data_directory_staging_path(restore->directory),
                                  error) &&
-           data_directory_store_predecessor(restore->directory, restore->timeline.predecessor_id,
-                                            error) &&
+           (restore->timeline.purpose != TIMELINE_SERVICE ||
+            data_directory_store_predecessor(restore->directory, restore->timeline.predecessor_id,
+                                             error)) &&
            (!restore->options->fence_predecessor ||
             fence_declare_replacement(restore->directory, error)) &&
            data_directory_store_hard_state(restore->directory, FIRST_TERM, 0, error) &&
@@ -294,6 +279,11 @@ static void tell_done(const struct restore *restore, const struct backup_finding
     printf("new_timeline    %016" PRIx64 "\n", restore->timeline.id);
     printf("start_index     %" PRIu64 "\n", restore->timeline.start_index);
     print_users(restore);
+    if (restore->timeline.purpose != TIMELINE_SERVICE) {
+        printf("\nThis is a rehearsal%s. To put the ledger into service, restore it again without "
+               "--rehearsal and --read-only.\n",
+               options->is_read_only ? " that stays read-only" : "");
+    }
     printf("\n"
            "done: node %" PRIu64 " is the only member of the new cluster %016" PRIx64 ", in %s\n"
            "%s have passed since %s. Later writes are not included.\n"
@@ -307,8 +297,7 @@ static void tell_done(const struct restore *restore, const struct backup_finding
 
 static bool make(struct restore *restore, struct backup_findings *findings, struct error *error)
 {
-    return make_directory(restore, error) && copy_intact_backup(restore, error) &&
-           open_state(restore, error) && replay_and_verify(restore, findings, error) &&
+    return make_directory(restore, error) && build_sound_state(restore, findings, error) &&
            start_timeline(restore, error) && close_state(restore, error) &&
            restore_may_continue(error) && install(restore, error);
 }
@@ -316,15 +305,14 @@ static bool make(struct restore *restore, struct backup_findings *findings, stru
 bool restore_run(const struct node_options *options, struct error *error)
 {
     static struct backup_findings findings; /* large */
-    struct restore restore = {.options = options};
+    struct restore restore = {.options = options, .begun_ms = build_wall_ms()};
     struct error ignored;
     *error = (struct error){0};
     bool done = restore_source_open(&restore.source, options, restore_watch_signals(), error) &&
-                is_vacant(options->data, error) && make(&restore, &findings, error);
+                restore_directory_claim(&restore.claim, options->data, error) &&
+                make(&restore, &findings, error) && restore_directory_finish(&restore.claim, error);
     close_state(&restore, &ignored);
-    if (restore.directory != NULL && !done) {
-        remove_made(&restore);
-    }
+    restore_directory_abandon(&restore.claim);
     if (restore.directory != NULL) {
         data_directory_close(restore.directory);
     }

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "archive/divergence.h"
 #include "archive/log.h"
 #include "build.h"
 #include "daemon/log.h"
@@ -83,7 +84,12 @@ bool restore_source_open(struct restore_source *source, const struct node_option
         return false;
     }
     source->highest_index = source->catalog.last_index;
-    return archive_choose(&source->catalog, &target, &source->point, error);
+    if (target.timeline == 0 && !archive_divergence_find(source->store, &source->catalog, error)) {
+        return false;
+    }
+    return target.time_ms != 0 ? archive_choose_time(source->store, &source->catalog, &target,
+                                                     &source->point, error)
+                               : archive_choose(&source->catalog, &target, &source->point, error);
 }
 
 void restore_source_close(struct restore_source *source)
@@ -106,17 +112,20 @@ bool restore_source_describe(struct restore_source *source, struct error *error)
     backup_close(&source->copy);
     archive_manifest_free(&source->manifest);
     if (!archive_manifest_load(source->store, point->timeline->id, point->base, &source->manifest,
-                               error) ||
-        !backup_description_decode(buffer_bytes(&source->manifest.description), description,
+                               error)) {
+        return false;
+    }
+    if (!backup_description_decode(buffer_bytes(&source->manifest.description), description,
                                    error)) {
+        error->kind = ERROR_DAMAGED;
         return false;
     }
     return (description->cluster_id == point->timeline->id &&
             description->index == point->base->index) ||
-           error_set(error,
-                     "the base backup at log index %" PRIu64 " describes index %" PRIu64
-                     " of cluster %016" PRIx64 "; run: holdfast archive check",
-                     point->base->index, description->index, description->cluster_id);
+           error_refuse(error, ERROR_DAMAGED,
+                        "the base backup at log index %" PRIu64 " describes index %" PRIu64
+                        " of cluster %016" PRIx64 "; run: holdfast archive check",
+                        point->base->index, description->index, description->cluster_id);
 }
 
 bool restore_source_read(const struct restore_source *source, backup_take take, void *context,
@@ -127,10 +136,14 @@ bool restore_source_read(const struct restore_source *source, backup_take take, 
                : archive_base_read(source->store, &source->manifest, take, context, error);
 }
 
-bool restore_source_fall_back(struct restore_source *source, const struct error *error)
+bool restore_source_fall_back(struct restore_source *source, struct error *error)
 {
-    if (source->store == NULL || error->kind != ERROR_DAMAGED ||
-        !archive_point_use_earlier_base(&source->point)) {
+    if (source->store == NULL) {
+        return false;
+    }
+    error_wrap(error, "the base backup at log index %" PRIu64 " cannot be restored",
+               source->point.base->index);
+    if (!archive_point_use_earlier_base(&source->point)) {
         return false;
     }
     log_warning("restore", LOG_TEXT("message", error->text),
@@ -147,11 +160,13 @@ struct replay {
     struct restore_progress progress;
     uint64_t index;         /* the last entry applied */
     uint64_t matched_index; /* the last one whose digest was compared, or the base backup's */
+    bool is_applying;       /* a failure is the state's, not the log's */
 };
 
 static bool replay_entry(void *context, const struct archive_entry *entry, struct error *error)
 {
     struct replay *replay = context;
+    replay->is_applying = true;
     if (!new_cluster_apply(replay->ledger, replay->state, entry->index, entry->type, entry->data,
                            error)) {
         return false;
@@ -166,6 +181,7 @@ static bool replay_entry(void *context, const struct archive_entry *entry, struc
         replay->matched_index = entry->index;
     }
     replay->index = entry->index;
+    replay->is_applying = false;
     return restore_progress_add(&replay->progress, 1, error);
 }
 
@@ -179,7 +195,7 @@ static bool replay_log(const struct restore_source *source, struct replay *repla
                restore_progress_seconds(&replay->progress));
         return true;
     }
-    if (error->kind == ERROR_DAMAGED) {
+    if (error->kind == ERROR_DAMAGED && !replay->is_applying) {
         const struct error cause = *error;
         error_set(error, "%s. To restore what precedes the damage, use --until %" PRIu64,
                   cause.text, replay->index);
@@ -188,8 +204,9 @@ static bool replay_log(const struct restore_source *source, struct replay *repla
 }
 
 bool restore_source_replay(const struct restore_source *source, const struct state_store *state,
-                           uint64_t *index, struct error *error)
+                           uint64_t *index, bool *may_be_base, struct error *error)
 {
+    *may_be_base = true;
     *index = source->copy.description.index;
     uint64_t found = state->ops->applied_index(state->state);
     if (found != *index) {
@@ -203,6 +220,7 @@ bool restore_source_replay(const struct restore_source *source, const struct sta
     replay.ledger =
         ledger_open_knowing(state->ops->records(state->state), build_ledger_version_known(), error);
     bool replayed = replay.ledger != NULL && replay_log(source, &replay, error);
+    *may_be_base = replayed || replay.ledger == NULL || replay.is_applying;
     ledger_close(replay.ledger);
     *index = replay.index;
     return replayed;

@@ -30,14 +30,14 @@ bool restore_source_describe(struct restore_source *source, struct error *error)
 /* Reads and verifies the files of the description, in order. */
 bool restore_source_read(const struct restore_source *source, backup_take take, void *context,
                          struct error *error);
-/* After a base backup has failed with this error: chooses an earlier one that reaches the same
- * point, and logs a warning. False if the error is not damage, or there is no such backup. */
-bool restore_source_fall_back(struct restore_source *source, const struct error *error);
+/* After a base backup has failed: names it in the error, chooses an earlier one that reaches the
+ * same point, and logs a warning. False if there is no such backup. */
+bool restore_source_fall_back(struct restore_source *source, struct error *error);
 
 /* Applies the archived log to the state of the base backup, and compares the result with the
  * digests that were archived with it. Does nothing for a plain backup. Sets *index to the last
- * entry that the state should then contain. */
+ * entry that the state should then contain. *may_be_base is false if the log could not be read. */
 bool restore_source_replay(const struct restore_source *source, const struct state_store *state,
-                           uint64_t *index, struct error *error);
+                           uint64_t *index, bool *may_be_base, struct error *error);
 
 #endif

@@ -35,6 +35,11 @@ bool read_only_is_on(struct core *core, struct error *why)
     if (!applier->facts.is_read_only) {
         return false;
     }
+    if (applier_is_frozen(applier)) {
+        error_set(why, "this cluster was restored with --read-only, and stays read-only. To allow "
+                       "writes, restore it again without that option");
+        return true;
+    }
     if (applier_is_busy(applier) || /* and the state can't be read */
         !node_has_read(core, ledger_get_settings(applier->ledger, &record, &error), &error)) {
         error_set(why, "the ledger is read-only. To allow writes, run: " HOW_IT_ENDS);

@@ -21,6 +21,11 @@ tests:
       - {series: 'holdfast_archive_base_backup_timestamp_seconds{job="holdfast-archive", instance="bad"}', values: "1x3000"}
       - {series: 'holdfast_archive_base_backup_interval_seconds{job="holdfast-archive", instance="bad"}', values: "86400x3000"}
       - {series: 'holdfast_archive_check_timestamp_seconds{job="holdfast-archive", instance="bad"}', values: "0x3000"}
+      - {series: 'holdfast_archive_damage_total{job="holdfast-archive", instance="good"}', values: "1x3000"}
+      - {series: 'holdfast_archive_damage_total{job="holdfast-archive", instance="bad"}', values: "0x2995 1x5"}
+      - {series: 'holdfast_archive_damage_total{job="holdfast-archive", instance="restarted"}', values: "_x2995 1x5"}
+      - {series: 'holdfast_archive_diverged{job="holdfast-archive", instance="good"}', values: "0x3000"}
+      - {series: 'holdfast_archive_diverged{job="holdfast-archive", instance="bad"}', values: "1x3000"}
       - {series: 'holdfast_archive_gaps_total{job="holdfast-archive", instance="restarted"}', values: "_x2995 1x5"}
       - {series: 'holdfast_backup_timestamp_seconds{job="holdfast", instance="a"}', values: "1x3000"}
     promql_expr_test:
@@ -31,6 +36,9 @@ tests:
           - {labels: '{alertname="HoldfastArchiveLags", instance="bad"}', value: 1}
           - {labels: '{alertname="HoldfastArchiveGap", instance="bad"}', value: 1}
           - {labels: '{alertname="HoldfastArchiveGap", instance="restarted"}', value: 1}
+          - {labels: '{alertname="HoldfastArchiveDamaged", instance="bad"}', value: 1}
+          - {labels: '{alertname="HoldfastArchiveDamaged", instance="restarted"}', value: 1}
+          - {labels: '{alertname="HoldfastArchiveDiverged", instance="bad"}', value: 1}
           - {labels: '{alertname="HoldfastArchiveNotPruned", instance="bad"}', value: 1}
           - {labels: '{alertname="HoldfastBaseBackupOverdue", instance="bad"}', value: 1}
           - {labels: '{alertname="HoldfastArchiveCheckOverdue", instance="bad"}', value: 1}

@@ -358,6 +358,24 @@ groups:
           summary: "the archive of {{ $labels.instance }} has a new gap"
           description: "Times within the gap cannot be restored; holdfast archive list shows them. Later ones can."
 
+      - alert: HoldfastArchiveDamaged
+        # An archiver may find the damage before its first scrape.
+        expr: >-
+          increase(holdfast_archive_damage_total[1h]) > 0
+          or (holdfast_archive_damage_total > 0 unless holdfast_archive_damage_total offset 1h)
+        labels: {severity: critical}
+        annotations:
+          summary: "the archiver {{ $labels.instance }} has found missing or damaged data"
+          description: "Its log says whether the damage is in the archive or on a node. Run holdfast archive check."
+
+      - alert: HoldfastArchiveDiverged
+        expr: holdfast_archive_diverged == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "a restore would not use the timeline that {{ $labels.instance }} archives"
+          description: "Find the timeline that is out of service with holdfast archive list, and run holdfast archive abandon."
+
       - alert: HoldfastArchiveNotPruned
         expr: increase(holdfast_archive_errors_total{task="prune"}[30m]) > 0
         for: 1h

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "storage/data_directory.h"
 
 #define STATE_PREFIX      "state."
 #define CHECKPOINT_PREFIX "checkpoint."
@@ -88,7 +89,8 @@ bool directory_contents_note(void *context, const char *name)
         contents->checkpoints[count] = memory_strdup(name);
     } else if (contents->foreign == NULL && strcmp(name, "lock") != 0 &&
                strcmp(name, DIRECTORY_PLAN) != 0 && strcmp(name, DIRECTORY_PLAN ".new") != 0 &&
-               strcmp(name, "manifest.new") != 0 && strcmp(name, "lost+found") != 0) {
+               strcmp(name, "manifest.new") != 0 && strcmp(name, "lost+found") != 0 &&
+               strcmp(name, DATA_RESTORE_MARKER) != 0) {
         contents->foreign = memory_strdup(name);
     }
     return true;

@@ -54,6 +54,7 @@ gate_programs = [
 gate_cases = {
   'access': ['EachMethod', 'Changes'],
   'archive': ['Survival.test_a_base_backup_and_the_log_after_it_restore'],
+  'archive_safety': ['Copies.test_damage_that_an_earlier_release_has_archived', 'Histories.test_an_ordinary_recovery_stays_the_default'],
   'backup': ['WhileOrdersGoOn.test_digest_index_and_requests', 'Formats'],
   'buckets': ['Services', 'Retries.test_a_check_outlasts_throttling', 'Rotation'],
   'failover': ['Failover.test_no_order_is_lost_when_the_leader_is_killed'],
@@ -62,7 +63,7 @@ gate_cases = {
   'released_upgrade': ['FromSecondRelease.test_there_and_back_under_load'],
   'rpcs': ['SetStock', 'Counts', 'AdjustStock', 'Approvals', 'Orders', 'Execute', 'Reads', 'EveryNode', 'ClusterService'],
 }
-integration_programs = [holdfastd, holdfastd_next, holdfast, gateway, disk_faults, integration_stubs]
+integration_programs = [holdfastd, holdfastd_next, holdfast, gateway, disk_faults, clock_offset, integration_stubs]
 foreach name, cases : sanitized ? {} : gate_cases
   test(name + '_short', python, args: [files('test_' + name + '.py'), cases], env: gate_environment, depends: integration_programs,
     suite: ['integration'] + (name.startswith('released_') ? ['releases'] : []), timeout: 120, priority: 1)
@@ -117,6 +118,7 @@ foreach each : [
     ['drill', 300, 1],
     ['drill_s3', 600, 1],
     ['archive', 180, 2],
+    ['archive_safety', 400, 3],
     ['archive_s3', 300, 1],
     ['buckets', 360, 1],
     ['cluster_guard', 120, 1],

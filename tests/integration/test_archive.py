@@ -297,7 +297,10 @@ class Timelines(ArchiveCase):
         self.assertLess(self.archive_briefly(latest).durable_index(), abandoned.durable_index())
         self.assertEqual(self.default_timeline(), latest_id)
 
-        self.assertIn(f"a restore uses the later timeline {latest_id}", self.archive_briefly(first).log())
+        first_id = first.leader().status(5).cluster_id
+        self.assertIn("warning: ", self.archive_briefly(first).log())
+        self.assertIn("have diverged", read_archive("check", self.destination, "--no-restore").stderr)
+        self.assertEqual(read_archive("abandon", self.destination, first_id).returncode, 0)
         self.assertEqual(self.default_timeline(), latest_id)
 
         (origin,) = self.destination.glob(f"timelines/{latest_id}/origin-*")

@@ -19,6 +19,9 @@ planted_lib = static_library('planted', ledger_sources, storage_log_sources, raf
 disk_faults = shared_library('disk_faults', 'disk_faults.c',
   c_args: ['-U_FILE_OFFSET_BITS', '-U_FORTIFY_SOURCE'], override_options: ['b_sanitize=none'], gnu_symbol_visibility: 'hidden')
 
+# Preloaded in the same way: a wall clock that a test sets.
+clock_offset = shared_library('clock_offset', 'clock_offset.c', override_options: ['b_sanitize=none'])
+
 # Stands in for a test that cannot be built on this machine: test(NAME, skip, args: [CASE, REASON]).
 skip = find_program('skip')
 test('skips', find_program('/usr/bin/python3', 'python3'), args: files('../test_skips.py'), suite: 'scripts', timeout: 60)

@@ -19,6 +19,7 @@ struct archive_file {
     uint32_t crc;            /* CRC-32C of the whole file */
     struct hash128 identity; /* from the node; equal for the same immutable file. 0: none */
     struct hash128 *chunks;  /* archive_chunk_count(size) of them */
+    bool is_verified;        /* by archive_base_verify; not stored */
 };
 
 struct archive_manifest {
@@ -46,9 +47,15 @@ void archive_manifest_free(struct archive_manifest *manifest);
 
 /* Receives the bytes of all files in order. A piece is never empty, and never spans two files. */
 typedef bool (*archive_take_bytes)(void *context, struct bytes data, struct error *error);
-/* Downloads and verifies every file. */
+/* Downloads every file, and verifies that it is as it was stored. */
 bool archive_base_read(struct archive_store *store, const struct archive_manifest *manifest,
                        archive_take_bytes take, void *context, struct error *error);
+
+typedef void (*archive_count_bytes)(void *context, uint64_t bytes);
+/* Downloads each file that is not verified yet, and also verifies the database's own checksums in
+ * it. Continues after damage, and reports the first. `count` may be NULL. */
+bool archive_base_verify(struct archive_store *store, struct archive_manifest *manifest,
+                         archive_count_bytes count, void *context, struct error *error);
 
 /* ---- chunks ---- */
 
@@ -62,7 +69,8 @@ struct archive_chunk {
     struct hash128 hash;
     uint64_t size; /* of the object */
     int64_t written_ms;
-    bool is_marked; /* for the caller's use */
+    bool is_marked; /* for the caller's use, as the next */
+    bool is_released;
 };
 
 struct archive_chunks {

@@ -30,6 +30,13 @@ struct archive_segment {
     uint64_t bytes;  /* of the object */
 };
 
+/* An operator has set ledger time back. */
+struct archive_step {
+    uint64_t index; /* the first entry with the new time */
+    int64_t from_ms;
+    int64_t to_ms;
+};
+
 /* Consecutive indexes that can all be restored. */
 struct archive_range {
     uint64_t first_index;
@@ -50,6 +57,11 @@ struct archive_timeline {
     uint64_t witness_incarnation;
     uint64_t creator;    /* random; the archiver process that stored the origin */
     uint64_t last_index; /* the highest in any base backup or segment; 0: it has none */
+    bool is_abandoned;   /* it is restored only if it is named */
+    bool has_fork;       /* the object that divergence.c reads */
+    /* The later timeline after whose creation it took commands; 0: none. Set only by
+     * archive_divergence_find. */
+    uint64_t diverges_from;
 
     struct archive_base *bases; /* by index */
     size_t base_count;
@@ -57,10 +69,12 @@ struct archive_timeline {
     size_t segment_count;
     struct archive_range *ranges; /* by index */
     size_t range_count;
+    struct archive_step *steps; /* by index; only those within the ranges */
+    size_t step_count;
 };
 
 struct archive_catalog {
-    struct archive_timeline *timelines; /* by sequence, so the current one is the last */
+    struct archive_timeline *timelines; /* by sequence */
     size_t timeline_count;
     uint64_t last_index; /* the highest of any timeline */
 };
@@ -74,7 +88,18 @@ void archive_catalog_free(struct archive_catalog *catalog);
 const struct archive_timeline *archive_catalog_find(const struct archive_catalog *catalog,
                                                     uint64_t id);
 
+bool archive_lists_base(const struct archive_timeline *timeline, const struct archive_base *base);
+bool archive_has_diverged(const struct archive_catalog *catalog);
+/* The latest timeline that is not abandoned; NULL if there is none. */
+const struct archive_timeline *archive_current_timeline(const struct archive_catalog *catalog);
+
 /* ---- restore points ---- */
+
+/* Fails with ERROR_ARGUMENT if the archive has no such timeline. */
+bool archive_require_timeline(const struct archive_catalog *catalog, uint64_t id,
+                              struct error *error);
+/* Fails if a restore must name its timeline, because the current one is in doubt. */
+bool archive_require_default(const struct archive_catalog *catalog, struct error *error);
 
 /* Zero-initialized: the end of the current timeline. At most one of index and time_ms is set. */
 struct archive_target {
@@ -92,9 +117,15 @@ struct archive_point {
 };
 
 /* Fails with ERROR_ARGUMENT if the target is outside the archive or in a gap, and with
- * ERROR_DAMAGED if a missing object is the reason. The message says what can be restored. */
+ * ERROR_DAMAGED if a missing object is the reason. The message says what can be restored.
+ * A target without a timeline requires archive_divergence_find first. */
 bool archive_choose(const struct archive_catalog *catalog, const struct archive_target *target,
                     struct archive_point *point, struct error *error);
+/* The same for a target with a time, in any timeline. If ledger time was set back, names do not
+ * suffice, and this reads segments. An ambiguous time fails with ERROR_ARGUMENT. */
+bool archive_choose_time(struct archive_store *store, const struct archive_catalog *catalog,
+                         const struct archive_target *target, struct archive_point *point,
+                         struct error *error);
 /* Moves to the previous base backup from which the point can be reached, for use if its own is
  * damaged. False if there is none. */
 bool archive_point_use_earlier_base(struct archive_point *point);

@@ -22,6 +22,9 @@ struct archive_entry {
     struct bytes data;
 };
 
+/* False for the entries that a cluster writes to elect a leader or to let time pass. */
+bool archive_entry_has_commands(const struct archive_entry *entry);
+
 /* Identifies an entry, for checking that another one follows it. */
 struct archive_link {
     uint64_t index; /* 0: none */
@@ -37,9 +40,15 @@ typedef bool (*archive_visit_entry)(void *context, const struct archive_entry *e
                                     struct error *error);
 
 /* Visits the entries after the point's base backup, up to the point, in order and once each.
- * Verifies that each segment continues the previous one. An archiver may be running. */
+ * Verifies that each segment continues the previous one. If a segment is damaged or gone, every
+ * other copy of its entries is tried. An archiver may be running. */
 bool archive_log_read(struct archive_store *store, const struct archive_point *point,
                       archive_visit_entry visit, void *context, struct error *error);
+
+/* The same for the entries from first_index to last_index, which may be none. */
+bool archive_log_read_range(struct archive_store *store, const struct archive_timeline *timeline,
+                            uint64_t first_index, uint64_t last_index, archive_visit_entry visit,
+                            void *context, struct error *error);
 
 /* Visits the entries of one segment. *previous is set, before the first visit, to the entry that
  * the segment follows. */

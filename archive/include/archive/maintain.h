@@ -1,5 +1,5 @@
 /*
- * maintain.h - creating an archive and its timelines, pruning it, and verifying it.
+ * maintain.h - creating an archive and its timelines, and verifying it.
  *
  * Nothing here needs a lock. Objects with the same name are interchangeable, and an interrupted
  * call leaves a valid archive. Errors: as in store.h.
@@ -15,20 +15,13 @@ bool archive_create(struct archive_store *store, struct error *error);
 /* Stores the timeline's origin: its id, sequence, predecessor, witness and creator. */
 bool archive_timeline_create(struct archive_store *store, const struct archive_timeline *timeline,
                              struct error *error);
-
-struct archive_pruned {
-    size_t bases;
-    size_t segments;
-    size_t chunks;
-};
-
-/* Removes what is not needed to restore any time from `now_ms - keep_ms` on, or the last point of
- * any timeline. With keep_ms 0, removes only duplicates and the remains of interrupted uploads.
- * Removes nothing if a base backup that would be kept is incomplete. Before it removes a base
- * backup, it reads the timeline's oldest remaining one, and removes nothing if that is damaged. */
-bool archive_prune(struct archive_store *store, const struct archive_catalog *catalog,
-                   int64_t now_ms, int64_t keep_ms, struct archive_pruned *pruned,
-                   struct error *error);
+/* Confirms with one read that the timeline is still in the archive. Stores the origin again if it
+ * alone is lost. Fails with ERROR_DAMAGED if the timeline is gone. */
+bool archive_timeline_confirm(struct archive_store *store, const struct archive_timeline *timeline,
+                              struct error *error);
+/* Call it before the step's entry is stored. */
+bool archive_step_store(struct archive_store *store, uint64_t timeline,
+                        const struct archive_step *step, struct error *error);
 
 struct archive_findings {
     void (*damage)(void *context, const char *message);
@@ -43,7 +36,7 @@ struct archive_findings {
 bool archive_verify(struct archive_store *store, const struct archive_catalog *catalog,
                     struct archive_findings *findings, struct error *error);
 
-/* Records a successful check, in place of earlier ones. */
+/* Records a successful check, in place of all others. */
 bool archive_check_record(struct archive_store *store, int64_t now_ms, struct error *error);
 /* *time_ms is 0 if no check has been recorded. */
 bool archive_check_time(struct archive_store *store, int64_t *time_ms, struct error *error);

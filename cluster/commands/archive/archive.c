@@ -168,10 +168,10 @@ const struct subcommand archive_subcommand = {
     .examples = "holdfast archive /mnt/backup/holdfast --keep 30d\n"
                 "holdfast archive s3://backups/holdfast --metrics-address 127.0.0.1:7075\n",
     .options =
-        OPTIONS(DURATION_OPTION(
-                    "keep", &archiver.keep_ms, 1000, 36500 * DAY_MS,
-                    "Prune what is not needed to restore this far back (default: keep everything)",
-                    .needs_unit = true),
+        OPTIONS(DURATION_OPTION("keep", &archiver.keep_ms, 1000, 36500 * DAY_MS,
+                                "Prune what is not needed to restore this far back, not counting "
+                                "the archiver's downtime (default: keep everything)",
+                                .needs_unit = true),
                 DURATION_OPTION("base-every", &archiver.base_every_ms, 1000, 365 * DAY_MS,
                                 "Time between base backups", .needs_unit = true),
                 DURATION_OPTION("interval", &archiver.interval_ms, 10, 600000,

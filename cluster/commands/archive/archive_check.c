@@ -1,6 +1,7 @@
 /*
  * archive_check.c - `holdfast archive check DEST`: verifies every object, then has holdfastd
- * restore the end of the current timeline into a temporary directory.
+ * restore the end of the current timeline into a temporary directory. Damage in older objects does
+ * not prevent that attempt, and both results are reported.
  */
 #include <errno.h>
 #include <ftw.h>
@@ -21,6 +22,8 @@
 static const char *program_option;
 static const char *scratch;
 static bool skips_restore;
+static const char *timeline_option;
+static struct archive_target target;
 
 struct check {
     struct verb *verb;
@@ -54,21 +57,8 @@ static bool verify_objects(struct check *check, struct archive_store *store,
     check->findings = (struct archive_findings){
         .damage = report_damage, .progress = show_progress, .context = check};
     bool is_read = archive_verify(store, catalog, &check->findings, &error);
-    size_t count = check->findings.damage_count;
     progress_clear();
-    if (!is_read) {
-        return fail_with_archive_error(check->verb, &error);
-    }
-    if (count > 0) {
-        return verb_fail(check->verb, EXIT_CODE_REFUSED,
-                         "the archive is damaged (%zu %s). Replace the damaged objects from a "
-                         "copy, or delete them and the base backups named above, and restart the "
-                         "archiver, which then takes a new "
-                         "base backup if it needs one",
-                         count, readable_words(count, "problem", "problems"));
-    }
-    return archive_choose(catalog, &(struct archive_target){0}, &check->point, &error) ||
-           verb_fail(check->verb, EXIT_CODE_REFUSED, "%s", error.text);
+    return is_read || fail_with_archive_error(check->verb, &error);
 }
 
 /* ---- the trial restore ---- */
@@ -104,7 +94,8 @@ static bool restore_into(struct check *check, char *program, char *destination, 
     return restored;
 }
 
-static bool try_restore(struct check *check, char *program)
+/* Fails with ERROR_ARGUMENT if it could not be tried. */
+static bool try_restore(struct check *check, char *program, struct error *error)
 {
     struct verb *verb = check->verb;
     const char *temporary = getenv("TMPDIR");
@@ -112,19 +103,17 @@ static bool try_restore(struct check *check, char *program)
                          : temporary != NULL && temporary[0] != '\0' ? temporary
                                                                      : "/var/tmp";
     char directory[PATH_MAX];
-    struct error error;
     snprintf(directory, sizeof directory, "%s/holdfast-check-XXXXXX", parent);
     if (mkdtemp(directory) == NULL) {
-        return verb_fail(verb, EXIT_CODE_USAGE,
-                         "cannot create a directory in %s: %s; choose another with --scratch",
-                         parent, strerror(errno));
+        return error_refuse(error, ERROR_ARGUMENT,
+                            "cannot create a directory in %s: %s; choose another with --scratch",
+                            parent, strerror(errno));
     }
-    bool restored = restore_into(check, program, verb->arguments.operands[0], directory, &error);
+    bool restored = restore_into(check, program, verb->arguments.operands[0], directory, error);
     if (nftw(directory, remove_one, 16, FTW_DEPTH | FTW_PHYS) != 0) {
         verb_note(verb, "warning: cannot remove %s: %s", directory, strerror(errno));
     }
-    return restored ||
-           verb_fail(verb, EXIT_CODE_REFUSED, "the trial restore failed: %s", error.text);
+    return restored || error_wrap(error, "the trial restore failed");
 }
 
 /* ---- the result ---- */
@@ -136,6 +125,7 @@ static void put_result(struct json *json, const struct check *check, const char 
     json_field_uint(json, "log_index", check->point.last_index);
     json_field_uint(json, "bytes", check->findings.bytes_read);
     json_field_bool(json, "restored", !skips_restore);
+    json_field_uint(json, "problems", check->findings.damage_count);
     json_field_text(json, "digest", check->facts.digest);
     json_object_end(json);
 }
@@ -151,11 +141,33 @@ static void print_result(const struct check *check)
         PRINT_JSON(put_result, check, id);
         return;
     }
-    printf("All objects are intact (%s).\n", readable_size(check->findings.bytes_read, size));
+    if (check->findings.damage_count == 0) {
+        printf("All objects are intact (%s).\n", readable_size(check->findings.bytes_read, size));
+    }
     printf("Timeline %s %s index %" PRIu64 " (%s).\n", id,
            skips_restore ? "is complete up to" : "was restored and verified up to",
            check->point.last_index,
            archive_time_text(timeline->ranges[timeline->range_count - 1].last_ms, time));
+}
+
+/* `failure` is why the latest point was not restored; NULL if it was, or was not to be. */
+static void fail_damaged(const struct check *check, const struct error *failure)
+{
+    size_t count = check->findings.damage_count;
+    const char *latest = "";
+    if (failure != NULL) {
+        verb_note(check->verb, "%s", failure->text);
+        latest = ", and its latest point was not restored";
+    } else if (!skips_restore) {
+        print_result(check);
+        stdout_flush();
+        latest = ", but its latest point was restored and verified";
+    }
+    verb_fail(check->verb, EXIT_CODE_REFUSED,
+              "the archive is damaged (%zu %s)%s. Replace the damaged objects from a copy, or "
+              "delete them and the base backups named above, and restart the archiver, which then "
+              "takes a new base backup if it needs one",
+              count, readable_words(count, "problem", "problems"), latest);
 }
 
 static void check_archive(struct verb *verb, struct archive_store *store,
@@ -170,8 +182,23 @@ static void check_archive(struct verb *verb, struct archive_store *store,
                   error.text);
         return;
     }
-    if (!verify_objects(&check, store, catalog) ||
-        (!skips_restore && !try_restore(&check, program))) {
+    if (target.timeline != 0 && !archive_require_timeline(catalog, target.timeline, &error)) {
+        fail_with_archive_error(verb, &error);
+        return;
+    }
+    if (!verify_objects(&check, store, catalog)) {
+        return;
+    }
+    bool is_chosen = archive_choose(catalog, &target, &check.point, &error);
+    bool has_passed = is_chosen && (skips_restore || try_restore(&check, program, &error));
+    if (check.findings.damage_count > 0) {
+        fail_damaged(&check, has_passed ? NULL : &error);
+        return;
+    }
+    if (!has_passed) {
+        verb_fail(verb,
+                  is_chosen && error.kind == ERROR_ARGUMENT ? EXIT_CODE_USAGE : EXIT_CODE_REFUSED,
+                  "%s", error.text);
         return;
     }
     print_result(&check);
@@ -182,7 +209,9 @@ static void check_archive(struct verb *verb, struct archive_store *store,
 
 static void run_check(struct verb *verb)
 {
-    with_archive(verb, check_archive);
+    if (timeline_option == NULL || parse_timeline(verb, timeline_option, &target.timeline)) {
+        with_archive(verb, check_archive);
+    }
 }
 
 const struct subcommand archive_check_subcommand = {
@@ -193,10 +222,13 @@ const struct subcommand archive_check_subcommand = {
                "latest point into a temporary directory. No cluster is needed.",
     .details = "The trial restore needs as much disk space as a node. A successful check is "
                "recorded in the archive, for the archiver's metrics. The exit status is 1 if the "
-               "archive is damaged or cannot be restored, and 3 if it cannot be read.",
+               "archive is damaged, its timelines have diverged or it cannot be restored, and 3 if "
+               "it cannot be read. The latest point is tried even if objects are damaged.",
     .examples = "holdfast archive check /mnt/backup/holdfast\n",
     .options =
         OPTIONS(FLAG_OPTION("no-restore", &skips_restore, "Verify the objects only"),
+                TEXT_OPTION("timeline", &timeline_option, "HEX", LIMIT_ID_BYTES,
+                            "The timeline to restore (default: the current one)"),
                 TEXT_OPTION("scratch", &scratch, "DIR", PATH_MAX / 2,
                             "Where to restore (default: $TMPDIR, then /var/tmp)"),
                 TEXT_OPTION("holdfastd", &program_option, "PROGRAM", PATH_MAX,

@@ -8,14 +8,6 @@
 #include "open_archive.h"
 #include "output/table.h"
 
-#define ID_BYTES 17
-
-static const char *id_text(uint64_t id, char text[ID_BYTES])
-{
-    snprintf(text, ID_BYTES, "%016" PRIx64, id);
-    return id != 0 ? text : "";
-}
-
 static void put_range(struct json *json, const struct archive_range *range)
 {
     json_object_begin(json);
@@ -40,11 +32,13 @@ static void put_base(struct json *json, const struct archive_base *base)
 
 static void put_timeline(struct json *json, const struct archive_timeline *timeline)
 {
-    char id[ID_BYTES];
+    char id[TIMELINE_TEXT_BYTES];
     json_object_begin(json);
-    json_field_text(json, "timeline", id_text(timeline->id, id));
-    json_field_text(json, "predecessor", id_text(timeline->predecessor, id));
+    json_field_text(json, "timeline", timeline_text(timeline->id, id));
+    json_field_text(json, "predecessor", timeline_text(timeline->predecessor, id));
     json_field_uint(json, "last_index", timeline->last_index);
+    json_field_bool(json, "abandoned", timeline->is_abandoned);
+    json_field_text(json, "diverges_from", timeline_text(timeline->diverges_from, id));
     json_key(json, "ranges");
     json_array_begin(json);
     for (size_t i = 0; i < timeline->range_count; i++) {
@@ -63,29 +57,37 @@ static void put_timeline(struct json *json, const struct archive_timeline *timel
 static void add_range(struct table *table, const struct archive_timeline *timeline,
                       const struct archive_range *range)
 {
-    char id[ID_BYTES];
+    char id[TIMELINE_TEXT_BYTES];
     char time[ARCHIVE_TIME_TEXT_BYTES];
     char origin[64] = "";
     char gap[96] = "";
+    char state[64] = "";
     uint64_t bases = 0;
     for (size_t i = 0; i < timeline->base_count; i++) {
         uint64_t index = timeline->bases[i].index;
         bases += index >= range->first_index && index <= range->last_index;
     }
     if (timeline->predecessor != 0 && range == timeline->ranges) {
-        snprintf(origin, sizeof origin, "restored from %s", id_text(timeline->predecessor, id));
+        snprintf(origin, sizeof origin, "restored from %s",
+                 timeline_text(timeline->predecessor, id));
+    }
+    if (timeline->is_abandoned) {
+        snprintf(state, sizeof state, "abandoned");
+    } else if (timeline->diverges_from != 0) {
+        snprintf(state, sizeof state, "diverges from %s",
+                 timeline_text(timeline->diverges_from, id));
     }
     if (range->gap_last_index != 0) {
         snprintf(gap, sizeof gap, "then a gap up to index %" PRIu64 " (%s)", range->gap_last_index,
                  range->is_log_missing ? "a log segment is missing" : "the archiver fell behind");
     }
-    table_text(table, id_text(timeline->id, id));
+    table_text(table, timeline_text(timeline->id, id));
     table_text(table, archive_time_text(range->first_ms, time));
     table_text(table, archive_time_text(range->last_ms, time));
     table_uint(table, range->first_index);
     table_uint(table, range->last_index);
     table_uint(table, bases);
-    table_texts(table, (const char *const[]){origin, gap, NULL});
+    table_texts(table, (const char *const[]){state, origin, gap, NULL});
 }
 
 static void list(struct verb *verb, struct archive_store *store,
@@ -130,9 +132,9 @@ const struct subcommand archive_list_subcommand = {
     .operands = "DEST",
     .summary = "List the ranges of time and log indexes that can be restored from an archive, "
                "oldest first. No cluster is needed.",
-    .details = "Every restore starts a new timeline. The last one is current, and `holdfastd "
-               "--restore` uses it by default. This command reads only the names of the objects; "
-               "to verify their contents, run `holdfast archive check`.",
+    .details = "Every restore starts a new timeline. `holdfastd --restore` uses the last one that "
+               "is not abandoned, unless timelines have diverged. This command does not verify the "
+               "objects; for that, run `holdfast archive check`.",
     .examples = "holdfast archive list /mnt/backup/holdfast\n",
     .run = run_list,
 };

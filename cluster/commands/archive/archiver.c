@@ -86,7 +86,9 @@ void archiver_task_failed(struct archiver *archiver, enum task task, const struc
     struct error *last = &archiver->failures[task].last;
     int64_t passed_ms = archiver_now_ms() - archiver->failures[task].logged_ms;
     bool is_changed = strcmp(last->text, error->text) != 0;
-    archiver_lock(archiver)->errors[task]++;
+    struct archiver_state *state = archiver_lock(archiver);
+    state->errors[task]++;
+    state->damage_count += error->kind == ERROR_DAMAGED;
     archiver_unlock(archiver);
     if (last->text[0] == '\0' || passed_ms >= (is_changed ? REPEAT_CHANGED_MS : REPEAT_MS)) {
         verb_note(archiver->verb, "%s failed%s: %s", task_names[task],
@@ -94,6 +96,13 @@ void archiver_task_failed(struct archiver *archiver, enum task task, const struc
         *last = *error;
         archiver->failures[task].logged_ms = archiver_now_ms();
     }
+}
+
+void archiver_found_damage(struct archiver *archiver, const struct error *damage, const char *next)
+{
+    archiver_lock(archiver)->damage_count++;
+    archiver_unlock(archiver);
+    verb_note(archiver->verb, "%s; %s", damage->text, next);
 }
 
 void archiver_task_succeeded(struct archiver *archiver, enum task task)
@@ -119,6 +128,15 @@ uint64_t timeline_run_first_index(const struct archive_timeline *timeline)
 uint64_t cluster_id_of(const char *text)
 {
     return strtoull(text, NULL, 16);
+}
+
+bool descends_from(const hf_log *log, uint64_t timeline)
+{
+    bool descends = cluster_id_of(log->predecessor_cluster_id) == timeline;
+    for (size_t i = 0; i < log->ancestor_count; i++) {
+        descends |= cluster_id_of(log->ancestors[i].cluster_id) == timeline;
+    }
+    return descends && timeline != 0;
 }
 
 bool is_other_cluster(const struct identity *identity, uint64_t known_index, const hf_log *log)

@@ -3,7 +3,7 @@
  *
  *   sources.c     finds the nodes, and asks each to retain the log that is not archived yet
  *   log_stream.c  chooses the timeline, and copies its log
- *   bases.c       takes base backups, and prunes
+ *   bases.c       reviews the archive, takes base backups, and prunes
  *   archive.c     the main thread: signals and metrics
  *
  * The archiver has no state of its own. It derives everything from the archive when it starts, so
@@ -59,6 +59,7 @@ struct archiver_state {
     int64_t run_complete_ms;      /* monotonic; the run has everything committed before this */
     uint64_t first_written_index; /* by this process; 0: none */
     struct archive_base base;     /* the latest, if it is complete; index 0: none */
+    int64_t base_seen_ms;         /* monotonic; when `base` was taken, not counting downtime */
 
     /* Restorable: the run, once a base backup connects to it. */
     uint64_t durable_index;
@@ -68,6 +69,8 @@ struct archiver_state {
     uint64_t log_bytes;
     uint64_t base_bytes;
     uint64_t gaps;
+    uint64_t damage_count;
+    bool has_diverged; /* a restore would not use this timeline by default */
     uint64_t errors[TASKS];
 };
 
@@ -110,6 +113,8 @@ void archiver_stop(struct archiver *archiver);
 
 /* Counts the failure, and logs it unless a similar one was logged recently. */
 void archiver_task_failed(struct archiver *archiver, enum task task, const struct error *error);
+/* Logs and counts damage that the archiver works around. `next` says how. */
+void archiver_found_damage(struct archiver *archiver, const struct error *damage, const char *next);
 void archiver_task_succeeded(struct archiver *archiver, enum task task);
 
 /* Can the end of the log be restored from the latest base backup? */
@@ -132,6 +137,8 @@ uint64_t timeline_run_first_index(const struct archive_timeline *timeline);
 
 /* 16 hexadecimal digits; 0 for "". */
 uint64_t cluster_id_of(const char *text);
+/* Is the node's cluster a later timeline of this one, after any number of recoveries? */
+bool descends_from(const hf_log *log, uint64_t timeline);
 /* Does the reply come from another cluster? A node that has not applied `known_index` may lack the
  * witness. */
 bool is_other_cluster(const struct identity *identity, uint64_t known_index, const hf_log *log);

@@ -43,6 +43,14 @@ static void write_metrics(struct archiver *archiver, struct buffer *out)
     metric_counter(&text, "holdfast_archive_gaps_total",
                    "Times that the nodes had trimmed entries before they were archived.",
                    state.gaps);
+    metric_counter(
+        &text, "holdfast_archive_damage_total",
+        "Times that the archiver found data missing or damaged, in the archive or on a node.",
+        state.damage_count);
+    metric_gauge(
+        &text, "holdfast_archive_diverged",
+        "1 if timelines have diverged, or a restore would use another timeline by default.",
+        state.has_diverged);
     metric_begin(&text, METRIC_COUNTER, "holdfast_archive_errors_total",
                  "Failed attempts, by task.");
     for (enum task task = 0; task < TASKS; task++) {

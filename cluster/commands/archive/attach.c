@@ -4,7 +4,9 @@
 #include "attach.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
+#include "archive/divergence.h"
 #include "archive/maintain.h"
 
 struct question {
@@ -31,8 +33,8 @@ bool refuse_other_cluster(const struct archiver *archiver, const char *endpoint,
                         endpoint, log->cluster_id,
                         has_same_id ? "which was re-created or rolled back: its history differs "
                                       "from the one in"
-                                    : "which is not the cluster, or a restored copy of the "
-                                      "cluster, that is archived in",
+                                    : "which is not the cluster, or a successor of the cluster (a "
+                                      "rehearsal is none), that is archived in",
                         archive_store_name(archiver->log_store));
 }
 
@@ -62,9 +64,11 @@ static bool is_acceptable(const struct archiver *archiver, const struct archive_
         return error_set(error, "%s: the cluster has not elected its first leader yet",
                          question->endpoint);
     }
-    return catalog->timeline_count == 0 || timeline != NULL ||
-           archive_catalog_find(catalog, cluster_id_of(log->predecessor_cluster_id)) != NULL ||
-           refuse_other_cluster(archiver, question->endpoint, log, false, error);
+    bool is_related = catalog->timeline_count == 0 || timeline != NULL;
+    for (size_t i = 0; i < catalog->timeline_count; i++) {
+        is_related |= descends_from(log, catalog->timelines[i].id);
+    }
+    return is_related || refuse_other_cluster(archiver, question->endpoint, log, false, error);
 }
 
 /* A restored cluster has higher indexes than its predecessor, so it is preferred. */
@@ -89,6 +93,27 @@ static const hf_log *choose_node(const struct archiver *archiver,
         error->kind = ERROR_PRECONDITION;
     }
     return best;
+}
+
+/* A node of an earlier release does not know when its cluster was created, only that it was before
+ * its ledger time. */
+static bool store_fork(struct archiver *archiver, const struct archive_catalog *catalog,
+                       const hf_log *log, struct error *error)
+{
+    size_t count = log->ancestor_count;
+    struct archive_ancestor *ancestors = memory_zalloc((count + 1) * sizeof *ancestors);
+    int64_t left_ms = log->ledger_time_ms;
+    for (size_t i = 0; i < count; i++) {
+        const hf_ancestor *ancestor = &log->ancestors[i];
+        left_ms = ancestor->left_at_ms != 0 ? ancestor->left_at_ms : left_ms;
+        ancestors[i] = (struct archive_ancestor){cluster_id_of(ancestor->cluster_id),
+                                                 ancestor->known_index, left_ms};
+    }
+    bool stored =
+        archive_fork_store(archiver->log_store, catalog, cluster_id_of(log->cluster_id),
+                           count > 0 ? ancestors[0].left_ms : left_ms, ancestors, count, error);
+    free(ancestors);
+    return stored;
 }
 
 /* Makes the timeline the latest one. */
@@ -116,25 +141,33 @@ static bool note_last(void *context, const struct archive_entry *entry, struct e
 static bool resume_timeline(struct archiver *archiver, const struct archive_timeline *timeline,
                             struct attachment *attachment, struct error *error)
 {
-    const struct archive_segment *last = NULL;
-    struct archive_link previous;
-    *attachment =
-        (struct attachment){.identity = identity_of(timeline), .known_index = timeline->last_index};
+    uint64_t last_index = 0;
+    *attachment = (struct attachment){
+        .identity = identity_of(timeline),
+        .origin = {.id = timeline->id,
+                   .sequence = timeline->sequence,
+                   .predecessor = timeline->predecessor,
+                   .witness_node_id = timeline->witness_node_id,
+                   .witness_incarnation = timeline->witness_incarnation,
+                   .creator = timeline->creator},
+        .known_index = timeline->last_index,
+    };
     for (size_t i = 0; i < timeline->segment_count; i++) {
-        if (last == NULL || timeline->segments[i].last_index >= last->last_index) {
-            last = &timeline->segments[i];
+        if (timeline->segments[i].last_index > last_index) {
+            last_index = timeline->segments[i].last_index;
+            attachment->last_ms = timeline->segments[i].last_ms;
         }
     }
-    if (last == NULL) {
+    if (last_index == 0) {
         return true;
     }
-    if (archive_segment_read(archiver->log_store, timeline->id, last, &previous, note_last,
-                             attachment, error)) {
+    if (archive_log_read_range(archiver->log_store, timeline, last_index, last_index, note_last,
+                               attachment, error)) {
         attachment->run_first_index = timeline_run_first_index(timeline);
         return true;
     }
     if (error->kind == ERROR_DAMAGED) {
-        verb_note(archiver->verb, "%s; continuing with a new base backup", error->text);
+        archiver_found_damage(archiver, error, "continuing with a new base backup");
     }
     return error->kind == ERROR_DAMAGED;
 }
@@ -147,18 +180,9 @@ static bool attach_to(struct archiver *archiver, const struct archive_catalog *c
     struct archive_timeline timeline =
         found != NULL ? *found
                       : (struct archive_timeline){.id = id, .last_index = log->applied_index};
-    if (timeline.sequence == 0) {
-        return store_origin(archiver, catalog, log, &timeline, error) &&
-               resume_timeline(archiver, &timeline, attachment, error);
-    }
-    uint64_t latest = catalog->timelines[catalog->timeline_count - 1].id;
-    if (id != latest) {
-        verb_note(
-            archiver->verb,
-            "warning: a restore uses the later timeline %016" PRIx64 " by default, not this "
-            "cluster's. If this cluster is the one in service, restore with --timeline %016" PRIx64
-            ", or archive it to an empty destination",
-            latest, id);
+    if (timeline.sequence == 0 && !((found != NULL || store_fork(archiver, catalog, log, error)) &&
+                                    store_origin(archiver, catalog, log, &timeline, error))) {
+        return false;
     }
     return resume_timeline(archiver, &timeline, attachment, error);
 }

@@ -2,7 +2,7 @@
  * attach.h - decides which timeline of the archive the cluster's log belongs to, and where that
  * timeline's log ends.
  *
- * An archive accepts the cluster that it already has, a cluster that was restored from one of its
+ * An archive accepts the cluster that it already has, a cluster that descends from one of its
  * timelines, or any cluster if it is empty. It refuses all others, because the latest timeline is
  * what a restore uses by default: a cluster that was re-created by accident must not become that.
  */
@@ -14,7 +14,8 @@
 
 struct attachment {
     struct identity identity;
-    struct archive_link last; /* the entry to continue from; index 0: start a new run */
+    struct archive_timeline origin; /* without its base backups, segments and ranges */
+    struct archive_link last;       /* the entry to continue from; index 0: start a new run */
     int64_t last_ms;
     uint64_t run_first_index;
     uint64_t known_index; /* the highest in the timeline */

@@ -3,6 +3,7 @@
  */
 #include "base_copy.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
 #include "base/codec.h"
@@ -19,6 +20,7 @@ struct copying {
     struct archive_manifest manifest;
     hf_skipped_file *skipped;
     size_t skipped_count;
+    bool has_shared_damage;
     struct buffer pending; /* read from the node, and not yet part of a chunk */
 };
 
@@ -87,9 +89,13 @@ static bool store_chunk(struct base_copy *copy, struct bytes data, struct hash12
                         struct error *error)
 {
     *hash = hash128_of(data);
-    const struct archive_chunk *listed = archive_chunks_find(copy->chunks, *hash);
-    if (listed != NULL && listed->size == data.len + ARCHIVE_TRAILER_BYTES) {
-        return true;
+    if (archive_chunks_find(copy->chunks, *hash) != NULL) {
+        struct buffer stored = {0};
+        bool is_intact = archive_chunk_get(copy->archiver->base_store, *hash, &stored, error);
+        buffer_free(&stored);
+        if (is_intact) {
+            return true; /* otherwise storing it replaces it, or fails in the same way */
+        }
     }
     if (!archive_chunk_put(copy->archiver->base_store, *hash, data, error)) {
         copy->has_store_failed = true;
@@ -187,13 +193,64 @@ static bool finish(struct copying *copying, struct error *error)
     return verdict == HF_OK;
 }
 
+static void mark_shared_files(struct copying *copying, bool is_verified)
+{
+    for (size_t i = 0; i < copying->skipped_count; i++) {
+        copying->manifest.files[copying->skipped[i].file].is_verified = is_verified;
+    }
+}
+
+/* Keeps later attempts from sharing the files that have failed. */
+static void disown_damaged_files(const struct copying *copying)
+{
+    struct archive_manifest *previous = copying->copy->previous;
+    for (size_t i = 0; i < copying->manifest.file_count; i++) {
+        const struct archive_file *file = &copying->manifest.files[i];
+        for (size_t at = 0; !file->is_verified && at < previous->file_count; at++) {
+            if (hash128_equal(previous->files[at].identity, file->identity)) {
+                previous->files[at].identity = (struct hash128){0};
+            }
+        }
+    }
+}
+
+/* The copied files come first, so that a damaged node does not cost a download of all others. */
+static bool verify(struct copying *copying, struct error *error)
+{
+    struct base_copy *copy = copying->copy;
+    struct archive_store *store = copy->archiver->base_store;
+    mark_shared_files(copying, true);
+    bool are_copies_sound = archive_base_verify(store, &copying->manifest, NULL, NULL, error);
+    mark_shared_files(copying, false);
+    if (are_copies_sound && (copying->skipped_count == 0 ||
+                             archive_base_verify(store, &copying->manifest, NULL, NULL, error))) {
+        return true;
+    }
+    if (error->kind != ERROR_DAMAGED) {
+        copy->has_store_failed = true;
+        return false;
+    }
+    if (!are_copies_sound) {
+        copy->has_damaged_source = true;
+        return error_wrap(error, "the base backup from node %" PRIu64 " was discarded",
+                          copy->base.node_id);
+    }
+    disown_damaged_files(copying);
+    for (size_t i = 0; i < copying->skipped_count; i++) {
+        copying->has_shared_damage |=
+            !copying->manifest.files[copying->skipped[i].file].is_verified;
+    }
+    return error_wrap(error, "a file of the previous base backup cannot be shared");
+}
+
 static bool copy_begun(struct copying *copying, struct error *error)
 {
     struct base_copy *copy = copying->copy;
     const hf_backup *backup = &copying->begun->backup;
     copy->base = (struct archive_base){
         .index = backup->log_index, .taken_ms = clock_wall_ms(), .node_id = backup->node_id};
-    if (!find_time(copying, error) || !copy_files(copying, error) || !finish(copying, error)) {
+    if (!find_time(copying, error) || !copy_files(copying, error) || !finish(copying, error) ||
+        !verify(copying, error)) {
         const hf_call_options options = {.timeout_ms = NODE_TIMEOUT_MS};
         /* If this fails too, the backup expires on the node. */
         (void)hf_abandon_backup(copying->client, copy->endpoint, backup->backup_id, &options);
@@ -205,7 +262,7 @@ static bool copy_begun(struct copying *copying, struct error *error)
     return !copy->has_store_failed;
 }
 
-bool base_copy_run(struct base_copy *copy, struct error *error)
+static bool attempt_copy(struct base_copy *copy, bool *has_shared_damage, struct error *error)
 {
     const hf_call_options options = {.timeout_ms = BEGIN_TIMEOUT_MS};
     struct copying copying = {.copy = copy, .client = copy->archiver->verb->client};
@@ -218,5 +275,19 @@ bool base_copy_run(struct base_copy *copy, struct error *error)
     archive_manifest_free(&copying.manifest);
     free(copying.skipped);
     buffer_free(&copying.pending);
+    *has_shared_damage = copying.has_shared_damage;
     return copied;
+}
+
+/* The loop ends, because each attempt leaves fewer files to share. */
+bool base_copy_run(struct base_copy *copy, struct error *error)
+{
+    bool has_shared_damage;
+    while (!attempt_copy(copy, &has_shared_damage, error)) {
+        if (!has_shared_damage) {
+            return false;
+        }
+        archiver_found_damage(copy->archiver, error, "copying it from the node");
+    }
+    return true;
 }

@@ -1,20 +1,25 @@
 /*
  * bases.c - reviews the archive at intervals, takes a base backup if one is due, and prunes.
  *
- * A base backup is due when the latest is older than --base-every, is incomplete, or does not
+ * A base backup is due when the latest is older than --base-every, is damaged, or does not
  * connect to the end of the log. That one rule covers a new timeline, a gap, and lost objects.
+ *
+ * Ages are those of archive/ages.h. The wall clock can only bring a base backup forward.
  */
 #include <inttypes.h>
 
+#include "archive/divergence.h"
 #include "archive/maintain.h"
+#include "archive/prune.h"
 #include "base_copy.h"
 #include "output/readable.h"
 
-#define POLL_MS         100
-#define REVIEW_MS       (INT64_C(10) * 60 * 1000)
-#define FIRST_REVIEW_MS 30000 /* notices a second archiver soon after the start */
-#define FIRST_RETRY_MS  500
-#define MAX_RETRY_MS    30000
+#define POLL_MS          100
+#define REVIEW_INTERVALS 120 /* log uploads from one review to the next */
+#define MAX_REVIEW_MS    (INT64_C(10) * 60 * 1000)
+#define FIRST_REVIEW_MS  30000 /* notices a second archiver soon after the start */
+#define FIRST_RETRY_MS   500
+#define MAX_RETRY_MS     30000
 /* Only the node of the previous base backup shares its files, so it is worth waiting for. */
 #define SAME_NODE_PATIENCE_MS 90000
 
@@ -26,7 +31,45 @@ struct bases {
     struct archive_chunks chunks;
     uint64_t previous_node_id;
     int64_t failing_since_ms; /* 0: the last review succeeded */
+
+    uint64_t timeline; /* that the rest belongs to; 0: none yet */
+    struct archive_ages ages;
+    int64_t aged_ms;             /* monotonic; when the ages last advanced */
+    bool has_checked_inherited;  /* the base backup that this process found at its start */
+    struct archive_base damaged; /* that one, if it failed the check */
 };
+
+/* ---- ages ---- */
+
+static void advance_ages(struct bases *bases)
+{
+    int64_t now_ms = archiver_now_ms();
+    archive_ages_advance(&bases->ages, now_ms - bases->aged_ms);
+    bases->aged_ms = now_ms;
+}
+
+static bool update_ages(struct bases *bases, uint64_t id, struct error *error)
+{
+    struct archiver *archiver = bases->archiver;
+    struct error failure;
+    if (bases->timeline != id) {
+        if (!archive_ages_load(archiver->base_store, id, &bases->ages, error)) {
+            return false;
+        }
+        bases->timeline = id;
+        bases->aged_ms = archiver_now_ms();
+        bases->has_checked_inherited = false;
+        bases->damaged = (struct archive_base){0};
+        return true;
+    }
+    advance_ages(bases);
+    /* A full destination must still be pruned, and the ages in memory suffice for that. */
+    if (!archive_ages_store(archiver->base_store, id, archiver->writer, &bases->ages, &failure) &&
+        !atomic_load(&archiver->is_stopping)) {
+        archiver_task_failed(archiver, TASK_PRUNE, &failure);
+    }
+    return true;
+}
 
 /* ---- reviewing ---- */
 
@@ -48,11 +91,46 @@ static void warn_of_other_archiver(const struct bases *bases,
     }
 }
 
+/* Would a restore without --timeline fail, or give another cluster's history? */
+static void note_divergence(const struct bases *bases, const struct archive_timeline *timeline)
+{
+    struct archiver *archiver = bases->archiver;
+    const struct archive_timeline *current = archive_current_timeline(&bases->catalog);
+    struct error doubt;
+    bool has_diverged = !archive_require_default(&bases->catalog, &doubt);
+    if (!has_diverged && current != timeline) {
+        has_diverged = true;
+        error_set(
+            &doubt,
+            "a restore uses the %s timeline %016" PRIx64 " by default, not this cluster's. If "
+            "this cluster is the one in service, run: holdfast archive abandon %s %016" PRIx64 "%s",
+            current > timeline ? "later" : "earlier", current->id,
+            archive_store_name(archiver->base_store),
+            timeline->is_abandoned ? timeline->id : current->id,
+            timeline->is_abandoned ? " --undo" : "");
+    }
+    if (has_diverged != bases->state.has_diverged) {
+        verb_note(archiver->verb, "%s%s", has_diverged ? "warning: " : "",
+                  has_diverged ? doubt.text : "a restore uses this cluster's timeline again");
+    }
+    archiver_lock(archiver)->has_diverged = has_diverged;
+    archiver_unlock(archiver);
+}
+
+static void report_damaged_base(const struct bases *bases, const struct archive_base *base,
+                                const struct error *damage)
+{
+    char next[96];
+    snprintf(next, sizeof next,
+             "the base backup at index %" PRIu64 " is damaged, so a new one is taken", base->index);
+    archiver_found_damage(bases->archiver, damage, next);
+}
+
 /* Leaves `base` empty if the latest base backup is damaged. */
 static bool load_latest_base(struct bases *bases, const struct archive_timeline *timeline,
-                             struct archive_base *base, struct error *error)
+                             struct archive_base *base, int64_t *age_ms, struct error *error)
 {
-    const struct archive_base *latest = &timeline->bases[timeline->base_count - 1];
+    const struct archive_base *latest = archive_latest_base(timeline, &bases->ages, age_ms);
     bases->previous_node_id = latest->node_id;
     bool complete = archive_manifest_load(bases->archiver->base_store, timeline->id, latest,
                                           &bases->previous, error);
@@ -62,12 +140,11 @@ static bool load_latest_base(struct bases *bases, const struct archive_timeline 
     for (size_t i = 0; complete && i < bases->previous.file_count; i++) {
         complete = archive_chunks_have(&bases->chunks, &bases->previous.files[i], error);
     }
-    if (complete) {
+    if (complete &&
+        (latest->index != bases->damaged.index || latest->taken_ms != bases->damaged.taken_ms)) {
         *base = *latest;
-    } else if (error->kind == ERROR_DAMAGED) {
-        verb_note(bases->archiver->verb,
-                  "the base backup at index %" PRIu64 " is damaged, so a new one is taken: %s",
-                  latest->index, error->text);
+    } else if (!complete && error->kind == ERROR_DAMAGED) {
+        report_damaged_base(bases, latest, error);
     }
     return complete || error->kind == ERROR_DAMAGED;
 }
@@ -77,22 +154,31 @@ static bool review(struct bases *bases, struct error *error)
     struct archive_store *store = bases->archiver->base_store;
     uint64_t id = bases->state.identity.timeline;
     struct archive_base base = {0};
+    int64_t age_ms = 0;
     int64_t checked_ms;
     /* Chunks are written before their manifest, so they are listed after it. */
     if (!archive_catalog_load(store, &bases->catalog, error) ||
+        !archive_divergence_find(store, &bases->catalog, error) ||
         !archive_chunks_list(store, &bases->chunks, error) ||
         !archive_check_time(store, &checked_ms, error)) {
         return false;
     }
     const struct archive_timeline *timeline = archive_catalog_find(&bases->catalog, id);
-    if (timeline == NULL) {
-        return error_set(error,
-                         "timeline %016" PRIx64 " has disappeared from %s; restart the archiver",
-                         id, archive_store_name(store));
+    /* A segment that was in flight can outlive the rest of its timeline. */
+    if (timeline == NULL || (timeline->sequence == 0 && timeline->base_count == 0)) {
+        return error_refuse(error, ERROR_DAMAGED,
+                            "timeline %016" PRIx64 " has disappeared from %s; restart the archiver",
+                            id, archive_store_name(store));
     }
-    if (timeline->base_count > 0 && !load_latest_base(bases, timeline, &base, error)) {
+    if (!update_ages(bases, id, error) ||
+        (timeline->base_count > 0 && !load_latest_base(bases, timeline, &base, &age_ms, error))) {
         return false;
     }
+    if (timeline->base_count == 0 && bases->state.base.index != 0) {
+        error_set(error, "all base backups have disappeared from %s", archive_store_name(store));
+        archiver_found_damage(bases->archiver, error, "taking a new one");
+    }
+    note_divergence(bases, timeline);
     warn_of_other_archiver(bases, timeline);
     uint64_t run_first_index = timeline_run_first_index(timeline);
     if (timeline->last_index < bases->state.run_last_index) { /* the last segments are lost */
@@ -102,6 +188,7 @@ static bool review(struct bases *bases, struct error *error)
     state->checked_ms = checked_ms;
     if (state->identity.timeline == id) {
         state->base = base;
+        state->base_seen_ms = bases->aged_ms - age_ms;
         state->run_first_index =
             run_first_index > state->run_first_index ? run_first_index : state->run_first_index;
         bases->state = *state;
@@ -110,11 +197,31 @@ static bool review(struct bases *bases, struct error *error)
     return true;
 }
 
+/* A base backup from before this process may have been stored without verification. Reading it can
+ * take long, so it counts as sound meanwhile. */
+static bool check_inherited_base(struct bases *bases, struct error *error)
+{
+    struct archiver *archiver = bases->archiver;
+    if (!bases->has_checked_inherited && bases->state.base.index != 0 &&
+        !archive_base_verify(archiver->base_store, &bases->previous, NULL, NULL, error)) {
+        if (error->kind != ERROR_DAMAGED) {
+            return false;
+        }
+        report_damaged_base(bases, &bases->state.base, error);
+        bases->damaged = bases->state.base;
+        bases->state.base = archiver_lock(archiver)->base = (struct archive_base){0};
+        archiver_unlock(archiver);
+    }
+    bases->has_checked_inherited = true;
+    return true;
+}
+
 /* ---- taking a base backup ---- */
 
 static bool is_base_due(const struct archiver *archiver, const struct archiver_state *state)
 {
     return !archiver_has_base(state) ||
+           archiver_now_ms() - state->base_seen_ms >= archiver->base_every_ms ||
            clock_wall_ms() - state->base.taken_ms >= archiver->base_every_ms;
 }
 
@@ -125,6 +232,7 @@ static void note_base(struct bases *bases, const struct base_copy *copy)
     struct archiver_state *state = archiver_lock(bases->archiver);
     if (state->identity.timeline == copy->identity.timeline) {
         state->base = copy->base;
+        state->base_seen_ms = archiver_now_ms();
     }
     archiver_unlock(bases->archiver);
     verb_note(bases->archiver->verb,
@@ -158,7 +266,10 @@ static bool take_base(struct bases *bases, struct error *error)
             note_base(bases, &copy);
             return true;
         }
-        if (copy.has_store_failed || (is_same && is_patient)) {
+        if (copy.has_damaged_source) {
+            archiver_found_damage(bases->archiver, error,
+                                  "to find and repair the damage, run: holdfast cluster verify");
+        } else if (copy.has_store_failed || (is_same && is_patient)) {
             break;
         }
     }
@@ -170,14 +281,18 @@ static bool take_base(struct bases *bases, struct error *error)
 static void prune(struct bases *bases, bool has_new_base)
 {
     struct archiver *archiver = bases->archiver;
+    const struct archive_retention retention = {
+        .keep_ms = archiver->keep_ms, .ages = &bases->ages, .timeline = bases->timeline};
     struct archive_pruned pruned;
     struct error error;
     if (has_new_base) {
         archive_catalog_free(&bases->catalog);
     }
-    if ((has_new_base && !archive_catalog_load(archiver->base_store, &bases->catalog, &error)) ||
-        !archive_prune(archiver->base_store, &bases->catalog, clock_wall_ms(), archiver->keep_ms,
-                       &pruned, &error)) {
+    advance_ages(bases);
+    if ((has_new_base &&
+         !(archive_catalog_load(archiver->base_store, &bases->catalog, &error) &&
+           archive_divergence_find(archiver->base_store, &bases->catalog, &error))) ||
+        !archive_prune(archiver->base_store, &bases->catalog, &retention, &pruned, &error)) {
         archiver_task_failed(archiver, TASK_PRUNE, &error);
         return;
     }
@@ -192,7 +307,7 @@ static void prune(struct bases *bases, bool has_new_base)
 /* Prunes even if the base backup fails: a full destination may need the space. */
 static bool maintain(struct bases *bases, struct error *error)
 {
-    bool ok = review(bases, error);
+    bool ok = review(bases, error) && check_inherited_base(bases, error);
     if (ok) {
         bool is_due = is_base_due(bases->archiver, &bases->state);
         ok = !is_due || take_base(bases, error);
@@ -211,7 +326,10 @@ void *bases_run(void *argument)
     struct archiver *archiver = argument;
     struct bases bases = {.archiver = archiver};
     const struct archiver_state *state = &bases.state;
-    int64_t review_ms = archiver_now_ms() + FIRST_REVIEW_MS;
+    int64_t period_ms = REVIEW_INTERVALS * archiver->interval_ms;
+    period_ms = period_ms < MAX_REVIEW_MS ? period_ms : MAX_REVIEW_MS;
+    int64_t review_ms =
+        archiver_now_ms() + (period_ms < FIRST_REVIEW_MS ? period_ms : FIRST_REVIEW_MS);
     int64_t retry_ms = FIRST_RETRY_MS;
     int64_t next_ms = 0;
     while (archiver_sleep_until(archiver, next_ms)) {
@@ -227,7 +345,7 @@ void *bases_run(void *argument)
             archiver_task_succeeded(archiver, TASK_BASE);
             bases.failing_since_ms = 0;
             retry_ms = FIRST_RETRY_MS;
-            review_ms = archiver_now_ms() < review_ms ? review_ms : archiver_now_ms() + REVIEW_MS;
+            review_ms = archiver_now_ms() < review_ms ? review_ms : archiver_now_ms() + period_ms;
         } else if (!atomic_load(&archiver->is_stopping)) {
             archiver_task_failed(archiver, TASK_BASE, &error);
             bases.failing_since_ms =
@@ -236,5 +354,6 @@ void *bases_run(void *argument)
             retry_ms = 2 * retry_ms < MAX_RETRY_MS ? 2 * retry_ms : MAX_RETRY_MS;
         }
     }
+    archive_ages_free(&bases.ages);
     return NULL;
 }

@@ -7,13 +7,18 @@
  * nodes retain the log. If they have all trimmed it, a new run starts at their current index, and
  * bases.c takes a base backup for it.
  *
+ * Each round first confirms that the timeline is still in the archive. Otherwise segments could be
+ * stored, and reported as durable, in a destination that was emptied.
+ *
  * Small segments are stored a second time, merged, and pruning later removes the parts. A quiet
  * cluster would otherwise leave one object per second.
  */
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "archive/maintain.h"
 #include "attach.h"
+#include "entry_times.h"
 
 #define FULL_BATCH_BYTES  (8u << 20)
 #define SMALL_BATCH_BYTES (1u << 20)
@@ -39,8 +44,8 @@ struct stream {
     int64_t trimmed_since_ms;             /* 0: the log can be continued */
 
     struct archive_batch batch; /* read, but not stored yet */
-    int64_t last_ms;            /* ledger time of the last entry read */
-    int64_t complete_ms;        /* monotonic: everything committed before this has been read */
+    struct entry_times times;
+    int64_t complete_ms; /* monotonic: everything committed before this has been read */
     bool is_caught_up;
     struct archive_batch merged; /* the small segments since the last merged one */
     size_t merged_parts;
@@ -112,17 +117,14 @@ static struct hash128 digest_of(const char *text)
 
 static void add_entries(struct stream *stream, uint64_t from_index, const hf_log *log)
 {
-    if (stream->batch.last.index == 0) {
-        stream->last_ms = log->ledger_time_ms; /* for a first entry that has no time of its own */
-    }
     for (size_t i = 0; i < log->entry_count; i++) {
         const hf_log_entry *read = &log->entries[i];
-        stream->last_ms = read->time_ms != 0 ? read->time_ms : stream->last_ms;
         const struct archive_entry entry = {
             .index = from_index + i,
             .term = read->term,
             .type = (uint8_t)read->type,
-            .time_ms = stream->last_ms,
+            .time_ms = entry_times_next(&stream->times, log, read, from_index + i,
+                                        stream->batch.last.index != 0),
             .has_digest = from_index + i == log->applied_index,
             .digest = digest_of(log->digest),
             .data = bytes_of(read->data, read->size),
@@ -137,8 +139,9 @@ static enum outcome take_reply(struct stream *stream, const char *endpoint, uint
     add_entries(stream, from_index, log);
     stream->is_caught_up = stream->batch.last.index >= log->applied_index;
     if (log->age_known) {
-        int64_t unread_ms = stream->is_caught_up ? 0 : log->ledger_time_ms - stream->last_ms;
-        int64_t complete_ms = asked_ms - (int64_t)log->age_ms - unread_ms;
+        /* Negative if ledger time was set back among the unread entries. */
+        int64_t unread_ms = stream->is_caught_up ? 0 : log->ledger_time_ms - stream->times.last_ms;
+        int64_t complete_ms = asked_ms - (int64_t)log->age_ms - llabs(unread_ms);
         stream->complete_ms = complete_ms > stream->complete_ms ? complete_ms : stream->complete_ms;
     }
     if (log->age_known && log->age_ms <= STALE_MS) {
@@ -290,10 +293,23 @@ static void merge(struct stream *stream)
     }
 }
 
+static bool store_steps(struct stream *stream, struct error *error)
+{
+    struct buffer *steps = &stream->times.steps;
+    for (struct archive_step step; steps->len > 0; steps->len -= sizeof step) {
+        memcpy(&step, steps->data + steps->len - sizeof step, sizeof step);
+        if (!archive_step_store(stream->archiver->log_store, stream->attachment.identity.timeline,
+                                &step, error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool store_batch(struct stream *stream, struct error *error)
 {
     struct archive_batch *batch = &stream->batch;
-    if (batch->count > 0 && !put(stream, batch, error)) {
+    if (batch->count > 0 && !(store_steps(stream, error) && put(stream, batch, error))) {
         return false;
     }
     struct archiver_state *state = archiver_lock(stream->archiver);
@@ -334,7 +350,7 @@ static bool reattach(struct stream *stream, struct error *error)
     }
     store_merged(stream);
     stream->attachment = found;
-    stream->last_ms = found.last_ms;
+    stream->times = (struct entry_times){.last_ms = found.last_ms, .steps = stream->times.steps};
     stream->source[0] = '\0';
     archive_batch_reset(&stream->batch, found.last);
     /* Until a node says otherwise, the archive lags by the age of its last entry. */
@@ -348,7 +364,7 @@ static bool reattach(struct stream *stream, struct error *error)
     state->run_last_ms = found.last_ms;
     state->run_complete_ms = stream->complete_ms;
     state->base = (struct archive_base){0};
-    state->has_successor = state->is_following = false;
+    state->has_successor = state->is_following = state->has_diverged = false;
     state->cluster_index = state->durable_index = state->first_written_index = 0;
     archiver_unlock(stream->archiver);
     verb_note(stream->archiver->verb, "archiving timeline %016" PRIx64 " to %s",
@@ -359,6 +375,10 @@ static bool reattach(struct stream *stream, struct error *error)
 static bool copy_once(struct stream *stream, struct error *error)
 {
     struct archiver_state state;
+    if (stream->attachment.identity.timeline != 0 &&
+        !archive_timeline_confirm(stream->archiver->log_store, &stream->attachment.origin, error)) {
+        return false;
+    }
     if (stream->batch.count > 0 && !store_batch(stream, error)) {
         return false;
     }
@@ -414,6 +434,7 @@ void *log_stream_run(void *argument)
     }
     archive_batch_free(&stream.batch);
     archive_batch_free(&stream.merged);
+    buffer_free(&stream.times.steps);
     atomic_store(&archiver->has_stream_ended, true);
     return NULL;
 }

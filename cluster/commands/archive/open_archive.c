@@ -3,6 +3,32 @@
  */
 #include "open_archive.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "archive/divergence.h"
+
+const char *timeline_text(uint64_t id, char text[TIMELINE_TEXT_BYTES])
+{
+    text[0] = '\0';
+    if (id != 0) {
+        snprintf(text, TIMELINE_TEXT_BYTES, "%016" PRIx64, id);
+    }
+    return text;
+}
+
+bool parse_timeline(struct verb *verb, const char *text, uint64_t *id)
+{
+    size_t len = strlen(text);
+    bool is_hex = len == TIMELINE_TEXT_BYTES - 1 && strspn(text, "0123456789abcdefABCDEF") == len;
+    *id = is_hex ? strtoull(text, NULL, 16) : 0;
+    return *id != 0 || verb_fail(verb, EXIT_CODE_USAGE,
+                                 "'%.40s' is not a timeline: use the 16 hexadecimal digits that "
+                                 "`holdfast archive list` shows",
+                                 text);
+}
+
 bool fail_with_archive_error(struct verb *verb, const struct error *error)
 {
     enum exit_code code = error->kind == ERROR_DAMAGED ? EXIT_CODE_REFUSED
@@ -25,7 +51,8 @@ void with_archive(struct verb *verb, void (*use)(struct verb *verb, struct archi
     if (store != NULL) {
         archive_store_retry_reads(store, report_retry, verb);
     }
-    if (store != NULL && archive_catalog_load(store, &catalog, &error)) {
+    if (store != NULL && archive_catalog_load(store, &catalog, &error) &&
+        archive_divergence_find(store, &catalog, &error)) {
         use(verb, store, &catalog);
     } else {
         fail_with_archive_error(verb, &error);

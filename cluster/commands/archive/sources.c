@@ -91,9 +91,8 @@ static void learn(struct archiver_state *state, struct probe *probes, size_t cou
             log != NULL && !is_other_cluster(&state->identity, state->run_last_index, log);
         probe->source.node_id = is_ours ? log->node_id : 0;
         probe->source.is_leader = is_ours && probe->status->state == HF_SERVER_LEADER;
-        state->has_successor |=
-            log != NULL && probe->source.is_configured && state->identity.timeline != 0 &&
-            cluster_id_of(log->predecessor_cluster_id) == state->identity.timeline;
+        state->has_successor |= log != NULL && probe->source.is_configured &&
+                                descends_from(log, state->identity.timeline);
         if (is_ours && log->applied_index > state->cluster_index) {
             state->cluster_index = log->applied_index;
         }

@@ -25,6 +25,9 @@
 #include "storage/file.h"
 #include "storage/snapshot.h"
 
+/* An empty file that exists while --restore fills the directory. */
+#define DATA_RESTORE_MARKER "restoring"
+
 struct data_directory;
 
 struct data_directory_options {

@@ -1,3 +1,6 @@
+test('archive_entry_times',
+  executable('test_entry_times', 'test_entry_times.c', include_directories: test_support, dependencies: [cluster_dep, client_dep, cmocka]),
+  suite: ['archive'], protocol: 'tap', timeout: 60, env: ['CMOCKA_MESSAGE_OUTPUT=TAP'])
 test('archive_library',
   executable('test_archive', 'test_archive.c', include_directories: test_support, dependencies: [archive_dep, cmocka]),
   suite: ['archive', 'asan'], protocol: 'tap', timeout: 60, env: ['CMOCKA_MESSAGE_OUTPUT=TAP'])

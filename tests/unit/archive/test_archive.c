@@ -10,18 +10,25 @@
 #include <unistd.h>
 
 #include "archive/base.h"
+#include "archive/divergence.h"
 #include "archive/log.h"
 #include "archive/maintain.h"
+#include "archive/prune.h"
 #include "cmocka_test.h"
 
 #define OLD    UINT64_C(0xa)
 #define NEW    UINT64_C(0xb)
 #define FUTURE (INT64_C(1) << 50)
+#define DAY    INT64_C(86400000)
+/* The header of a ledger entry whose count of commands is not zero. */
+#define COMMANDS "a header with a count...."
 
 static char root[PATH_MAX / 2];
 static struct archive_store *store;
 static struct archive_catalog catalog;
 static struct archive_point point;
+static struct archive_ages ages;
+static struct archive_pruned pruned;
 static struct error error;
 
 static int set_up(void **state)
@@ -47,6 +54,7 @@ static int tear_down(void **state)
 {
     (void)state;
     archive_catalog_free(&catalog);
+    archive_ages_free(&ages);
     archive_store_close(store);
     return nftw(root, remove_one, 8, FTW_DEPTH | FTW_PHYS);
 }
@@ -134,6 +142,25 @@ static void load(void)
 {
     archive_catalog_free(&catalog);
     assert_true(archive_catalog_load(store, &catalog, &error));
+    assert_true(archive_divergence_find(store, &catalog, &error));
+}
+
+static bool prune_by_clock(const struct archive_catalog *listed, int64_t now_ms, int64_t keep_ms)
+{
+    const struct archive_retention retention = {.keep_ms = keep_ms, .now_ms = now_ms};
+    return archive_prune(store, listed, &retention, &pruned, &error);
+}
+
+/* As the timeline's archiver does, after it has run for some more time. Returns the bases pruned.
+ */
+static size_t prune_after(uint64_t timeline, int64_t elapsed_ms, int64_t keep_ms)
+{
+    const struct archive_retention retention = {
+        .keep_ms = keep_ms, .ages = &ages, .timeline = timeline};
+    load();
+    archive_ages_advance(&ages, elapsed_ms);
+    assert_true(archive_prune(store, &catalog, &retention, &pruned, &error));
+    return pruned.bases;
 }
 
 static bool choose(struct archive_target target)
@@ -249,15 +276,16 @@ static void chooses_among_timelines(void **state)
 static void the_latest_timeline_is_current_whatever_its_indexes(void **state)
 {
     (void)state;
-    struct archive_pruned pruned;
     put_origin(OLD, 9);
     put_base(OLD, 100);
+    load();
+    assert_true(archive_fork_store(store, &catalog, NEW, 100000, NULL, 0, &error));
     put_origin(NEW, 10);
     put_base(NEW, 10);
     put_base(NEW, 20);
     expect_restore((struct archive_target){0}, 20, 20);
     assert_int_equal(catalog.last_index, 100);
-    assert_true(archive_prune(store, &catalog, FUTURE, 1, &pruned, &error));
+    assert_true(prune_by_clock(&catalog, FUTURE, 1));
     expect_restore((struct archive_target){0}, 20, 20);
 
     assert_int_equal(unlink(only_file("timelines/*b/origin-*")), 0);
@@ -333,7 +361,6 @@ static void detects_truncated_and_modified_objects_and_replaces_them(void **stat
 static void a_reader_follows_segments_that_are_merged_meanwhile(void **state)
 {
     (void)state;
-    struct archive_pruned pruned;
     struct archive_catalog later;
     put_base(OLD, 10);
     put_log(11, 15);
@@ -341,9 +368,9 @@ static void a_reader_follows_segments_that_are_merged_meanwhile(void **state)
     assert_true(choose((struct archive_target){0}));
     put_log(11, 20);
     assert_true(archive_catalog_load(store, &later, &error));
-    assert_true(archive_prune(store, &later, 21000, 0, &pruned, &error));
+    assert_true(prune_by_clock(&later, 21000, 0));
     assert_int_equal(pruned.segments, 0); /* the merged segment is too recent */
-    assert_true(archive_prune(store, &later, FUTURE, 0, &pruned, &error));
+    assert_true(prune_by_clock(&later, FUTURE, 0));
     assert_int_equal(pruned.segments, 2);
     archive_catalog_free(&later);
     assert_int_equal(replay(), 20);
@@ -353,7 +380,6 @@ static void a_reader_follows_segments_that_are_merged_meanwhile(void **state)
 static void prunes_to_the_cutoff_but_keeps_each_last_point(void **state)
 {
     (void)state;
-    struct archive_pruned pruned;
     for (uint64_t index = 10; index <= 30; index += 10) {
         put_base(OLD, index);
         put_log(index + 1, index + 10);
@@ -362,11 +388,11 @@ static void prunes_to_the_cutoff_but_keeps_each_last_point(void **state)
     put_origin(OLD, 1);
     put_origin(NEW, 2);
     load();
-    assert_true(archive_prune(store, &catalog, FUTURE, FUTURE - 25000, &pruned, &error));
+    assert_true(prune_by_clock(&catalog, FUTURE, FUTURE - 25000));
     expect_restore((struct archive_target){.time_ms = 25000}, 20, 25);
     assert_false(choose((struct archive_target){.index = 19}));
 
-    assert_true(archive_prune(store, &catalog, FUTURE, 1, &pruned, &error));
+    assert_true(prune_by_clock(&catalog, FUTURE, 1));
     assert_true(pruned.bases == 1 && pruned.segments == 1 && pruned.chunks == 1);
     assert_int_equal(verify(), 0); /* with the catalog from before */
     expect_restore((struct archive_target){.timeline = OLD}, 30, 40);
@@ -377,13 +403,12 @@ static void prunes_to_the_cutoff_but_keeps_each_last_point(void **state)
 static void prunes_nothing_if_the_remaining_base_is_incomplete(void **state)
 {
     (void)state;
-    struct archive_pruned pruned;
     put_base(OLD, 10);
     put_log(11, 20);
     put_base(OLD, 20);
     assert_int_equal(unlink(chunk_of_base(20)), 0);
     load();
-    assert_false(archive_prune(store, &catalog, FUTURE, 1, &pruned, &error));
+    assert_false(prune_by_clock(&catalog, FUTURE, 1));
     expect_error(ERROR_DAMAGED, "is missing");
     expect_restore((struct archive_target){.index = 19}, 10, 19);
 }
@@ -391,7 +416,6 @@ static void prunes_nothing_if_the_remaining_base_is_incomplete(void **state)
 static void prunes_nothing_if_the_remaining_base_has_a_flipped_bit(void **state)
 {
     (void)state;
-    struct archive_pruned pruned;
     put_base(OLD, 10);
     put_log(11, 20);
     put_base(OLD, 20);
@@ -400,9 +424,195 @@ static void prunes_nothing_if_the_remaining_base_has_a_flipped_bit(void **state)
     fputc(20 ^ 1, chunk);
     fclose(chunk);
     load();
-    assert_false(archive_prune(store, &catalog, FUTURE, 1, &pruned, &error));
+    assert_false(prune_by_clock(&catalog, FUTURE, 1));
     expect_error(ERROR_DAMAGED, "checksum mismatch");
     expect_restore((struct archive_target){.index = 19}, 10, 19);
+}
+
+static void tries_every_copy_of_a_segment_and_keeps_the_sound_ones(void **state)
+{
+    (void)state;
+    put_base(OLD, 10);
+    put_log(11, 15);
+    put_log(16, 20);
+    put_log(11, 20);
+    put_log(21, 25);
+    assert_int_equal(truncate(only_file("timelines/*/log/*011-*020-*"), 30), 0);
+    expect_restore((struct archive_target){0}, 10, 25);
+    assert_int_equal(verify(), 1);
+    assert_false(prune_by_clock(&catalog, FUTURE, 0));
+    expect_error(ERROR_DAMAGED, "the other copies of its entries are kept");
+    expect_restore((struct archive_target){0}, 10, 25);
+
+    assert_int_equal(truncate(only_file("timelines/*/log/*016-*020-*"), 30), 0);
+    assert_int_equal(replay(), 0);
+    expect_error(ERROR_DAMAGED, "is truncated");
+    put_log(14, 22); /* from a second archiver, and not in the catalog yet */
+    assert_int_equal(replay(), 25);
+}
+
+static void only_measured_time_counts_toward_retention(void **state)
+{
+    (void)state;
+    put_base(OLD, 10); /* by their names, these are from 1970 */
+    put_log(11, 20);
+    put_base(OLD, 20);
+    assert_int_equal(prune_after(OLD, 100 * DAY, DAY), 0);
+    put_log(21, 30);
+    put_base(OLD, 30);
+    assert_int_equal(prune_after(OLD, DAY - 1, DAY), 0);
+    assert_true(archive_ages_store(store, OLD, 1, &ages, &error));
+    assert_true(archive_ages_load(store, OLD, &ages, &error));
+    assert_int_equal(prune_after(OLD, 1, DAY), 1);
+    expect_restore((struct archive_target){.index = 29}, 20, 29);
+
+    assert_true(archive_ages_store(store, OLD, 2, &ages, &error));
+    assert_int_equal(truncate(only_file("timelines/*/ages/*"), 30), 0);
+    assert_true(archive_ages_load(store, OLD, &ages, &error));
+    assert_int_equal(prune_after(OLD, DAY, DAY), 0);
+    assert_int_equal(prune_after(OLD, DAY, DAY), 1);
+}
+
+static void put_successor(uint64_t id, uint64_t sequence, struct archive_ancestor ancestor)
+{
+    load();
+    assert_true(archive_fork_store(store, &catalog, id, ancestor.left_ms, &ancestor, 1, &error));
+    put_origin(id, sequence);
+    put_base(id, 100 * sequence);
+}
+
+static void put_two_bases(void)
+{
+    put_origin(OLD, 1);
+    put_base(OLD, 10);
+    put_log_of(OLD, 11, 20, false, COMMANDS);
+    put_base(OLD, 20);
+}
+
+static void prunes_a_superseded_timeline_once_it_is_quiet(void **state)
+{
+    (void)state;
+    put_two_bases();
+    put_successor(NEW, 2, (struct archive_ancestor){OLD, 20, 20000});
+    put_base(NEW, 201);
+    assert_int_equal(prune_after(NEW, 0, 1), 0);
+    assert_int_equal(prune_after(OLD, 30 * DAY, 31 * DAY), 0);
+    assert_int_equal(prune_after(OLD, 0, 1), 1); /* its own, but never a later timeline's */
+
+    put_base(OLD, 15); /* it is still written */
+    assert_int_equal(prune_after(NEW, 0, 1), 1);
+    archive_ages_free(&ages);
+    assert_int_equal(prune_after(NEW, 0, 1), 0);
+    assert_int_equal(prune_after(NEW, 7 * DAY - 1, 1), 0);
+    assert_int_equal(prune_after(NEW, 1, 1), 1);
+}
+
+static void prunes_a_diverged_timeline_only_once_it_is_abandoned(void **state)
+{
+    (void)state;
+    put_two_bases();
+    put_successor(NEW, 2, (struct archive_ancestor){OLD, 15, 15000});
+    assert_int_equal(prune_after(NEW, 0, DAY), 0);
+    assert_int_equal(prune_after(NEW, 100 * DAY, DAY), 0);
+    assert_true(archive_abandon(store, &catalog, OLD, true, &error));
+    put_log_of(OLD, 21, 30, false, COMMANDS);
+    assert_int_equal(prune_after(NEW, 0, DAY), 0);
+    assert_int_equal(prune_after(NEW, DAY, DAY), 1);
+}
+
+static void expect_divergence(void)
+{
+    assert_false(choose((struct archive_target){0}));
+    expect_error(ERROR_PRECONDITION, "have diverged");
+}
+
+static void a_late_command_makes_timelines_diverge(void **state)
+{
+    (void)state;
+    put_two_bases();
+    /* A backup at index 10 was restored when the archive was at 20, by time if not by index. */
+    put_successor(NEW, 2, (struct archive_ancestor){OLD, 10, 99000});
+    expect_restore((struct archive_target){0}, 200, 200);
+    put_log_of(OLD, 21, 30, false, COMMANDS);
+    expect_divergence();
+    assert_false(choose((struct archive_target){.index = 15}));
+    expect_restore((struct archive_target){.timeline = OLD}, 20, 30);
+
+    assert_true(archive_abandon(store, &catalog, NEW, true, &error));
+    expect_restore((struct archive_target){0}, 20, 30);
+    assert_false(choose((struct archive_target){.index = 200}));
+    assert_false(archive_abandon(store, &catalog, OLD, true, &error));
+    assert_true(archive_abandon(store, &catalog, NEW, false, &error));
+    assert_int_equal(truncate(only_file("timelines/*/log/*021-*"), 30), 0);
+    expect_divergence(); /* what cannot be read may have been a command */
+}
+
+static void timelines_of_an_earlier_release_diverge_by_time(void **state)
+{
+    (void)state;
+    put_two_bases();
+    put_origin(NEW, 2);
+    put_base(NEW, 25);
+    put_log_of(OLD, 21, 25, false, COMMANDS);
+    expect_restore((struct archive_target){0}, 25, 25);
+    put_log_of(OLD, 26, 26, false, COMMANDS);
+    expect_divergence();
+}
+
+/* Entry 11 + i has the time times[i]. */
+static void put_times(const int64_t *times, size_t count, size_t per_segment)
+{
+    struct archive_batch batch = {0};
+    struct archive_segment segment;
+    for (size_t i = 0; i < count; i++) {
+        struct archive_entry entry = entry_at(11 + i, "entry");
+        entry.time_ms = times[i];
+        archive_batch_add(&batch, &entry);
+        if (i > 0 && times[i] < times[i - 1]) {
+            const struct archive_step step = {entry.index, times[i - 1], times[i]};
+            assert_true(archive_step_store(store, OLD, &step, &error));
+        }
+        if (batch.count == per_segment || i + 1 == count) {
+            assert_true(archive_batch_put(store, OLD, 1, &batch, &segment, &error));
+            archive_batch_reset(&batch, batch.last);
+        }
+    }
+    archive_batch_free(&batch);
+}
+
+/* The index that --until gives for the time; 0 if it is refused. */
+static uint64_t index_at(int64_t time_ms)
+{
+    const struct archive_target target = {.time_ms = time_ms};
+    load();
+    return archive_choose_time(store, &catalog, &target, &point, &error) ? point.last_index : 0;
+}
+
+static void finds_times_after_ledger_time_was_set_back(void **state)
+{
+    (void)state;
+    /* Entries 13 and 14 ran ahead. */
+    const int64_t times[] = {11000, 12000, 90000, 91000, 15000, 16000, 17000, 90500, 95000};
+    put_base(OLD, 10);
+    put_times(times, 7, 1);
+    assert_int_equal(index_at(90200), 0);
+    expect_error(ERROR_ARGUMENT, "--until 13 or --until 17");
+    assert_int_equal(catalog.timelines[0].ranges[0].last_ms, 17000);
+    assert_int_equal(index_at(18000), 0);
+    expect_error(ERROR_ARGUMENT, "after the end");
+    for (size_t per_segment = 1; per_segment <= 9; per_segment += 2) {
+        put_times(times, 9, per_segment);
+        assert_int_equal(index_at(9999), 0);
+        assert_int_equal(index_at(10500), 10);
+        assert_int_equal(index_at(11500), 11);
+        assert_int_equal(index_at(13000), 0);
+        expect_error(ERROR_ARGUMENT, "--until 12 or --until 14");
+        assert_int_equal(index_at(15000), 15);
+        assert_int_equal(index_at(16500), 16);
+        assert_int_equal(index_at(90700), 0);
+        expect_error(ERROR_ARGUMENT, "--until 13 or --until 18");
+        assert_int_equal(index_at(92000), 18);
+    }
 }
 
 static void refuses_other_directories(void **state)
@@ -445,6 +655,13 @@ int main(void)
         TEST(prunes_to_the_cutoff_but_keeps_each_last_point),
         TEST(prunes_nothing_if_the_remaining_base_is_incomplete),
         TEST(prunes_nothing_if_the_remaining_base_has_a_flipped_bit),
+        TEST(tries_every_copy_of_a_segment_and_keeps_the_sound_ones),
+        TEST(only_measured_time_counts_toward_retention),
+        TEST(prunes_a_superseded_timeline_once_it_is_quiet),
+        TEST(prunes_a_diverged_timeline_only_once_it_is_abandoned),
+        TEST(a_late_command_makes_timelines_diverge),
+        TEST(timelines_of_an_earlier_release_diverge_by_time),
+        TEST(finds_times_after_ledger_time_was_set_back),
         TEST(refuses_other_directories),
         TEST(refuses_invalid_destinations),
     };

@@ -1,0 +1,164 @@
+/*
+ * ages.c - see archive/ages.h.
+ *
+ * The object's name has the clock. Its content, little-endian: for each thing, the XXH3-64 of its
+ * name u64, and the clock when it was first seen i64.
+ */
+#include "archive/ages.h"
+
+#include "arrays.h"
+#include "base/codec.h"
+#include "names.h"
+
+/* Further names stay at age 0 until pruning has made room. */
+#define MAX_SIGHTINGS (1u << 20)
+
+struct sighting {
+    uint64_t key;
+    int64_t seen_ms;
+    bool is_used;
+};
+
+static int compare_sightings(const void *left, const void *right)
+{
+    return compare_u64(((const struct sighting *)left)->key, ((const struct sighting *)right)->key);
+}
+
+static void add(struct archive_ages *ages, struct sighting sighting)
+{
+    if (ages->count < MAX_SIGHTINGS) {
+        ages->items = array_grow(ages->items, ages->count, sizeof sighting);
+        ages->items[ages->count++] = sighting;
+    }
+}
+
+/* Sorts the items, and removes duplicates. */
+static void settle(struct archive_ages *ages, bool keeps_unused)
+{
+    size_t kept = 0;
+    array_sort(ages->items, ages->count, sizeof *ages->items, compare_sightings);
+    for (size_t i = 0; i < ages->count; i++) {
+        const struct sighting item = ages->items[i];
+        if ((keeps_unused || item.is_used) &&
+            (kept == 0 || ages->items[kept - 1].key != item.key)) {
+            ages->items[kept++] = item;
+        }
+    }
+    ages->count = ages->sorted_count = kept;
+}
+
+void archive_ages_advance(struct archive_ages *ages, int64_t elapsed_ms)
+{
+    assert(elapsed_ms >= 0);
+    settle(ages, true);
+    ages->clock_ms += elapsed_ms;
+}
+
+int64_t archive_age_of(struct archive_ages *ages, const char *name)
+{
+    const struct sighting now = {hash64_of(bytes_of_string(name)), ages->clock_ms, true};
+    struct sighting *found =
+        ages->sorted_count == 0
+            ? NULL
+            : bsearch(&now, ages->items, ages->sorted_count, sizeof now, compare_sightings);
+    if (found == NULL) {
+        add(ages, now);
+        return 0;
+    }
+    found->is_used = true;
+    return ages->clock_ms - found->seen_ms;
+}
+
+void archive_ages_sweep(struct archive_ages *ages)
+{
+    settle(ages, false);
+    for (size_t i = 0; i < ages->count; i++) {
+        ages->items[i].is_used = false;
+    }
+}
+
+void archive_ages_free(struct archive_ages *ages)
+{
+    free(ages->items);
+    *ages = (struct archive_ages){0};
+}
+
+/* ---- the object ---- */
+
+struct tables {
+    struct archive_store *store;
+    struct archive_ages *ages;
+    const char *current; /* the one that was just stored */
+};
+
+static void decode(struct bytes content, int64_t clock_ms, struct archive_ages *ages)
+{
+    struct reader in = reader_of(content);
+    archive_ages_free(ages);
+    ages->clock_ms = clock_ms;
+    while (reader_left(&in) >= 2 * sizeof(uint64_t)) {
+        struct sighting sighting = {.key = read_u64(&in)};
+        sighting.seen_ms = read_i64(&in);
+        if (sighting.seen_ms >= 0 && sighting.seen_ms <= clock_ms) {
+            add(ages, sighting);
+        }
+    }
+    settle(ages, true);
+}
+
+static bool load_if_later(void *context, const struct archive_object *object, struct error *error)
+{
+    const struct tables *tables = context;
+    struct buffer content = {0};
+    int64_t clock_ms;
+    if (!parse_ages(object->name, &clock_ms) || clock_ms < tables->ages->clock_ms) {
+        return true;
+    }
+    bool is_read = archive_store_get(tables->store, object->name, &content, error);
+    if (is_read) {
+        decode(buffer_bytes(&content), clock_ms, tables->ages);
+    }
+    buffer_free(&content);
+    return is_read || error->kind == ERROR_DAMAGED;
+}
+
+bool archive_ages_load(struct archive_store *store, uint64_t timeline, struct archive_ages *ages,
+                       struct error *error)
+{
+    object_name folder;
+    struct tables tables = {.store = store, .ages = ages};
+    archive_ages_free(ages);
+    return archive_store_list(store, name_of_ages_folder(timeline, folder), load_if_later, &tables,
+                              error);
+}
+
+/* A table with a later clock is another archiver's, and as valid as this one's. */
+static bool remove_if_earlier(void *context, const struct archive_object *object,
+                              struct error *error)
+{
+    const struct tables *tables = context;
+    int64_t clock_ms;
+    return !parse_ages(object->name, &clock_ms) || strcmp(object->name, tables->current) == 0 ||
+           clock_ms > tables->ages->clock_ms ||
+           archive_store_remove(tables->store, object->name, error);
+}
+
+bool archive_ages_store(struct archive_store *store, uint64_t timeline, uint64_t writer,
+                        struct archive_ages *ages, struct error *error)
+{
+    object_name name;
+    object_name folder;
+    struct buffer content = {0};
+    struct tables tables = {store, ages, name_of_ages(timeline, ages->clock_ms, writer, name)};
+    settle(ages, true);
+    for (size_t i = 0; i < ages->count; i++) {
+        write_u64(&content, ages->items[i].key);
+        write_i64(&content, ages->items[i].seen_ms);
+    }
+    bool stored =
+        ages->count == 0 || (archive_store_put(store, name, buffer_bytes(&content), error) &&
+                             archive_store_list(store, name_of_ages_folder(timeline, folder),
+                                                remove_if_earlier, &tables, error));
+    buffer_free(&content);
+    return stored;
+}

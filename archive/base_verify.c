@@ -1,0 +1,134 @@
+/*
+ * base_verify.c - reads a base backup back, and verifies it at both levels: the archive's checksums
+ * show that the objects are as they were written, and the database's own show that what was written
+ * was sound.
+ *
+ * It needs no disk space, and holds one chunk at a time. A table is checked from its end and then
+ * in order, so about one chunk of each is downloaded twice.
+ */
+#include "archive/base.h"
+#include "backend.h"
+#include "storage/copy_check.h"
+
+struct file_reader {
+    struct archive_store *store;
+    const struct archive_file *file;
+    struct buffer data;
+    size_t loaded; /* the chunk in `data`; SIZE_MAX: none */
+    size_t summed; /* how many chunks `crc` covers */
+    uint32_t crc;
+};
+
+static bool refuse_mismatch(const struct file_reader *reader, struct error *error)
+{
+    return error_refuse(error, ERROR_DAMAGED,
+                        "the chunks of %s in %s do not match the base backup's manifest",
+                        reader->file->name, archive_store_name(reader->store));
+}
+
+static bool load_chunk(struct file_reader *reader, size_t chunk, struct error *error)
+{
+    const atomic_bool *cancelled = reader->store->cancelled;
+    if (cancelled != NULL && atomic_load(cancelled)) {
+        return error_set(error, "reading it was cancelled");
+    }
+    if (reader->loaded != chunk) {
+        reader->loaded = SIZE_MAX;
+        if (!archive_chunk_get(reader->store, reader->file->chunks[chunk], &reader->data, error)) {
+            return false;
+        }
+        if (reader->data.len != archive_chunk_size(reader->file->size, chunk)) {
+            return refuse_mismatch(reader, error);
+        }
+        reader->loaded = chunk;
+    }
+    if (reader->summed == chunk) {
+        reader->crc = crc32c(reader->crc, reader->data.data, reader->data.len);
+        reader->summed++;
+    }
+    return true;
+}
+
+static bool read_range(void *context, uint64_t offset, uint8_t *out, size_t len,
+                       struct error *error)
+{
+    struct file_reader *reader = context;
+    while (len > 0) {
+        size_t start = (size_t)(offset % ARCHIVE_CHUNK_BYTES);
+        if (!load_chunk(reader, (size_t)(offset / ARCHIVE_CHUNK_BYTES), error)) {
+            return false;
+        }
+        size_t count = reader->data.len - start < len ? reader->data.len - start : len;
+        memcpy(out, reader->data.data + start, count);
+        out += count;
+        offset += count;
+        len -= count;
+    }
+    return true;
+}
+
+/* CURRENT has no checksum. It holds the name of the MANIFEST, and a newline. */
+static bool check_current(const struct archive_manifest *manifest, struct bytes content,
+                          struct error *error)
+{
+    for (size_t i = 0; i < manifest->file_count; i++) {
+        const char *name = manifest->files[i].name;
+        size_t len = strlen(name);
+        if (copy_check_is_manifest(name) && content.len == len + 1 &&
+            memcmp(content.data, name, len) == 0 && content.data[len] == '\n') {
+            return true;
+        }
+    }
+    return error_refuse(error, ERROR_DAMAGED, "CURRENT is damaged: it does not name the MANIFEST");
+}
+
+static bool verify_file(struct archive_store *store, const struct archive_manifest *manifest,
+                        const struct archive_file *file, struct copy_check *check,
+                        struct error *error)
+{
+    struct file_reader reader = {.store = store, .file = file, .loaded = SIZE_MAX};
+    const struct copied_file copied = {file->name, file->size, read_range, &reader};
+    enum check_result result = copy_check_file(check, &copied, error);
+    bool is_sound = result == CHECK_SOUND;
+    if (result == CHECK_DAMAGED) {
+        error->kind = ERROR_DAMAGED;
+    }
+    while (is_sound && reader.summed < archive_chunk_count(file->size)) {
+        is_sound = load_chunk(&reader, reader.summed, error);
+    }
+    is_sound = is_sound && (reader.crc == file->crc || refuse_mismatch(&reader, error)) &&
+               (strcmp(file->name, "CURRENT") != 0 ||
+                check_current(manifest, buffer_bytes(&reader.data), error));
+    buffer_free(&reader.data);
+    return is_sound;
+}
+
+bool archive_base_verify(struct archive_store *store, struct archive_manifest *manifest,
+                         archive_count_bytes count, void *context, struct error *error)
+{
+    struct copy_check check = {0};
+    bool is_sound = true;
+    bool is_readable = true;
+    /* Two passes: the database's MANIFEST, which describes the tables, and then all others. */
+    for (size_t i = 0; is_readable && i < 2 * manifest->file_count; i++) {
+        struct archive_file *file = &manifest->files[i % manifest->file_count];
+        bool is_manifest = copy_check_is_manifest(file->name);
+        struct error failure;
+        if (is_manifest != (i < manifest->file_count) || (file->is_verified && !is_manifest)) {
+            continue;
+        }
+        file->is_verified = verify_file(store, manifest, file, &check, &failure);
+        if (!file->is_verified) {
+            is_readable = failure.kind == ERROR_DAMAGED;
+            if (is_sound || !is_readable) {
+                *error = failure;
+            }
+            is_sound = false;
+        }
+        if (count != NULL) {
+            count(context, file->size);
+        }
+    }
+    copy_check_free(&check);
+    return is_sound;
+}

@@ -1,0 +1,185 @@
+/*
+ * choose_time.c - finds the entry for a time in a timeline whose ledger time was set back.
+ *
+ * The steps divide the log into passes, and within a pass the time only grows. A step also shows
+ * that the entries before it with a later time than it returned to were stamped too late, by an
+ * unknown amount. A time is ambiguous if those entries could lie on either side of it.
+ */
+#include <assert.h>
+#include <inttypes.h>
+
+#include "archive/log.h"
+
+#define MAX_CANDIDATES 8
+
+struct pass {
+    uint64_t first_index;
+    uint64_t last_index;
+    int64_t first_ms;
+    int64_t last_ms;
+    int64_t returned_ms; /* the earliest time that a later step returned to; INT64_MAX: none */
+};
+
+/* The last entry of a pass that is not after the wanted time. */
+struct place {
+    int64_t wanted_ms;
+    uint64_t index;
+    int64_t time_ms;
+    int64_t next_ms; /* of the entry after it; 0: the pass has none */
+};
+
+struct candidates {
+    uint64_t indexes[MAX_CANDIDATES];
+    size_t count;
+};
+
+static void add(struct candidates *candidates, uint64_t index)
+{
+    size_t count = candidates->count;
+    if (count < MAX_CANDIDATES && (count == 0 || candidates->indexes[count - 1] != index)) {
+        candidates->indexes[candidates->count++] = index;
+    }
+}
+
+static bool note_entry(void *context, const struct archive_entry *entry, struct error *error)
+{
+    struct place *place = context;
+    (void)error;
+    if (place->next_ms == 0 && entry->time_ms > place->wanted_ms) {
+        place->index = entry->index - 1;
+        place->next_ms = entry->time_ms;
+    } else if (place->next_ms == 0) {
+        place->time_ms = entry->time_ms;
+    }
+    return true;
+}
+
+/* Reads one segment: the first that ends after the wanted time, or after the pass. */
+static bool locate(struct archive_store *store, const struct archive_timeline *timeline,
+                   const struct pass *pass, struct place *place, struct error *error)
+{
+    place->index = pass->last_index;
+    place->time_ms = pass->first_ms;
+    for (size_t i = 0; i < timeline->segment_count; i++) {
+        const struct archive_segment *segment = &timeline->segments[i];
+        if (segment->last_index < pass->first_index || segment->first_index > pass->last_index) {
+            continue;
+        }
+        if (segment->last_index <= pass->last_index && segment->last_ms <= place->wanted_ms) {
+            place->time_ms = segment->last_ms > place->time_ms ? segment->last_ms : place->time_ms;
+            continue;
+        }
+        return archive_log_read_range(
+            store, timeline,
+            segment->first_index > pass->first_index ? segment->first_index : pass->first_index,
+            segment->last_index < pass->last_index ? segment->last_index : pass->last_index,
+            note_entry, place, error);
+    }
+    return true;
+}
+
+static struct pass pass_of(const struct archive_timeline *timeline, size_t number)
+{
+    const struct archive_step *steps = timeline->steps;
+    const struct archive_range *first = &timeline->ranges[0];
+    const struct archive_range *last = &timeline->ranges[timeline->range_count - 1];
+    bool is_last = number == timeline->step_count;
+    struct pass pass = {
+        .first_index = number == 0 ? first->first_index : steps[number - 1].index,
+        .first_ms = number == 0 ? first->first_ms : steps[number - 1].to_ms,
+        .last_index = is_last ? last->last_index : steps[number].index - 1,
+        .last_ms = is_last ? last->last_ms : steps[number].from_ms,
+        .returned_ms = INT64_MAX,
+    };
+    for (size_t i = number; i < timeline->step_count; i++) {
+        pass.returned_ms = steps[i].to_ms < pass.returned_ms ? steps[i].to_ms : pass.returned_ms;
+    }
+    return pass;
+}
+
+static bool find_candidates(struct archive_store *store, const struct archive_timeline *timeline,
+                            int64_t time_ms, struct candidates *candidates, struct error *error)
+{
+    for (size_t number = 0; number <= timeline->step_count; number++) {
+        const struct pass pass = pass_of(timeline, number);
+        struct place place = {.wanted_ms = time_ms};
+        if (time_ms > pass.last_ms && candidates->count > 0) {
+            add(candidates, pass.last_index); /* the time may still be to come in this pass */
+        }
+        if (time_ms < pass.first_ms || time_ms > pass.last_ms) {
+            continue;
+        }
+        if (!locate(store, timeline, &pass, &place, error)) {
+            return false;
+        }
+        if (time_ms < pass.returned_ms) {
+            add(candidates, place.index);
+            if (place.next_ms > pass.returned_ms) {
+                add(candidates, pass.last_index);
+            }
+        } else if (place.time_ms > pass.returned_ms) { /* otherwise the pass jumped over the time */
+            add(candidates, place.index);
+        }
+    }
+    return true;
+}
+
+static bool refuse_ambiguous(const struct archive_timeline *timeline, int64_t time_ms,
+                             const struct candidates *candidates, struct error *error)
+{
+    char time[ARCHIVE_TIME_TEXT_BYTES];
+    struct buffer list = {0};
+    for (size_t i = 0; i < candidates->count; i++) {
+        buffer_printf(&list, "%s--until %" PRIu64, i > 0 ? " or " : "", candidates->indexes[i]);
+    }
+    error_refuse(error, ERROR_ARGUMENT,
+                 "%s is ambiguous, because the ledger time of timeline %016" PRIx64
+                 " ran ahead and was set back. Give a log index instead: %.*s, or one in between",
+                 archive_time_text(time_ms, time), timeline->id, (int)list.len,
+                 (const char *)list.data);
+    buffer_free(&list);
+    return false;
+}
+
+bool archive_choose_time(struct archive_store *store, const struct archive_catalog *catalog,
+                         const struct archive_target *target, struct archive_point *point,
+                         struct error *error)
+{
+    char time[ARCHIVE_TIME_TEXT_BYTES];
+    bool has_steps = false;
+    assert(target->time_ms != 0);
+    if (target->timeline == 0 && !archive_require_default(catalog, error)) {
+        return false;
+    }
+    for (size_t i = catalog->timeline_count; i-- > 0;) {
+        const struct archive_timeline *timeline = &catalog->timelines[i];
+        struct archive_target named = {.timeline = timeline->id, .time_ms = target->time_ms};
+        struct candidates candidates = {0};
+        if (target->timeline != 0 ? timeline->id != target->timeline : timeline->is_abandoned) {
+            continue;
+        }
+        if (timeline->step_count == 0) {
+            if (archive_choose(catalog, &named, point, error)) {
+                return true;
+            }
+            continue;
+        }
+        has_steps = true;
+        if (!find_candidates(store, timeline, target->time_ms, &candidates, error)) {
+            return false;
+        }
+        if (candidates.count > 1) {
+            return refuse_ambiguous(timeline, target->time_ms, &candidates, error);
+        }
+        if (candidates.count == 1) {
+            named =
+                (struct archive_target){.timeline = timeline->id, .index = candidates.indexes[0]};
+            return archive_choose(catalog, &named, point, error);
+        }
+    }
+    return has_steps ? error_refuse(error, ERROR_ARGUMENT,
+                                    "%s is before the start or after the end of the archive; "
+                                    "`holdfast archive list` shows what can be restored",
+                                    archive_time_text(target->time_ms, time))
+                     : archive_choose(catalog, target, point, error);
+}

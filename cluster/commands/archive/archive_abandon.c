@@ -1,0 +1,80 @@
+/*
+ * archive_abandon.c - `holdfast archive abandon DEST TIMELINE`: says which of two histories is out
+ * of service.
+ */
+#include <inttypes.h>
+
+#include "archive/divergence.h"
+#include "cli/subcommand.h"
+#include "open_archive.h"
+#include "output/table.h"
+
+static bool undoes;
+static uint64_t timeline_id;
+
+static void put_result(struct json *json, const char *timeline, const char *current)
+{
+    json_object_begin(json);
+    json_field_text(json, "timeline", timeline);
+    json_field_bool(json, "abandoned", !undoes);
+    json_field_text(json, "default_timeline", current);
+    json_object_end(json);
+}
+
+static void print_result(struct verb *verb, const struct archive_catalog *catalog)
+{
+    char id[TIMELINE_TEXT_BYTES];
+    char current[TIMELINE_TEXT_BYTES] = "";
+    struct error doubt;
+    timeline_text(timeline_id, id);
+    if (archive_require_default(catalog, &doubt)) {
+        timeline_text(archive_current_timeline(catalog)->id, current);
+    } else {
+        verb_note(verb, "warning: %s", doubt.text);
+    }
+    if (verb->output == OUTPUT_JSON) {
+        PRINT_JSON(put_result, id, current);
+        return;
+    }
+    printf("Timeline %s is %sabandoned.\n", id, undoes ? "no longer " : "");
+    if (current[0] != '\0') {
+        printf("A restore uses timeline %s by default.\n", current);
+    }
+}
+
+static void abandon(struct verb *verb, struct archive_store *store,
+                    const struct archive_catalog *catalog)
+{
+    struct archive_catalog after = {0};
+    struct error error;
+    if (archive_abandon(store, catalog, timeline_id, !undoes, &error) &&
+        archive_catalog_load(store, &after, &error) &&
+        archive_divergence_find(store, &after, &error)) {
+        print_result(verb, &after);
+    } else {
+        fail_with_archive_error(verb, &error);
+    }
+    archive_catalog_free(&after);
+}
+
+static void run_abandon(struct verb *verb)
+{
+    if (parse_timeline(verb, verb->arguments.operands[1], &timeline_id)) {
+        with_archive(verb, abandon);
+    }
+}
+
+const struct subcommand archive_abandon_subcommand = {
+    .name = "archive abandon",
+    .title = "Mark a timeline of an archive as out of service",
+    .operands = "DEST TIMELINE",
+    .summary =
+        "Mark a timeline as abandoned, so that a restore never uses it by default. Use it if "
+        "timelines have diverged, for example after a rehearsal was archived.",
+    .details = "This command removes nothing and affects no cluster. `holdfastd --restore` still "
+               "restores the timeline if --timeline names it. An archiver with --keep prunes it to "
+               "its last point once it has not been written for that long.",
+    .examples = "holdfast archive abandon /mnt/backup/holdfast 3f2a9c0d11aa22bb\n",
+    .options = OPTIONS(FLAG_OPTION("undo", &undoes, "Remove the mark")),
+    .run = run_abandon,
+};

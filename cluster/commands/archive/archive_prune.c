@@ -1,0 +1,68 @@
+/*
+ * archive_prune.c - `holdfast archive prune DEST --keep TIME`: prunes once, by this machine's
+ * clock. It is how an operator confirms time that the archiver has not measured itself.
+ */
+#include "archive/prune.h"
+#include "cli/subcommand.h"
+#include "open_archive.h"
+#include "output/readable.h"
+#include "output/table.h"
+
+#define MAX_KEEP_MS (36500 * INT64_C(86400000))
+
+static int64_t keep_ms;
+
+static void put_result(struct json *json, const struct archive_pruned *pruned)
+{
+    json_object_begin(json);
+    json_field_uint(json, "base_backups", pruned->bases);
+    json_field_uint(json, "log_segments", pruned->segments);
+    json_field_uint(json, "chunks", pruned->chunks);
+    json_object_end(json);
+}
+
+static void prune(struct verb *verb, struct archive_store *store,
+                  const struct archive_catalog *catalog)
+{
+    const struct archive_retention retention = {.keep_ms = keep_ms, .now_ms = clock_wall_ms()};
+    struct archive_pruned pruned;
+    struct error error;
+    char time[ARCHIVE_TIME_TEXT_BYTES];
+    if (!archive_prune(store, catalog, &retention, &pruned, &error)) {
+        fail_with_archive_error(verb, &error);
+    } else if (verb->output == OUTPUT_JSON) {
+        PRINT_JSON(put_result, &pruned);
+    } else {
+        printf(
+            "Pruned %zu base %s and %zu log %s. What is needed from %s on was kept.\n",
+            pruned.bases, readable_words(pruned.bases, "backup", "backups"), pruned.segments,
+            readable_words(pruned.segments, "segment", "segments"),
+            archive_time_text(retention.now_ms > keep_ms ? retention.now_ms - keep_ms : 0, time));
+    }
+}
+
+static void run_prune(struct verb *verb)
+{
+    if (keep_ms == 0) {
+        verb_fail(verb, EXIT_CODE_USAGE, "--keep is required, for example --keep 30d");
+    } else {
+        with_archive(verb, prune);
+    }
+}
+
+const struct subcommand archive_prune_subcommand = {
+    .name = "archive prune",
+    .title = "Prune an archive by this machine's clock",
+    .operands = "DEST",
+    .summary = "Remove what is not needed to restore the last --keep, as this machine's clock "
+               "measures it. Check that clock first. No cluster is needed.",
+    .details = "The archiver counts only the time during which it runs, so it keeps more after an "
+               "outage. This command prunes every timeline at once, but never its last point. It "
+               "first verifies the oldest base backup that stays, and exits with status 1 if that "
+               "is damaged.",
+    .examples = "holdfast archive prune /mnt/backup/holdfast --keep 30d\n",
+    .options = OPTIONS(DURATION_OPTION("keep", &keep_ms, 1000, MAX_KEEP_MS,
+                                       "How far back a restore must reach (required)",
+                                       .needs_unit = true)),
+    .run = run_prune,
+};

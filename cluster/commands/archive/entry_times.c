@@ -1,0 +1,38 @@
+/*
+ * entry_times.c - see entry_times.h.
+ */
+#include "entry_times.h"
+
+static int64_t time_after(const struct entry_times *times, const hf_log *log,
+                          const hf_log_entry *entry, uint64_t index, bool follows)
+{
+    bool has_stamp = entry->time_ms != 0;
+    bool is_node_earlier = log->ledger_time_ms < times->last_ms;
+    if (index == log->applied_index) {
+        return log->ledger_time_ms;
+    }
+    if (!has_stamp) {
+        return follows ? times->last_ms : log->ledger_time_ms;
+    }
+    bool has_dropped =
+        follows && entry->term == times->stamp_term && entry->time_ms < times->stamp_ms;
+    return entry->time_ms > times->last_ms || has_dropped || is_node_earlier ? entry->time_ms
+                                                                             : times->last_ms;
+}
+
+int64_t entry_times_next(struct entry_times *times, const hf_log *log, const hf_log_entry *entry,
+                         uint64_t index, bool follows)
+{
+    const struct archive_step step = {.index = index,
+                                      .from_ms = times->last_ms,
+                                      .to_ms = time_after(times, log, entry, index, follows)};
+    if (step.to_ms < step.from_ms) {
+        buffer_append(&times->steps, &step, sizeof step);
+    }
+    if (entry->time_ms != 0) {
+        times->stamp_ms = entry->time_ms;
+        times->stamp_term = entry->term;
+    }
+    times->last_ms = step.to_ms;
+    return times->last_ms;
+}

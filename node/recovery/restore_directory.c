@@ -1,0 +1,148 @@
+/*
+ * restore_directory.c - see restore_directory.h.
+ */
+#include "restore_directory.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/limits.h"
+#include "fence.h"
+#include "storage/data_directory.h"
+
+static const struct file_system *const files = &file_system_posix;
+
+static const char *join(const char *directory, const char *name, char path[PATH_MAX])
+{
+    snprintf(path, PATH_MAX, "%s/%s", directory, name);
+    return path;
+}
+
+/* What an open that failed may leave is nobody's data. */
+static bool note_first(void *context, const char *name)
+{
+    char *first = context;
+    if (strcmp(name, "lost+found") == 0 || strcmp(name, "lock") == 0 ||
+        strcmp(name, "manifest.new") == 0) {
+        return true;
+    }
+    snprintf(first, LIMIT_CHECKPOINT_NAME_BYTES, "%s", name);
+    return false;
+}
+
+static bool is_vacant(const char *path, struct error *error)
+{
+    char first[LIMIT_CHECKPOINT_NAME_BYTES] = "";
+    return files->list(files->context, path, note_first, first, error) &&
+           (first[0] == '\0' ||
+            error_set(error,
+                      "%s is not empty (it contains %s): restore into an empty or new directory",
+                      path, first));
+}
+
+static bool remove_contents(const char *directory, struct error *error)
+{
+    static const char *const names[] = {"manifest",
+                                        "manifest.new",
+                                        "log",
+                                        "state.1",
+                                        "state.2",
+                                        "lock",
+                                        FENCE_REPLACEMENT_NOTE,
+                                        FENCE_REPLACEMENT_NOTE ".new"};
+    char path[PATH_MAX];
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (unlink(join(directory, names[i], path)) != 0 && errno != ENOENT &&
+            !files->remove_tree(files->context, path, error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Returns the descriptor of the existing marker or of a new one, or -1. */
+static int open_marker(const char *directory, bool *is_new, struct error *error)
+{
+    char path[PATH_MAX];
+    int marker = open(join(directory, DATA_RESTORE_MARKER, path), O_RDWR | O_CLOEXEC);
+    *is_new = marker < 0 && errno == ENOENT;
+    if (*is_new) {
+        if (!is_vacant(directory, error)) {
+            return -1;
+        }
+        marker = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0640);
+    }
+    if (marker < 0) {
+        error_set(error, "cannot write %s: %s", path, strerror(errno));
+    }
+    return marker;
+}
+
+bool restore_directory_claim(struct restore_directory *directory, const char *path,
+                             struct error *error)
+{
+    struct stat status;
+    bool is_new;
+    bool has_existed = access(path, F_OK) == 0;
+    int marker =
+        files->make_directory(files->context, path, error) ? open_marker(path, &is_new, error) : -1;
+    if (marker < 0) {
+        return false;
+    }
+    /* A marker without a name is that of a restore which has just finished. */
+    if (flock(marker, LOCK_EX | LOCK_NB) != 0 || fstat(marker, &status) != 0 ||
+        status.st_nlink == 0) {
+        close(marker);
+        return error_set(error, "cannot lock %s: another restore is using it", path);
+    }
+    *directory = (struct restore_directory){path, has_existed, marker};
+    return is_new ? files->sync_directory(files->context, path, error)
+                  : remove_contents(path, error);
+}
+
+bool restore_directory_finish(struct restore_directory *directory, struct error *error)
+{
+    char path[PATH_MAX];
+    if (unlink(join(directory->path, DATA_RESTORE_MARKER, path)) != 0) {
+        return error_set(error, "cannot remove %s: %s", path, strerror(errno));
+    }
+    if (!files->sync_directory(files->context, directory->path, error)) {
+        return false;
+    }
+    close(directory->marker);
+    directory->path = NULL;
+    return true;
+}
+
+void restore_directory_abandon(struct restore_directory *directory)
+{
+    char path[PATH_MAX];
+    struct error ignored; /* the marker stays, and says what the rest is */
+    if (directory->path == NULL) {
+        return;
+    }
+    if (remove_contents(directory->path, &ignored)) {
+        unlink(join(directory->path, DATA_RESTORE_MARKER, path));
+    }
+    if (!directory->has_existed) {
+        rmdir(directory->path);
+    }
+    close(directory->marker);
+    directory->path = NULL;
+}
+
+bool restore_directory_is_finished(const char *path, struct error *error)
+{
+    char marker[PATH_MAX];
+    return access(join(path, DATA_RESTORE_MARKER, marker), F_OK) != 0 ||
+           error_set(error,
+                     "unfinished restore: a restore into %s is still running, or was killed. Wait "
+                     "for it, or run the same holdfastd --restore again",
+                     path);
+}
