@@ -12,7 +12,10 @@ import time
 
 import harness  # first: it finds grpcio and the stubs
 import released
+from archives import Archiver, read_archive, timelines
 from harness import HOLDFAST, HOLDFASTD, HOLDFASTD_NEXT, SOURCES, WORK, seconds
+
+from cluster import Stubs, set_stock
 
 FIXTURES = SOURCES / "tests" / "fixtures" / "released"
 PORT = 23000  # the stored playgrounds have their members' addresses in their logs
@@ -75,9 +78,12 @@ class StoredData(harness.TestCase):
         line = playground.stdout.readline()
         self.assertRegex(line, r"^ready: ")
         self.assert_same_answers(fixture, line.split()[1])
+        return line.split()[1]
 
     def test_every_release_has_a_fixture(self):
-        self.assertEqual({each.name for each in FIXTURES.iterdir()}, {commit[:7] for commit in released.COMMITS})
+        self.assertEqual(
+            {each.name for each in FIXTURES.iterdir()}, {*(commit[:7] for commit in released.COMMITS), "5a1dc35"}
+        )
 
     def test_playground_of_124d93f(self):
         self.check_playground("124d93f")
@@ -85,9 +91,7 @@ class StoredData(harness.TestCase):
     def test_playground_of_71cdb36(self):
         self.check_playground("71cdb36")
 
-    def test_backup_of_71cdb36(self):
-        fixture = FIXTURES / "71cdb36"
-        backup = self.unpack(fixture / "backup.tar.xz") / "backup"
+    def check_restore(self, fixture, backup):
         cluster = self.new_cluster(1, program=HOLDFASTD_NEXT)
         (node,) = cluster.nodes
         place = ["--data", node.data, "--id", str(node.id), "--peer-address", node.peer_address]
@@ -98,6 +102,43 @@ class StoredData(harness.TestCase):
         node.start()
         cluster.wait_ready()
         self.assert_same_answers(fixture, cluster.endpoints)
+        return cluster
+
+    def test_backup_of_71cdb36(self):
+        fixture = FIXTURES / "71cdb36"
+        self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
+
+    def test_backup_of_5a1dc35(self):
+        fixture = FIXTURES / "5a1dc35"
+        self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
+
+    def continue_archive(self, archive, endpoints):
+        """Returns the timelines. The archive's last point must be a new command's."""
+        archiver = Archiver(endpoints, archive, "--interval", "20ms", "--keep", "30d")
+        self.addCleanup(archiver.stop)
+        archiver.start()
+        stubs = Stubs(endpoints.split(",")[0])
+        self.addCleanup(stubs.close)
+        index = stubs.ledger.SetStock(set_stock("NEW", 1), timeout=seconds(30)).log_index
+        archiver.wait_durable(index)
+        archiver.stop()
+        check = read_archive("check", archive, "-o", "json", "--holdfastd", HOLDFASTD_NEXT)
+        self.assertEqual(check.returncode, 0, check.stderr)
+        self.assertGreaterEqual(json.loads(check.stdout)["log_index"], index)
+        return timelines(archive)
+
+    def test_archive_of_5a1dc35_is_restored_and_gets_a_second_timeline(self):
+        fixture = FIXTURES / "5a1dc35"
+        archive = self.unpack(fixture / "archive.tar.xz") / "archive"
+        (stored,) = timelines(archive)
+        first, second = self.continue_archive(archive, self.check_restore(fixture, archive).endpoints)
+        self.assertEqual((first, second["predecessor"]), (stored, stored["timeline"]))
+
+    def test_playground_of_5a1dc35_continues_its_archive(self):
+        archive = self.unpack(FIXTURES / "5a1dc35" / "archive.tar.xz") / "archive"
+        (stored,) = timelines(archive)
+        (continued,) = self.continue_archive(archive, self.check_playground("5a1dc35"))
+        self.assertEqual([each["first_index"] for each in continued["ranges"]], [stored["ranges"][0]["first_index"]])
 
 
 if __name__ == "__main__":
