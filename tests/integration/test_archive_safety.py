@@ -18,6 +18,7 @@ from archives import Archiver, read_archive, timelines
 from harness import HOLDFASTD_NEXT, WORK, seconds, wait_until
 from holdfast.v1 import cluster_pb2
 from recovery import RecoveryCase, facts_of, run
+from s3_mock import S3Mock
 
 from cluster import Cluster, Node, execute, get_order, get_stock, history_of, reserve, set_stock, verdict_name
 
@@ -225,6 +226,23 @@ class Copies(SafetyCase):
         archiver.start()
         archiver.wait_durable(index)
         self.assertEqual(self.restored_mugs(), 2)
+
+    def test_an_emptied_bucket_stops_the_durable_index(self) -> None:
+        bucket = S3Mock()
+        self.addCleanup(bucket.close)
+        cluster = self.open_cluster(1)
+        archiver = Archiver(cluster.endpoints, bucket.url("ledger"), "--interval", "20ms", env=bucket.env)
+        self.addCleanup(archiver.stop)
+        archiver.start()
+        self.set_mugs(cluster, 1, archiver)
+        with bucket.lock:
+            bucket.objects.clear()
+        archiver.wait_log("has disappeared")
+        index = self.set_mugs(cluster, 2)
+        errors = archiver.metric('errors_total{task="log"}')
+        wait_until(lambda: archiver.metric('errors_total{task="log"}') > errors + 1, "it keeps failing", 30)
+        self.assertLess(archiver.metric("durable_index"), index)
+        self.assertGreater(archiver.metric("damage_total"), 0)
 
 
 class Histories(SafetyCase):
