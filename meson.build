@@ -45,12 +45,12 @@ if not llhttp.found()
   subdir('packaging/llhttp')
 endif
 
-# libraft's core: the system's where it is new enough, else what packaging/libraft unpacked.
+# libraft's core: the system's, or what packaging/libraft unpacked. raft/ relies on the internals of exactly this release.
 raft_prefix = get_option('raft_prefix')
 raft_fuzzed = '-lraft'
 raft_fuzzed_includes = []
 if raft_prefix == ''
-  libraft = dependency('raft', version: '>=0.22.1', static: true)
+  libraft = dependency('raft', version: '==0.22.1', static: true)
 else
   raft_fuzzed = raft_prefix / 'lib/libraft.a'
   raft_fuzzed_includes = ['-isystem', raft_prefix / 'include']
@@ -59,8 +59,8 @@ else
     compile_args: ['-isystem', raft_prefix / 'include'])
 endif
 raft_version = cc.compute_int('RAFT_VERSION_NUMBER', prefix: '#include <raft.h>', dependencies: libraft)
-if raft_version < 2201
-  error('libraft >= 0.22.1 is needed, found @0@: see packaging/libraft'.format(raft_version))
+if raft_version != 2201
+  error('libraft 0.22.1 is required, found @0@: see packaging/libraft'.format(raft_version))
 endif
 
 # One static library per folder. Each exports <folder>_dep, whose include path shows the folder's headers as "folder/name.h" only

@@ -16,9 +16,9 @@
  * bytes of RAFT_CHANGE are read, by configurationDecode, which copies (restore.c, RestoreEntries;
  * replication.c, replicationAppend; client.c, ClientSubmit). `buf` of other entries is never looked
  * at, and nothing is freed but `entries[0].batch` of a received message that brings nothing new
- * (recv_append_entries.c, at `reply`). update.entries.batch points into the array that the event
- * carried, or at `struct raft`'s own barrier. So libraft gets empty buffers and a batch of one byte
- * to free, and our references take the place of the bytes: no entry is copied.
+ * (recv_append_entries.c, at `reply`). So libraft gets empty buffers and a batch of one byte to
+ * free, and our references take the place of the bytes: no entry is copied. Where
+ * update.entries.batch points does not matter.
  *
  * Errors: any failure of raft_step, any failed disk call, any broken contract (rule 2). libraft's
  * own assertions are compiled out, so the contracts are checked here, always.
@@ -237,7 +237,8 @@ static bool take_entries(struct replica *replica, const struct raft_update *upda
     if (index <= replica->last_index) {
         truncate_from(replica, index);
     }
-    if (update->entries.batch == &replica->raft.barrier) {
+    /* Without a source, the entry is libraft's own. */
+    if (source_count == 0 && count == 1 && update->entries.batch[0].type == RAFT_BARRIER) {
         take_own_entries(replica, update);
     } else {
         uint64_t skipped = source_count > 0 ? index - source[0]->index : 0;

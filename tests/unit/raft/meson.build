@@ -7,4 +7,8 @@ foreach name : ['bootstrap', 'tail', 'filter', 'start', 'log', 'peer', 'leader',
       link_with: replica_fixture, include_directories: [raft_private, test_support], dependencies: [raft_dep, cmocka]),
     suite: 'raft', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 endforeach
+test('replica_update',
+  executable('replica_update_test', 'replica_update_test.c', link_args: '-Wl,--wrap=raft_step',
+    link_with: replica_fixture, include_directories: [raft_private, test_support], dependencies: [raft_dep, cmocka]),
+  suite: 'raft', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 subdir('transport')
