@@ -35,10 +35,10 @@
 #define TURN_MOST_MS 50
 /* Threads of the pool: one for each work that may be there at once, for an entry must not wait
  * behind an audit. The core has an entry, an audit, a snapshot, a backup, a fetch, a look at the
- * disk, LIMIT_CHECKPOINT_READERS and LIMIT_VIEW_READS; rpc has LIMIT_POOL_WORKS; the scrubber and
- * Verify have a disk scan each; ReadLog has one read; an entry has LIMIT_PREFETCH_PARTS. Names are
- * looked up by those that are free. */
-#define POOL_THREADS "21"
+ * disk, the log's mark, LIMIT_CHECKPOINT_READERS and LIMIT_VIEW_READS; rpc has LIMIT_POOL_WORKS;
+ * the scrubber and Verify have a disk scan each; ReadLog has one read; an entry has
+ * LIMIT_PREFETCH_PARTS. Names are looked up by those that are free. */
+#define POOL_THREADS "22"
 
 static uint64_t monotonic_ms(void)
 {
@@ -618,6 +618,7 @@ static bool open_core(struct node *node, struct error *error)
         .snapshot_log_bytes = options->snapshot_log_bytes,
         .held_log_bytes = options->held_log_bytes,
         .ledger_version_known = build_ledger_version_known(),
+        .accepted_loss_term = options->accepted_loss_term,
         .seed = (uint32_t)random[1],
     };
     return core_open(&node->core, &config, &env, error);

@@ -299,6 +299,7 @@ bool replica_receive_read_answer(struct replica *replica, uint64_t peer_id,
     if (!feed_commit(replica, index, error)) {
         return false;
     }
+    replica_note_round_trip(replica);
     end_confirmed(replica, index);
     return true;
 }

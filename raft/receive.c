@@ -155,6 +155,7 @@ static bool receive_append_entries(struct replica *replica, uint64_t peer_id,
     if (replica->leader_id == peer_id) {
         note_match(replica, append);
         replica_freshness_heard_leader(replica, append);
+        fed = fed && replica_check_impasse(replica, append, error);
     }
     return fed;
 }
@@ -272,12 +273,14 @@ bool replica_receive_message(struct replica *replica, uint64_t peer_id,
     case PEER_APPEND_ENTRIES:
         return receive_append_entries(replica, peer_id, message, error);
     case PEER_REQUEST_VOTE:
-        return replica->abstains || receive_request_vote(replica, peer_id, message, error);
+        return replica->abstains || replica_has_lost_entries(replica) ||
+               receive_request_vote(replica, peer_id, message, error);
     case PEER_REQUEST_VOTE_RESULT:
     case PEER_APPEND_ENTRIES_RESULT:
         return receive_reply(replica, peer, message, error);
     case PEER_TIMEOUT_NOW:
-        return replica->is_halted || receive_timeout_now(replica, peer_id, message, error);
+        return replica->is_halted || replica_has_lost_entries(replica) ||
+               receive_timeout_now(replica, peer_id, message, error);
     case PEER_INSTALL_SNAPSHOT:
         replica_receive_snapshot(replica, peer_id, message);
         return true;

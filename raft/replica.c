@@ -61,6 +61,7 @@ bool replica_turn_end(struct replica *replica, bool succeeded, struct error *err
                 replica_apply_committed(replica, error) && replica_transfer_step(replica, error);
     if (succeeded) {
         replica_install_when_quiet(replica);
+        replica_check_caught_up(replica);
         replica_freshness_settle(replica);
         replica->evicted_count += tail_evict(&replica->tail, replica->durable_index);
     } else {
@@ -162,7 +163,7 @@ static bool tick(struct replica *replica, struct error *error)
     if (replica->now_ms < replica->timer_ms && !PLANTED(EARLY_TIMEOUT)) {
         return true; /* rule 14: never early */
     }
-    if (replica_postpones_campaign(replica)) {
+    if (replica_postpones_campaign(replica) || replica_has_lost_entries(replica)) {
         replica->timer_ms = replica->now_ms + replica->heartbeat_ms;
         return true;
     }
@@ -276,6 +277,7 @@ void replica_status_get(const struct replica *replica, struct replica_status *st
         .transferring_to = replica->transfer.to,
         .refused_count = replica->refused_count,
         .tail_first_index = replica->tail.first_index,
+        .lost_term = replica->lost_term,
         .evicted_count = replica->evicted_count,
         .dropped_count = replica->dropped_count,
         .split_count = replica->split_count,

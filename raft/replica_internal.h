@@ -11,6 +11,7 @@
  *   snapshot.c  snapshots, taken, sent and installed (rule 12)
  *   transfer.c  handing over the leadership (rule 13)
  *   halt.c      a replica whose owner cannot apply
+ *   lost_log.c  a replica that has lost acknowledged entries (rule 16)
  *   read_index.c  reads without a write to the log
  *   freshness.c   how old the state is
  *   apply.c     committed and durable entries to the owner (rule 9)
@@ -104,6 +105,15 @@ struct replica_transfer {
     uint64_t deadline_ms;
 };
 
+/* An append that the leader repeats although it was rejected (lost_log.c). */
+struct replica_impasse {
+    uint64_t term; /* 0: there is none */
+    uint64_t prev_index;
+    uint64_t echo_ms;
+    bool is_asking;
+    unsigned round_trips;
+};
+
 struct replica {
     struct raft raft;
     struct replica_env env;
@@ -180,6 +190,10 @@ struct replica {
     bool abstains;            /* it neither votes nor campaigns */
     uint64_t leaderless_ms;   /* when it started, or last led */
     uint64_t discarded_index; /* replica_discard_entries */
+
+    /* lost_log.c */
+    uint64_t lost_term;
+    struct replica_impasse impasse;
 
     uint64_t timer_ms;
     uint64_t last_timeout_ms;
@@ -287,6 +301,17 @@ void replica_snapshots_close(struct replica *replica);
 bool replica_postpones_campaign(const struct replica *replica);
 /* The owner has a usable state again. */
 void replica_end_halt(struct replica *replica);
+
+/* lost_log.c */
+/* The leader's append has been fed. Detects a leader that counts on entries which the log lacks. */
+bool replica_check_impasse(struct replica *replica, const struct peer_message *append,
+                           struct error *error);
+/* The leader has answered a request for a read index. */
+void replica_note_round_trip(struct replica *replica);
+/* Ends the abstention if the log has caught up. Call it before entries are evicted. */
+void replica_check_caught_up(struct replica *replica);
+/* True if lost entries keep the replica from voting and campaigning. */
+bool replica_has_lost_entries(const struct replica *replica);
 
 /* transfer.c */
 /* What a hand-over waits for may have come, or the time for it may be over. */

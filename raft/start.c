@@ -320,7 +320,11 @@ static bool feed_start(struct replica *replica, const struct replica_disk *disk,
                 .n_entries = (unsigned)disk->entry_count,
             },
     };
-    if (!replica_feed(replica, &event, NULL, 0, error)) {
+    /* Rule 16: a lone voter would elect itself here, unless libraft takes it for a non-member. */
+    replica->raft.id = replica_has_lost_entries(replica) ? 0 : replica->id;
+    bool fed = replica_feed(replica, &event, NULL, 0, error);
+    replica->raft.id = replica->id;
+    if (!fed) {
         return false;
     }
     raft_free(batch);
@@ -384,7 +388,15 @@ static bool start_log(struct replica *replica, const struct replica_disk *disk, 
     if (!is_lone_voter(replica, disk, &lone, error)) {
         return false;
     }
-    if (lone && !PLANTED(LONE_VOTER_KEEPS_TERM)) {
+    const struct entry *last = entry_at(disk, last_index_of(disk));
+    if ((last != NULL ? last->term : disk->snapshot.term) <= disk->lost_term) {
+        replica->lost_term = disk->lost_term;
+    }
+    if (term <= replica->lost_term && !PLANTED(LOST_TAIL_KEEPS_TERM)) {
+        term = replica->lost_term + 1; /* rule 16 */
+        vote = 0;
+    }
+    if (lone && !replica_has_lost_entries(replica) && !PLANTED(LONE_VOTER_KEEPS_TERM)) {
         term++;
         vote = replica->id;
     }

@@ -12,6 +12,7 @@ storage_log_sources = files(
   'directory/note.c',
   'log/log_batch.c',
   'log/log_index.c',
+  'log/log_mark.c',
   'log/log_recovery.c',
   'log/log_segments.c',
   'log/log_store.c',

@@ -171,6 +171,14 @@ const struct option_row option_table[OPTION_COUNT] = {
                        .default_words = "off",
                        .help = "on: this standby is at another site; it serves no backups, and "
                                "records up to which time it has every write"},
+    [OPTION_ACCEPT_LOG_LOSS] =
+        {.name = "accept-log-loss",
+         .value = "TERM",
+         .kind = OPTION_NUMBER,
+         .high = LIMIT_QUANTITY,
+         .default_words = "none",
+         .help = "disaster recovery: vote although acknowledged log entries are lost; "
+                 "`holdfast cluster status` shows TERM"},
     [OPTION_FORCE_NEW_CLUSTER] =
         {.name = "force-new-cluster",
          .value = "NEWDIR",

@@ -410,6 +410,7 @@ static bool take_all(struct node_options *options, struct told *told, struct err
 {
     return take_number(told, OPTION_ID, &options->id, error) && take_data(options, told, error) &&
            take_cluster_id(told, OPTION_CLUSTER_ID, &options->cluster_id, error) &&
+           take_number(told, OPTION_ACCEPT_LOG_LOSS, &options->accepted_loss_term, error) &&
            take_recovery(options, told, error) && take_restore(options, told, error) &&
            options_take_restore_point(options, told, error) &&
            take_cluster_id(told, OPTION_TIMELINE, &options->timeline_id, error) &&

@@ -28,15 +28,16 @@ enum tls_step {
 struct node_options {
     uint64_t id; /* 0: as the data directory says (identity.h) */
     char *data;
-    char *client_address;    /* where clients connect */
-    char *peer_address;      /* where other nodes connect; default: advertise_peer. NULL: as the
-                                members' list on disk says */
-    char *advertise_client;  /* what others are told; default: client_address */
-    char *host_names;        /* under which browsers may reach it, with commas between */
-    char *advertise_peer;    /* default: as in the initial cluster, else peer_address. NULL: as on
-                                disk */
-    char *initial_cluster;   /* NULL: not given */
-    uint64_t cluster_id;     /* 0: not given */
+    char *client_address;   /* where clients connect */
+    char *peer_address;     /* where other nodes connect; default: advertise_peer. NULL: as the
+                               members' list on disk says */
+    char *advertise_client; /* what others are told; default: client_address */
+    char *host_names;       /* under which browsers may reach it, with commas between */
+    char *advertise_peer;   /* default: as in the initial cluster, else peer_address. NULL: as on
+                               disk */
+    char *initial_cluster;  /* NULL: not given */
+    uint64_t cluster_id;    /* 0: not given */
+    uint64_t accepted_loss_term; /* 0: not given */
     char *force_new_cluster; /* a directory to make, instead of running (recovery.h); NULL: run */
     uint64_t confirmed_cluster_id;
     char *restore;        /* a backup to make `data` from, instead of running (restore.h) */

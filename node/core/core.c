@@ -18,23 +18,14 @@
 #include "core/membership/upgrade.h"
 #include "core/time/timekeeping.h"
 
-/* A voter that hears nothing of its leader knows none soon; a standby, which elects nobody, goes on
- * knowing it. */
-static bool hears_leader(const struct core *core)
-{
-    uint64_t age_ms;
-    return core_knows_leader(core) &&
-           contacts_age_ms(&core->contacts, core->leader_id, core_now_ms(core), &age_ms) &&
-           age_ms < PEER_SILENCE_MS;
-}
-
 bool core_can_serve(const struct core *core)
 {
-    if (!core_has_usable_state(core)) {
+    /* A rolling restart must not count on a node that cannot vote. */
+    if (!core_has_usable_state(core) || damage_find(core, DAMAGE_LOG_TAIL) != NULL) {
         return false;
     }
     if (!core_leads(core)) {
-        return hears_leader(core) && core->clock.heard_ms != 0;
+        return core_hears_leader(core) && core->clock.heard_ms != 0;
     }
     return core_leads_by_latest(core) && core_knows_time(core) && !core_expects_raise(core);
 }
@@ -137,6 +128,7 @@ bool core_upkeep(struct core *core, struct error *error)
     reads_sweep(core->reads, core_now_ms(core));
     if (core_is_working(core)) {
         repair_upkeep(core);
+        log_tail_upkeep(core);
         snapshots_upkeep(core->snapshots);
         backups_upkeep(core->backups);
         fetching_upkeep(core->fetching);

@@ -27,6 +27,7 @@
 #include "core/membership/contacts.h"
 #include "core/membership/registrations.h"
 #include "core/repair/damage.h"
+#include "core/repair/log_tail.h"
 #include "core/repair/repair.h"
 #include "core/snapshot/backups.h"
 #include "core/snapshot/fetching.h"
@@ -137,6 +138,8 @@ struct core_config {
     uint32_t light_lines;        /* LIMIT_LIGHT_LINES */
     uint64_t digest_interval;    /* 0: DIGEST_INTERVAL_ENTRIES; the same on all nodes */
 
+    uint64_t accepted_loss_term; /* --accept-log-loss; 0: not given */
+
     uint16_t ledger_version_known; /* 0: LEDGER_VERSION. Another one is for tests of upgrades */
 };
 
@@ -177,6 +180,7 @@ struct core {
     uint64_t state_generation; /* of the manifest: that whose digests are noted */
     struct damages damages;
     struct repair repair;
+    struct log_tail_watch log_tail;
     struct ledger_clock clock;
     struct clock_steps clock_steps;
     struct wall_clocks wall_clocks;
@@ -293,6 +297,8 @@ bool core_has_usable_state(const struct core *core);
 uint64_t core_applied_index(const struct core *core);
 /* Leads, or knows who does: a linearizable read may be taken. */
 bool core_knows_leader(const struct core *core);
+/* Follows a leader that it has heard from recently. */
+bool core_hears_leader(const struct core *core);
 /* Leads, and has applied all that was committed before. Until then its state may be an old one. */
 bool core_leads_by_latest(const struct core *core);
 /* Commands and linearizable reads that come now are answered in the time that they take: this node

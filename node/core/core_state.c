@@ -87,6 +87,16 @@ bool core_knows_leader(const struct core *core)
     return core_leads(core) || (core->leader_id != 0 && core->removed_index == 0);
 }
 
+/* A voter that hears nothing of its leader knows none soon; a standby, which elects nobody, goes on
+ * knowing it. */
+bool core_hears_leader(const struct core *core)
+{
+    uint64_t age_ms;
+    return core_knows_leader(core) &&
+           contacts_age_ms(&core->contacts, core->leader_id, core_now_ms(core), &age_ms) &&
+           age_ms < PEER_SILENCE_MS;
+}
+
 /* A leader tells its time with its appends once its barrier is applied (ledger_clock_told); and who
  * waits for a new cluster shall find all of its commands. */
 bool core_leads_by_latest(const struct core *core)

@@ -21,6 +21,7 @@ node_core_sources = files(
   'membership/registrations.c',
   'membership/upgrade.c',
   'repair/damage.c',
+  'repair/log_tail.c',
   'repair/repair.c',
   'repair/repair_leader.c',
   'repair/repair_log.c',

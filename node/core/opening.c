@@ -132,7 +132,9 @@ bool core_start(struct core *core, struct error *error)
     }
     const struct snapshot *snapshot = &core->found->snapshot;
     bool knows_incarnations;
-    if (!incarnations_start(core, snapshot->index, &knows_incarnations, error)) {
+    uint64_t lost_term;
+    if (!incarnations_start(core, snapshot->index, &knows_incarnations, error) ||
+        !log_tail_start(core, &lost_term, error)) {
         return false;
     }
     if (core_is_halted(core)) {
@@ -151,6 +153,7 @@ bool core_start(struct core *core, struct error *error)
         .entries = core->found->entries,
         .entry_count = core->found->count,
         .applied_index = core_applied_index(core),
+        .lost_term = lost_term,
     };
     bool started = replica_start(core->replica, &disk, core_now_ms(core), error);
     if (started) {
@@ -194,7 +197,8 @@ bool core_close(struct core *core, struct error *error)
     backups_free(core->backups);
     replica_close(core->replica);
     core_found_free(core->found);
-    bool flushed = applier_close(&core->applier, error);
+    bool flushed = log_tail_close(core, error);
+    flushed = applier_close(&core->applier, error) && flushed;
     if (core->log != NULL) {
         log_store_close(core->log);
     }

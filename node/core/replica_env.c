@@ -188,6 +188,11 @@ static void replica_install_snapshot(void *context, const struct replica_snapsho
     fetching_install(core->fetching);
 }
 
+static bool replica_log_lost(void *context, uint64_t term, uint64_t index, struct error *error)
+{
+    return log_tail_report(context, term, index, error);
+}
+
 struct replica_env core_replica_env(struct core *core)
 {
     return (struct replica_env){
@@ -204,5 +209,6 @@ struct replica_env core_replica_env(struct core *core)
         .describe_snapshot = replica_describe_snapshot,
         .fetch_snapshot = replica_fetch_snapshot,
         .install_snapshot = replica_install_snapshot,
+        .log_lost = replica_log_lost,
     };
 }

@@ -8,7 +8,8 @@
  *   - any header of a later batch stands after X, in this segment or a later one: the batch at X
  *     had been synced before that one was written;
  * and then the node must not start: it would deny what it may have acknowledged. Otherwise what
- * stands at X is the write that was under way when the node stopped. Nobody was told of it.
+ * stands at X looks like the write that was under way when the node stopped, and is dropped. Only
+ * the log's mark can tell it from acknowledged batches that now read as zeros (log_mark.h).
  *
  * Why dropped bytes never come back. A torn batch n at X has one header, at X itself; the bytes
  * after it are its entries. The next batch n is written at X, over that header, so there is never
@@ -198,7 +199,8 @@ static bool show_batch(const struct recovery *recovery, const char *path, uint64
     struct log_batch_entries entries = log_batch_entries_of(batch, header);
     struct log_record record;
     while (log_batch_next(&entries, &record)) {
-        if (!recovery->visit(recovery->visit_context, &record, error)) {
+        recovery->out->end = (struct log_end){record.index, record.term, header->number};
+        if (recovery->visit != NULL && !recovery->visit(recovery->visit_context, &record, error)) {
             return false;
         }
     }
@@ -266,9 +268,8 @@ static bool follow_chain(struct recovery *recovery, uint64_t segment, const char
         switch (log_batch_read(here, offset, &header)) {
         case LOG_BATCH_VALID:
             if (!accept_batch(recovery, path, segment, offset, &header, error) ||
-                (recovery->visit != NULL &&
-                 !show_batch(recovery, path, offset, bytes_of(here.data, header.length), &header,
-                             error))) {
+                !show_batch(recovery, path, offset, bytes_of(here.data, header.length), &header,
+                            error)) {
                 return false;
             }
             offset += header.length;
@@ -523,6 +524,7 @@ static bool discard(const struct recovery *recovery, const struct log_segments *
     }
     log_index_begin(&out->index, options->snapshot_index + 1);
     out->tail = (struct log_tail){.next_number = 1};
+    out->end = (struct log_end){0};
     out->disk_bytes = 0;
     return true;
 }
@@ -532,7 +534,7 @@ static void tell_torn(const struct recovery *recovery, struct error *dropped)
     char *path = log_segment_path(recovery->options->directory, recovery->end.segment);
     error_set(dropped,
               "%s: dropped a torn batch at offset %" PRIu64 ", after entry %" PRIu64
-              ", which was being written when the node stopped; it had not been acknowledged",
+              "; this is normal if the node stopped while it was writing",
               path, recovery->end.offset, log_index_last(&recovery->out->index));
     free(path);
 }

@@ -54,6 +54,7 @@ struct log_store {
     pthread_mutex_t lock; /* guards index */
     struct log_index index;
     struct log_damage damage; /* under the same lock */
+    struct log_end end;       /* likewise */
 
     pthread_mutex_t removal;        /* one trim or reset at a time; taken before `lock` */
     _Atomic uint64_t first_segment; /* that there is; tail.segment + 1 when there is none */
@@ -127,6 +128,7 @@ struct log_store *log_store_open(const struct log_store_options *options, log_st
     store->begin_context = options->begin_context;
     store->tail = recovered.tail;
     store->index = recovered.index;
+    store->end = recovered.end;
     store->first_segment = recovered.first_segment;
     atomic_init(&store->failed, false);
     atomic_init(&store->first_index, 0);
@@ -219,7 +221,8 @@ static bool write_batch(struct log_store *store, struct error *error)
 }
 
 /* The batch is durable: now it is part of the log. */
-static void publish_batch(struct log_store *store, const struct log_batch_header *header)
+static void publish_batch(struct log_store *store, const struct log_batch_header *header,
+                          const struct log_record *last)
 {
     const struct log_place place = {
         .first_index = header->first_index,
@@ -231,6 +234,7 @@ static void publish_batch(struct log_store *store, const struct log_batch_header
     };
     pthread_mutex_lock(&store->lock);
     log_index_put(&store->index, &place);
+    store->end = (struct log_end){last->index, last->term, header->number};
     note_range(store);
     pthread_mutex_unlock(&store->lock);
     store->tail.offset += header->length;
@@ -270,7 +274,7 @@ bool log_store_append(struct log_store *store, const struct log_record *records,
         if (!durable && !PLANTED(FAILED_WRITE_IGNORED)) {
             return fail(store);
         }
-        publish_batch(store, &header);
+        publish_batch(store, &header, &records[taken - 1]);
         records += taken;
         count -= taken;
     }
@@ -496,6 +500,7 @@ bool log_store_reset(struct log_store *store, uint64_t index, struct error *erro
     pthread_mutex_lock(&store->removal);
     pthread_mutex_lock(&store->lock);
     log_index_begin(&store->index, index + 1);
+    store->end = (struct log_end){0};
     note_range(store);
     pthread_mutex_unlock(&store->lock);
     if (store->file != NULL) {
@@ -608,6 +613,14 @@ uint64_t log_store_first_index(const struct log_store *store)
 uint64_t log_store_last_index(const struct log_store *store)
 {
     return atomic_load(&store->last_index);
+}
+
+struct log_end log_store_end(struct log_store *store)
+{
+    pthread_mutex_lock(&store->lock);
+    struct log_end end = store->end;
+    pthread_mutex_unlock(&store->lock);
+    return end;
 }
 
 uint64_t log_store_disk_bytes(const struct log_store *store)

@@ -111,6 +111,8 @@ void checks_hard_state(struct checks *checks, size_t node, uint64_t term, uint64
     if (voted_for == node + 1) {
         record->candidacies[node].votes |= (node_set)1 << node;
         record->has_candidate = true;
+    } else if (view->lost_term != 0 && term == view->lost_term + 1) {
+        record->has_candidate = true; /* it leaves the term in which it lost entries */
     } else if (term > 1 && !record->has_candidate) {
         /* Term 1 is the cluster's first; each other one begins with a vote for oneself. */
         world_fail(checks->world, CHECK_VOTE,

@@ -116,6 +116,14 @@ void checks_log_durable(struct checks *checks, size_t node, size_t writes);
 void checks_log_found(struct checks *checks, size_t node, uint64_t first_index,
                       const struct log_record *records, size_t count);
 
+/* The node is down, and its next start finds a log that lacks durable entries. It must stay out of
+ * elections until it has an entry of a later term (CHECK_VOTE). */
+void checks_tail_lost(struct checks *checks, size_t node);
+/* True from then until its disk has such an entry. */
+bool checks_lacks_tail(const struct checks *checks, size_t node);
+/* The node reports that it has lost entries, which it must have (CHECK_REPAIR). */
+void checks_tail_reported(struct checks *checks, size_t node);
+
 /* ---- snapshots ---- */
 
 /* The manifest on the disk has this snapshot now; the state there has flushed so much. */

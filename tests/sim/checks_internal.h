@@ -115,6 +115,9 @@ struct node_view {
     bool lost;               /* wiped: nothing of it counts */
     uint64_t snapshot_index; /* in its manifest */
     bool is_spoilt;          /* its state: checks_spoilt */
+    uint64_t lost_term;      /* its term when it last lost its log's end; 0: it never has */
+    bool is_tail_unseen;     /* no start has shown that loss yet */
+    bool lacks_tail;         /* its disk has had no entry of a later term since */
 
     /* This life. */
     struct known_log asked;
@@ -252,6 +255,15 @@ void checks_log_wiped(struct checks *checks, size_t node);
 void checks_log_free(struct checks *checks);
 /* Same index, term, type and bytes? */
 bool checks_same_entry(const struct entry *a, const struct entry *b);
+
+/* ---- checks_lost_tail.c ---- */
+
+/* A start has found this log after checks_tail_lost: the disk has no more than that. */
+void checks_tail_found(struct checks *checks, size_t node, const struct known_log *found);
+/* The node's disk has changed. */
+void checks_tail_written(struct node_view *view);
+/* The node votes or campaigns. */
+void checks_tail_allows_vote(struct checks *checks, size_t node);
 
 /* ---- checks_snapshot.c ---- */
 

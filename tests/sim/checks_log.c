@@ -264,6 +264,7 @@ static void disk_put(struct checks *checks, size_t node, uint64_t first_index,
         }
     }
     log_put(&view->disk, first_index, items, count);
+    checks_tail_written(view);
 }
 
 void checks_log_durable(struct checks *checks, size_t node, size_t writes)
@@ -381,7 +382,9 @@ static bool find_log(struct checks *checks, size_t node, uint64_t first_index,
         }
         log_put(found, first_index + i, &known, 1);
     }
-    if (!is_possible(view, found)) {
+    if (view->is_tail_unseen) {
+        checks_tail_found(checks, node, found);
+    } else if (!is_possible(view, found)) {
         uint64_t index = first_difference(found, &view->disk);
         world_fail(checks->world, CHECK_SAID_DURABLE,
                    "n%zu finds a log that ends at %" PRIu64 ", and has at %" PRIu64 " term %" PRIu64

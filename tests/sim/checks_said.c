@@ -131,6 +131,7 @@ static void check_vote_result(struct checks *checks, size_t node, size_t to,
     if (!message->request_vote_result.vote_granted) {
         return;
     }
+    checks_tail_allows_vote(checks, node);
     if (message->request_vote_result.pre_vote) {
         struct term_view *asked = checks_term(checks, node, term);
         if (asked != NULL) {
@@ -254,6 +255,7 @@ void checks_sent(struct checks *checks, size_t node, size_t to, const struct pee
     check_term(checks, node, term_of(message));
     switch (message->type) {
     case PEER_REQUEST_VOTE:
+        checks_tail_allows_vote(checks, node);
         check_request_vote(checks, node, message);
         break;
     case PEER_REQUEST_VOTE_RESULT:

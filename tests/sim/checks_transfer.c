@@ -41,7 +41,8 @@ void checks_timeout_now(struct checks *checks, size_t node, size_t to,
                    " entries",
                    node + 1, to + 1, message->timeout_now.last_log_index, view->applied_index,
                    view->asked.last);
-    } else if (!other->lost && checks_log_at(&other->disk, view->asked.last) != last) {
+    } else if (!other->lost && message->timeout_now.term > other->lost_term &&
+               checks_log_at(&other->disk, view->asked.last) != last) {
         world_fail(checks->world, CHECK_TRANSFER,
                    "n%zu hands over to n%zu, whose disk ends at %" PRIu64 " and lacks its entry "
                    "%" PRIu64,

@@ -265,6 +265,7 @@ static void heal(struct cluster *cluster)
     replacements_end_storm(&cluster->replacements);
     low_disks_end_storm(&cluster->low_disks);
     damages_wait_for_repair(cluster);
+    lost_tails_wait_for_repair(cluster);
     spoilt_find(cluster);
     if (cluster->is_beyond_repair) {
         return;
@@ -491,6 +492,7 @@ static void storm(struct cluster *cluster, uint64_t until_event)
     replacements_begin_storm(&cluster->replacements);
     low_disks_begin_storm(&cluster->low_disks);
     damages_begin_storm(cluster);
+    lost_tails_begin_storm(cluster);
     sim_clients_go(&cluster->clients);
     while (!world->failed && world->event_count < until_event && world->now_us < end_us) {
         world_run_until(world, world->now_us + SLICE_US);

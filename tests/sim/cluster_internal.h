@@ -4,6 +4,7 @@
  *   cluster.c  storms, healing, quiet spells
  *   spoilt.c   states that went wrong
  *   damages.c  damaged states and log segments
+ *   lost_tails.c  logs that lose acknowledged entries
  *   drills.c   what is asked of a quiet cluster besides
  */
 #ifndef TESTS_SIM_CLUSTER_INTERNAL_H
@@ -82,6 +83,11 @@ void spoilt_wait_until_borne_out(struct cluster *cluster);
 void damages_begin_storm(struct cluster *cluster);
 /* Mends all other faults, and waits until the nodes have repaired all damage. */
 void damages_wait_for_repair(struct cluster *cluster);
+
+/* ---- lost_tails.c: as the two above ---- */
+
+void lost_tails_begin_storm(struct cluster *cluster);
+void lost_tails_wait_for_repair(struct cluster *cluster);
 
 /* ---- drills.c: the cluster is quiet, has settled, and has settled again after it ---- */
 

@@ -6,7 +6,7 @@
  *
  * What is never done, for no protocol could bear it: to lose the directory of so many nodes that no
  * majority has kept theirs, or of one that some other node does not know as registered (Raft rule
- * 0); and to damage synced log entries or the manifest. States are damaged by damages.h.
+ * 0); and to damage the manifest. damages.c damages states, and lost_tails.c the ends of logs.
  */
 #ifndef TESTS_SIM_FAULTS_H
 #define TESTS_SIM_FAULTS_H

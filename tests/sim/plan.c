@@ -464,6 +464,27 @@ static void bend_to_damage(struct plan *plan, struct random *random)
     plan->damage_gap_us = between_magnitudes(random, 50000, 500000);
 }
 
+/* Logs lose their ends. The pool is prompt, because the mark's lag depends on it. States are seldom
+ * flushed, because a node whose state is ahead of its log refuses to start. */
+static void bend_to_lost_tails(struct plan *plan, struct random *random)
+{
+    if (sim_random_chance(random, 500)) {
+        bend_to_one_way(plan, random);
+        plan->fault_gap_us *= 8;
+        plan->think_us *= 4;
+        plan->fault_weights[FAULT_PARTITION] = 2;
+        plan->fault_weights[FAULT_POWER_CUT] = 2;
+    }
+    keep_members(plan);
+    plan->change_gap_us = 0;
+    plan->spoil_permille = 0;
+    plan->wipe_permille = 0;
+    plan->flush_permille = 1;
+    plan->pool_most_us = between_magnitudes(random, 1000, 50000);
+    plan->pool_refuses_permille = 0;
+    plan->lost_tail_gap_us = between_magnitudes(random, 50000, 500000);
+}
+
 void plan_bend(struct plan *plan, struct random *random, enum climate climate)
 {
     if (climate != CLIMATE_SWARM) {
@@ -526,6 +547,9 @@ void plan_bend(struct plan *plan, struct random *random, enum climate climate)
     case CLIMATE_DAMAGE:
         bend_to_damage(plan, random);
         plan->damage_gap_us = can_be_repaired(plan) ? plan->damage_gap_us : 0;
+        break;
+    case CLIMATE_LOST_TAILS:
+        bend_to_lost_tails(plan, random);
         break;
     case CLIMATE_SHELF:
         plan->has_erp = true;

@@ -71,6 +71,7 @@ static inline const char *fault_name(uint64_t fault)
     X(REPLACEMENTS, "replacements")                                                                \
     X(SHELF, "shelf")                                                                              \
     X(DAMAGE, "damage")                                                                            \
+    X(LOST_TAILS, "lost-tails")                                                                    \
     X(HELD_UP, "held-up")
 
 enum climate {
@@ -167,7 +168,8 @@ struct plan {
     uint64_t disk_reserve_bytes; /* 0: none is kept */
     uint64_t low_disk_gap_us;    /* between two disks that run low, on average; 0: none does */
 
-    uint64_t damage_gap_us; /* between two attempts to damage a node, on average; 0: none */
+    uint64_t damage_gap_us;    /* between two attempts to damage a node, on average; 0: none */
+    uint64_t lost_tail_gap_us; /* between two attempts to zero the end of a log; 0: none */
 
     uint64_t upgrade_gap_us; /* between two programs put in or raises, on average; 0: none */
     unsigned newest_version; /* that any program knows */

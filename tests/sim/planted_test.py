@@ -63,6 +63,7 @@ LOW_DISKS = ("--climate", "low-disks")
 REPLACEMENTS = ("--climate", "replacements")
 HELD_UP = ("--climate", "held-up")
 DAMAGE = ("--climate", "damage")
+LOST_TAILS = ("--climate", "lost-tails")
 
 CAUGHT = {
     "ack-before-quorum": Planted(("applied", "acknowledged"), 10),
@@ -135,6 +136,9 @@ CAUGHT = {
     "damage-forgotten": Planted(("repair",), 20, DAMAGE),
     "incarnations-not-read": Planted(("members",), 60, DAMAGE),
     "votes-without-incarnations": Planted(("repair",), 60, DAMAGE),
+    "lost-tail-votes": Planted(("vote",), 60, LOST_TAILS),
+    "lost-tail-keeps-term": Planted(("liveness",), 60, LOST_TAILS),
+    "mark-not-synced": Planted(("vote",), 60, LOST_TAILS),
     "segment-trimmed-early": Planted(("snapshot", "fail-stop"), 100, DAMAGE, "is not in the log, which begins at"),
     "early-timeout": Planted(("quiet",), 10),
     "heartbeats-not-aligned": Planted(("quiet",), 30),

@@ -207,8 +207,13 @@ void sim_node_stop(struct sim_node *node)
     count_life(node);
     bool closed = core_close(&node->core, &error);
     node->core_is_open = false;
-    bool state_failed = node_state_failures(node) > 0;
-    if (closed == state_failed) {
+    if (!sim_disk_has_power(node->disk)) { /* while it stored the log's mark */
+        node_end(node);
+        return;
+    }
+    bool failed = node_disk_failures(node) > 0;
+    failed = node_state_failures(node) > 0 || failed;
+    if (closed == failed) {
         world_fail(node->world, CHECK_FAIL_STOP, "node %zu %s: %s", node->number + 1,
                    closed ? "takes its state for closed though that failed"
                           : "can't close its state though nothing has failed",
@@ -370,6 +375,7 @@ void sim_node_start(struct sim_node *node)
     }
     node->life++;
     node->is_too_old = false;
+    node->started_us = world->now_us;
     node->is_low = false;
     node->has_told_room = false;
     node->handed_over_at_us = 0;

@@ -26,10 +26,9 @@
 #include "sim_net.h"
 #include "sim_states.h"
 
-/* What a core has in the pool at most: an entry, an audit, a snapshot, a fetch, and what others
- * read.
- */
-#define SIM_NODE_WORKS (4 + LIMIT_CHECKPOINT_READERS)
+/* What a core has in the pool at most: an entry, an audit, a snapshot, a fetch, the log's mark, and
+ * what others read. */
+#define SIM_NODE_WORKS (5 + LIMIT_CHECKPOINT_READERS)
 
 #define SIM_ADDRESS_BYTES 24
 
@@ -115,6 +114,7 @@ struct sim_node {
     uint64_t life;     /* grows with each start and end: tells whose an event is */
     struct core core;
     bool core_is_open;
+    uint64_t started_us;
     uint64_t paused_until_us;
     bool is_turn_open;
     uint64_t turn_us;    /* what its end has taken so far, as the core is told */

@@ -212,7 +212,10 @@ static void warn(void *context, const char *what, const char *words)
     }
     if (strcmp(what, "damage") == 0 || strcmp(what, "repair") == 0 ||
         strcmp(what, "repaired") == 0) {
-        if (node->plan->damage_gap_us == 0) {
+        if (damage_find(&node->core, DAMAGE_LOG_TAIL) != NULL) {
+            checks_tail_reported(node->checks, node->number);
+        }
+        if (node->plan->damage_gap_us == 0 && node->plan->lost_tail_gap_us == 0) {
             world_fail(node->world, CHECK_REPAIR, "n%zu is sound, and says: %s", node->number + 1,
                        words);
         }

@@ -25,7 +25,8 @@ static bool visit(void *context, const char *name)
     struct look *look = context;
     bool belongs = strcmp(name, "lock") == 0 || strcmp(name, "manifest") == 0 ||
                    strcmp(name, "log") == 0 || strcmp(name, look->state) == 0 ||
-                   is_note(name, "damage") || is_note(name, "incarnations");
+                   is_note(name, "damage") || is_note(name, "incarnations") ||
+                   strcmp(name, "log-mark") == 0;
     if (!belongs) {
         look->is_tidy =
             error_set(look->left, "%s is left on its disk, beside %s", name, look->state);

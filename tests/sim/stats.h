@@ -100,6 +100,8 @@
     X(HALTED_ELECTIONS, "halted nodes elected", false)                                             \
     X(REPAIRS, "states repaired", true)                                                            \
     X(DAMAGED_SEGMENTS, "log segments damaged", true)                                              \
+    X(LOST_TAILS, "log tails lost", false)                                                         \
+    X(LOST_COMMITTED, "of them with committed entries", false)                                     \
     X(SPOILT_STOPPED, "nodes stopped for that", true)                                              \
     X(SPOILT_CURED, "back to a right state", true)                                                 \
     X(SPOILT_COPIES, "wrong states given to others", false)                                        \
@@ -164,6 +166,8 @@
     X("damage", ABSTENTIONS)                                                                       \
     X("damage", HALTED_ELECTIONS)                                                                  \
     X("damage", REPAIRS)                                                                           \
+    X("lost-tails", LOST_TAILS)                                                                    \
+    X("lost-tails", LOST_COMMITTED)                                                                \
     X("copies", SPOILT_COPIES)                                                                     \
     X("copies", UNDECIDED)                                                                         \
     X("copies", BEYOND_REPAIR)

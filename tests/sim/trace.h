@@ -165,6 +165,7 @@ struct peer_message;
     X(SPOILT, ("its state goes WRONG, from " TRACE_U " on", v[0]))                                 \
     X(DAMAGED, ("its state is DAMAGED, and fails after " TRACE_U " uses", v[0]))                   \
     X(DAMAGE_FOUND, ("a scan finds damage of kind " TRACE_U, v[0]))                                \
+    X(TAIL_LOST, ("its log is ZEROED from entry " TRACE_U " on", v[0]))                            \
     X(HALTED, ("HALTS at " TRACE_U, v[0]))                                                         \
     X(REPAIRED, ("REPAIRS its state by a copy at " TRACE_U, v[0]))                                 \
     X(SPOILT_COPY, ("has a WRONG state at " TRACE_U " from another node", v[0]))                   \

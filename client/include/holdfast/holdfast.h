@@ -1438,7 +1438,7 @@ typedef struct hf_fetching {
 
 /* A damaged file in a node's data directory. */
 typedef struct hf_damage {
-    const char *kind; /* "state", "log" or "manifest" */
+    const char *kind; /* "state", "log", "log-tail" or "manifest" */
     const char *file;
     const char *message;
     int64_t found_time_ms;

@@ -17,7 +17,7 @@
 
 const char *damage_kind_name(enum damage_kind kind)
 {
-    static const char *const names[DAMAGE_KINDS] = {"state", "log", "manifest"};
+    static const char *const names[DAMAGE_KINDS] = {"state", "log", "manifest", "log-tail"};
     return names[kind];
 }
 
@@ -28,7 +28,9 @@ const struct damage *damage_find(const struct core *core, enum damage_kind kind)
 
 const char *damage_repair_status(const struct core *core)
 {
-    return core->damages.status.text;
+    /* Lost entries come first: without a leader, no other repair may be able to finish. */
+    return damage_find(core, DAMAGE_LOG_TAIL) != NULL ? core->log_tail.status.text
+                                                      : core->damages.status.text;
 }
 
 /* ---- the note ---- */
@@ -95,10 +97,12 @@ bool damage_load(struct core *core, struct error *error)
 
 /* ---- reports ---- */
 
-/* A failed read says more than a scan, and trimming a log segment removes the earlier ones too. */
+/* A failed read says more than a scan. Trimming a log segment removes the earlier ones too, and the
+ * loss of a later term includes that of an earlier one. */
 static bool supersedes(const struct damage *known, enum damage_source source, uint64_t number)
 {
-    return known->kind == DAMAGE_LOG_SEGMENT ? number > known->number : source > known->source;
+    bool is_of_log = known->kind == DAMAGE_LOG_SEGMENT || known->kind == DAMAGE_LOG_TAIL;
+    return is_of_log ? number > known->number : source > known->source;
 }
 
 void damage_report(struct core *core, enum damage_kind kind, enum damage_source source,
@@ -204,7 +208,8 @@ void damage_start(struct core *core, const struct error *state_error)
     damage_clear(core, DAMAGE_MANIFEST_SLOT); /* opening has rewritten both slots */
     for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {
         const struct damage *damage = damage_find(core, kind);
-        if (damage != NULL) {
+        bool is_logged = kind == DAMAGE_LOG_TAIL && core->damages.found[kind] > 0;
+        if (damage != NULL && !is_logged) {
             core->env.warn(core->env.context, "damage", damage->message);
         }
     }

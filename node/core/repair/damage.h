@@ -18,7 +18,13 @@ struct core;
 #define DAMAGE_MESSAGE_BYTES 1024
 
 /* Both enums are stored: do not renumber them. */
-enum damage_kind { DAMAGE_STATE, DAMAGE_LOG_SEGMENT, DAMAGE_MANIFEST_SLOT, DAMAGE_KINDS };
+enum damage_kind {
+    DAMAGE_STATE,
+    DAMAGE_LOG_SEGMENT,
+    DAMAGE_MANIFEST_SLOT,
+    DAMAGE_LOG_TAIL, /* acknowledged entries are lost (log_tail.h) */
+    DAMAGE_KINDS
+};
 enum damage_source {
     DAMAGE_BY_SCAN, /* the scrubber, a verify, a backup or a snapshot that was being sent */
     DAMAGE_BY_USE,  /* a read or write that the node needed has failed */
@@ -27,7 +33,7 @@ enum damage_source {
 struct damage {
     enum damage_kind kind;
     enum damage_source source;
-    uint64_t number;  /* the state's generation, the segment's number, or the slot */
+    uint64_t number;  /* the state's generation, the segment's number, the slot, or the term */
     int64_t found_ms; /* Unix time */
     char file[DAMAGE_FILE_BYTES];
     char message[DAMAGE_MESSAGE_BYTES];
@@ -58,7 +64,7 @@ void damage_clear(struct core *core, enum damage_kind kind);
 
 /* NULL: no damage of this kind is known. */
 const struct damage *damage_find(const struct core *core, enum damage_kind kind);
-/* "state", "log" or "manifest". */
+/* "state", "log", "manifest" or "log-tail". */
 const char *damage_kind_name(enum damage_kind kind);
 /* What the repair is doing, or what the operator can do; "" if there is nothing to repair. */
 const char *damage_repair_status(const struct core *core);

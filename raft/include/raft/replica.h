@@ -118,6 +118,10 @@ struct replica_env {
      * replica_snapshot_installed. No write to the log waits or is under way, none comes meanwhile,
      * and nothing is applied. A failure stops the process. The snapshot is valid until then. */
     void (*install_snapshot)(void *context, const struct replica_snapshot *snapshot);
+
+    /* The leader of `term` counts on entries up to `index` that the log no longer has (rule 16).
+     * Store the term, synced, and pass it as replica_disk.lost_term until the status clears it. */
+    bool (*log_lost)(void *context, uint64_t term, uint64_t index, struct error *error);
 };
 
 /* Bounds; 0: that of base/limits.h, which also says what each is for. Smaller ones are for a
@@ -170,6 +174,7 @@ struct replica_disk {
     struct entry *const *entries;
     size_t entry_count;
     uint64_t applied_index; /* of the state machine; apply begins after it */
+    uint64_t lost_term;     /* entries acknowledged in this term or before are lost; 0: none */
 };
 
 /* The bytes of entry 1 for these members, and the cluster id that is the hash of them (rule 0). */
@@ -337,6 +342,7 @@ struct replica_status {
     uint64_t transferring_to;  /* leader that hands over; 0: it does not */
     uint64_t refused_count;    /* messages that were malformed */
     uint64_t tail_first_index; /* entries before it are read from disk */
+    uint64_t lost_term; /* it abstains until it has an entry of a later term (rule 16); or 0 */
     /* How often a bound was met. */
     uint64_t evicted_count; /* entries out of the tail */
     uint64_t dropped_count; /* appends whose entries the full backlog did not take */

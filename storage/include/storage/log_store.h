@@ -4,7 +4,7 @@
  *
  * A batch is written only after the one before it is synced. Hence: an invalid batch that is
  * followed by a later one is corruption (refused, with file and offset and the way back); an
- * invalid last batch that can be a torn write is one, and nobody was told of it (dropped, told);
+ * invalid last batch that can be a torn write is dropped and reported (but see log_mark.h);
  * one that had arrived wholly is damage, and refused as well (log_batch.h says what can be told
  * apart).
  *
@@ -129,5 +129,13 @@ struct log_damage log_store_damage(struct log_store *store);
 uint64_t log_store_first_index(const struct log_store *store); /* or of what comes next */
 uint64_t log_store_last_index(const struct log_store *store);  /* empty: first index - 1 */
 uint64_t log_store_disk_bytes(const struct log_store *store);
+
+/* The last durable entry; all zeros if the log is empty. */
+struct log_end {
+    uint64_t index;
+    uint64_t term;
+    uint64_t batch; /* the number of its batch, which even a truncation increases */
+};
+struct log_end log_store_end(struct log_store *store);
 
 #endif

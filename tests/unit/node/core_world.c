@@ -188,6 +188,7 @@ bool world_start(struct world *world, uint64_t id)
         .log_segment_bytes = 4096,
         .new_incarnation = node->incarnation,
         .ledger_version_known = node->ledger_version_known,
+        .accepted_loss_term = node->accepted_loss_term,
         .seed = (uint32_t)(id * 7919 + world->now_ms),
         .snapshot_log_entries = world->snapshot_log_entries,
         .held_log_bytes = world->held_log_bytes,

@@ -39,6 +39,7 @@ struct world_node {
     uint64_t incarnation;
     int64_t wall_off_ms;           /* how wrong its wall clock is */
     uint16_t ledger_version_known; /* when it starts; 0: the default */
+    uint64_t accepted_loss_term;   /* likewise */
     struct log_queue *log;
     struct log_run run;
     struct pool_work *works[WORLD_WORKS];

@@ -4,7 +4,7 @@ storage_parsers = ['backup', 'checkpoint', 'checkpoint_receiver', 'log_batch', '
 foreach path : [
     'directory/data_directory', 'directory/data_directory_snapshot', 'directory/manifest',
     'check/file_check', 'file_posix',
-    'log/log_batch', 'log/log_index', 'log/log_segments', 'log/log_store', 'log/log_store_damage',
+    'log/log_batch', 'log/log_index', 'log/log_mark', 'log/log_segments', 'log/log_store', 'log/log_store_damage',
     'log/log_store_reset', 'log/log_store_threads', 'log/log_store_trim',
     'memory_store', 'sim_files', 'sim_state', 'sim_states',
     'snapshot/backup', 'snapshot/checkpoint', 'snapshot/checkpoint_receiver', 'snapshot/snapshot_life',

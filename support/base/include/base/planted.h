@@ -144,6 +144,11 @@
       "a node votes although it has neither copy of the incarnations")                             \
     X(SEGMENT_TRIMMED_EARLY, "segment-trimmed-early", "repair",                                    \
       "a damaged log segment is removed before a snapshot covers it")                              \
+    X(LOST_TAIL_VOTES, "lost-tail-votes", "rule 16",                                               \
+      "a node that has lost acknowledged entries takes part in elections")                         \
+    X(LOST_TAIL_KEEPS_TERM, "lost-tail-keeps-term", "rule 16",                                     \
+      "it stays in the term of a leader that believes it to have them")                            \
+    X(MARK_NOT_SYNCED, "mark-not-synced", "rule 16", "the log's mark is not synced")               \
     /* ---- answers ---- */                                                                        \
     X(STALE_READ, "stale-read", "linearizable reads",                                              \
       "a read is answered at once, from whatever has been applied here")                           \

@@ -1,0 +1,165 @@
+/*
+ * log_tail.c - keeps the log's mark up to date, and reports a log that ends before it (log_tail.h).
+ */
+#include "log_tail.h"
+
+#include <inttypes.h>
+
+#include "core/core.h"
+
+static bool report(struct core *core, uint64_t term, const struct error *finding,
+                   struct error *error)
+{
+    damage_report(core, DAMAGE_LOG_TAIL, DAMAGE_BY_SCAN, term,
+                  data_directory_log_path(core->directory), finding->text);
+    return core_checked(core, true, error);
+}
+
+static void describe_repair(struct core *core, const struct damage *damage)
+{
+    if (core_hears_leader(core)) {
+        error_set(&core->log_tail.status,
+                  "receiving the lost entries from node %" PRIu64
+                  "; this node does not vote until it has caught up",
+                  core->leader_id);
+        return;
+    }
+    error_set(&core->log_tail.status,
+              "this node does not vote or campaign until a leader has sent the lost entries. Start "
+              "the other voters. If they cannot form a majority, restart this node with "
+              "--accept-log-loss %" PRIu64 "; writes that no running voter has are then lost",
+              damage->number);
+}
+
+bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct error *error)
+{
+    struct error finding;
+    error_set(&finding,
+              "%s has lost entries: this node acknowledged entry %" PRIu64
+              " to the leader, but no longer has it; the data directory may have been replaced by "
+              "an older copy",
+              data_directory_log_path(core->directory), index);
+    return report(core, term, &finding, error);
+}
+
+/* ---- startup ---- */
+
+static bool compare(struct core *core, struct log_end marked, struct error *error)
+{
+    const struct log_end end = log_store_end(core->log);
+    struct error finding;
+    if (!log_mark_shows_loss(marked, end)) {
+        return true;
+    }
+    error_set(&finding,
+              "%s has lost entries: it ends at entry %" PRIu64 " of term %" PRIu64
+              ", but had reached entry %" PRIu64 " of term %" PRIu64 "; check the disk",
+              data_directory_log_path(core->directory), end.index, end.term, marked.index,
+              marked.term);
+    return report(core, data_directory_term(core->directory), &finding, error);
+}
+
+/* The option names the term, so that it cannot cover a later loss if it is left in place. */
+static void apply_override(struct core *core)
+{
+    const struct damage *damage = damage_find(core, DAMAGE_LOG_TAIL);
+    if (damage != NULL && damage->number == core->config.accepted_loss_term) {
+        damage_clear(core, DAMAGE_LOG_TAIL);
+        core->env.warn(core->env.context, "repair",
+                       "--accept-log-loss: this node votes again without its lost entries");
+    }
+}
+
+bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error)
+{
+    struct log_tail_watch *watch = &core->log_tail;
+    struct log_end found;
+    watch->core = core;
+    watch->marked = log_store_end(core->log);
+    watch->mark = log_mark_open(core->config.files, core->config.data,
+                                data_directory_incarnation(core->directory), &found, error);
+    /* The damage is recorded before the mark is lowered. Both slots are written, so that the old
+     * mark cannot return. */
+    if (watch->mark == NULL || !compare(core, found, error) ||
+        !log_mark_store(watch->mark, watch->marked, error) ||
+        !log_mark_store(watch->mark, watch->marked, error)) {
+        return false;
+    }
+    watch->ok = true;
+    apply_override(core);
+    const struct damage *damage = damage_find(core, DAMAGE_LOG_TAIL);
+    *lost_term = damage != NULL ? damage->number : 0;
+    if (damage != NULL) {
+        describe_repair(core, damage);
+        core->env.warn(core->env.context, "repair", watch->status.text);
+    }
+    return core_checked(core, true, error);
+}
+
+/* ---- the mark ---- */
+
+static void store_mark(struct pool_work *work)
+{
+    struct log_tail_watch *watch = (struct log_tail_watch *)work;
+    watch->ok = log_mark_store(watch->mark, watch->marked, &watch->error);
+}
+
+static void store_mark_done(struct pool_work *work)
+{
+    struct log_tail_watch *watch = (struct log_tail_watch *)work;
+    watch->is_marking = false;
+    if (!watch->ok) {
+        core_fail(watch->core, &watch->error);
+    }
+    core_work_ended(watch->core);
+}
+
+static void update_mark(struct core *core)
+{
+    struct log_tail_watch *watch = &core->log_tail;
+    const struct log_end stored = watch->marked;
+    const struct log_end end = log_store_end(core->log);
+    struct error refusal;
+    if (watch->is_marking || end.batch == stored.batch ||
+        core_now_ms(core) - watch->marked_ms < LOG_MARK_INTERVAL_MS) {
+        return;
+    }
+    watch->work = (struct pool_work){store_mark, store_mark_done};
+    watch->marked = end;
+    watch->is_marking = core_work_start(core, &watch->work, &refusal);
+    if (watch->is_marking) {
+        watch->marked_ms = core_now_ms(core);
+    } else {
+        watch->marked = stored; /* the pool is asked again at the next upkeep */
+    }
+}
+
+void log_tail_upkeep(struct core *core)
+{
+    const struct damage *damage = damage_find(core, DAMAGE_LOG_TAIL);
+    struct replica_status status;
+    update_mark(core);
+    if (damage == NULL) {
+        return;
+    }
+    replica_status_get(core->replica, &status);
+    if (status.lost_term != 0) {
+        describe_repair(core, damage);
+        return;
+    }
+    damage_clear(core, DAMAGE_LOG_TAIL);
+    core->env.warn(core->env.context, "repaired",
+                   "the leader has sent the lost log entries; this node votes again");
+}
+
+bool log_tail_close(struct core *core, struct error *error)
+{
+    struct log_tail_watch *watch = &core->log_tail;
+    bool stored = true;
+    if (watch->ok && !core->failed) {
+        const struct log_end end = log_store_end(core->log);
+        stored = end.batch == watch->marked.batch || log_mark_store(watch->mark, end, error);
+    }
+    log_mark_close(watch->mark);
+    return stored;
+}

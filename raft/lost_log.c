@@ -1,0 +1,87 @@
+/*
+ * lost_log.c - a replica whose log has lost entries that it had acknowledged (rule 16).
+ *
+ * Its vote could elect a leader that lacks committed entries, so it neither votes nor campaigns. It
+ * also leaves the term of the loss, because that term's leader believes that it has the entries and
+ * would never send them again. The leader steps down when it sees the higher term. This needs no
+ * new message, so it also works with leaders of earlier releases.
+ *
+ * The leader of any later term was elected without this replica, and so has every entry that the
+ * lost acknowledgements helped to commit. Those entries precede the leader's own. One durable entry
+ * of a later term therefore proves that the log is complete again, however much was lost.
+ *
+ * The owner finds most losses at startup. It cannot if the whole directory was replaced by an older
+ * copy. Then only the leader's behavior shows the loss: it ignores rejections of entries that were
+ * acknowledged to it (rule 5), and repeats the same append with the same clock echo. A leader that
+ * does not receive the rejections behaves alike, so each one is followed by a request for a read
+ * index, whose answer shows that messages arrive.
+ */
+#include "base/planted.h"
+#include "replica_internal.h"
+
+/* A connection delivers in order, so one would do. More rule out messages that a full queue drops.
+ */
+#define IMPASSE_ROUND_TRIPS 16
+
+bool replica_has_lost_entries(const struct replica *replica)
+{
+    return replica->lost_term != 0 && !PLANTED(LOST_TAIL_VOTES);
+}
+
+void replica_check_caught_up(struct replica *replica)
+{
+    if (replica->lost_term == 0) {
+        return;
+    }
+    const struct entry *durable = tail_get(&replica->tail, replica->durable_index);
+    if ((durable != NULL ? durable->term : replica->snapshot.term) > replica->lost_term) {
+        replica->lost_term = 0;
+    }
+}
+
+/* libraft takes a new term only from a message. This one is rejected, and changes nothing else. */
+static bool leave_term(struct replica *replica, struct error *error)
+{
+    struct raft_message message = {
+        .type = RAFT_APPEND_ENTRIES,
+        .append_entries = {.term = replica->term + 1,
+                           .prev_log_index = replica->last_index + 1,
+                           .prev_log_term = replica->term},
+    };
+    replica->is_silent = true;
+    bool fed = replica_feed_message(replica, replica->leader_id, &message, NULL, 0, error);
+    replica->is_silent = false;
+    return fed;
+}
+
+bool replica_check_impasse(struct replica *replica, const struct peer_message *append,
+                           struct error *error)
+{
+    struct replica_impasse *impasse = &replica->impasse;
+    uint64_t prev_index = append->append_entries.prev_log_index;
+    uint64_t echo_ms = append->append_entries.clock.echo_ms;
+    if (!replica->rejected || replica->install.under_way) {
+        impasse->term = 0;
+        return true;
+    }
+    if (impasse->term != replica->term || impasse->prev_index != prev_index ||
+        impasse->echo_ms != echo_ms) {
+        *impasse = (struct replica_impasse){
+            .term = replica->term, .prev_index = prev_index, .echo_ms = echo_ms};
+        return true;
+    }
+    if (impasse->round_trips < IMPASSE_ROUND_TRIPS) {
+        impasse->is_asking = true;
+        replica->reads.wanted = true;
+        return true;
+    }
+    replica->lost_term = replica->term;
+    return replica->env.log_lost(replica->env.context, replica->term, prev_index, error) &&
+           (PLANTED(LOST_TAIL_KEEPS_TERM) || leave_term(replica, error));
+}
+
+void replica_note_round_trip(struct replica *replica)
+{
+    replica->impasse.round_trips += replica->impasse.is_asking;
+    replica->impasse.is_asking = false;
+}

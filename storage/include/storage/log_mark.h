@@ -1,0 +1,38 @@
+/*
+ * log_mark.h - a small file that records how far the log reached a moment ago.
+ *
+ * The log cannot show that its own end is missing: batches that now read as zeros look like space
+ * that was never written. The mark can. It is written after the entries that it names are durable,
+ * so it is never ahead of a sound log, and a commit never waits for it.
+ *
+ * The file has two slots of 4 KiB, which are overwritten in turn. That needs no change to the file
+ * system's metadata, and a torn write leaves the previous mark. A slot, little-endian:
+ *
+ *   0 crc u32, 4 format u32, 8 incarnation u64, 16 sequence u64, 24 index u64, 32 term u64,
+ *   40 batch u64
+ *
+ * crc is the CRC-32C of bytes 4 to 47. The valid slot with the higher sequence counts. Earlier
+ * releases ignore the file.
+ *
+ * Threads: one at a time. Errors: a failed write or sync is final, and the node must stop.
+ */
+#ifndef STORAGE_LOG_MARK_H
+#define STORAGE_LOG_MARK_H
+
+#include "storage/log_store.h"
+
+struct log_mark;
+
+/* Opens the mark in a data directory, and creates the file if it is missing. *found is all zeros if
+ * no slot is valid for this incarnation. */
+struct log_mark *log_mark_open(const struct file_system *files, const char *directory,
+                               uint64_t incarnation, struct log_end *found, struct error *error);
+void log_mark_close(struct log_mark *mark); /* NULL is allowed */
+
+/* Replaces the mark, also by a lower one. It is synced when this returns true. */
+bool log_mark_store(struct log_mark *mark, struct log_end end, struct error *error);
+
+/* True if a log that ends at `end` has lost entries since it reached `marked`. */
+bool log_mark_shows_loss(struct log_end marked, struct log_end end);
+
+#endif

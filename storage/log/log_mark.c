@@ -1,0 +1,108 @@
+/*
+ * log_mark.c - reads and writes the two slots of the log's mark (log_mark.h).
+ */
+#include "storage/log_mark.h"
+
+#include <stdlib.h>
+
+#include "base/codec.h"
+#include "base/hash.h"
+#include "base/planted.h"
+
+#define FILE_NAME    "log-mark"
+#define FORMAT       1u
+#define SLOTS        2u
+#define SLOT_BYTES   4096u
+#define RECORD_BYTES 48u
+
+struct log_mark {
+    const struct file_system *files;
+    struct file *file;
+    uint64_t incarnation;
+    uint64_t sequence; /* of the latest record, which is in slot sequence % SLOTS */
+};
+
+static bool read_slot(struct log_mark *mark, uint64_t slot, struct log_end *found,
+                      struct error *error)
+{
+    uint8_t record[RECORD_BYTES];
+    size_t got;
+    if (!mark->files->read(mark->file, slot * SLOT_BYTES, record, sizeof record, &got, error)) {
+        return false;
+    }
+    struct reader in = reader_of(bytes_of(record, got));
+    struct log_end end;
+    uint32_t crc = read_u32(&in);
+    uint32_t format = read_u32(&in);
+    uint64_t incarnation = read_u64(&in);
+    uint64_t sequence = read_u64(&in);
+    end.index = read_u64(&in);
+    end.term = read_u64(&in);
+    end.batch = read_u64(&in);
+    if (!in.failed && crc == crc32c(0, record + sizeof crc, sizeof record - sizeof crc) &&
+        format == FORMAT && incarnation == mark->incarnation && sequence > mark->sequence) {
+        mark->sequence = sequence;
+        *found = end;
+    }
+    return true;
+}
+
+struct log_mark *log_mark_open(const struct file_system *files, const char *directory,
+                               uint64_t incarnation, struct log_end *found, struct error *error)
+{
+    struct log_mark *mark = memory_zalloc(sizeof *mark);
+    struct buffer path = {0};
+    buffer_printf(&path, "%s/" FILE_NAME, directory);
+    buffer_append(&path, "", 1);
+    mark->files = files;
+    mark->incarnation = incarnation;
+    mark->file = files->open(files->context, (const char *)path.data, true, error);
+    buffer_free(&path);
+    *found = (struct log_end){0};
+    if (mark->file == NULL || !read_slot(mark, 0, found, error) ||
+        !read_slot(mark, 1, found, error) ||
+        !files->sync_directory(files->context, directory, error)) {
+        log_mark_close(mark);
+        return NULL;
+    }
+    return mark;
+}
+
+void log_mark_close(struct log_mark *mark)
+{
+    if (mark != NULL && mark->file != NULL) {
+        mark->files->close(mark->file);
+    }
+    free(mark);
+}
+
+bool log_mark_store(struct log_mark *mark, struct log_end end, struct error *error)
+{
+    struct buffer body = {0};
+    struct buffer record = {0};
+    mark->sequence++;
+    write_u32(&body, FORMAT);
+    write_u64(&body, mark->incarnation);
+    write_u64(&body, mark->sequence);
+    write_u64(&body, end.index);
+    write_u64(&body, end.term);
+    write_u64(&body, end.batch);
+    write_u32(&record, crc32c(0, body.data, body.len));
+    buffer_append_bytes(&record, buffer_bytes(&body));
+    bool stored = mark->files->write(mark->file, mark->sequence % SLOTS * SLOT_BYTES, record.data,
+                                     record.len, error) &&
+                  (PLANTED(MARK_NOT_SYNCED) || mark->files->sync(mark->file, error));
+    buffer_free(&record);
+    buffer_free(&body);
+    return stored;
+}
+
+/* Both tests are needed. A truncation can shorten the log before the mark follows, but it adds a
+ * batch. Batch numbers restart in an empty log, which an earlier release may have continued without
+ * updating the mark. An empty log follows a snapshot that replaced the marked entries; if it had
+ * merely lost them, it would not have opened (log_store_options.begun). */
+bool log_mark_shows_loss(struct log_end marked, struct log_end end)
+{
+    bool is_behind = end.term != marked.term ? end.term < marked.term : end.index < marked.index;
+    return end.batch != 0 && end.batch < marked.batch && is_behind;
+}
