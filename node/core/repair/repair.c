@@ -5,6 +5,9 @@
  * A checkpoint costs its maker a flush and a full read, so the members are asked one at a time. The
  * node stays with a member that is preparing a checkpoint, or whose copy the log has not reached
  * yet. It moves on after a refusal, after silence, and after a fetch that has failed.
+ *
+ * Each request keeps a member's checkpoint alive, which postpones its snapshots. A node without
+ * space for the copy therefore stops asking until it has that space.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -16,6 +19,11 @@
 #define MAX_UNANSWERED 3
 /* Between two requests to a member that answers. */
 #define POLL_MS 100
+/* Without disk space, it asks again after this many lifetimes of an unused checkpoint, in case the
+ * state has shrunk. */
+#define FULL_DISK_PAUSE 30
+
+#define MIB (UINT64_C(1) << 20)
 
 bool repair_may_offer_state(const struct core *core)
 {
@@ -160,6 +168,30 @@ void repair_take_reply(struct core *core, uint64_t peer_id, const struct repair_
     }
 }
 
+void repair_note_full_disk(struct core *core, uint64_t free_bytes, uint64_t missing_bytes)
+{
+    struct error status;
+    core->repair.needed_bytes = free_bytes + missing_bytes;
+    core->repair.next_ask_ms =
+        core_now_ms(core) + FULL_DISK_PAUSE * core->config.checkpoint_kept_ms;
+    error_set(&status,
+              "the repair is paused: not enough disk space for a copy of the state. Free %" PRIu64
+              " MiB more on the file system of %s, and the repair continues",
+              (missing_bytes + MIB - 1) / MIB, core->config.data);
+    set_status(core, &status);
+}
+
+static void end_pause_if_space(struct core *core)
+{
+    struct repair *repair = &core->repair;
+    uint64_t free_bytes;
+    if (repair->needed_bytes != 0 && disk_watch_free_bytes(core->disk_watch, &free_bytes) &&
+        free_bytes >= repair->needed_bytes) {
+        repair->needed_bytes = 0;
+        repair->next_ask_ms = 0;
+    }
+}
+
 /* ---- requests ---- */
 
 /* The other member with the lowest id above `after`; 0: none. */
@@ -210,6 +242,7 @@ static void begin_repair(struct core *core)
     repair->round_had_offer = false;
     repair->next_ask_ms = 0;
     memset(repair->peers, 0, sizeof repair->peers);
+    repair->needed_bytes = 0;
     error_set(&core->damages.status, "looking for a member with an undamaged state");
 }
 
@@ -248,9 +281,12 @@ void repair_upkeep(struct core *core)
     if (!fetching_is_staged(core->fetching)) {
         repair->staged_ms = 0;
     }
-    if (is_damaged && fetching_is_idle(core->fetching) &&
-        core_now_ms(core) >= repair->next_ask_ms) {
-        ask(core);
+    if (is_damaged && fetching_is_idle(core->fetching)) {
+        end_pause_if_space(core);
+        if (core_now_ms(core) >= repair->next_ask_ms) {
+            repair->needed_bytes = 0;
+            ask(core);
+        }
     }
     if (is_damaged) {
         repair_leader_upkeep(core);

@@ -41,6 +41,7 @@ struct repair {
     bool round_had_offer;
     struct repair_peer peers[LIMIT_NODES]; /* the latest answers */
     uint64_t staged_ms;                    /* since when the copy waits for the switch; 0: not */
+    uint64_t needed_bytes; /* it pauses until so much disk space is free; 0: it does not */
 
     /* The leadership. */
     uint64_t refused_snapshot_ms; /* when a follower last needed a snapshot; 0: never */
@@ -63,6 +64,8 @@ bool repair_receive(struct core *core, uint64_t peer_id, const struct peer_messa
 bool repair_may_offer_state(const struct core *core);
 /* A follower needs a snapshot, and this leader's state is damaged. */
 void repair_note_refused_snapshot(struct core *core);
+/* A copy does not fit on the disk, which has `free_bytes` and lacks `missing_bytes`. */
+void repair_note_full_disk(struct core *core, uint64_t free_bytes, uint64_t missing_bytes);
 /* A copy is staged. True while the leader first tries to transfer its leadership. */
 bool repair_postpones_switch(struct core *core);
 

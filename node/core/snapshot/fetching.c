@@ -450,11 +450,10 @@ static bool measure(struct fetching *fetching, struct error *error)
     const struct file_system *files = core->config.files;
     uint64_t missing = fetching->list.bytes - checkpoint_receiver_bytes(fetching->receiver) +
                        core->config.state_open_bytes;
-    uint64_t free_bytes;
-    if (!files->free_bytes(files->context, core->config.data, &free_bytes, error)) {
+    if (!files->free_bytes(files->context, core->config.data, &fetching->free_bytes, error)) {
         return false;
     }
-    fetching->missing_bytes = missing > free_bytes ? missing - free_bytes : 0;
+    fetching->missing_bytes = missing > fetching->free_bytes ? missing - fetching->free_bytes : 0;
     return true;
 }
 
@@ -475,6 +474,10 @@ static void look_around_done(struct pool_work *work)
             error_set(&words, "not enough disk space: %" PRIu64 " more bytes are needed",
                       fetching->missing_bytes);
             give_up(fetching, words.text);
+            if (fetching->offer.is_repair) {
+                repair_note_full_disk(fetching->core, fetching->free_bytes,
+                                      fetching->missing_bytes);
+            }
         } else {
             go_on(fetching);
         }

@@ -65,6 +65,7 @@ struct fetching {
     struct error error;
     struct entry *part;
     enum checkpoint_taken taken;
+    uint64_t free_bytes;    /* on the disk */
     uint64_t missing_bytes; /* which the disk has no room for */
     uint64_t bytes;         /* as the receiver counted when it was last here */
     uint64_t total_bytes;
