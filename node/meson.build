@@ -63,6 +63,7 @@ node_sources = files(
   'recovery/restore_source.c',
   'recovery/restored_users.c',
   'recovery/standby_contact.c',
+  'recovery/survivor_check.c',
   'requests/admission.c',
   'requests/call_limits.c',
   'requests/cluster_guard.c',

@@ -189,6 +189,11 @@ const struct option_row option_table[OPTION_COUNT] = {
         {.name = "confirm-data-loss",
          .value = "HEX",
          .help = "confirm --force-new-cluster; HEX is the id of the old cluster"},
+    [OPTION_ACCEPT_DAMAGE] = {.name = "accept-damage",
+                              .value = "off|on",
+                              .default_words = "off",
+                              .help = "on: let --force-new-cluster use a state that fails "
+                                      "verification, as a last resort"},
     [OPTION_RESTORE] =
         {.name = "restore",
          .value = "SOURCE",

@@ -247,12 +247,17 @@ static bool take_restore(struct node_options *options, const struct told *told, 
 static bool take_recovery(struct node_options *options, const struct told *told,
                           struct error *error)
 {
-    if (!take_cluster_id(told, OPTION_CONFIRM_DATA_LOSS, &options->confirmed_cluster_id, error)) {
+    if (!take_cluster_id(told, OPTION_CONFIRM_DATA_LOSS, &options->confirmed_cluster_id, error) ||
+        !options_take_switch(told, OPTION_ACCEPT_DAMAGE, &options->accept_damage, error)) {
         return false;
     }
     if (told->value[OPTION_FORCE_NEW_CLUSTER] != NULL) {
         options->force_new_cluster = take_path(options, told, OPTION_FORCE_NEW_CLUSTER, error);
         return options->force_new_cluster != NULL;
+    }
+    if (options->accept_damage) {
+        return error_set(error, "%s requires --force-new-cluster",
+                         told->where[OPTION_ACCEPT_DAMAGE]);
     }
     return options->confirmed_cluster_id == 0 || error_set(error, "%s requires --force-new-cluster",
                                                            told->where[OPTION_CONFIRM_DATA_LOSS]);

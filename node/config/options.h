@@ -40,6 +40,7 @@ struct node_options {
     uint64_t accepted_loss_term; /* 0: not given */
     char *force_new_cluster; /* a directory to make, instead of running (recovery.h); NULL: run */
     uint64_t confirmed_cluster_id;
+    bool accept_damage;
     char *restore;        /* a backup to make `data` from, instead of running (restore.h) */
     uint64_t until_index; /* 0: not given, as the next three */
     int64_t until_ms;

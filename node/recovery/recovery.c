@@ -3,11 +3,12 @@
  * nodes, becomes a cluster of one (recovery.h).
  *
  * The happy path: the old directory is opened as for a start, which takes its lock and judges
- * manifest, log and state; the whole log counts as committed; the state is copied by a checkpoint
- * into the new directory, the rest of the log is applied to the copy, and the new manifest says:
- * another cluster, the same node and incarnation (the state has it registered), a snapshot at the
- * start of the new timeline whose only member is this node. The log is empty: no entry 1 can tell
- * whom it was founded by, and who joins later gets the snapshot.
+ * manifest, log and state; the state is verified (survivor_check.h); the whole log counts as
+ * committed; the state is copied by a checkpoint into the new directory, the rest of the log is
+ * applied to the copy, and the new manifest says: another cluster, the same node and incarnation
+ * (the state has it registered), a snapshot at the start of the new timeline whose only member is
+ * this node. The log is empty: no entry 1 can tell whom it was founded by, and who joins later gets
+ * the snapshot.
  *
  * Possible failures: the old directory is in use, or damaged, or belongs to a node that joins and
  * has no log; the new one is there already; a disk. The old directory stays as it was, but for what
@@ -30,6 +31,7 @@
 #include "new_cluster.h"
 #include "standby_contact.h"
 #include "storage/state_db.h"
+#include "survivor_check.h"
 
 #define READ_AT_ONCE       512
 #define READ_AT_ONCE_BYTES ((size_t)4 << 20)
@@ -41,6 +43,7 @@ struct recovery {
     uint64_t last_term;
     uint64_t term; /* the node's */
     struct contact_record contact;
+    struct survivor_check check;
 
     struct data_directory *directory;
     struct state_store state;
@@ -78,7 +81,8 @@ static bool open_old(struct recovery *recovery, struct error *error)
         .files = &file_system_posix,
         .new_incarnation = 1, /* the directory is not new */
     };
-    if (!core_open(&recovery->old, &config, &env, error)) {
+    if (!survivor_check_files(&recovery->check, config.data, config.id, error) ||
+        !core_open(&recovery->old, &config, &env, error)) {
         return false;
     }
     const struct core_found *found = recovery->old.found;
@@ -94,7 +98,8 @@ static bool open_old(struct recovery *recovery, struct error *error)
         return error_set(error, "%s has no log: the node never received data from its cluster",
                          recovery->options->data);
     }
-    return standby_contact_load(recovery->old.directory, &recovery->contact, error);
+    return survivor_check_records(&recovery->check, &recovery->old, error) &&
+           standby_contact_load(recovery->old.directory, &recovery->contact, error);
 }
 
 /* Only a remote standby has the record. It does not hold if the log has lost entries since. */
@@ -122,6 +127,7 @@ static void describe(const struct recovery *recovery)
            old->config.id, old->cluster_id, recovery->options->data, recovery->last_index,
            recovery->last_term, core_applied_index(old), old->address);
     describe_contact(recovery);
+    survivor_check_print(&recovery->check, old);
     printf("\n"
            "If you FORCE A NEW CLUSTER from this node:\n"
            "  - writes that other nodes acknowledged after that entry ARE LOST, and cannot be "
@@ -146,6 +152,16 @@ static bool check_confirmed(const struct recovery *recovery, struct error *error
                      ", but this directory belongs to cluster %016" PRIx64
                      ". To abandon that cluster, use --confirm-data-loss %016" PRIx64,
                      confirmed_id, cluster_id, cluster_id);
+}
+
+static bool check_sound(const struct recovery *recovery, struct error *error)
+{
+    return survivor_is_sound(&recovery->check) || recovery->options->accept_damage ||
+           error_set(error,
+                     "nothing was created: the state in %s is damaged. Use another node's "
+                     "directory, or restore an archive or a backup. If there is none, add "
+                     "--accept-damage on; the new cluster then cannot add members or take backups",
+                     recovery->options->data);
 }
 
 static void tell_how(const struct recovery *recovery)
@@ -255,6 +271,35 @@ static bool recover(struct recovery *recovery, struct error *error)
            close_state(recovery, error) && name_only_member(recovery, error);
 }
 
+static int64_t wall_ms(void *context)
+{
+    (void)context;
+    return build_wall_ms();
+}
+
+/* Accepted damage is recorded, so that the new cluster reports it from its first start. */
+static bool record_damage(struct recovery *recovery, struct error *error)
+{
+    const struct core_env env = {.open_state = open_state, .warn = warn, .wall_ms = wall_ms};
+    const struct core_config config = {
+        .id = recovery->options->id,
+        .data = recovery->options->force_new_cluster,
+        .files = &file_system_posix,
+    };
+    struct core core;
+    if (survivor_is_sound(&recovery->check)) {
+        return true;
+    }
+    data_directory_close(recovery->directory);
+    recovery->directory = NULL;
+    if (!core_open(&core, &config, &env, error)) {
+        return false;
+    }
+    damage_report(&core, DAMAGE_STATE, DAMAGE_BY_SCAN, data_directory_generation(core.directory),
+                  data_directory_state_path(core.directory), recovery->check.problem.text);
+    return core_close(&core, error);
+}
+
 static void tell_done(const struct recovery *recovery)
 {
     printf(
@@ -277,10 +322,12 @@ enum recovery_end recovery_run(const struct node_options *options, struct error 
     if (opened) {
         describe(&recovery);
     }
-    if (opened && options->confirmed_cluster_id == 0) {
+    bool is_usable = opened && check_sound(&recovery, error);
+    if (is_usable && options->confirmed_cluster_id == 0) {
         tell_how(&recovery);
         end = RECOVERY_TOLD;
-    } else if (opened && check_confirmed(&recovery, error) && recover(&recovery, error)) {
+    } else if (is_usable && check_confirmed(&recovery, error) && recover(&recovery, error) &&
+               record_damage(&recovery, error)) {
         tell_done(&recovery);
         end = RECOVERY_DONE;
     }

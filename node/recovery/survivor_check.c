@@ -1,0 +1,68 @@
+/*
+ * survivor_check.c - the file check and the audit of survivor_check.h.
+ */
+#include "survivor_check.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "storage/file_check.h"
+
+bool survivor_is_sound(const struct survivor_check *check)
+{
+    return check->problem.text[0] == '\0';
+}
+
+bool survivor_check_files(struct survivor_check *check, const char *data, uint64_t node_id,
+                          struct error *error)
+{
+    const struct data_directory_options options = {
+        .files = &file_system_posix, .path = data, .node_id = node_id};
+    struct data_directory *directory = data_directory_open(&options, error);
+    if (directory == NULL) {
+        return false;
+    }
+    /* A missing state is rebuilt from the log, or refused when the directory is opened. */
+    enum check_result result = data_directory_has_state(directory)
+                                   ? file_check_state(data_directory_state_path(directory), error)
+                                   : CHECK_SOUND;
+    data_directory_close(directory);
+    if (result == CHECK_DAMAGED) {
+        check->problem = *error;
+    }
+    return result != CHECK_FAILED;
+}
+
+bool survivor_check_records(struct survivor_check *check, const struct core *core,
+                            struct error *error)
+{
+    const struct state_store *state = &core->applier.state;
+    if (!survivor_is_sound(check)) {
+        return true;
+    }
+    void *view = state->ops->view_open(state->state);
+    bool is_read = ledger_audit_run(state->ops->view_records(view), &check->audit, error);
+    state->ops->view_close(view);
+    if (!is_read && error->kind == ERROR_DAMAGED) {
+        check->problem = *error;
+    } else if (is_read && check->audit.violation_count > 0) {
+        error_set(&check->problem, "%s (violations in all: %" PRIu64 ")",
+                  check->audit.violations[0], check->audit.violation_count);
+    }
+    return is_read || !survivor_is_sound(check);
+}
+
+void survivor_check_print(const struct survivor_check *check, const struct core *core)
+{
+    for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {
+        const struct damage *damage = damage_find(core, kind);
+        if (damage != NULL) {
+            printf("  the node had reported damage: %s\n", damage->message);
+        }
+    }
+    if (survivor_is_sound(check)) {
+        printf("  verified: the state's files and records are sound\n");
+    } else {
+        printf("  THE STATE IS DAMAGED: %s\n", check->problem.text);
+    }
+}
