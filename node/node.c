@@ -699,6 +699,7 @@ static void part_closed(void *context)
     /* If not, nothing is lost, the log has it; but somebody should look at the disk. */
     node_must("state", core_close(&node->core, &error), &error);
     scrubber_close(&node->scrubber);
+    verify_service_clear(&node->verify);
     call_times_free(node->metrics.call_times);
     access_close(&node->access);
     call_limits_free(node->ledger.limits);

@@ -35,11 +35,13 @@ void cluster_service_transfer_leadership(void *context, struct rpc_call *call,
 
 struct verify_service {
     struct requests *requests;
-    bool is_busy;
-    int64_t audited_ms;  /* the end of the last audit; Unix time, 0: never */
-    uint64_t violations; /* that it found */
+    struct verify *latest; /* running, or finished without a call; NULL: none */
+    int64_t audited_ms;    /* the end of the last audit; Unix time, 0: never */
+    uint64_t violations;   /* that it found */
 };
 void cluster_service_verify(void *context, struct rpc_call *call, struct bytes message);
+/* Frees a finished verification. None may be running. */
+void verify_service_clear(struct verify_service *service);
 
 /* The context is the struct requests. */
 void upgrade_service_raise(void *context, struct rpc_call *call, struct bytes message);

@@ -5,7 +5,11 @@
  *
  * Damaged files are reported as violations, so that every client treats the node as unsound.
  * If everything is sound, an earlier finding in the state is cleared.
+ *
+ * A large state takes longer than a call may last. A verification that has begun to read therefore
+ * outlives its call, and the next call for the same index waits for it or receives its result.
  */
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,12 +21,15 @@
 #include "scrub/disk_scan.h"
 
 #define MAX_VIOLATIONS 100
+/* How long a result that no call has received stays valid. */
+#define RESULT_KEPT_MS 60000
 
 struct verify {
     struct audit audit; /* first */
     struct disk_scan scan;
     struct verify_service *service;
-    struct rpc_call *call;
+    struct rpc_call *call; /* NULL: it has ended, and the verification continues without it */
+    uint64_t ended_ms;     /* monotonic */
     bool is_auditing;
     bool is_scanning;
     bool is_cancelled;
@@ -125,9 +132,29 @@ static void clear_refuted_damage(const struct verify *verify)
     }
 }
 
+static bool is_running(const struct verify *verify)
+{
+    return verify->is_auditing || verify->is_scanning;
+}
+
+void verify_service_clear(struct verify_service *service)
+{
+    struct verify *verify = service->latest;
+    if (verify == NULL) {
+        return;
+    }
+    assert(!is_running(verify));
+    for (size_t i = 0; i < verify->damage_text_count; i++) {
+        free(verify->damage_texts[i]);
+    }
+    disk_scan_free(&verify->scan);
+    free(verify);
+    service->latest = NULL;
+}
+
 static void end_if_done(struct verify *verify)
 {
-    if (verify->is_auditing || verify->is_scanning) {
+    if (is_running(verify)) {
         return;
     }
     clear_refuted_damage(verify);
@@ -137,13 +164,11 @@ static void end_if_done(struct verify *verify)
             note_damage(verify, known->message);
         }
     }
-    verify->service->is_busy = false;
-    answer(verify);
-    for (size_t i = 0; i < verify->damage_text_count; i++) {
-        free(verify->damage_texts[i]);
+    verify->ended_ms = core_now_ms(verify->service->requests->core);
+    if (verify->call != NULL) {
+        answer(verify);
+        verify_service_clear(verify->service);
     }
-    disk_scan_free(&verify->scan);
-    free(verify);
 }
 
 /* ---- the two parts ---- */
@@ -187,9 +212,33 @@ static void scan_stepped(struct disk_scan *scan)
 static void cancelled(void *context, struct rpc_call *call)
 {
     struct verify *verify = context;
-    (void)call;
-    verify->is_cancelled = true;
-    audit_cancel(&verify->audit);
+    if (verify->service->requests->core->waiting_audit == &verify->audit) {
+        verify->is_cancelled = true;
+        audit_cancel(&verify->audit);
+        return;
+    }
+    verify->call = NULL;
+    rpc_call_fail(call, RPC_UNAVAILABLE, "the call ended before the verification");
+}
+
+/* True if the verification has lost its call, and is the one that a call for `at_index` wants. */
+static bool can_resume(const struct verify *verify, uint64_t at_index)
+{
+    const struct core *core = verify->service->requests->core;
+    return verify->call == NULL &&
+           verify->audit.applied_index == (at_index != 0 ? at_index : core_applied_index(core)) &&
+           (is_running(verify) || core_now_ms(core) - verify->ended_ms < RESULT_KEPT_MS);
+}
+
+static void resume(struct verify *verify, struct rpc_call *call)
+{
+    verify->call = call;
+    if (is_running(verify)) {
+        rpc_call_set_cancelled(call, cancelled, verify);
+    } else {
+        answer(verify);
+        verify_service_clear(verify->service);
+    }
 }
 
 static void begin(struct verify_service *service, struct rpc_call *call, uint64_t at_index)
@@ -210,7 +259,8 @@ static void begin(struct verify_service *service, struct rpc_call *call, uint64_
         free(verify);
         return;
     }
-    service->is_busy = true;
+    verify_service_clear(service);
+    service->latest = verify;
     rpc_call_set_cancelled(call, cancelled, verify);
     if (verify->is_auditing) {
         disk_scan_begin(&verify->scan, service->requests->core, NULL, scan_stepped);
@@ -227,9 +277,11 @@ void cluster_service_verify(void *context, struct rpc_call *call, struct bytes m
     if (request == NULL) {
         return;
     }
-    if (service->is_busy) {
+    if (service->latest != NULL && can_resume(service->latest, request->at_index)) {
+        resume(service->latest, call);
+    } else if (service->latest != NULL && is_running(service->latest)) {
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "another audit is running on this node");
-        return;
+    } else {
+        begin(service, call, request->at_index);
     }
-    begin(service, call, request->at_index);
 }

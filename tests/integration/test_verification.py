@@ -4,10 +4,14 @@
 import harness  # first: it finds grpcio and the stubs
 
 # isort: split
-from harness import seconds
+import grpc
+from disk_faults import Disk
+from harness import seconds, wait_until
 from holdfast.v1 import cluster_pb2
 from recovery import RecoveryCase, run
-from test_damage import NO_SCRUBBER, DamageTest, flip, largest_table
+from test_damage import NO_SCRUBBER, DamageTest, flip, largest_table, metrics
+
+from cluster import set_stock
 
 
 class ForceNewCluster(DamageTest, RecoveryCase):
@@ -50,6 +54,26 @@ class ForceNewCluster(DamageTest, RecoveryCase):
         self.assertRegex(done.stdout, f"had reported damage: .*{table.name}")
         self.assertIn("files and records are sound", done.stdout)
         self.assertEqual(list(self.start_forced().damage), [])
+
+
+class LongVerification(DamageTest):
+    def test_a_later_call_for_the_same_index_gets_the_result(self):
+        disks = []
+        cluster = self.open_filled(1, *NO_SCRUBBER, prepare=lambda new: disks.append(Disk(new.nodes[0])))
+        node = cluster.nodes[0]
+        request = cluster_pb2.VerifyRequest(at_index=node.status().applied_index + 5)
+        disks[0].fail("read /log/ 10000")  # only the scan reads the log
+        first = node.stubs.cluster.Verify.future(request, timeout=seconds(120))
+        wait_until(lambda: metrics(node)["holdfast_audit_timestamp_seconds"] > 0, "the audit does not end", 60)
+        self.assertTrue(first.cancel())
+        node.stubs.ledger.SetStock(set_stock("coffee", 1), timeout=seconds(30))  # so it cannot begin again
+        disks[0].mend()
+
+        result = node.stubs.cluster.Verify(request, timeout=seconds(120))
+        self.assertEqual((result.applied_index, result.orders, result.violation_count), (request.at_index, 3000, 0))
+        with self.assertRaises(grpc.RpcError) as caught:
+            node.stubs.cluster.Verify(request, timeout=seconds(120))
+        self.assertEqual(caught.exception.code(), grpc.StatusCode.OUT_OF_RANGE)
 
 
 if __name__ == "__main__":

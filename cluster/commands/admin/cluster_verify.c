@@ -8,7 +8,8 @@
  * with the one that its node keeps and with the other nodes', and each node's violations are told.
  *
  * What can fail: a node can't be asked, or can't come to the index (exit 3: what was not checked is
- * not known to be good); a node is further already (all are asked again, further ahead); something
+ * not known to be good); a node is further already (all are asked again, further ahead,
+ * unless a problem has been found already); something
  * is wrong with a node, or nodes differ (exit 1, which counts more). Where no leader is known
  * nothing can be written, so each node verifies where it stands, and those at one index are
  * compared.
@@ -39,6 +40,10 @@
 #define AHEAD_ENTRIES_AT_MOST (LIMIT_AUDIT_ENTRIES - 24)
 /* With the double distance each time. */
 #define ATTEMPTS 4
+/* A call lasts ten minutes at most, and the node continues after it. So many calls make a day. */
+#define MAX_CALLS 144
+/* A node may notice the end of a call this much earlier or later than the client. */
+#define DEADLINE_SLACK_MS 2000
 
 struct asked_node {
     struct verify_run *run;
@@ -48,6 +53,7 @@ struct asked_node {
     hf_verification *answer; /* NULL: not asked */
     bool is_checked;         /* it has answered, and could be compared */
     bool is_wrong;
+    bool was_resumed; /* a call timed out, and the node was asked again */
 };
 
 struct verify_run {
@@ -144,23 +150,52 @@ static void choose_index(struct verify_run *run, unsigned attempt)
 
 /* ---- asking ---- */
 
+/* Returns true if the call reached its deadline without a result. */
+static bool call_times_out(struct asked_node *node)
+{
+    const struct verb *verb = node->run->verb;
+    uint64_t begun_ns = clock_now_ns();
+    hf_free(node->answer);
+    node->verdict =
+        hf_verify_at(verb->client, node->endpoint, node->run->at_index, NULL, &node->answer);
+    uint64_t took_ms = (clock_now_ns() - begun_ns) / 1000000;
+    return node->verdict == HF_UNREACHABLE &&
+           took_ms + DEADLINE_SLACK_MS >= (uint64_t)verb->timeout_ms;
+}
+
+/* Waits until the node has dropped the previous call, and checks that it still responds. */
+static bool can_ask_again(const struct asked_node *node)
+{
+    const struct verb *verb = node->run->verb;
+    const struct timespec slack = {.tv_sec = DEADLINE_SLACK_MS / 1000};
+    const hf_call_options options = {.timeout_ms = status_timeout_ms(verb)};
+    hf_status *status;
+    nanosleep(&slack, NULL);
+    bool responds = hf_get_status(verb->client, node->endpoint, &options, &status) == HF_OK;
+    hf_free(status);
+    return responds;
+}
+
 static void ask(void *item)
 {
     struct asked_node *node = item;
-    hf_free(node->answer);
-    node->answer = NULL;
-    if (node->endpoint[0] != '\0') {
-        node->verdict = hf_verify_at(node->run->verb->client, node->endpoint, node->run->at_index,
-                                     NULL, &node->answer);
+    unsigned calls_left = node->run->verb->timeout_given ? 1 : MAX_CALLS;
+    bool asks = node->endpoint[0] != '\0';
+    node->was_resumed = false;
+    while (asks) {
+        asks = call_times_out(node) && --calls_left > 0 && can_ask_again(node);
+        node->was_resumed = node->was_resumed || asks;
     }
     node->run->ticker.done++;
 }
 
-/* A node says so with INVALID_ARGUMENT: it has passed the index, which is all that it is asked. */
+/* A node says so with INVALID_ARGUMENT: it has passed the index, which is all that it is asked. An
+ * earlier release says the same instead of resuming, and would fail again at a later index. */
 static bool some_have_passed(const struct verify_run *run)
 {
     for (size_t i = 0; i < run->count; i++) {
-        if (run->nodes[i].answer != NULL && run->nodes[i].verdict == HF_INVALID_ARGUMENT) {
+        if (run->nodes[i].answer != NULL && run->nodes[i].verdict == HF_INVALID_ARGUMENT &&
+            !run->nodes[i].was_resumed) {
             return run->at_index != 0;
         }
     }
@@ -219,6 +254,23 @@ static bool are_comparable(const struct asked_node *a, const struct asked_node *
 static bool are_equal(const struct asked_node *a, const struct asked_node *b)
 {
     return strcmp(a->answer->recomputed_digest, b->answer->recomputed_digest) == 0;
+}
+
+/* Another attempt would replace these answers, and a node may have repaired itself by then. */
+static bool has_findings(const struct verify_run *run)
+{
+    for (size_t i = 0; i < run->count; i++) {
+        const struct asked_node *node = &run->nodes[i];
+        if (has_answered(node) && !node->answer->sound) {
+            return true;
+        }
+        for (size_t k = 0; k < i; k++) {
+            if (are_comparable(node, &run->nodes[k]) && !are_equal(node, &run->nodes[k])) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 /* How many nodes stand at its index, and how many of them in its state. */
@@ -451,7 +503,7 @@ static void verify_all(struct verb *verb, const struct endpoints *endpoints)
             run->ticker.done = 0;
             choose_index(run, attempt++);
             nodes_ask_each(ask, run->nodes, run->count, sizeof run->nodes[0]);
-        } while (attempt < ATTEMPTS && some_have_passed(run));
+        } while (attempt < ATTEMPTS && some_have_passed(run) && !has_findings(run));
         ticker_end(&run->ticker);
         judge(run);
     }
@@ -489,7 +541,8 @@ const struct subcommand cluster_verify_subcommand = {
         "running cluster of the same history.\n\n"
         "On an idle cluster, the leader writes a few empty entries to reach the target index. "
         "Without a leader, each node is checked at its current index, and only nodes at the "
-        "same index are compared.",
+        "same index are compared.\n\n"
+        "Without --timeout, the command waits up to a day for nodes that keep responding.",
     .examples = "holdfast cluster verify\n",
     .timeout_ms = LIMIT_DEADLINE_MS, /* The whole state is read: as long as a call may last. */
     .run = run_verify,

@@ -23,9 +23,11 @@ holdfast_faults = executable('holdfast_faults', cluster_main, 'faults.c', link_a
 faults_tests = {'verbs': files('verbs_test.py'), 'file_verbs': files('file_verbs_test.py')}
 
 # And with scripted nodes, for states of a cluster that real ones do not reach on demand. The library has all other calls.
-holdfast_stand_in = executable('holdfast_stand_in', cluster_main, 'stand_in_backup.c', 'stand_in_cluster.c', link_with: holdfast_shared,
+holdfast_stand_in = executable('holdfast_stand_in', cluster_main, 'stand_in_backup.c', 'stand_in_cluster.c', 'stand_in_long_verify.c',
+  link_args: ['-Wl,--wrap=clock_gettime', '-Wl,--wrap=hf_verify_at'], link_with: holdfast_shared,
   dependencies: [cluster_dep, client_dep.partial_dependency(includes: true)])
 python3 = find_program('/usr/bin/python3', 'python3')
 test('cluster_verbs', python3, args: [files('cluster_verbs_test.py'), holdfast_stand_in], suite: 'cluster', protocol: 'exitcode', timeout: 120)
+test('long_verify', python3, args: [files('long_verify_test.py'), holdfast_stand_in], suite: 'cluster', protocol: 'exitcode', timeout: 120)
 test('backup_verb', python3, args: [files('backup_test.py'), holdfast_stand_in], suite: 'cluster', protocol: 'exitcode', timeout: 60)
 test('command_line', python3, args: [files('command_line_test.py'), holdfast, manual_page], suite: 'cluster', protocol: 'exitcode', timeout: 120)
