@@ -2,7 +2,8 @@
  * entry_codec.c - the bytes of a log entry: header, then commands, each {kind, common fields,
  * fields of its kind}. Everything is little-endian.
  *
- *   header   format u16, ledger version u16, time_ms i64, outage_credit_ms i64, count u32
+ *   header   format u16, ledger version u16, time_ms i64, outage_credit_ms i64, count u32;
+ *            in format 2 also rewound_ms i64, wall_offset_ms i64, is_confirmed u8
  *   command  kind u8, flags u8, request_id, requested_at i64, actor, reason, remark, trace_id, then
  *            the fields that its kind had in ledger version 1, each in its place, set or not:
  *     SetStock, AdjustStock      sku, warehouse u32, quantity i64, expected_version u64
@@ -53,12 +54,20 @@ enum {
 void ledger_entry_begin(struct buffer *out, const struct ledger_entry_header *header)
 {
     assert(out->len == 0);
-    write_u16(out, header->format);
+    const struct ledger_entry_clocks *clocks = &header->clocks;
+    bool has_clocks = (clocks->rewound_ms | clocks->wall_offset_ms) != 0 || clocks->is_confirmed;
+    uint16_t format = has_clocks ? LEDGER_ENTRY_FORMAT_CLOCKS : header->format;
+    write_u16(out, format);
     write_u16(out, header->ledger_version);
     write_i64(out, header->time_ms);
     write_i64(out, header->outage_credit_ms);
     write_u32(out, 0);
     assert(out->len == HEADER_BYTES);
+    if (format == LEDGER_ENTRY_FORMAT_CLOCKS) {
+        write_i64(out, clocks->rewound_ms);
+        write_i64(out, clocks->wall_offset_ms);
+        write_u8(out, clocks->is_confirmed);
+    }
 }
 
 void ledger_entry_finish(struct buffer *out, uint32_t count)
@@ -269,6 +278,19 @@ void ledger_command_lines_free(struct ledger_command_lines *lines)
     *lines = (struct ledger_command_lines){0};
 }
 
+/* header->time_ms is valid. */
+static bool read_clocks(struct reader *in, struct ledger_entry_header *header)
+{
+    struct ledger_entry_clocks *clocks = &header->clocks;
+    clocks->rewound_ms = read_i64(in);
+    clocks->wall_offset_ms = read_i64(in);
+    uint8_t is_confirmed = read_u8(in);
+    clocks->is_confirmed = is_confirmed == 1;
+    return !in->failed && is_confirmed <= 1 && clocks->rewound_ms >= 0 &&
+           clocks->rewound_ms <= LIMIT_TIME_MS - header->time_ms &&
+           clocks->wall_offset_ms >= -LIMIT_TIME_MS && clocks->wall_offset_ms <= LIMIT_TIME_MS;
+}
+
 bool ledger_entry_open(struct ledger_entry_reader *reader, struct bytes entry, struct error *error)
 {
     struct reader in = reader_of(entry);
@@ -287,17 +309,20 @@ bool ledger_entry_open(struct ledger_entry_reader *reader, struct bytes entry, s
         return error_set(error, "the entry is damaged: format %u, ledger version %u",
                          header->format, header->ledger_version);
     }
-    if (header->format > LEDGER_ENTRY_FORMAT) {
+    if (header->format > LEDGER_ENTRY_FORMAT_CLOCKS) {
         return error_refuse(error, ERROR_NEWER,
                             "the entry was written by a newer release (format %u, supported: %d): "
                             "upgrade this node",
-                            header->format, LEDGER_ENTRY_FORMAT);
+                            header->format, LEDGER_ENTRY_FORMAT_CLOCKS);
     }
     if (header->time_ms < 0 || header->time_ms > LIMIT_TIME_MS || header->outage_credit_ms < 0 ||
         header->outage_credit_ms > LIMIT_TIME_MS) {
         return error_set(error,
                          "the entry is damaged: time %" PRId64 " ms, outage credit %" PRId64 " ms",
                          header->time_ms, header->outage_credit_ms);
+    }
+    if (header->format == LEDGER_ENTRY_FORMAT_CLOCKS && !read_clocks(&in, header)) {
+        return error_set(error, "the entry is damaged: its clock fields are truncated or invalid");
     }
     reader->rest = bytes_of(in.next, reader_left(&in));
     if (header->count > reader->rest.len / LEDGER_COMMAND_LEAST_BYTES) {

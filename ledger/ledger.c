@@ -5,9 +5,7 @@
  * order, each on its own; give those who wait for units what has come; store clock and digest. The
  * changes stand in the store, and its owner commits them together with the index.
  *
- * Time: an entry's time never takes the clock back (a stamp below the last one counts as the last
- * one), and its outage credit counts up to the time that has passed since the entry before: then
- * hold time never runs back either, whatever the stamps say.
+ * Time: see commands/admin/ledger_time.h.
  *
  * What can fail: the store; an entry that is damaged or newer than this program; an index that has
  * been applied already. The ledger must not be used any more then, nor the changes be committed.
@@ -17,6 +15,7 @@
 #include <stdlib.h>
 
 #include "commands/admin/history_upkeep.h"
+#include "commands/admin/ledger_time.h"
 #include "commands/admin/settings.h"
 #include "commands/admin/users.h"
 #include "commands/admin/version.h"
@@ -51,6 +50,8 @@ static bool load_clock(struct ledger *ledger, struct error *error)
         return false;
     }
     ledger->clock.changes = (struct bytes){NULL, 0}; /* they grow in ledger->changes */
+    ledger->clock.time_ms -= ledger->times.rewound_ms;
+    ledger->clock.credits_ms -= ledger->times.rewound_ms;
     return true;
 }
 
@@ -87,10 +88,10 @@ static struct ledger *new_ledger(struct ledger_store store, uint16_t version_kno
 static struct ledger *load_ledger(struct ledger *ledger, struct error *error)
 {
     ledger_load_to_cover(ledger);
-    if (!load_clock(ledger, error) || !load_digest(ledger, error) ||
-        !ledger_load_settings(ledger, error) || !ledger_load_users(ledger, error) ||
-        !ledger_load_trimmed(ledger, error) || !ledger_load_disabled(ledger, error) ||
-        !ledger_take_error(ledger, error)) {
+    if (!ledger_load_times(ledger, error) || !load_clock(ledger, error) ||
+        !load_digest(ledger, error) || !ledger_load_settings(ledger, error) ||
+        !ledger_load_users(ledger, error) || !ledger_load_trimmed(ledger, error) ||
+        !ledger_load_disabled(ledger, error) || !ledger_take_error(ledger, error)) {
         error_wrap(error, "cannot open the ledger");
         ledger_close(ledger);
         return NULL;
@@ -186,8 +187,8 @@ const struct ledger_moves *ledger_last_moves(const struct ledger *ledger)
 
 /* ---- one command ---- */
 
-static void execute(struct ledger *ledger, const struct ledger_command *command,
-                    struct ledger_result *result)
+static void dispatch(struct ledger *ledger, const struct ledger_command *command,
+                     struct ledger_result *result)
 {
     if ((command->as_of_ms | command->occurred_at_ms) != 0 &&
         ledger_has_future_time(ledger, command, result)) {
@@ -203,6 +204,21 @@ static void execute(struct ledger *ledger, const struct ledger_command *command,
 #undef X
     }
     assert(false && "ledger_command_check must reject unknown command kinds");
+}
+
+static void execute(struct ledger *ledger, const struct ledger_command *command,
+                    struct ledger_result *result)
+{
+    if (ledger->wall_offset_ms == 0 ||
+        (command->as_of_ms | command->occurred_at_ms | command->counted_at_ms) == 0) {
+        dispatch(ledger, command, result);
+        return;
+    }
+    struct ledger_command converted = *command;
+    ledger_convert_command_times(ledger, &converted);
+    ledger->sent = command;
+    dispatch(ledger, &converted, result);
+    ledger->sent = NULL;
 }
 
 /* Arguments, overflow: what fails here leaves no trace, for it fails again whenever it is repeated.
@@ -262,20 +278,6 @@ static void execute_once(struct ledger *ledger, const struct ledger_command *com
 
 /* ---- one entry ---- */
 
-/* A leader may not know when the last entry was stamped - it has it in its log, and not yet applied
- * - and says how long it knows of no leader; what has passed since that entry is known here. Before
- * the first entry nothing has passed. */
-static void advance_clock(struct clock_record *clock, const struct ledger_entry_header *header,
-                          uint64_t index)
-{
-    int64_t time_ms = header->time_ms > clock->time_ms ? header->time_ms : clock->time_ms;
-    int64_t passed_ms = clock->time_ms != 0 ? time_ms - clock->time_ms : 0;
-    clock->credits_ms +=
-        header->outage_credit_ms < passed_ms ? header->outage_credit_ms : passed_ms;
-    clock->time_ms = time_ms;
-    clock->last_index = index;
-}
-
 static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *reader,
                            ledger_result_visit visit, void *context, struct error *error)
 {
@@ -322,6 +324,8 @@ static void store_clock_and_digest(struct ledger *ledger)
     struct buffer *value = ledger_value(ledger);
     struct clock_record clock = ledger->clock;
     clock.changes = buffer_bytes(&ledger->changes);
+    clock.time_ms += ledger->times.rewound_ms;
+    clock.credits_ms += ledger->times.rewound_ms;
     clock_record_encode(value, &clock);
     const struct hash128 *before = ledger->clock_stored ? &ledger->clock_hash : NULL;
     ledger_put(ledger, &clock_key, before, buffer_bytes(value), &ledger->clock_hash);
@@ -373,7 +377,8 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
     ledger->counts_opened = 0;
     ledger->touched = 0;
     ledger->moves = (struct ledger_moves){0};
-    advance_clock(&ledger->clock, &reader.header, index);
+    ledger->clock.last_index = index;
+    ledger_advance_time(ledger, &reader.header);
     sweep(ledger, &reader, entry.len);
     if (!ledger_failed(ledger) && apply_commands(ledger, &reader, visit, context, &ledger->error) &&
         ledger->has_to_cover) {

@@ -15,6 +15,7 @@
 #include "ledger/results.h"
 #include "ledger/settings.h"
 #include "records/key_cache.h"
+#include "records/stored_times.h"
 #include "slots.h"
 
 /* The META record "history". */
@@ -41,7 +42,7 @@ struct ledger {
      * lines (ledger_apply). */
     uint32_t entry_lines;
     uint16_t version_known;
-    struct clock_record clock;
+    struct clock_record clock; /* in ledger time, although it is stored in stored time */
     bool clock_stored;
     struct hash128 clock_hash; /* if stored */
     struct hash128 digest;
@@ -53,8 +54,8 @@ struct ledger {
      * the first row leaves it too low, which costs one scan for nothing. */
     int64_t first_expiry_hold_ms;
     int64_t first_purge_ms;
-    /* When the oldest open confirmed order was confirmed, INT64_MAX if there is none. Exact between
-     * entries; within one a lower bound, if the flag is set. */
+    /* When the oldest open confirmed order was confirmed, in stored time; INT64_MAX if there is
+     * none. Exact between entries; within one a lower bound, if the flag is set. */
     int64_t first_confirmed_ms;
     bool first_confirmed_changed;
     /* Those three times when ledger_try began, for ledger_reopen. */
@@ -98,6 +99,9 @@ struct ledger {
 
     /* The entry being applied. */
     uint64_t index;
+    int64_t wall_offset_ms; /* from its header */
+    /* The command as it was sent, while a copy with other times is executed; otherwise NULL. */
+    const struct ledger_command *sent;
     uint32_t sub;           /* next history row's place in it */
     uint32_t changes_count; /* rows in `changes`, and */
     uint64_t changes_index; /* the entry of the last of them, if it is this one */
@@ -153,6 +157,8 @@ struct ledger {
         struct ledger_arrival *items;
         uint32_t capacity;
     } arrivals; /* of one place after the other */
+
+    struct time_record times;
 };
 
 static inline int64_t ledger_now_ms(const struct ledger *ledger)
@@ -164,6 +170,25 @@ static inline int64_t ledger_now_ms(const struct ledger *ledger)
 static inline int64_t ledger_hold_now_ms(const struct ledger *ledger)
 {
     return ledger->clock.time_ms - ledger->clock.credits_ms;
+}
+
+/* What purge times are kept in (records/time_record.h). */
+static inline int64_t ledger_retention_now_ms(const struct ledger *ledger)
+{
+    return ledger->clock.time_ms + ledger->times.rewound_ms - ledger->times.uncounted_ms;
+}
+
+/* The ledger time at which retention time will be reached, if there is no further jump. */
+static inline int64_t ledger_time_of_retention(const struct ledger *ledger, int64_t retention_ms)
+{
+    return retention_ms + ledger_now_ms(ledger) - ledger_retention_now_ms(ledger);
+}
+
+/* A retry is recognized by the times that the client sent. */
+static inline const struct ledger_command *ledger_as_sent(const struct ledger *ledger,
+                                                          const struct ledger_command *command)
+{
+    return ledger->sent != NULL ? ledger->sent : command;
 }
 
 static inline bool ledger_failed(const struct ledger *ledger)

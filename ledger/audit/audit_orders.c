@@ -123,7 +123,11 @@ static void check_past(struct audit_run *run, struct bytes id, const struct orde
                         "order %.*s: is confirmed and expired, or has fields of a later version",
                         (int)id.len, (const char *)id.data);
     }
-    if (order->expires_ms != 0 && order->confirmed_ms == 0 &&
+    /* A rewind may have moved different times of an earlier order to the same millisecond. */
+    const struct time_record *times = &run->times;
+    bool is_rewound = times->rewind_count != 0 && time_from_stored(times, order->created_ms) <=
+                                                      times->rewinds[times->rewind_count - 1].to_ms;
+    if (order->expires_ms != 0 && order->confirmed_ms == 0 && !is_rewound &&
         (order->expires_ms <= order->created_ms ||
          (order->state == ORDER_EXPIRED && order->expires_ms >= order->closed_ms))) {
         audit_violation(run,

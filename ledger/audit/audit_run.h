@@ -7,6 +7,7 @@
 
 #include <stdatomic.h>
 
+#include "records/time_record.h"
 #include "state.h"
 
 /* What a stock's alarms of one kind say. */
@@ -87,6 +88,7 @@ struct audit_run {
     struct failed_lines failed_lines;
     struct transfer_lines transfer_lines;
     struct clock_record clock;
+    struct time_record times;
     struct ledger_position old_end; /* rows from before it have places if their keys come before */
     struct ledger_key old_from;     /* this one */
     int64_t cut_ms; /* when the last change was made that may have ended by age; -1: none has */

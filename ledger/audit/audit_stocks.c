@@ -64,6 +64,25 @@ static void note_trimmed(struct audit_run *run, struct bytes value)
     ledger_key_of(&run->old_from, LEDGER_KIND_HISTORY, trimmed.old_from);
 }
 
+/* The clock's record comes first. */
+static void note_times(struct audit_run *run, struct bytes value)
+{
+    struct error why;
+    const struct time_record *times = &run->times;
+    if (!time_record_decode(value, &run->times, &why)) {
+        audit_violation(run, "%s", why.text);
+        run->times = (struct time_record){0};
+        return;
+    }
+    int64_t now_ms = run->clock.time_ms - times->rewound_ms;
+    if (run->clock.ledger_version < LEDGER_VERSION_CLOCKS ||
+        times->uncounted_ms > run->clock.credits_ms ||
+        (times->jump_count != 0 && times->jumps[times->jump_count - 1].to_ms > now_ms) ||
+        (times->rewind_count != 0 && times->rewinds[times->rewind_count - 1].to_ms > now_ms)) {
+        audit_violation(run, "the jumps and rewinds of ledger time contradict the clock record");
+    }
+}
+
 bool audit_meta(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
 {
     (void)error;
@@ -91,6 +110,8 @@ bool audit_meta(struct audit_run *run, struct bytes key, struct bytes value, str
         }
     } else if (bytes_equal(key, BYTES_LITERAL(LEDGER_META_HISTORY))) {
         note_trimmed(run, value);
+    } else if (bytes_equal(key, BYTES_LITERAL(LEDGER_META_TIME))) {
+        note_times(run, value);
     } else if (bytes_equal(key, BYTES_LITERAL(LEDGER_META_USERS))) {
         if (!users_record_decode(value, &run->users, &why)) {
             audit_violation(run, "%s", why.text);
@@ -139,7 +160,8 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
                         ", after the last applied index",
                         (int)sku.len, (const char *)sku.data, warehouse, stock->last_index);
     }
-    total->is_cut = stock->created_ms <= run->cut_ms;
+    total->is_cut = time_from_stored(&run->times, stock->created_ms) <=
+                    time_from_stored(&run->times, run->cut_ms);
     total->low.is_known = !total->is_cut;
     total->short_of_units.is_known = !total->is_cut;
     buffer_append_bytes(&run->total_key, key);

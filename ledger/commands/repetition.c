@@ -28,7 +28,8 @@
  * a repetition (which keeps its requested_at) would be judged as new, the record of the first try,
  * if there was one, is still there. That is what the margin ahead is for. What is refused because
  * its requested_at lies further ahead than that is kept too where it was resent, for the same
- * retention: not for ever, since it may lie ahead of that as well.
+ * retention: not for ever, since it may lie ahead of that as well. ledger_time.h extends this to
+ * wrong clocks.
  */
 #include "commands/repetition.h"
 
@@ -37,6 +38,7 @@
 
 #include "base/codec.h"
 #include "base/planted.h"
+#include "commands/admin/ledger_time.h"
 #include "commands/admin/settings.h"
 #include "commands/admin/warehouse.h"
 #include "commands/batch.h"
@@ -54,12 +56,9 @@
 bool ledger_request_is_timely(const struct ledger *ledger, const struct ledger_command *command)
 {
     int64_t requested_at_ms = command->requested_at_ms;
-    if (requested_at_ms == 0) {
-        return true;
-    }
-    int64_t age_ms = ledger_now_ms(ledger) - requested_at_ms;
-    return age_ms <= ledger_request_life_ms(ledger, requested_at_ms) - LEDGER_REQUEST_MARGIN_MS &&
-           age_ms >= -LEDGER_REQUEST_MARGIN_MS;
+    return requested_at_ms == 0 ||
+           ledger_accepts_request_time(ledger, requested_at_ms,
+                                       ledger_request_life_ms(ledger, requested_at_ms));
 }
 
 static const char *in_words(char *room, size_t size, int64_t ms)
@@ -95,6 +94,9 @@ void ledger_explain_untimely(struct ledger *ledger, const struct ledger_command 
                  in_words(by, sizeof by, -age_ms),
                  in_words(most, sizeof most, LEDGER_REQUEST_MARGIN_MS));
         result->words = ledger->words;
+    } else if (command->requested_at_ms < ledger->times.oldest_request_ms) {
+        result->words = "the request is older than a correction of ledger time, so a duplicate "
+                        "cannot be detected";
     }
 }
 
@@ -187,7 +189,7 @@ static struct hash128 request_fields(struct ledger *ledger, const struct ledger_
 struct order_request ledger_order_request(const struct order_context *context)
 {
     struct ledger *ledger = context->ledger;
-    const struct ledger_command *command = context->command;
+    const struct ledger_command *command = ledger_as_sent(ledger, context->command);
     /* A batch has its own record, and may hold more than one command for an order. */
     if (command->request_id.len == 0 || ledger_version(ledger) < 2 || ledger->keeps_undo) {
         return (struct order_request){0};
@@ -238,7 +240,8 @@ static void repeat_result(struct ledger *ledger, const struct request_record *re
                             "time; check that requested_at is in UTC";
             return;
         }
-        int64_t judged_ms = record->purge_ms - ledger->settings.request_retention;
+        int64_t judged_ms =
+            ledger_time_of_retention(ledger, record->purge_ms) - ledger->settings.request_retention;
         ledger_explain_untimely(ledger, command, judged_ms, result);
     }
 }
@@ -257,8 +260,9 @@ static bool load_request(struct ledger *ledger, const struct ledger_command *com
     struct bytes value;
     ledger_key_request(&key, command->request_id);
     ledger->is_id_taken = false;
-    bool found = ledger_get(ledger, &key, &value) &&
-                 request_record_decode(value, record, &ledger->failed, &ledger->error);
+    bool found =
+        ledger_get(ledger, &key, &value) &&
+        stored_request_decode(&ledger->times, value, record, &ledger->failed, &ledger->error);
     if (!found && !ledger->may_have_shared_ids) {
         return false;
     }
@@ -353,7 +357,7 @@ void ledger_keep_request(struct ledger *ledger, const struct ledger_command *com
     struct request_record record = {
         .fields = request_fields(ledger, command),
         .owner = owner_of(command),
-        .purge_ms = ledger_now_ms(ledger) + waits_ms + ledger->settings.request_retention,
+        .purge_ms = ledger_request_purge_ms(ledger, command) + waits_ms,
         .verdict = result->verdict,
         .order_state = result->order_state,
         .existed = result->existed,
@@ -372,7 +376,7 @@ void ledger_keep_request(struct ledger *ledger, const struct ledger_command *com
     }
     struct bytes id = ledger_key_bytes(&key);
     struct buffer *value = ledger_value(ledger);
-    request_record_encode(value, &record);
+    stored_request_encode(&ledger->times, value, &record);
     ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL);
     ledger_schedule_purge(ledger, LEDGER_KIND_REQUEST, id, record.purge_ms);
     if (ledger->is_id_taken) {

@@ -118,7 +118,7 @@ static bool load(struct ledger *ledger, const struct ledger_key *key, struct req
 {
     struct bytes value;
     return ledger_get(ledger, key, &value) &&
-           request_record_decode(value, record, &ledger->failed, &ledger->error);
+           stored_request_decode(&ledger->times, value, record, &ledger->failed, &ledger->error);
 }
 
 bool ledger_load_shared_request(struct ledger *ledger, struct bytes request_id,

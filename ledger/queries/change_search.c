@@ -76,13 +76,14 @@ static void add_time(struct spans *spans, int64_t time_ms)
 }
 
 /* The record is of the last look-up. */
-static void take_order_times(struct spans *spans, const struct order_record *order)
+static void take_order_times(const struct ledger *ledger, struct spans *spans,
+                             const struct order_record *order)
 {
     struct reader noted = reader_of(order->changed);
     int64_t last_ms = 0;
     add_time(spans, order->created_ms);
     while (reader_left(&noted) > 0) {
-        last_ms = read_i64(&noted);
+        last_ms = time_from_stored(&ledger->times, read_i64(&noted));
         add_time(spans, last_ms);
     }
     bool is_full = spans->count > LIMIT_ORDER_TIMES;
@@ -115,7 +116,7 @@ static bool take_spans(struct history_search *search, struct spans *spans)
     } else if (!ledger_get_order(search->ledger, filter->order_id, &order, &found, search->error)) {
         return false;
     } else if (found) {
-        take_order_times(spans, &order);
+        take_order_times(search->ledger, spans, &order);
     }
     uint32_t kept = 0;
     for (uint32_t i = 0; i < spans->count; i++) {

@@ -79,7 +79,7 @@ static void write_summary(struct ledger *ledger)
     write_u64(&ledger->changes, 0);
     write_u64(&ledger->changes, sum.low);
     write_u64(&ledger->changes, sum.high);
-    write_i64(&ledger->changes, ledger_now_ms(ledger));
+    write_i64(&ledger->changes, time_to_stored(&ledger->times, ledger_now_ms(ledger)));
 }
 
 static void store_changes(struct ledger *ledger)
@@ -237,7 +237,7 @@ bool ledger_get_change(struct ledger *ledger, struct ledger_position at, struct 
     if (!ledger_load(ledger, &key, &value, found, error)) {
         return false;
     }
-    if (*found && !history_record_decode(value, row, error)) {
+    if (*found && !stored_history_decode(&ledger->times, value, row, error)) {
         return false;
     }
     row->index = at.index;

@@ -19,7 +19,7 @@ bool ledger_load_changes(struct ledger *ledger, struct bytes changes, struct err
 /* What purging needs to know about the rows that a record names. */
 struct change_summary {
     struct hash128 rows_hash; /* their share of the digest */
-    int64_t last_ms;          /* the time of the last one */
+    int64_t last_ms;          /* the stored time of the last one */
 };
 
 /* Takes a record apart. */

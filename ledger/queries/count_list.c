@@ -84,6 +84,7 @@ static struct bytes make_cursor(struct buffer *cursor, uint8_t letter, struct by
 }
 
 struct count_list {
+    const struct ledger *ledger;
     ledger_count_visit visit;
     void *context;
     struct buffer cursor;
@@ -95,7 +96,7 @@ static bool visit_count(void *context, struct bytes key, struct bytes value)
 {
     struct count_list *list = context;
     struct count_record count;
-    if (!count_record_decode(value, &count, list->error)) {
+    if (!stored_count_decode(&list->ledger->times, value, &count, list->error)) {
         list->failed = true;
         return false;
     }
@@ -105,7 +106,7 @@ static bool visit_count(void *context, struct bytes key, struct bytes value)
 bool ledger_list_counts(struct ledger *ledger, struct bytes cursor, ledger_count_visit visit,
                         void *context, struct error *error)
 {
-    struct count_list list = {.visit = visit, .context = context, .error = error};
+    struct count_list list = {.ledger = ledger, .visit = visit, .context = context, .error = error};
     struct buffer from = {0};
     bool read = read_cursor(cursor, COUNT_CURSOR, &from, error);
     write_u8(&from, from.len == 0); /* after all lines, or the least key after the last count */

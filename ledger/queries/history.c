@@ -54,7 +54,7 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
         search->failed = true;
         return ledger_contradiction(search->error, "invalid history key");
     }
-    if (!history_record_decode(value, &row, search->error)) {
+    if (!stored_history_decode(&search->ledger->times, value, &row, search->error)) {
         search->failed = true;
         return false;
     }

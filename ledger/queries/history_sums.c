@@ -64,7 +64,7 @@ static bool sum_row(void *context, struct bytes key, struct bytes value)
     if (!count_row(sums)) {
         return false;
     }
-    if (!history_record_decode(value, &row, sums->walk.error)) {
+    if (!stored_history_decode(&sums->walk.ledger->times, value, &row, sums->walk.error)) {
         sums->failed = true;
         return false;
     }

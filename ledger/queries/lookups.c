@@ -61,8 +61,8 @@ bool ledger_get_transfer(struct ledger *ledger, struct bytes transfer_id, bool c
     struct ledger_key key;
     ledger_key_of(&key, transfer_kind(closed), transfer_id);
     return ledger_load(ledger, &key, &value, found, error) &&
-           (!*found ||
-            transfer_record_decode(value, transfer, &ledger->query_transfer_lines, error));
+           (!*found || stored_transfer_decode(&ledger->times, value, transfer,
+                                              &ledger->query_transfer_lines, error));
 }
 
 bool ledger_get_order(struct ledger *ledger, struct bytes order_id, struct order_record *order,
@@ -82,7 +82,7 @@ bool ledger_get_order(struct ledger *ledger, struct bytes order_id, struct order
     if (!*found) {
         return true;
     }
-    if (!order_record_decode(value, order, &ledger->query_lines, error)) {
+    if (!stored_order_decode(&ledger->times, value, order, &ledger->query_lines, error)) {
         return false;
     }
     order->expires_ms = ledger_shown_expiry_ms(ledger, order);
@@ -200,6 +200,7 @@ static bool refuse_cursor(struct error *error)
 enum { LEVELS_BEFORE_SEEK = 100 };
 
 struct stock_list {
+    const struct ledger *ledger;
     struct bytes prefix;
     uint32_t warehouse; /* 0: all */
     uint32_t passed;    /* levels in a row, in rising warehouses, that are not wanted */
@@ -261,7 +262,7 @@ static bool list_stock_visit(void *context, struct bytes key, struct bytes value
     if (!bytes_begin_with(sku, list->prefix)) {
         return false; /* those that do stand together */
     }
-    if (!stock_record_decode(value, &stock, list->error)) {
+    if (!stored_stock_decode(&list->ledger->times, value, &stock, list->error)) {
         list->failed = true;
         return false;
     }
@@ -284,8 +285,12 @@ bool ledger_list_warehouse_stock(struct ledger *ledger, struct bytes prefix, uin
                                  struct bytes cursor, ledger_stock_visit visit, void *context,
                                  struct error *error)
 {
-    struct stock_list list = {
-        .prefix = prefix, .warehouse = wanted, .visit = visit, .context = context, .error = error};
+    struct stock_list list = {.ledger = ledger,
+                              .prefix = prefix,
+                              .warehouse = wanted,
+                              .visit = visit,
+                              .context = context,
+                              .error = error};
     struct cursor from = {0};
     struct bytes from_key = prefix;
     if (cursor.len != 0) {
@@ -370,8 +375,8 @@ static bool list_transfer_visit(void *context, struct bytes key, struct bytes va
 {
     struct transfer_list *list = context;
     struct transfer_record transfer;
-    if (!transfer_record_decode(value, &transfer, &list->ledger->query_transfer_lines,
-                                list->error)) {
+    if (!stored_transfer_decode(&list->ledger->times, value, &transfer,
+                                &list->ledger->query_transfer_lines, list->error)) {
         list->failed = true;
         return false;
     }
@@ -399,6 +404,7 @@ bool ledger_list_transfers(struct ledger *ledger, bool closed, struct bytes curs
 }
 
 struct adjustment_list {
+    const struct ledger *ledger;
     ledger_adjustment_visit visit;
     void *context;
     struct cursor cursor;
@@ -415,10 +421,11 @@ static bool list_adjustment_visit(void *context, struct bytes key, struct bytes 
         list->failed = true;
         return ledger_contradiction(list->error, "invalid adjustment key");
     }
-    if (!adjustment_record_decode(value, &adjustment, list->error)) {
+    if (!stored_adjustment_decode(&list->ledger->times, value, &adjustment, list->error)) {
         list->failed = true;
         return false;
     }
+    adjustment.purge_ms = ledger_time_of_retention(list->ledger, adjustment.purge_ms);
     return adjustment.is_superseded ||
            list->visit(list->context, number, &adjustment,
                        make_cursor(&list->cursor, ADJUSTMENT_CURSOR, key));
@@ -427,7 +434,8 @@ static bool list_adjustment_visit(void *context, struct bytes key, struct bytes 
 bool ledger_list_adjustments(struct ledger *ledger, struct bytes cursor,
                              ledger_adjustment_visit visit, void *context, struct error *error)
 {
-    struct adjustment_list list = {.visit = visit, .context = context, .error = error};
+    struct adjustment_list list = {
+        .ledger = ledger, .visit = visit, .context = context, .error = error};
     struct cursor from = {0};
     struct bytes from_key = {NULL, 0};
     uint64_t number;
@@ -444,6 +452,7 @@ bool ledger_list_adjustments(struct ledger *ledger, struct bytes cursor,
 }
 
 struct history_list {
+    const struct ledger *ledger;
     ledger_history_visit visit;
     void *context;
     struct cursor cursor;
@@ -463,7 +472,7 @@ static bool list_history_visit(void *context, struct bytes key, struct bytes val
         list->failed = true;
         return ledger_contradiction(list->error, "invalid history key");
     }
-    if (!history_record_decode(value, &row, list->error)) {
+    if (!stored_history_decode(&list->ledger->times, value, &row, list->error)) {
         list->failed = true;
         return false;
     }
@@ -489,7 +498,8 @@ bool ledger_list_history(struct ledger *ledger, struct bytes sku, uint32_t wareh
                          struct bytes cursor, ledger_history_visit visit, void *context,
                          struct error *error)
 {
-    struct history_list list = {.visit = visit, .context = context, .error = error};
+    struct history_list list = {
+        .ledger = ledger, .visit = visit, .context = context, .error = error};
     warehouse = ledger_warehouse(warehouse);
     if (cursor.len != 0 && !is_history_cursor(cursor, sku, warehouse)) {
         return refuse_cursor(error);

@@ -48,7 +48,8 @@ static bool look_at(struct order_list *list, uint8_t letter, struct bytes key,
                     struct bytes order_id, struct bytes value)
 {
     struct order_record order;
-    if (!order_record_decode(value, &order, &list->ledger->query_lines, list->error)) {
+    if (!stored_order_decode(&list->ledger->times, value, &order, &list->ledger->query_lines,
+                             list->error)) {
         list->failed = true;
         return false;
     }
@@ -147,8 +148,9 @@ static bool list_open(struct order_list *list, struct bytes from)
                               ? INT64_MAX
                               : list->filter->expires_before_ms - list->ledger->clock.credits_ms;
     struct ledger_key confirmed;
+    int64_t first_ms = list->ledger->first_confirmed_ms;
     ledger_key_due_from(&confirmed, LEDGER_KIND_EXPIRY,
-                        ORDER_CONFIRMED_ROWS_MS + ledger_oldest_confirmed_ms(list->ledger));
+                        ORDER_CONFIRMED_ROWS_MS + (first_ms != INT64_MAX ? first_ms : 0));
     if (list->filter->confirmed_only && bytes_compare(from, ledger_key_bytes(&confirmed)) < 0) {
         from = ledger_key_bytes(&confirmed);
     }

@@ -60,7 +60,7 @@ static bool gather_stock(void *context, struct bytes key, struct bytes value)
         ledger_contradiction(gathering->error, "invalid stock level key");
         return fail(gathering);
     }
-    if (!stock_record_decode(value, &place.stock, gathering->error)) {
+    if (!stored_stock_decode(&ledger->times, value, &place.stock, gathering->error)) {
         return fail(gathering);
     }
     ledger->places.items = array_grow(ledger->places.items, &ledger->places.capacity,

@@ -48,7 +48,7 @@ static bool visit_copied(struct stock_walk *walk, uint8_t letter, const struct c
         buffer_append_bytes(next, key);
         write_u8(next, 0);
         read = ledger_key_read_stock(key, &sku, &warehouse)
-                   ? stock_record_decode(value, &stock, walk->error)
+                   ? stored_stock_decode(&walk->ledger->times, value, &stock, walk->error)
                    : ledger_contradiction(walk->error, "invalid stock level key");
         walk->ended =
             read && !walk->visit(walk->context, sku, warehouse, &stock, buffer_bytes(&cursor));

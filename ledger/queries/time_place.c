@@ -38,7 +38,7 @@ static bool take_row(void *context, struct bytes key, struct bytes value)
     struct history_record row;
     probe->found = true;
     probe->failed = !ledger_key_read_history(key, &sku, &warehouse, &probe->index, &sub) ||
-                    !history_record_decode(value, &row, probe->error);
+                    !stored_history_decode(&probe->ledger->times, value, &row, probe->error);
     probe->time_ms = probe->failed ? 0 : row.time_ms;
     return false;
 }

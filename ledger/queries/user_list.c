@@ -49,6 +49,7 @@ uint64_t ledger_users_changed(const struct ledger *ledger)
 /* ---- all of them ---- */
 
 struct user_list {
+    const struct ledger *ledger;
     ledger_user_visit visit;
     void *context;
     struct buffer cursor;
@@ -60,7 +61,7 @@ static bool visit_user(void *context, struct bytes key, struct bytes value)
 {
     struct user_list *list = context;
     struct user_record user;
-    if (!user_record_decode(value, &user, list->error)) {
+    if (!stored_user_decode(&list->ledger->times, value, &user, list->error)) {
         list->failed = true;
         return false;
     }
@@ -74,7 +75,7 @@ static bool visit_user(void *context, struct bytes key, struct bytes value)
 bool ledger_list_users(struct ledger *ledger, struct bytes cursor, ledger_user_visit visit,
                        void *context, struct error *error)
 {
-    struct user_list list = {.visit = visit, .context = context, .error = error};
+    struct user_list list = {.ledger = ledger, .visit = visit, .context = context, .error = error};
     struct buffer from = {0};
     struct error why;
     if (cursor.len != 0) {

@@ -52,6 +52,7 @@ struct ledger_key {
 #define LEDGER_META_SETTINGS    "settings" /* once somebody has changed them */
 #define LEDGER_META_HISTORY     "history" /* once some of it has ended, or has come from version 1 */
 #define LEDGER_META_USERS       "users"   /* once there was one */
+#define LEDGER_META_TIME        "time"    /* from ledger version 5 on */
 #define LEDGER_META_ADJUSTMENTS "adjustments" /* once one has waited for a second person */
 
 /* All return the key that they are given. */

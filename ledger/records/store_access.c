@@ -261,5 +261,6 @@ bool ledger_meta_in_digest(struct bytes name)
            bytes_equal(name, BYTES_LITERAL(LEDGER_META_SETTINGS)) ||
            bytes_equal(name, BYTES_LITERAL(LEDGER_META_ADJUSTMENTS)) ||
            bytes_equal(name, BYTES_LITERAL(LEDGER_META_HISTORY)) ||
+           bytes_equal(name, BYTES_LITERAL(LEDGER_META_TIME)) ||
            bytes_equal(name, BYTES_LITERAL(LEDGER_META_USERS));
 }

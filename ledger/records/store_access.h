@@ -27,7 +27,7 @@ void ledger_remove(struct ledger *ledger, const struct ledger_key *key, struct h
 /* Index rows: records that consist of their key. */
 void ledger_put_row(struct ledger *ledger, const struct ledger_key *key);
 void ledger_remove_row(struct ledger *ledger, const struct ledger_key *key);
-/* Has a record purged at a ledger time (due.c). */
+/* Has a record purged at a retention time (due.c). */
 void ledger_schedule_purge(struct ledger *ledger, enum ledger_kind kind, struct bytes id,
                            int64_t when_ms);
 /* The same, with a value for the purge row (purge_row.h). */

@@ -39,7 +39,8 @@ static bool add_line(void *context, struct bytes key, struct bytes value)
     if (!ledger_key_read_count_line(key, &sku)) {
         return report_scan_check(scan, ledger_contradiction(scan->error, "invalid count line key"));
     }
-    if (!report_scan_check(scan, count_line_decode(value, &line, scan->error))) {
+    if (!report_scan_check(
+            scan, stored_count_line_decode(&scan->ledger->times, value, &line, scan->error))) {
         return false;
     }
     if (line.is_posted && line.counted_ms >= scan->since_ms && line.counted_ms < scan->until_ms &&

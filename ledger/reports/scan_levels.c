@@ -169,7 +169,8 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
         return ++walk->skipped < SKIPPED_BEFORE_SEEK;
     }
     walk->skipped = 0;
-    if (!report_scan_check(scan, history_record_decode(value, &row, scan->error))) {
+    if (!report_scan_check(scan,
+                           stored_history_decode(&scan->ledger->times, value, &row, scan->error))) {
         return false;
     }
     int64_t available = available_before(&row, walk->current.stock);
@@ -239,7 +240,8 @@ static bool copy_level(void *context, struct bytes key, struct bytes value)
         return true;
     }
     level->sku.data = ledger_key_bytes(ledger_key_of(&level->key, LEDGER_KIND_STOCK, key)).data;
-    return report_scan_check(scan, stock_record_decode(value, &level->stock, scan->error)) &&
+    return report_scan_check(scan, stored_stock_decode(&scan->ledger->times, value, &level->stock,
+                                                       scan->error)) &&
            ++walk->count < BATCH_LEVELS;
 }
 

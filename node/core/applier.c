@@ -72,6 +72,8 @@ static void learn_facts(struct applier *applier)
         .applied_index = applier->state.ops->applied_index(applier->state.state),
         .version = ledger_version(ledger),
         .time_ms = ledger_time_ms(ledger),
+        .rewound_ms = ledger_rewound_ms(ledger),
+        .can_rewind = ledger_can_rewind(ledger),
         .next_due_ms = ledger_next_due_ms(ledger),
         .has_holds = ledger_has_holds(ledger),
         .oldest_confirmed_ms = ledger_oldest_confirmed_ms(ledger),

@@ -35,6 +35,8 @@ struct ledger_facts {
     uint64_t applied_index;
     unsigned version;
     int64_t time_ms;
+    int64_t rewound_ms;
+    bool can_rewind;
     int64_t next_due_ms;
     bool has_holds;
     int64_t oldest_confirmed_ms; /* 0: no confirmed order is open */
@@ -149,6 +151,7 @@ static inline void applier_hold_time(const struct applier *applier,
     if (applier_is_frozen(applier)) {
         header->time_ms = applier->facts.time_ms;
         header->outage_credit_ms = 0;
+        header->clocks = (struct ledger_entry_clocks){.rewound_ms = applier->facts.rewound_ms};
     }
 }
 

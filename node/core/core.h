@@ -183,6 +183,8 @@ struct core {
     struct log_tail_watch log_tail;
     struct ledger_clock clock;
     struct clock_steps clock_steps;
+    int64_t leader_rewound_ms; /* what this leader's entries say; see timekeeping.c */
+    bool leads_from_start;     /* it knew no ledger time when its term began */
     struct wall_clocks wall_clocks;
     bool clock_warned; /* something is wrong with it, and was said: */
     uint64_t clock_warned_ms;

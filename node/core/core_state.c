@@ -14,7 +14,8 @@ uint64_t core_now_ms(const struct core *core)
 
 int64_t core_ledger_now_ms(const struct core *core)
 {
-    return ledger_clock_now(&core->clock, core_now_ms(core));
+    int64_t stored_ms = ledger_clock_now(&core->clock, core_now_ms(core));
+    return stored_ms != 0 ? stored_ms - core->applier.facts.rewound_ms : 0;
 }
 
 bool core_checked(struct core *core, bool ok, struct error *error)

@@ -92,8 +92,7 @@ static void applier_applied(void *context, const struct entry *entry)
         return;
     }
     if (entry->type == ENTRY_COMMAND && core_leads(core) && entry->term == core->term) {
-        ledger_clock_begun(&core->clock); /* it is our barrier, or after it */
-        ledger_clock_applied(&core->clock, core->applier.facts.time_ms);
+        core_clocks_applied(core); /* it is our barrier, or after it */
     }
     if (digests_wants(core->digests, entry->index)) {
         digests_applied(core->digests, entry->index, core->applier.facts.digest);
@@ -156,10 +155,8 @@ static bool proposer_can_submit(void *context)
 static void proposer_stamp(void *context, struct ledger_entry_header *header)
 {
     struct core *core = context;
-    struct ledger_stamp stamp = core_stamp(core);
     header->ledger_version = (uint16_t)core->applier.facts.version;
-    header->time_ms = stamp.time_ms;
-    header->outage_credit_ms = stamp.credit_ms;
+    core_stamp(core, header);
     applier_hold_time(&core->applier, header);
     if (PLANTED(STAMP_BY_WALL_CLOCK)) {
         header->time_ms = core->env.wall_ms(core->env.context);

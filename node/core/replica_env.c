@@ -123,14 +123,15 @@ static void replica_make_barrier(void *context, uint64_t term, struct buffer *ou
 {
     struct core *core = context;
     (void)term;
-    struct ledger_stamp stamp = core_stamp_lead(core);
     unsigned version = core->applier.facts.version; /* 0 without a state; 1 is always valid */
     struct ledger_entry_header header = {
         .format = LEDGER_ENTRY_FORMAT,
         .ledger_version = (uint16_t)(version != 0 ? version : 1),
-        .time_ms = stamp.time_ms,
-        .outage_credit_ms = PLANTED(CREDIT_LOST) ? 0 : stamp.credit_ms,
     };
+    core_stamp_lead(core, &header);
+    if (PLANTED(CREDIT_LOST)) {
+        header.outage_credit_ms = 0;
+    }
     applier_hold_time(&core->applier, &header);
     ledger_entry_begin(out, &header);
     ledger_entry_finish(out, 0);

@@ -298,6 +298,8 @@ static void decode_pong(const Pong *proto, struct peer_message *message)
     message->pong.echo_ms = proto->echo_ms;
     message->pong.wall_ms = wall_ms < LIMIT_TIME_MS ? wall_ms : LIMIT_TIME_MS;
     message->pong.ledger_version_known = proto->ledger_version_known;
+    bool is_time = proto->ledger_time_ms > 0 && proto->ledger_time_ms <= LIMIT_TIME_MS;
+    message->pong.ledger_time_ms = is_time ? proto->ledger_time_ms : 0;
 }
 
 static bool decode_message(const Header *header, struct bytes body, struct peer_message *message,

@@ -354,6 +354,7 @@ static struct frame *build_pong(Header *header, const struct peer_message *messa
     Pong pong = HOLDFAST__PEER__V1__PONG__INIT;
     pong.echo_ms = message->pong.echo_ms;
     pong.wall_ms = message->pong.wall_ms;
+    pong.ledger_time_ms = message->pong.ledger_time_ms;
     pong.ledger_version_known = message->pong.ledger_version_known;
     header->body_case = HOLDFAST__PEER__V1__HEADER__BODY_PONG;
     header->pong = &pong;

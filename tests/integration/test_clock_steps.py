@@ -93,6 +93,7 @@ class ClockSteps(harness.TestCase):
         self.assertAlmostEqual(offset_metric(cluster.leader()), -YEAR, delta=50)
         self.take_one("old-time")
         self.take_one("new-time", YEAR)
+        self.ok("SetStock", set_stock("mug", 50, as_of=at(YEAR), requested_at=at(YEAR)))
         far = adjust_stock("mug", -1, "far", requested_at=at(YEAR + DAY))
         self.assertEqual(self.client.call("AdjustStock", far).verdict, pb.REQUEST_EXPIRED)
         self.assertIn("ahead of the caller's", self.confirm(status=1))
@@ -139,6 +140,54 @@ class ClockSteps(harness.TestCase):
         self.confirm()
         self.take_one("three-nodes")
         self.assert_ledger_time(0)
+
+    def restart(self, ahead: float) -> None:
+        (node,) = self.cluster.nodes
+        node.terminate()
+        set_clock(node, ahead)
+        node.start()
+        self.cluster.wait_ready()
+
+    def count_history(self, **period: dict[str, int]) -> int:
+        return len(self.ok("ListHistory", pb.ListHistoryRequest(sku="mug", **period)).rows)
+
+    def test_a_lone_node_starts_a_year_ahead_and_is_set_back(self) -> None:
+        (node,) = self.start(1).nodes
+        self.ok("Reserve", reserve("sold", ("mug", 1)))
+        self.ok("Deduct", deduct("sold"))
+        earlier = self.take_one("before")
+        self.restart(YEAR)
+        self.take_one("clock-still-wrong")
+        self.ok("SetStock", set_stock("mug", 50))
+        self.ok("Reserve", reserve("held", ("mug", 1), ttl={"seconds": HOUR}))
+        set_clock(node, 0)
+        self.wait_warning("ledger time is 365 days ahead")
+        self.assertAlmostEqual(offset_metric(node), YEAR, delta=50)
+        meanwhile = self.take_one("clock-corrected")
+
+        self.assertFalse(json.loads(self.confirm())["unchanged"])
+        self.assertTrue(json.loads(self.confirm())["unchanged"])
+        for _ in range(2):
+            self.wait_warning("")
+            self.assert_ledger_time(0)
+            self.assertTrue(self.ok("AdjustStock", earlier).replayed and self.ok("AdjustStock", meanwhile).replayed)
+            self.assertEqual(self.ok("GetOrder", get_order("sold")).order.state, pb.Order.DEDUCTED)
+            expires = self.ok("GetOrder", get_order("held")).order.expires_at.seconds
+            self.assertAlmostEqual(expires, time.time() + HOUR, delta=300)
+            self.assertEqual(self.count_history(since=at(-300), until=at(5)), 8)
+            self.assertEqual(self.count_history(since=at(60)), 0)
+            self.restart(0)
+        self.ok("SetStock", set_stock("mug", 70, as_of=at()))
+        self.assertEqual(self.on_hand(), 70)
+
+    def test_a_new_ledger_starts_two_days_ahead(self) -> None:
+        self.start(1, 2 * DAY)
+        self.restart(0)
+        self.wait_warning("ledger time is 2 days ahead")
+        self.take_one("ahead")
+        self.confirm()
+        self.take_one("after")
+        self.assertEqual(self.count_history(since=at(-300), until=at(5)), 3)
 
 
 if __name__ == "__main__":

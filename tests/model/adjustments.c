@@ -82,7 +82,7 @@ enum ledger_verdict adjustments_wait(struct model *model, const struct ledger_co
                    .on_hand = stock != NULL ? state_stock_now(stock)->on_hand : 0,
                    .version = stock != NULL ? state_stock_now(stock)->version : 0,
                    .asked_ms = model->time_ms,
-                   .purge_ms = model->time_ms + week_ms,
+                   .purge_ms = model->retention_ms + week_ms,
                    .request_id = state_text(model, command->request_id),
                    .actor = state_text(model, command->actor),
                    .reason = state_text(model, command->reason),
@@ -97,8 +97,8 @@ enum ledger_verdict adjustments_wait(struct model *model, const struct ledger_co
         record->net_of = command->net_of_confirmed + 2 * command->net_of_unsellable;
         record->import_id = state_text(model, command->import_id);
     }
-    if (model->time_ms + week_ms < model->no_trimming_before_ms) {
-        model->no_trimming_before_ms = model->time_ms + week_ms;
+    if (model->retention_ms + week_ms < model->no_trimming_before_ms) {
+        model->no_trimming_before_ms = model->retention_ms + week_ms;
     }
     return LEDGER_AWAITS_APPROVAL;
 }
@@ -162,6 +162,11 @@ static enum ledger_verdict set_later(struct model *model, const struct adjustmen
         sighting->difference =
             record->quantity -
             observations_expected(stock, sighting->time_ms, record->from, record->net_of);
+        for (uint32_t i = 0; i < model->adjustments.count; i++) {
+            const struct adjustment *pending = &model->adjustments.items[i];
+            sighting->difference +=
+                pending->number == model->sent->adjustment ? pending->blurred : 0;
+        }
         return observations_look_back(stock, record->from, &model->worked_lines)
                    ? LEDGER_OK
                    : LEDGER_TIME_OUT_OF_RANGE;
@@ -312,7 +317,9 @@ static bool walk_adjustment(void *context, uint64_t number, const struct adjustm
     adjustment_record_encode(&actual, record);
     if (walk->next < walk->model->adjustments.count &&
         walk->model->adjustments.items[walk->next].number == number) {
-        adjustment_record_encode(&expected, &walk->model->adjustments.items[walk->next].record);
+        struct adjustment_record shown = walk->model->adjustments.items[walk->next].record;
+        shown.purge_ms += walk->model->time_ms - walk->model->retention_ms;
+        adjustment_record_encode(&expected, &shown);
     }
     walk->next++;
     walk->same = bytes_equal(buffer_bytes(&expected), buffer_bytes(&actual)) ||

@@ -8,21 +8,6 @@
 #include "base/limits.h"
 #include "state.h"
 
-/* Ledger time never runs back, whoever stamped the entry. A credit counts up to the time that has
- * passed, so that hold time does not run back either; the first entry of all credits nothing. */
-static void move_clock(struct model *model, const struct ledger_entry_header *header)
-{
-    int64_t before_ms = model->time_ms;
-    if (header->time_ms > model->time_ms) {
-        model->time_ms = header->time_ms;
-    }
-    int64_t passed_ms = model->time_ms - before_ms;
-    if (before_ms != 0) {
-        model->credits_ms +=
-            header->outage_credit_ms < passed_ms ? header->outage_credit_ms : passed_ms;
-    }
-}
-
 void rules_register_node(struct model *model, const struct ledger_command *command,
                          struct ledger_result *result)
 {
@@ -50,12 +35,15 @@ static void rules_raise_version(struct model *model, const struct ledger_command
         if (now < 2) {
             old_changes_begin(model);
         }
+        if (now < 5 && command->version >= 5 && model->stocks.count == 0) {
+            model->born_ms = model->retention_ms;
+        }
         model->version = command->version;
     }
 }
 
-static void judge_kind(struct model *model, const struct ledger_command *command,
-                       struct ledger_result *result)
+static void judge_converted(struct model *model, const struct ledger_command *command,
+                            struct ledger_result *result)
 {
     if (command->as_of_ms > model->time_ms + 10000 ||
         command->occurred_at_ms > model->time_ms + 10000) {
@@ -139,6 +127,14 @@ static void judge_kind(struct model *model, const struct ledger_command *command
         return;
     }
     assert(false && "form_is_good let an unknown kind through");
+}
+
+static void judge_kind(struct model *model, const struct ledger_command *command,
+                       struct ledger_result *result)
+{
+    const struct ledger_command converted = times_converted(model, command);
+    model->sent = command;
+    judge_converted(model, &converted, result);
 }
 
 static bool is_of_version_2(const struct ledger_command *command)
@@ -292,7 +288,7 @@ bool model_apply(struct model *model, uint64_t index, struct bytes entry, ledger
     model->sub = 0;
     model->touched_stocks.count = 0;
     model->touched_orders.count = 0;
-    move_clock(model, &reader.header);
+    times_move(model, &reader.header);
     bool is_bounded = model_version(model) >= 2;
     uint32_t count = reader.header.count;
     size_t most_bytes = (size_t)14 * LIMIT_LINES;

@@ -103,7 +103,7 @@ void confirm_order(struct model *model, const struct ledger_command *command,
                    struct order_version *version, int64_t confirmed_ms)
 {
     version->record.confirmed_ms = confirmed_ms;
-    version->record.expires_hold_ms = ORDER_CONFIRMED_ROWS_MS + confirmed_ms;
+    version->record.expires_hold_ms = times_confirmed_row(model, confirmed_ms);
     for (uint32_t i = 0; i < version->record.line_count; i++) {
         const struct order_line *line = &version->lines[i];
         struct moved by = {.confirmed = waiting_part(line).held};

@@ -132,7 +132,7 @@ static void open_count(struct model *model, const struct ledger_command *command
         .observes = model_version(model) >= 4,
         .opened_ms = model->time_ms,
         .opened_index = model->last_index,
-        .purge_ms = model->time_ms + LEDGER_COUNT_RETENTION_MS,
+        .purge_ms = model->retention_ms + LEDGER_COUNT_RETENTION_MS,
         .actor = state_text(model, command->actor),
         .reason = state_text(model, command->reason),
     };
@@ -181,6 +181,10 @@ bool counts_review(const struct model *model, const struct counting *counting, s
         return false;
     }
     line->expected = observations_expected(stock, line->counted_ms, line->from, 0);
+    for (uint32_t i = 0; i < counting->lines.count; i++) {
+        const struct counted_sku *known = &counting->lines.items[i];
+        line->expected -= bytes_equal(known->sku, sku) ? known->blurred : 0;
+    }
     return !observations_late_between(stock, line->from, line->counted_ms, line->until_ms);
 }
 
@@ -294,6 +298,7 @@ static void submit(struct model *model, const struct ledger_command *command,
             line.counted_ms = known->line.is_posted ? line.counted_ms : known->line.counted_ms;
         }
         known->line = line;
+        known->blurred = 0;
     }
     result->verdict = model->failed.count == 0 ? LEDGER_OK : result->verdict;
 }

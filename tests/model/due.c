@@ -131,35 +131,35 @@ static uint64_t transfer_bytes(const struct shipment *shipment)
 static void trim(struct model *model, uint64_t record_limit, uint64_t byte_limit)
 {
     struct due_list list = {.next_ms = INT64_MAX};
-    if (model->no_trimming_before_ms >= model->time_ms) {
+    if (model->no_trimming_before_ms >= model->retention_ms) {
         return;
     }
     for (uint32_t i = 0; i < model->orders.count; i++) {
         const struct order_record *order = state_order_now(&model->orders.items[i]);
         if (order != NULL && order->state != ORDER_ACTIVE) {
-            bool due = order->purge_ms < model->time_ms;
-            consider(&list, model->time_ms,
+            bool due = order->purge_ms < model->retention_ms;
+            consider(&list, model->retention_ms,
                      (struct due){order->purge_ms, LEDGER_KIND_ORDER, model->orders.items[i].id,
                                   due ? order_bytes(order) : 0});
         }
     }
     for (uint32_t i = 0; i < model->requests.count; i++) {
         const struct request_record *reply = &model->requests.items[i].reply;
-        bool due = reply->purge_ms < model->time_ms;
-        consider(&list, model->time_ms,
+        bool due = reply->purge_ms < model->retention_ms;
+        consider(&list, model->retention_ms,
                  (struct due){reply->purge_ms, LEDGER_KIND_REQUEST, model->requests.items[i].id,
                               due ? request_bytes(reply) : 0});
     }
     for (uint32_t i = 0; i < model->countings.count; i++) {
         const struct counting *counting = &model->countings.items[i];
-        consider(&list, model->time_ms,
+        consider(&list, model->retention_ms,
                  (struct due){counting->record.purge_ms, LEDGER_KIND_COUNT, counting->id,
                               (1 + (uint64_t)counting->lines.count) * COUNT_LINE_BYTES});
     }
     for (uint32_t i = 0; i < model->shipments.count; i++) {
         const struct shipment *shipment = &model->shipments.items[i];
         if (shipment->record.closed_ms != 0) {
-            consider(&list, model->time_ms,
+            consider(&list, model->retention_ms,
                      (struct due){shipment->record.purge_ms, LEDGER_KIND_CLOSED_TRANSFER,
                                   shipment->id, transfer_bytes(shipment)});
         }
@@ -167,7 +167,7 @@ static void trim(struct model *model, uint64_t record_limit, uint64_t byte_limit
     uint64_t *tags = memory_alloc((model->imports.count + 1) * sizeof *tags);
     for (uint32_t i = 0; i < model->imports.count; i++) {
         tags[i] = htobe64((uint64_t)model->imports.items[i].tag);
-        consider(&list, model->time_ms,
+        consider(&list, model->retention_ms,
                  (struct due){model->imports.items[i].purge_ms, LEDGER_KIND_IMPORT,
                               bytes_of(&tags[i], sizeof tags[i]),
                               imports_bytes(model, model->imports.items[i].tag)});
@@ -176,7 +176,7 @@ static void trim(struct model *model, uint64_t record_limit, uint64_t byte_limit
     for (uint32_t i = 0; i < model->adjustments.count; i++) {
         const struct adjustment *adjustment = &model->adjustments.items[i];
         numbers[i] = htobe64(adjustment->number);
-        consider(&list, model->time_ms,
+        consider(&list, model->retention_ms,
                  (struct due){adjustment->record.purge_ms, LEDGER_KIND_ADJUSTMENT,
                               bytes_of(&numbers[i], sizeof numbers[i]),
                               adjustment_bytes(&adjustment->record)});
@@ -224,34 +224,35 @@ void due_sweep(struct model *model, uint32_t command_count, size_t entry_bytes)
 
 int64_t model_next_due_ms(const struct model *model)
 {
+    int64_t shift_ms = model->time_ms - model->retention_ms;
     int64_t next_ms = model->is_behind ? model->time_ms : settings_next_due_ms(model);
     for (uint32_t i = 0; i < model->orders.count; i++) {
         const struct order_record *order = state_order_now(&model->orders.items[i]);
         if (order != NULL && (order->state != ORDER_ACTIVE || order->confirmed_ms == 0)) {
             int64_t due_ms = order->state == ORDER_ACTIVE
                                  ? order->expires_hold_ms + model->credits_ms
-                                 : order->purge_ms;
+                                 : order->purge_ms + shift_ms;
             next_ms = due_ms + 1 < next_ms ? due_ms + 1 : next_ms;
         }
     }
     for (uint32_t i = 0; i < model->countings.count; i++) {
-        int64_t due_ms = model->countings.items[i].record.purge_ms;
+        int64_t due_ms = model->countings.items[i].record.purge_ms + shift_ms;
         next_ms = due_ms + 1 < next_ms ? due_ms + 1 : next_ms;
     }
     for (uint32_t i = 0; i < model->shipments.count; i++) {
-        int64_t due_ms = model->shipments.items[i].record.purge_ms;
-        next_ms = due_ms != 0 && due_ms + 1 < next_ms ? due_ms + 1 : next_ms;
+        int64_t due_ms = model->shipments.items[i].record.purge_ms + shift_ms;
+        next_ms = due_ms != shift_ms && due_ms + 1 < next_ms ? due_ms + 1 : next_ms;
     }
     for (uint32_t i = 0; i < model->adjustments.count; i++) {
-        int64_t due_ms = model->adjustments.items[i].record.purge_ms;
+        int64_t due_ms = model->adjustments.items[i].record.purge_ms + shift_ms;
         next_ms = due_ms + 1 < next_ms ? due_ms + 1 : next_ms;
     }
     for (uint32_t i = 0; i < model->imports.count; i++) {
-        int64_t due_ms = model->imports.items[i].purge_ms;
+        int64_t due_ms = model->imports.items[i].purge_ms + shift_ms;
         next_ms = due_ms + 1 < next_ms ? due_ms + 1 : next_ms;
     }
     for (uint32_t i = 0; i < model->requests.count; i++) {
-        int64_t due_ms = model->requests.items[i].reply.purge_ms;
+        int64_t due_ms = model->requests.items[i].reply.purge_ms + shift_ms;
         next_ms = due_ms + 1 < next_ms ? due_ms + 1 : next_ms;
     }
     return next_ms;

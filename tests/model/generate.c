@@ -89,14 +89,42 @@ static void pass_time(struct generator *g)
     }
 }
 
+/* Returns the size of a jump, or 0. */
+static int64_t disturb_clocks(struct generator *g)
+{
+    const int64_t sizes_ms[] = {2 * minute_ms, 3 * hour_ms, 2 * day_ms, 120 * day_ms};
+    struct ledger_entry_clocks *clocks = &g->clocks;
+    int64_t size_ms = sizes_ms[below(g, 4)];
+    size_ms += below(g, 100000);
+    uint32_t event = below(g, 100);
+    clocks->is_confirmed = event == 0;
+    if (event < 5) { /* the new time is right, or the clocks are corrected at once */
+        clocks->wall_offset_ms = event < 3 ? 0 : -size_ms;
+        g->time_ms += size_ms;
+        return size_ms;
+    }
+    if (event < 8) {
+        clocks->wall_offset_ms = (int64_t[]){size_ms, -size_ms, 0}[event - 5];
+    } else if (event < 20 && clocks->wall_offset_ms < 0) {
+        clocks->rewound_ms -= clocks->wall_offset_ms;
+        g->time_ms += clocks->wall_offset_ms;
+        g->ledger_ms += clocks->wall_offset_ms;
+        g->credits_ms += clocks->wall_offset_ms;
+        clocks->wall_offset_ms = 0;
+    }
+    return 0;
+}
+
 struct sequence_entry *generator_next_entry(struct generator *g, struct sequence *sequence)
 {
     uint64_t index = sequence->count != 0 ? sequence->entries[sequence->count - 1].index : 0;
     index += chance(g, 100) ? 2 : 1;
+    g->time_ms -= g->sender_offset_ms;
     pass_time(g);
+    int64_t jump_ms = g->has_wrong_clocks ? disturb_clocks(g) : 0;
     /* A new leader's clock may lie behind what its predecessor stamped. */
     int64_t stamp_ms = g->time_ms - (chance(g, 50) ? (int64_t)below(g, 5000) : 0);
-    int64_t credit_ms = 0;
+    int64_t credit_ms = jump_ms;
     if (chance(g, g->shape.credit_chance)) {
         credit_ms = (int64_t)sim_random_below(&g->random, (uint64_t)(2 * g->shape.step_ms));
     }
@@ -108,6 +136,15 @@ struct sequence_entry *generator_next_entry(struct generator *g, struct sequence
     }
     struct sequence_entry *entry = sequence_add(sequence, index, stamp_ms, credit_ms);
     entry->reopen = chance(g, g->shape.reopen_chance);
+    entry->clocks = g->clocks;
+    if (g->has_wrong_clocks) {
+        g->sender_offset_ms = chance(g, 700) ? g->clocks.wall_offset_ms : 0;
+        g->time_ms += g->sender_offset_ms;
+        if (chance(g, 30)) { /* a leader that has not applied any rewind yet */
+            entry->time_ms += entry->clocks.rewound_ms;
+            entry->clocks.rewound_ms = 0;
+        }
+    }
     return entry;
 }
 
@@ -194,6 +231,7 @@ void generate_sequence(struct sequence *sequence, struct command_pool *pool, uin
         sequence->entry_lines = seed % 3 == 1 ? 20 : 50;
     }
     raise_version(&g, generator_next_entry(&g, sequence));
+    g.has_wrong_clocks = g.authenticates && seed % 4 == 1;
     stock_up(&g, generator_next_entry(&g, sequence));
     uint64_t made = sequence->entries[1].count;
     while (made < commands) {

@@ -56,6 +56,9 @@ struct generator {
     int64_t time_ms;
     int64_t ledger_ms; /* what the stamps so far make of it, and the credits */
     int64_t credits_ms;
+    bool has_wrong_clocks;
+    struct ledger_entry_clocks clocks;
+    int64_t sender_offset_ms; /* added to time_ms while the commands of an entry are drawn */
     const struct ledger_command *recent[RECENT];
     uint32_t recent_count;
     struct moment moments[MOMENTS]; /* where something may end */

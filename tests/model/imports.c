@@ -53,7 +53,7 @@ static struct imported_level *make_level(struct model *model, const struct ledge
                                    .warehouse = ledger_warehouse(command->warehouse)};
     struct imported *at = find_level(model, level.tag, level.sku, level.warehouse);
     if (find_import(model, level.tag) == NULL) {
-        int64_t purge_ms = model->time_ms + model->settings.order_retention;
+        int64_t purge_ms = model->retention_ms + model->settings.order_retention;
         *array_add(&model->imports) = (struct import){.tag = level.tag, .purge_ms = purge_ms};
         model->no_trimming_before_ms =
             purge_ms < model->no_trimming_before_ms ? purge_ms : model->no_trimming_before_ms;
@@ -104,7 +104,7 @@ bool imports_has_row(const struct model *model, const struct ledger_command *com
 {
     const struct imported *level =
         find_level(model, imports_tag(command), command->sku, ledger_warehouse(command->warehouse));
-    return level != NULL && level->did.as_of_ms == command->as_of_ms &&
+    return level != NULL && level->did.as_of_ms == model->sent->as_of_ms &&
            level->did.quantity == command->quantity;
 }
 
@@ -133,7 +133,7 @@ void imports_note_stock(struct model *model, const struct ledger_command *comman
     did->flags |= IMPORTED_STOCK |
                   (change != 0 || stock == NULL || !sighting->is_feed ? IMPORTED_CHANGE : 0) |
                   (now.retired && !sighting->is_feed ? IMPORTED_REVIVAL : 0);
-    did->as_of_ms = command->as_of_ms;
+    did->as_of_ms = model->sent->as_of_ms;
     did->quantity = command->quantity;
 }
 

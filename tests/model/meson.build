@@ -1,7 +1,7 @@
 # A second implementation of the ledger's rules, and the ledger against it. model_dep: the model alone, for whoever needs an oracle.
 model_sources = files('adjustments.c', 'apply.c', 'batch.c', 'compare.c', 'compare_changes.c', 'compare_sums.c', 'compare_counts.c', 'counts.c', 'compare_history.c', 'due.c', 'form.c', 'invariants.c', 'items.c', 'old_changes.c', 'order_edits.c', 'places.c', 'refusals.c', 'requests.c',
   'conditions.c', 'confirm.c', 'imports.c', 'observations.c',
-  'return_order.c', 'rules.c', 'settings.c', 'shipments.c', 'state.c', 'stocks.c', 'users.c', 'waiting.c')
+  'return_order.c', 'rules.c', 'settings.c', 'shipments.c', 'state.c', 'stocks.c', 'times.c', 'users.c', 'waiting.c')
 model_lib = static_library('model', model_sources,
   dependencies: ledger_dep)
 model_dep = declare_dependency(link_with: model_lib, include_directories: '.', dependencies: ledger_dep)
@@ -22,9 +22,9 @@ endforeach
 # About half a minute of fixed seeds; a build with sanitizers runs some ten times slower and takes fewer. They begin where a hundred meet every verdict of
 # every command, which the test asks for. Seed 799 is a wide world, of orders with thousands of lines.
 model_seeds = sanitized ? '100' : '400'
-test('model_seeds', model_test, args: ['--seed', '3501', '--seeds', model_seeds, '--verbose'], suite: ['model', 'full'], protocol: 'exitcode', timeout: 240)
+test('model_seeds', model_test, args: ['--seed', '3701', '--seeds', model_seeds, '--verbose'], suite: ['model', 'full'], protocol: 'exitcode', timeout: 240)
 if not sanitized
-  test('model_seeds_short', model_test, args: ['--seed', '3501', '--seeds', '100', '--verbose'], suite: ['model', 'seeds'], protocol: 'exitcode',
+  test('model_seeds_short', model_test, args: ['--seed', '3701', '--seeds', '100', '--verbose'], suite: ['model', 'seeds'], protocol: 'exitcode',
     timeout: 240)
 endif
 test('model_wide', model_test, args: ['--seed', '799'], suite: 'model', protocol: 'exitcode', timeout: 240)

@@ -79,6 +79,8 @@ struct model_counts model_count(const struct model *model);
 /* What a request record must hold, but for the hash of its fields. False: there is none. */
 bool model_request(const struct model *model, struct bytes request_id,
                    struct request_record *request);
+/* Converts the times of a stock level that was read directly from the store to ledger time. */
+void model_convert_stored_stock(const struct model *model, struct stock_record *stock);
 /* Visits the ids of all request records, in no order. */
 void model_list_requests(const struct model *model,
                          void (*visit)(void *context, struct bytes request_id), void *context);

@@ -176,7 +176,7 @@ static void sell_now(struct model *model, const struct ledger_command *command)
     order->state = ORDER_DEDUCTED;
     order->created_ms = model->time_ms;
     order->closed_ms = model->time_ms;
-    order->purge_ms = model->time_ms + model->settings.order_retention;
+    order->purge_ms = model->retention_ms + model->settings.order_retention;
     order->actor = state_text(model, command->actor);
     order->reason = state_text(model, command->reason);
     if (order->purge_ms < model->no_trimming_before_ms) {

@@ -18,12 +18,7 @@
 
 bool requests_in_time(const struct model *model, const struct ledger_command *command)
 {
-    int64_t oldest_ms = model->time_ms -
-                        settings_request_retention(model, command->requested_at_ms) +
-                        LEDGER_REQUEST_MARGIN_MS;
-    int64_t newest_ms = model->time_ms + LEDGER_REQUEST_MARGIN_MS;
-    return command->requested_at_ms == 0 ||
-           (command->requested_at_ms >= oldest_ms && command->requested_at_ms <= newest_ms);
+    return command->requested_at_ms == 0 || times_request_is_new(model, command->requested_at_ms);
 }
 
 static bool same_lines(const struct want *lines, uint32_t count, const struct wants *wants)
@@ -329,7 +324,7 @@ void requests_remember(struct model *model, const struct ledger_command *command
     /* It is told, too, what has become of what waits for a week. */
     int64_t waits_ms = result->verdict == LEDGER_AWAITS_APPROVAL ? INT64_C(7) * 86400000 : 0;
     request->reply = (struct request_record){
-        .purge_ms = model->time_ms + model->settings.request_retention + waits_ms,
+        .purge_ms = times_request_purge_ms(model, command) + waits_ms,
         .owner = owner,
         .adjustment = result->adjustment,
         .verdict = result->verdict,

@@ -275,8 +275,8 @@ void rules_settle(struct model *model, struct order_version *version, enum order
     }
     order->state = act;
     order->closed_ms = model->time_ms;
-    order->purge_ms = model->time_ms + (order->tombstone ? model->settings.request_retention
-                                                         : model->settings.order_retention);
+    order->purge_ms = order->tombstone ? times_request_purge_ms(model, model->sent)
+                                       : model->retention_ms + model->settings.order_retention;
     if (order->purge_ms < model->no_trimming_before_ms) {
         model->no_trimming_before_ms = order->purge_ms;
     }
@@ -359,7 +359,7 @@ bool rules_is_held_too_long(const struct model *model, const struct order_record
                             const struct ledger_command *command)
 {
     return rules_ends_later(model, order, command) &&
-           model->time_ms + command->ttl_ms > order->created_ms + model->settings.longest_hold;
+           times_elapsed(model, order->created_ms) + command->ttl_ms > model->settings.longest_hold;
 }
 
 bool rules_is_ttl_too_long(const struct model *model, const struct ledger_command *command,
@@ -480,7 +480,7 @@ void rules_hold(struct model *model, const struct ledger_command *command,
         }
         if (model->confirmed_ms != 0) {
             order->confirmed_ms = model->confirmed_ms;
-            order->expires_hold_ms = ORDER_CONFIRMED_ROWS_MS + model->confirmed_ms;
+            order->expires_hold_ms = times_confirmed_row(model, model->confirmed_ms);
         }
     }
     for (uint32_t i = 0; i < model->wants.count; i++) {
@@ -542,7 +542,7 @@ bool rules_repeats_first(struct model *model, const struct ledger_command *comma
     if (first == NULL || model->in_batch || !bytes_equal(first->request_id, command->request_id)) {
         return false;
     }
-    if (!requests_same(first, command, &model->wants)) {
+    if (!requests_same(first, model->sent, &model->wants)) {
         if (command->authenticated && !bytes_equal(first->actor, command->actor)) {
             return false;
         }
@@ -564,7 +564,7 @@ void rules_note_first(struct model *model, const struct ledger_command *command)
         return; /* a batch remembers for itself */
     }
     wants_take(&model->wants, command->lines, command->line_count); /* as they were asked for */
-    version->first = requests_note(model, command);
+    version->first = requests_note(model, model->sent);
     *array_add(&model->firsts) = (struct wish *)version->first;
     version->record.request.id = 1; /* as long as a hash, where bytes are counted */
 }

@@ -482,11 +482,30 @@ static void print_command(void *context, uint32_t position, const struct ledger_
     buffer_printf(script->out, "\n");
 }
 
+/* Returns by how much the script's time goes back. */
+static int64_t print_clocks(struct ledger_entry_clocks *last,
+                            const struct ledger_entry_clocks *clocks, struct buffer *out)
+{
+    int64_t rewind_ms = clocks->rewound_ms - last->rewound_ms;
+    if (rewind_ms != 0) {
+        buffer_printf(out, "rewind %" PRId64 "ms\n", rewind_ms);
+    }
+    if (clocks->wall_offset_ms != last->wall_offset_ms) {
+        buffer_printf(out, "clocks %" PRId64 "ms\n", clocks->wall_offset_ms);
+    }
+    if (clocks->is_confirmed) {
+        buffer_printf(out, "confirmed\n");
+    }
+    *last = *clocks;
+    return rewind_ms;
+}
+
 void script_print(const struct sequence *sequence, struct buffer *out)
 {
     struct model *model = model_new();
     struct buffer encoded = {0};
     int64_t now_ms = SCRIPT_START_MS;
+    struct ledger_entry_clocks clocks = {0};
     if (sequence->entry_lines != 0) {
         model_bound_entries(model, sequence->entry_lines);
         buffer_printf(out, "# ledger_bound_entries: %" PRIu32 "\n", sequence->entry_lines);
@@ -497,6 +516,7 @@ void script_print(const struct sequence *sequence, struct buffer *out)
         if (entry->reopen) {
             buffer_printf(out, "# the ledger is closed and opened again here\n");
         }
+        now_ms -= print_clocks(&clocks, &entry->clocks, out);
         if (entry->time_ms != now_ms) {
             buffer_printf(out, "wait %" PRId64 "ms\n", entry->time_ms - now_ms);
             now_ms = entry->time_ms;

@@ -140,6 +140,7 @@ struct sequence sequence_copy(const struct sequence *sequence)
         struct sequence_entry *to =
             sequence_add(&copy, from->index, from->time_ms, from->credit_ms);
         to->reopen = from->reopen;
+        to->clocks = from->clocks;
         for (uint32_t k = 0; k < from->count; k++) {
             sequence_entry_add(to, from->commands[k]);
         }
@@ -163,6 +164,7 @@ void sequence_entry_encode(const struct sequence_entry *entry, struct buffer *ou
         .ledger_version = LEDGER_VERSION_FIRST, /* what the first leader stamped may come late */
         .time_ms = entry->time_ms,
         .outage_credit_ms = entry->credit_ms,
+        .clocks = entry->clocks,
     };
     ledger_entry_begin(out, &header);
     for (uint32_t i = 0; i < entry->count; i++) {
@@ -229,6 +231,7 @@ static bool read_entry(struct sequence *sequence, struct command_pool *pool, uin
     struct sequence_entry *entry =
         sequence_add(sequence, index, reader.header.time_ms, reader.header.outage_credit_ms);
     entry->reopen = reopen;
+    entry->clocks = reader.header.clocks;
     while (ledger_entry_next(&reader, &command, &lines, error)) {
         sequence_entry_add(entry, command_pool_add(pool, &command));
     }

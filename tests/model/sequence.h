@@ -11,7 +11,7 @@
 #include "ledger/command.h"
 
 /* Versions that the ledger is raised to in a sequence: none beyond this. */
-#define SEQUENCE_VERSION_KNOWN 4
+#define SEQUENCE_VERSION_KNOWN 5
 
 struct command_pool;
 struct command_pool *command_pool_new(void);
@@ -29,6 +29,7 @@ struct sequence_entry {
     uint64_t index;
     int64_t time_ms;
     int64_t credit_ms;
+    struct ledger_entry_clocks clocks;
     bool reopen; /* the ledger is closed and opened again before it */
     const struct ledger_command **commands;
     uint32_t count;

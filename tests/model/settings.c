@@ -69,8 +69,14 @@ void settings_change(struct model *model, const struct ledger_command *command,
         result->verdict = LEDGER_LIMIT_EXCEEDED;
     } else {
         if (wanted.request_retention != model->settings.request_retention) {
+            uint32_t count = model->eras_of_requests.count;
+            int64_t life_ms = model->settings.request_retention;
+            bool follows_closely =
+                count > 0 &&
+                times_elapsed(model, model->eras_of_requests.items[count - 1].until_ms + 1) <=
+                    life_ms;
             *array_add(&model->eras_of_requests) =
-                (struct request_era){model->time_ms, model->settings.request_retention};
+                (struct request_era){model->time_ms, life_ms, follows_closely};
         }
         model->settings = wanted;
         result->verdict = LEDGER_OK;
@@ -83,7 +89,7 @@ static int64_t told_until_change(const struct model *model, uint32_t count)
 {
     const struct request_era *era = &model->eras_of_requests.items[count - 1];
     int64_t told_ms = era->retention_ms;
-    if (count > 1 && era[-1].until_ms + hour_ms >= era->until_ms - (told_ms - hour_ms) - 1) {
+    if (era->follows_closely) {
         int64_t before_ms = told_until_change(model, count - 1);
         told_ms = before_ms < told_ms ? before_ms : told_ms;
     }
@@ -135,7 +141,7 @@ static struct change *row_at(const struct model *model, uint32_t place)
 static bool may_end(const struct model *model, int64_t time_ms, uint64_t index)
 {
     return model->settings.history_retention != 0 &&
-           time_ms + model->settings.history_retention < model->time_ms &&
+           times_elapsed(model, time_ms) > model->settings.history_retention &&
            (model->settings.history_awaits_export == 0 ||
             index <= (uint64_t)model->settings.history_exported);
 }
@@ -175,5 +181,6 @@ int64_t settings_next_due_ms(const struct model *model)
         return INT64_MAX;
     }
     uint32_t end = model->pages.items[model->pages_gone];
-    return row_at(model, end - 1)->row.time_ms + model->settings.history_retention + 1;
+    return model->time_ms - times_elapsed(model, row_at(model, end - 1)->row.time_ms) +
+           model->settings.history_retention + 1;
 }

@@ -207,7 +207,7 @@ static void close_if_over(struct model *model, struct shipment *shipment)
         model_version(model) < 4 ? shipment : find(model, shipment->id, true);
     if (model_version(model) >= 4) {
         shipment->record.closed_ms = model->time_ms;
-        shipment->record.purge_ms = model->time_ms + model->settings.order_retention;
+        shipment->record.purge_ms = model->retention_ms + model->settings.order_retention;
         if (shipment->record.purge_ms < model->no_trimming_before_ms) {
             model->no_trimming_before_ms = shipment->record.purge_ms;
         }

@@ -52,6 +52,7 @@ static struct sequence without_entries(const struct sequence *sequence, uint32_t
         struct sequence_entry *copy =
             sequence_add(&candidate, entry->index, entry->time_ms, entry->credit_ms);
         copy->reopen = entry->reopen;
+        copy->clocks = entry->clocks;
         for (uint32_t k = 0; k < entry->count; k++) {
             sequence_entry_add(copy, entry->commands[k]);
         }
@@ -68,6 +69,7 @@ static struct sequence without_commands(const struct sequence *sequence, uint32_
         struct sequence_entry *copy =
             sequence_add(&candidate, entry->index, entry->time_ms, entry->credit_ms);
         copy->reopen = entry->reopen;
+        copy->clocks = entry->clocks;
         for (uint32_t k = 0; k < entry->count; k++, number++) {
             if (number < from || number >= to) {
                 sequence_entry_add(copy, entry->commands[k]);

@@ -191,6 +191,7 @@ static void compare_request(void *context, struct bytes request_id)
         pair->same = error_set(pair->difference, "purge_ms: %" PRId64 " is expected, not %" PRId64,
                                expected.purge_ms, actual.purge_ms);
     } else {
+        model_convert_stored_stock(pair->model, &actual.stock);
         /* The rest is what a repetition would be answered. */
         struct ledger_result a = {
             .verdict = expected.verdict,

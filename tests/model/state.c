@@ -148,6 +148,8 @@ void model_free(struct model *model)
     free(model->backordered.items);
     free(model->deeds.items);
     free(model->eras_of_requests.items);
+    free(model->jumps.items);
+    free(model->rewinds.items);
     free(model->items.items);
     free(model->users.items);
     free(model->ordered.items);

@@ -154,6 +154,7 @@ struct shipments {
 struct counted_sku {
     struct bytes sku;
     struct count_line line;
+    int64_t blurred; /* by how much rewinds have falsified what the times say was there */
 };
 
 struct counting {
@@ -171,6 +172,7 @@ struct countings {
 struct adjustment {
     uint64_t number;
     struct adjustment_record record;
+    int64_t blurred; /* as in struct counted_sku */
 };
 
 /* An observation that is about to be booked. */
@@ -230,6 +232,14 @@ struct era {
 struct request_era {
     int64_t until_ms;
     int64_t retention_ms;
+    bool follows_closely; /* requests of the era before could still be new when this one ended */
+};
+
+/* Ledger time did not pass through this span; or was set back by its length. */
+struct leap {
+    int64_t from_ms;
+    int64_t to_ms;
+    bool counts; /* toward retention */
 };
 
 /* A warehouse was enabled or disabled. */
@@ -282,6 +292,16 @@ struct model {
     uint64_t gone_rows; /* all together */
     int64_t time_ms;
     int64_t credits_ms;
+    /* Wrong clocks (times.c). */
+    int64_t retention_ms; /* the time by which records are purged */
+    int64_t born_ms;
+    int64_t rewound_ms;
+    int64_t wall_offset_ms;
+    int64_t accepted_lead_ms;
+    int64_t oldest_request_ms;
+    ARRAY_OF(struct leap) jumps;
+    ARRAY_OF(struct leap) rewinds;
+    const struct ledger_command *sent; /* the command being evaluated, with its original times */
     ARRAY_OF(struct name) names;
     uint32_t *name_table; /* open addressing: position + 1 */
     uint32_t name_table_size;
@@ -786,6 +806,18 @@ struct wish *requests_note(struct model *model, const struct ledger_command *com
 bool requests_same(const struct wish *asked, const struct ledger_command *command,
                    const struct wants *wants);
 void requests_free(struct wish *asked);
+
+/* ---- times.c: ledger time, and wrong clocks from version 5 on ---- */
+
+void times_move(struct model *model, const struct ledger_entry_header *header);
+int64_t times_elapsed(const struct model *model, int64_t since_ms);
+bool times_request_is_new(const struct model *model, int64_t requested_at_ms);
+int64_t times_request_purge_ms(const struct model *model, const struct ledger_command *command);
+/* The command with its times converted to ledger time. */
+struct ledger_command times_converted(const struct model *model,
+                                      const struct ledger_command *command);
+/* The expires_hold_ms by which an order that was confirmed at that time is sorted. */
+int64_t times_confirmed_row(const struct model *model, int64_t confirmed_ms);
 
 /* ---- due.c: what time does, at the head of an entry ---- */
 

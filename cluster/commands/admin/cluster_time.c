@@ -53,7 +53,8 @@ const struct subcommand cluster_confirm_time_subcommand = {
     .summary = "Confirm that the voters' clocks are right, and set ledger time to their time. "
                "Exits with status 1 if they disagree with each other or with this machine's clock.",
     .details = "Nothing changes if ledger time is within a minute of the clocks. A confirmed step "
-               "forward counts toward retention periods, so records may be purged at once.",
+               "forward counts toward retention periods, so records may be purged at once. Setting "
+               "ledger time back needs ledger version 5, and corrects the times in the history.",
     .examples = "holdfast cluster confirm-time\n",
     .options = OPTIONS(FLAG_OPTION("force", &force, "Do not compare with this machine's clock")),
     .run = run_confirm_time,

@@ -34,6 +34,7 @@ bool ledger_has_unplaced_changes(const struct ledger *ledger)
 
 /* Some rows, one after the other. */
 struct old_rows {
+    const struct ledger *ledger;
     struct buffer *found; /* of each its key, its time and the order that it names */
     struct ledger_position end;
     uint32_t left; /* to be looked at */
@@ -62,7 +63,7 @@ static bool take_row(void *context, struct bytes key, struct bytes value)
         ledger_key_history_end(&rows->next, sku, warehouse);
         return false;
     }
-    if (!history_record_decode(value, &row, rows->error)) {
+    if (!stored_history_decode(&rows->ledger->times, value, &row, rows->error)) {
         return false;
     }
     write_bytes16(rows->found, key);
@@ -107,7 +108,8 @@ static void place_some(struct ledger *ledger, struct old_rows *rows)
 void ledger_place_old_changes(struct ledger *ledger)
 {
     struct trimmed_record *history = &ledger->trimmed;
-    struct old_rows rows = {.found = &ledger->due,
+    struct old_rows rows = {.ledger = ledger,
+                            .found = &ledger->due,
                             .end = history->old_end,
                             .left = LIMIT_OLD_CHANGES_PER_STEP,
                             .error = &ledger->error};

@@ -27,6 +27,7 @@
 #include <stdio.h>
 
 #include "base/amount.h"
+#include "commands/admin/ledger_time.h"
 #include "commands/command.h"
 #include "records/record_parts.h"
 #include "records/store_access.h"
@@ -223,7 +224,8 @@ struct ledger_request_floor ledger_next_floor(const struct ledger *ledger)
     int64_t life_ms = ledger->settings.request_retention;
     /* Can a request from before the last floor still be taken as new? */
     if (ledger->request_floor.before_ms != 0 &&
-        ledger->request_floor.before_ms >= now_ms - (life_ms - LEDGER_REQUEST_MARGIN_MS)) {
+        ledger_elapsed_ms(ledger, ledger->request_floor.before_ms - LEDGER_REQUEST_MARGIN_MS) <=
+            life_ms) {
         life_ms = ledger_request_life_ms(ledger, ledger->request_floor.before_ms - 1);
     }
     return (struct ledger_request_floor){now_ms + LEDGER_REQUEST_MARGIN_MS + 1, life_ms};

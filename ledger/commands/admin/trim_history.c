@@ -20,6 +20,7 @@
  *            that has none
  */
 #include "commands/admin/history_upkeep.h"
+#include "commands/admin/ledger_time.h"
 #include "queries/changes.h"
 #include "records/record_parts.h"
 #include "records/store_access.h"
@@ -57,6 +58,15 @@ bool trimmed_record_decode(struct bytes value, struct trimmed_record *trimmed, s
     return read_end(&in, "history", error);
 }
 
+static void convert_times(const struct ledger *ledger,
+                          int64_t (*convert)(const struct time_record *times, int64_t ms),
+                          struct trimmed_record *trimmed)
+{
+    trimmed->last_ms = convert(&ledger->times, trimmed->last_ms);
+    trimmed->old_end_ms = convert(&ledger->times, trimmed->old_end_ms);
+    trimmed->old_step_ms = convert(&ledger->times, trimmed->old_step_ms);
+}
+
 bool ledger_load_trimmed(struct ledger *ledger, struct error *error)
 {
     struct ledger_key key;
@@ -74,6 +84,7 @@ bool ledger_load_trimmed(struct ledger *ledger, struct error *error)
     if (!trimmed_record_decode(value, &ledger->trimmed, error)) {
         return false;
     }
+    convert_times(ledger, time_from_stored, &ledger->trimmed);
     ledger_key_of(&ledger->old_from, LEDGER_KIND_HISTORY, ledger->trimmed.old_from);
     if (ledger->trimmed.old_end.index != 0) {
         ledger->history_due_ms = 0;
@@ -86,7 +97,9 @@ void ledger_save_trimmed(struct ledger *ledger)
     struct ledger_key key;
     struct buffer *encoded = ledger_value(ledger);
     ledger->trimmed.old_from = ledger_key_bytes(&ledger->old_from);
-    trimmed_record_encode(encoded, &ledger->trimmed);
+    struct trimmed_record stored = ledger->trimmed;
+    convert_times(ledger, time_to_stored, &stored);
+    trimmed_record_encode(encoded, &stored);
     ledger_overwrite(ledger, ledger_key_meta(&key, LEDGER_META_HISTORY), buffer_bytes(encoded));
 }
 
@@ -118,7 +131,8 @@ bool ledger_history_waits(const struct ledger *ledger)
 static bool is_due(struct ledger *ledger, int64_t time_ms, uint64_t index)
 {
     const struct ledger_settings *settings = &ledger->settings;
-    int64_t due_ms = time_ms + settings->history_retention + 1;
+    int64_t due_ms = ledger_now_ms(ledger) - ledger_elapsed_ms(ledger, time_ms) +
+                     settings->history_retention + 1;
     if (due_ms > ledger_now_ms(ledger)) {
         ledger->history_due_ms = due_ms < ledger->history_due_ms ? due_ms : ledger->history_due_ms;
         return false;
@@ -181,7 +195,7 @@ static bool weigh(struct ledger *ledger, struct oldest *oldest, uint32_t *count,
     }
     oldest->has_summary = reader.has_summary;
     if (reader.has_summary) {
-        *time_ms = reader.summary.last_ms;
+        *time_ms = time_from_stored(&ledger->times, reader.summary.last_ms);
         return true;
     }
     if (!ledger_load_change(ledger, &change, &row, error)) {

@@ -42,7 +42,8 @@ struct user_slot *ledger_load_user(struct ledger *ledger, struct bytes name)
         user->hash = ledger_record_hash(&user->key, value);
         buffer_clear(&user->bytes);
         buffer_append_bytes(&user->bytes, value);
-        user->found = user_record_decode(buffer_bytes(&user->bytes), &user->record, &ledger->error);
+        user->found = stored_user_decode(&ledger->times, buffer_bytes(&user->bytes), &user->record,
+                                         &ledger->error);
     }
     user->record.name = ledger_key_bytes(&user->key);
     return user;
@@ -59,13 +60,20 @@ static void note_change(struct ledger *ledger, int added)
     ledger_overwrite(ledger, ledger_key_meta(&key, LEDGER_META_USERS), buffer_bytes(encoded));
 }
 
+void ledger_note_token_times(struct ledger *ledger)
+{
+    if (ledger->users.count != 0) {
+        note_change(ledger, 0);
+    }
+}
+
 static void save_user(struct ledger *ledger, const struct ledger_command *command,
                       struct user_slot *user)
 {
     struct buffer *encoded = ledger_value(ledger);
     user->record.updated_ms = ledger_now_ms(ledger);
     user->record.actor = command->actor;
-    user_record_encode(encoded, &user->record);
+    stored_user_encode(&ledger->times, encoded, &user->record);
     ledger_put(ledger, &user->key, user->found ? &user->hash : NULL, buffer_bytes(encoded), NULL);
     note_change(ledger, !user->found);
 }
@@ -259,7 +267,7 @@ bool ledger_drop_tokens(struct ledger *ledger, struct error *error)
             drop_token(ledger, &user->record, user->record.token_count - 1);
         }
         struct buffer *encoded = ledger_value(ledger);
-        user_record_encode(encoded, &user->record);
+        stored_user_encode(&ledger->times, encoded, &user->record);
         ledger_put(ledger, &user->key, &user->hash, buffer_bytes(encoded), NULL);
         ledger_store_digest(ledger);
     }

@@ -8,6 +8,8 @@
 
 /* Reads ledger->users from the store. */
 bool ledger_load_users(struct ledger *ledger, struct error *error);
+/* Ledger time was set back, so what nodes have cached about the expiry of tokens is outdated. */
+void ledger_note_token_times(struct ledger *ledger);
 /* The slot is reused by the next call. */
 struct user_slot *ledger_load_user(struct ledger *ledger, struct bytes name);
 

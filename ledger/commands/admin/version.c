@@ -17,6 +17,7 @@
 #include "base/limits.h"
 #include "base/planted.h"
 #include "commands/admin/history_upkeep.h"
+#include "commands/admin/ledger_time.h"
 #include "commands/command.h"
 
 bool ledger_version_is_known(const struct ledger *ledger, const char *what, unsigned version,
@@ -58,7 +59,11 @@ static void apply(struct ledger *ledger, uint16_t version)
     if (ledger->clock.ledger_version < 2 && version >= 2) {
         ledger_note_old_changes(ledger);
     }
+    bool had_times = ledger->clock.ledger_version >= LEDGER_VERSION_CLOCKS;
     ledger->clock.ledger_version = version;
+    if (!had_times && version >= LEDGER_VERSION_CLOCKS) {
+        ledger_begin_times(ledger);
+    }
 }
 
 void ledger_execute_raise_version(struct ledger *ledger, const struct ledger_command *command,

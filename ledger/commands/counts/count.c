@@ -23,8 +23,8 @@ struct count_slot *ledger_load_count(struct ledger *ledger, struct bytes count_i
         buffer_clear(&count->bytes); /* the view ends at the next call on the store */
         buffer_append_bytes(&count->bytes, value);
         count->hash = ledger_record_hash(&key, value);
-        count->found =
-            count_record_decode(buffer_bytes(&count->bytes), &count->record, &ledger->error);
+        count->found = stored_count_decode(&ledger->times, buffer_bytes(&count->bytes),
+                                           &count->record, &ledger->error);
     }
     return count;
 }
@@ -33,7 +33,7 @@ static void save_count(struct ledger *ledger, struct count_slot *count, struct b
 {
     struct ledger_key key;
     struct buffer *value = ledger_value(ledger);
-    count_record_encode(value, &count->record);
+    stored_count_encode(&ledger->times, value, &count->record);
     ledger_put(ledger, ledger_key_count(&key, count_id), count->found ? &count->hash : NULL,
                buffer_bytes(value), &count->hash);
     count->found = true;
@@ -57,7 +57,8 @@ struct count_line_slot ledger_load_count_line(struct ledger *ledger, struct coun
         slot.hash = ledger_record_hash(&key, value);
         buffer_clear(&count->line);
         buffer_append_bytes(&count->line, value);
-        slot.found = count_line_decode(buffer_bytes(&count->line), &slot.record, &ledger->error);
+        slot.found = stored_count_line_decode(&ledger->times, buffer_bytes(&count->line),
+                                              &slot.record, &ledger->error);
     }
     return slot;
 }
@@ -83,7 +84,7 @@ void ledger_save_count_line(struct ledger *ledger, struct count_slot *count, str
     if (line->is_counted && !line->is_posted && bytes_compare(sku, record->waiting_from) < 0) {
         record->waiting_from = sku;
     }
-    count_line_encode(value, line);
+    stored_count_line_encode(&ledger->times, value, line);
     ledger_put(ledger, ledger_key_count_line(&key, record, sku), slot->found ? &slot->hash : NULL,
                buffer_bytes(value), NULL);
 }
@@ -148,7 +149,7 @@ static enum ledger_verdict check_open(struct count_command *open)
         .opened_ms = ledger_now_ms(ledger),
         .opened_index = ledger->index,
         .opened_sub = ledger->counts_opened++, /* a refused count uses up a number too */
-        .purge_ms = ledger_now_ms(ledger) + LEDGER_COUNT_RETENTION_MS,
+        .purge_ms = ledger_retention_now_ms(ledger) + LEDGER_COUNT_RETENTION_MS,
         .actor = command->actor,
         .reason = command->reason,
     };
@@ -212,7 +213,7 @@ static void purge_line(struct ledger *ledger, struct count_record *count, struct
     struct bytes sku;
     if (!ledger_key_read_count_line(key, &sku)) {
         ledger_inconsistent(ledger, "invalid count line key");
-    } else if (count_line_decode(value, &line, &ledger->error)) {
+    } else if (stored_count_line_decode(&ledger->times, value, &line, &ledger->error)) {
         ledger_key_count_line(&own, count, sku);
         add_to_totals(&count->totals, &line, UINT32_MAX);
         ledger_remove(ledger, &own, ledger_record_hash(&own, value));

@@ -30,7 +30,7 @@ static bool note_unposted(void *context, struct bytes key, struct bytes value)
     struct unposted_lines *lines = context;
     struct count_line line;
     struct bytes sku;
-    if (!count_line_decode(value, &line, &lines->ledger->error) ||
+    if (!stored_count_line_decode(&lines->ledger->times, value, &line, &lines->ledger->error) ||
         !ledger_key_read_count_line(key, &sku)) {
         ledger_inconsistent(lines->ledger, "invalid count line key");
         return false;

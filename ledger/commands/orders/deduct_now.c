@@ -100,7 +100,7 @@ static void apply(struct order_context *sale, struct order_request request)
         .state = ORDER_DEDUCTED,
         .created_ms = ledger_now_ms(ledger),
         .closed_ms = ledger_now_ms(ledger),
-        .purge_ms = ledger_now_ms(ledger) + ledger->settings.order_retention,
+        .purge_ms = ledger_retention_now_ms(ledger) + ledger->settings.order_retention,
         .request = request,
         .actor = sale->command->actor,
         .reason = sale->command->reason,

@@ -95,7 +95,9 @@ void ledger_find_first_confirmed(struct ledger *ledger)
 
 int64_t ledger_oldest_confirmed_ms(const struct ledger *ledger)
 {
-    return ledger->first_confirmed_ms == INT64_MAX ? 0 : ledger->first_confirmed_ms;
+    return ledger->first_confirmed_ms == INT64_MAX
+               ? 0
+               : time_from_stored(&ledger->times, ledger->first_confirmed_ms);
 }
 
 void ledger_load_due(struct ledger *ledger)
@@ -273,7 +275,7 @@ static void sweep_purge(struct ledger *ledger, uint32_t limit, int64_t byte_limi
 {
     struct due_scan scan = {
         .keys = &ledger->due,
-        .now_ms = ledger_now_ms(ledger),
+        .now_ms = ledger_retention_now_ms(ledger),
         .limit = limit,
         .next_ms = INT64_MAX,
     };
@@ -331,7 +333,9 @@ int64_t ledger_next_due_ms(const struct ledger *ledger)
     int64_t expiry = ledger->first_expiry_hold_ms == INT64_MAX
                          ? INT64_MAX
                          : ledger->first_expiry_hold_ms + ledger->clock.credits_ms + 1;
-    int64_t purge = ledger->first_purge_ms == INT64_MAX ? INT64_MAX : ledger->first_purge_ms + 1;
+    int64_t purge = ledger->first_purge_ms == INT64_MAX
+                        ? INT64_MAX
+                        : ledger_time_of_retention(ledger, ledger->first_purge_ms) + 1;
     int64_t first = expiry < purge ? expiry : purge;
     first = first < ledger->history_due_ms ? first : ledger->history_due_ms;
     /* The last entry may have had no room for all who wait. */

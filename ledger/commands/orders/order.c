@@ -14,6 +14,7 @@
 #include <stdio.h>
 
 #include "base/codec.h"
+#include "commands/admin/ledger_time.h"
 #include "commands/admin/settings.h"
 #include "commands/command_lines.h"
 #include "commands/orders/backorder.h"
@@ -46,7 +47,8 @@ static struct order_slot *load_order(struct ledger *ledger, struct order_slot *o
     buffer_append_bytes(&order->bytes, value);
     value = buffer_bytes(&order->bytes);
     order->hash = ledger_record_hash(&key, value);
-    if (!order_record_decode(value, &order->record, &order->lines, &ledger->error)) {
+    if (!stored_order_decode(&ledger->times, value, &order->record, &order->lines,
+                             &ledger->error)) {
         return empty_order(ledger, order, id);
     }
     order->found = true;
@@ -73,8 +75,9 @@ struct order_slot *ledger_new_order(struct ledger *ledger, struct bytes id)
 
 /* Keeps the times sorted, each once, and the first of them if they are too many: then all that are
  * left out lie after the last one. */
-static void note_time(struct order_slot *order, int64_t time_ms)
+static void note_time(const struct ledger *ledger, struct order_slot *order, int64_t ledger_ms)
 {
+    int64_t time_ms = time_to_stored(&ledger->times, ledger_ms);
     int64_t times[LIMIT_ORDER_TIMES + 1];
     uint32_t count = 0;
     struct reader noted = reader_of(order->record.changed);
@@ -101,12 +104,13 @@ static void note_time(struct order_slot *order, int64_t time_ms)
 
 /* Would nothing else tell that it has changed then? Times of an order before this one of the same
  * id are not its own. Most are told by the record's beginning, and no line is read. */
-static bool must_note(struct bytes order, int64_t time_ms)
+static bool must_note(const struct ledger *ledger, struct bytes order, int64_t time_ms)
 {
     int64_t created_ms;
     int64_t closed_ms;
     order_record_read_times(order, &created_ms, &closed_ms);
-    return time_ms > created_ms && time_ms != closed_ms;
+    return time_ms > time_from_stored(&ledger->times, created_ms) &&
+           time_ms != time_from_stored(&ledger->times, closed_ms);
 }
 
 void ledger_note_order_time(struct ledger *ledger, struct bytes id, int64_t time_ms)
@@ -114,12 +118,12 @@ void ledger_note_order_time(struct ledger *ledger, struct bytes id, int64_t time
     struct ledger_key key;
     struct bytes value;
     ledger_key_order(&key, id);
-    if (!ledger_get(ledger, &key, &value) || !must_note(value, time_ms)) {
+    if (!ledger_get(ledger, &key, &value) || !must_note(ledger, value, time_ms)) {
         return;
     }
     struct order_slot *order = ledger_load_order(ledger, id);
     struct bytes before = order->record.changed;
-    note_time(order, time_ms);
+    note_time(ledger, order, time_ms);
     if (!bytes_equal(before, order->record.changed)) {
         ledger_save_order(ledger, order);
     }
@@ -149,13 +153,13 @@ static uint32_t store_order(struct ledger *ledger, struct order_slot *order)
     int64_t now_ms = ledger_now_ms(ledger);
     if (now_ms != order->record.created_ms && now_ms != order->record.closed_ms &&
         ledger->sub != order->sub && ledger_version(ledger) >= 2) {
-        note_time(order, now_ms);
+        note_time(ledger, order, now_ms);
     }
     struct ledger_key key;
     ledger_key_order(&key, order->id);
     struct buffer *value = ledger_value(ledger);
     order->record.lines = order->lines.items;
-    order_record_encode(value, &order->record);
+    stored_order_encode(&ledger->times, value, &order->record);
     ledger_put(ledger, &key, order->found ? &order->hash : NULL, buffer_bytes(value), &order->hash);
     order->found = true;
     return (uint32_t)value->len;
@@ -198,7 +202,7 @@ void ledger_leave_tombstone(struct ledger *ledger, struct order_slot *order,
         .replaced_by = order->record.replaced_by,
         .created_ms = ledger_now_ms(ledger),
         .closed_ms = ledger_now_ms(ledger),
-        .purge_ms = ledger_now_ms(ledger) + ledger->settings.request_retention,
+        .purge_ms = ledger_request_purge_ms(ledger, command),
         .actor = command->actor,
         .reason = command->reason,
     };
@@ -247,9 +251,16 @@ static void forget_releases(struct order_slot *order)
     }
 }
 
-/* A row of an order confirmed then is added or removed. */
-static void note_confirmed_row(struct ledger *ledger, int64_t confirmed_ms)
+/* The expires_hold_ms of an open order that was confirmed at that time. */
+static int64_t confirmed_row_ms(const struct ledger *ledger, int64_t confirmed_ms)
 {
+    return ORDER_CONFIRMED_ROWS_MS + time_to_stored(&ledger->times, confirmed_ms);
+}
+
+/* The row of a confirmed order is added or removed. */
+static void note_confirmed_row(struct ledger *ledger, int64_t row_ms)
+{
+    int64_t confirmed_ms = row_ms - ORDER_CONFIRMED_ROWS_MS;
     if (confirmed_ms <= ledger->first_confirmed_ms) {
         ledger->first_confirmed_ms = confirmed_ms;
         ledger->first_confirmed_changed = true;
@@ -263,14 +274,14 @@ void ledger_open_order(struct ledger *ledger, struct order_slot *order, int64_t 
     assert(record->state != ORDER_ACTIVE && record->replaced_by.len == 0);
     if (order->found) {
         remove_purge_row(ledger, order);
-        note_time(order, record->closed_ms);
+        note_time(ledger, order, record->closed_ms);
         record->closed_ms = 0;
         record->purge_ms = 0;
         record->expires_ms = 0;
     }
     if (record->confirmed_ms != 0) {
-        expires_hold_ms = ORDER_CONFIRMED_ROWS_MS + record->confirmed_ms;
-        note_confirmed_row(ledger, record->confirmed_ms);
+        expires_hold_ms = confirmed_row_ms(ledger, record->confirmed_ms);
+        note_confirmed_row(ledger, expires_hold_ms);
     } else if (expires_hold_ms < ledger->first_expiry_hold_ms) {
         ledger->first_expiry_hold_ms = expires_hold_ms;
     }
@@ -286,8 +297,8 @@ void ledger_confirm_order(const struct order_context *context)
     struct order_slot *order = context->order;
     assert(order->record.confirmed_ms == 0 && context->confirmed_ms != 0);
     order->record.confirmed_ms = context->confirmed_ms;
-    ledger_prolong_order(ledger, order, ORDER_CONFIRMED_ROWS_MS + context->confirmed_ms);
-    note_confirmed_row(ledger, context->confirmed_ms);
+    ledger_prolong_order(ledger, order, confirmed_row_ms(ledger, context->confirmed_ms));
+    note_confirmed_row(ledger, order->record.expires_hold_ms);
     for (uint32_t i = 0; i < order->record.line_count; i++) {
         const struct order_line *line = &order->lines.items[i];
         struct stock_slot stock;
@@ -315,19 +326,19 @@ static void close_order(struct ledger *ledger, struct order_slot *order, enum or
     } else {
         remove_purge_row(ledger, order);
     }
-    if (record->confirmed_ms != 0) {
-        note_confirmed_row(ledger, record->confirmed_ms);
+    if (record->state == ORDER_ACTIVE && record->confirmed_ms != 0) {
+        note_confirmed_row(ledger, record->expires_hold_ms);
     }
     if (record->state == ORDER_ACTIVE && ledger_version(ledger) >= 2) {
         record->expires_ms = ledger_shown_expiry_ms(ledger, record);
         record->expires_hold_ms = 0;
     }
     if (record->closed_ms != 0 && ledger_version(ledger) >= 2) {
-        note_time(order, record->closed_ms); /* which is about to be overwritten */
+        note_time(ledger, order, record->closed_ms); /* which is about to be overwritten */
     }
     record->state = act;
     record->closed_ms = ledger_now_ms(ledger);
-    record->purge_ms = record->closed_ms + ledger->settings.order_retention;
+    record->purge_ms = ledger_retention_now_ms(ledger) + ledger->settings.order_retention;
     ledger_save_closed_order(ledger, order);
 }
 
@@ -355,7 +366,7 @@ void ledger_prolong_order(struct ledger *ledger, struct order_slot *order, int64
 enum ledger_verdict ledger_check_hold_age(const struct order_context *context, int64_t ttl_ms)
 {
     struct ledger *ledger = context->ledger;
-    int64_t age_ms = ledger_now_ms(ledger) + ttl_ms - context->order->record.created_ms;
+    int64_t age_ms = ledger_elapsed_ms(ledger, context->order->record.created_ms) + ttl_ms;
     return age_ms > ledger->settings.longest_hold
                ? ledger_exceeds_setting(ledger, context->result, LEDGER_SETTING_longest_hold)
                : LEDGER_OK;

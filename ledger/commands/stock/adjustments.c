@@ -115,8 +115,8 @@ static struct adjustment_slot *load(struct ledger *ledger, uint64_t number,
         buffer_clear(&slot->bytes); /* the view ends at the next call on the store */
         buffer_append_bytes(&slot->bytes, value);
         slot->hash = ledger_record_hash(&key, value);
-        slot->found =
-            adjustment_record_decode(buffer_bytes(&slot->bytes), &slot->record, &ledger->error);
+        slot->found = stored_adjustment_decode(&ledger->times, buffer_bytes(&slot->bytes),
+                                               &slot->record, &ledger->error);
     }
     return slot;
 }
@@ -159,7 +159,7 @@ void ledger_add_pending(struct ledger *ledger, const struct ledger_command *comm
         .on_hand = stock->on_hand,
         .version = stock->version,
         .asked_ms = ledger_now_ms(ledger),
-        .purge_ms = ledger_now_ms(ledger) + LEDGER_ADJUSTMENT_LIFE_MS,
+        .purge_ms = ledger_retention_now_ms(ledger) + LEDGER_ADJUSTMENT_LIFE_MS,
         .request_id = command->request_id,
         .actor = command->actor,
         .reason = command->reason,
@@ -182,7 +182,7 @@ void ledger_add_pending(struct ledger *ledger, const struct ledger_command *comm
     }
     ledger_key_adjustment(&key, result->adjustment);
     struct buffer *value = ledger_value(ledger);
-    adjustment_record_encode(value, &record);
+    stored_adjustment_encode(&ledger->times, value, &record);
     ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL);
     ledger_schedule_purge(ledger, LEDGER_KIND_ADJUSTMENT, ledger_key_bytes(&key), record.purge_ms);
     save_totals(ledger, &totals);
@@ -236,7 +236,7 @@ static void answer_request(struct ledger *ledger, const struct adjustment_slot *
         !shared_id_find_adjustment(ledger->store, slot->number, &slot->record, &key,
                                    &ledger->error) ||
         !ledger_get(ledger, &key, &value) ||
-        !request_record_decode(value, &request, &ledger->failed, &ledger->error)) {
+        !stored_request_decode(&ledger->times, value, &request, &ledger->failed, &ledger->error)) {
         ledger_inconsistent(ledger, "missing request record for adjustment %" PRIu64, slot->number);
         return;
     }
@@ -250,7 +250,7 @@ static void answer_request(struct ledger *ledger, const struct adjustment_slot *
         request.rejected_why = outcome.rejection->reason;
     }
     struct buffer *encoded = ledger_value(ledger);
-    request_record_encode(encoded, &request);
+    stored_request_encode(&ledger->times, encoded, &request);
     ledger_put(ledger, &key, &before, buffer_bytes(encoded), NULL);
 }
 
@@ -309,7 +309,7 @@ static void supersede(struct ledger *ledger, struct level level, struct adjustme
     close_pending(ledger, slot, (struct outcome){.verdict = LEDGER_COUNT_STALE});
     slot->record.is_superseded = true;
     struct buffer *value = ledger_value(ledger);
-    adjustment_record_encode(value, &slot->record);
+    stored_adjustment_encode(&ledger->times, value, &slot->record);
     ledger_put(ledger, ledger_key_adjustment(&key, slot->number), &slot->hash, buffer_bytes(value),
                NULL);
 }

@@ -69,7 +69,7 @@ struct imported_level_slot ledger_load_imported(struct ledger *ledger, int64_t t
     slot.found =
         level.slot->found &&
         ledger_get(ledger, ledger_key_imported(&key, tag, level.sku, level.warehouse), &value) &&
-        imported_level_decode(value, &slot.record, &ledger->error);
+        stored_imported_decode(&ledger->times, value, &slot.record, &ledger->error);
     if (slot.found) {
         slot.hash = ledger_record_hash(&key, value);
     }
@@ -87,14 +87,14 @@ static void save_imported(struct ledger *ledger, int64_t tag, struct level level
         return;
     }
     if (!import.found) {
-        import.record.purge_ms = ledger_now_ms(ledger) + ledger->settings.order_retention;
+        import.record.purge_ms = ledger_retention_now_ms(ledger) + ledger->settings.order_retention;
         ledger_save_import(ledger, &import);
         ledger_schedule_purge(ledger, LEDGER_KIND_IMPORT,
                               ledger_key_bytes(ledger_key_import(&key, tag)),
                               import.record.purge_ms);
     }
     struct buffer *value = ledger_value(ledger);
-    imported_level_encode(value, &slot->record);
+    stored_imported_encode(&ledger->times, value, &slot->record);
     ledger_put(ledger, ledger_key_imported(&key, tag, level.sku, level.warehouse),
                slot->found ? &slot->hash : NULL, buffer_bytes(value), NULL);
 }
@@ -179,7 +179,7 @@ void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_comma
     if (stock->retired && !observation->is_feed) {
         imported->flags |= IMPORTED_REVIVAL;
     }
-    imported->as_of_ms = command->as_of_ms;
+    imported->as_of_ms = ledger_as_sent(ledger, command)->as_of_ms;
     imported->quantity = command->quantity;
     save_imported(ledger, observation->import, level, &slot);
 }

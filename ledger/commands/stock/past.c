@@ -72,7 +72,7 @@ const char *ledger_sum_dated(struct ledger *ledger, struct level level, struct d
         ledger_touch(ledger, 1);
         ledger_key_history(&key, level.sku, level.warehouse, (uint64_t)at.index, (uint32_t)at.sub);
         if (!ledger_get(ledger, &key, &value) ||
-            !history_record_decode(value, &row, &ledger->error)) {
+            !stored_history_decode(&ledger->times, value, &row, &ledger->error)) {
             return PURGED;
         }
         add_dated(sums, &range, &row);
@@ -100,7 +100,7 @@ static bool take_later_row(void *context, struct bytes key, struct bytes value)
     struct history_record row;
     struct bytes sku;
     uint32_t warehouse;
-    if (!history_record_decode(value, &row, &search->ledger->error) ||
+    if (!stored_history_decode(&search->ledger->times, value, &row, &search->ledger->error) ||
         !ledger_key_read_history(key, &sku, &warehouse, &row.index, &row.sub)) {
         ledger_inconsistent(search->ledger, "invalid history key");
         return false;
@@ -186,7 +186,7 @@ static bool find_ordinary(void *context, struct bytes key, struct bytes value)
     struct movement_search *search = context;
     struct history_record row;
     (void)key;
-    if (!history_record_decode(value, &row, &search->ledger->error) ||
+    if (!stored_history_decode(&search->ledger->times, value, &row, &search->ledger->error) ||
         row.time_ms > search->until_ms) {
         return false;
     }

@@ -28,7 +28,7 @@ void ledger_load_stock(struct ledger *ledger, struct bytes sku, uint32_t warehou
     bool disabled = ledger->has_disabled_warehouse && ledger_is_disabled(ledger, warehouse);
     *slot = (struct stock_slot){0};
     slot->found = ledger_get(ledger, &key, &value) &&
-                  stock_record_decode(value, &slot->record, &ledger->error);
+                  stored_stock_decode(&ledger->times, value, &slot->record, &ledger->error);
     slot->record.disabled = disabled;
     if (slot->found) {
         slot->hash = ledger_record_hash(&key, value);
@@ -84,7 +84,7 @@ static inline void write_history(struct ledger *ledger, struct bytes sku, uint32
     ledger->moves.units[row->op] += (uint64_t)history_units(row);
     ledger_key_history(&key, sku, warehouse, ledger->index, ledger->sub);
     struct buffer *value = ledger_value(ledger);
-    history_record_encode(value, row);
+    stored_history_encode(&ledger->times, value, row);
     struct hash128 hash;
     ledger_put(ledger, &key, NULL, buffer_bytes(value), &hash);
     ledger_note_change(ledger, sku, warehouse, hash);
@@ -112,7 +112,7 @@ void ledger_store_stock(struct ledger *ledger, struct bytes sku, uint32_t wareho
     struct ledger_key key;
     ledger_key_stock(&key, sku, warehouse);
     struct buffer *value = ledger_value(ledger);
-    stock_record_encode(value, &slot->record);
+    stored_stock_encode(&ledger->times, value, &slot->record);
     const struct hash128 *before = slot->found ? &slot->hash : NULL;
     ledger_put(ledger, &key, before, buffer_bytes(value), &slot->hash);
     if (slot->to_cover != stock_is_to_cover(&slot->record)) {

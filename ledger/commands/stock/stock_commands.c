@@ -93,7 +93,7 @@ static bool is_below_reserved(const struct stock_command *set)
 
 static bool is_known_feed_row(const struct stock_command *set)
 {
-    return set->imported.record.as_of_ms == set->command->as_of_ms &&
+    return set->imported.record.as_of_ms == ledger_as_sent(set->ledger, set->command)->as_of_ms &&
            set->imported.record.quantity == set->command->quantity;
 }
 

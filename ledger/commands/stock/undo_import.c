@@ -142,7 +142,7 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
     }
     const struct stock_record before = slot.record;
     struct imported_level imported;
-    if (!imported_level_decode(value, &imported, &ledger->error)) {
+    if (!stored_imported_decode(&ledger->times, value, &imported, &ledger->error)) {
         return;
     }
     struct stock_change correction = {

@@ -37,8 +37,9 @@ static void load_transfer(struct ledger *ledger, struct bytes id, struct transfe
         buffer_clear(&transfer->bytes);
         buffer_append_bytes(&transfer->bytes, value);
         transfer->hash = ledger_record_hash(&key, value);
-        transfer->found = transfer_record_decode(buffer_bytes(&transfer->bytes), &transfer->record,
-                                                 &transfer->lines, &ledger->error);
+        transfer->found =
+            stored_transfer_decode(&ledger->times, buffer_bytes(&transfer->bytes),
+                                   &transfer->record, &transfer->lines, &ledger->error);
         ledger_touch(ledger, transfer->record.line_count);
     }
 }
@@ -57,9 +58,9 @@ static void keep_closed(struct ledger *ledger, struct bytes id, struct transfer_
         ledger_remove_row(ledger, &purge);
     }
     transfer->closed_ms = ledger_now_ms(ledger);
-    transfer->purge_ms = transfer->closed_ms + ledger->settings.order_retention;
+    transfer->purge_ms = ledger_retention_now_ms(ledger) + ledger->settings.order_retention;
     struct buffer *encoded = ledger_value(ledger);
-    transfer_record_encode(encoded, transfer);
+    stored_transfer_encode(&ledger->times, encoded, transfer);
     ledger_overwrite(ledger, &key, buffer_bytes(encoded));
     ledger_schedule_purge(ledger, LEDGER_KIND_CLOSED_TRANSFER, id, transfer->purge_ms);
 }
@@ -82,7 +83,7 @@ static void save_transfer(struct ledger *ledger, struct bytes id, struct transfe
     ledger_key_transfer(&key, id);
     if (in_transit) {
         struct buffer *value = ledger_value(ledger);
-        transfer_record_encode(value, record);
+        stored_transfer_encode(&ledger->times, value, record);
         ledger_put(ledger, &key, transfer->found ? &transfer->hash : NULL, buffer_bytes(value),
                    NULL);
         return;

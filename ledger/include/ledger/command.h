@@ -227,20 +227,35 @@ ledger_field_set ledger_command_fields(const struct ledger_command *command,
 /* Of a value of a field that is a CHOICE. */
 unsigned ledger_choice_since(unsigned field_number, unsigned value);
 
-#define LEDGER_ENTRY_FORMAT 1 /* layout of the header and the commands */
+/* The layout of the header and the commands. ledger_entry_begin writes the second one only if the
+ * header needs it. */
+#define LEDGER_ENTRY_FORMAT        1
+#define LEDGER_ENTRY_FORMAT_CLOCKS 2
 /* Meaning of the commands: the newest that this program knows, and the one that a new ledger begins
  * with. Raised by a log command only, once every node knows it. */
-#define LEDGER_VERSION       4
+#define LEDGER_VERSION       5
 #define LEDGER_VERSION_FIRST 1
 /* The first version in which a command may be `authenticated`. */
 #define LEDGER_VERSION_REQUEST_OWNERS 4
+/* The first version that tells jumps of time from elapsed time (commands/admin/ledger_time.h). */
+#define LEDGER_VERSION_CLOCKS 5
+
+/* What the leader knows about the clocks. All 0 below LEDGER_VERSION_CLOCKS. */
+struct ledger_entry_clocks {
+    /* By how much ledger time was set back in total, as the leader knew or wants it. time_ms plus
+     * this never decreases. If it exceeds the state's total, the entry sets ledger time back. */
+    int64_t rewound_ms;
+    int64_t wall_offset_ms; /* the voters' clocks minus time_ms, if that is a step; otherwise 0 */
+    bool is_confirmed;      /* the credit is a step that an operator has confirmed */
+};
 
 struct ledger_entry_header {
     uint16_t format;
     uint16_t ledger_version;
-    int64_t time_ms;          /* ledger time, Unix milliseconds; never runs back */
+    int64_t time_ms;          /* ledger time, Unix milliseconds */
     int64_t outage_credit_ms; /* time without a leader that does not count against holds */
     uint32_t count;           /* commands that follow */
+    struct ledger_entry_clocks clocks;
 };
 
 /* Building an entry in an empty buffer: the header first (its count is written as 0); then

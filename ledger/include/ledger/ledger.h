@@ -101,8 +101,11 @@ struct ledger *ledger_reopen(const struct ledger *given_up, struct error *error)
 unsigned ledger_version(const struct ledger *ledger);
 /* The stamp of the last entry; 0 before the first. */
 int64_t ledger_time_ms(const struct ledger *ledger);
-/* Sum of all outage credits. A hold kept as expiry e (hold time) ends at ledger time e + credits.
- */
+/* By how much ledger time was set back in total, and whether it can be set back once more. */
+int64_t ledger_rewound_ms(const struct ledger *ledger);
+bool ledger_can_rewind(const struct ledger *ledger);
+/* Sum of all outage credits, less ledger_rewound_ms. A hold kept as expiry e (hold time) ends at
+ * ledger time e + credits. */
 int64_t ledger_credits_ms(const struct ledger *ledger);
 /* Ledger time from which an entry would have something to expire or trim, or to give to those who
  * wait; INT64_MAX if nothing is

@@ -228,7 +228,7 @@ struct order_record {
     int64_t expires_hold_ms;
     int64_t expires_ms;
     int64_t closed_ms;        /* 0: open */
-    int64_t purge_ms;         /* ledger time after which a closed order is trimmed; 0: open */
+    int64_t purge_ms;         /* retention time (records/time_record.h) of the purge; 0: open */
     int64_t confirmed_ms;     /* when it was confirmed; 0: never */
     struct bytes replaced_by; /* the first order that replaced it, from ledger version 4 on */
     struct order_request request;
@@ -422,7 +422,7 @@ struct ledger_failed_line {
 struct request_record {
     struct hash128 fields; /* of the decoded, normalised fields that count */
     uint64_t owner;        /* hash of the authenticated user who sent it; 0: unknown */
-    int64_t purge_ms;      /* ledger time after which it is trimmed */
+    int64_t purge_ms;      /* retention time after which it is trimmed */
     enum ledger_verdict verdict;
     enum order_state order_state;
     bool existed;
@@ -516,7 +516,7 @@ struct adjustment_record {
     int64_t on_hand;  /* what was there when it was asked for, and */
     uint64_t version; /* the stock's version; 0: there was none */
     int64_t asked_ms;
-    int64_t purge_ms; /* ledger time after which it waits no more */
+    int64_t purge_ms; /* retention time at which it lapses; ledger time in a query result */
     struct bytes request_id;
     struct bytes actor;
     struct bytes reason;
@@ -599,7 +599,7 @@ struct count_record {
     uint64_t opened_index;
     uint32_t opened_sub; /* among the counts that were opened at this index */
     int64_t closed_ms;   /* 0: open */
-    int64_t purge_ms;    /* ledger time after which it is trimmed, open or not */
+    int64_t purge_ms;    /* retention time after which it is trimmed, open or not */
     struct count_totals totals;
     struct bytes actor;
     struct bytes reason;

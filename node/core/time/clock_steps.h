@@ -6,8 +6,8 @@
  * A leader ignores the step until it has lasted CLOCK_STEP_WAIT_MS or an operator confirms it.
  * Followers time the step too, so an election neither ends the wait nor restarts it.
  *
- * A node that knows no ledger time since its start cannot tell a step from an outage, and accepts
- * the time of the majority.
+ * A node that starts takes the time of the first peer that has one. If there is none, it cannot
+ * tell a step from an outage, and accepts the time of the majority.
  *
  * Pure: all clocks are passed in. Threads: the loop's. Units: milliseconds.
  */

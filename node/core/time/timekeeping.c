@@ -8,6 +8,10 @@
  * What can fail: answers don't come; then less is known, and the worst is a leader that has just
  * started, has heard nothing, and takes no commands until it has. It reaches a majority, or it
  * would not lead, so that takes one round trip.
+ *
+ * The ledger's clock and the times that nodes send each other are in stored time, which is ledger
+ * time plus all rewinds (ledger/records/time_record.h). It never decreases, so entries that are in
+ * flight during a rewind, or that a leader stamps before it has applied one, stay valid.
  */
 #include "timekeeping.h"
 
@@ -47,6 +51,20 @@ static int64_t own_wall_ms(const struct core *core)
     return wall_ms < LIMIT_TIME_MS ? wall_ms : LIMIT_TIME_MS;
 }
 
+/* Includes a rewind that this leader has proposed and not applied yet. */
+static int64_t rewound_ms(const struct core *core)
+{
+    int64_t applied_ms = core->applier.facts.rewound_ms;
+    return core->clock.is_leading && core->leader_rewound_ms > applied_ms ? core->leader_rewound_ms
+                                                                          : applied_ms;
+}
+
+static int64_t applied_time_ms(const struct core *core)
+{
+    return core->applier.facts.time_ms + core->applier.facts.rewound_ms;
+}
+
+/* In stored time. */
 static struct wall_time wall_time(const struct core *core)
 {
     struct replica_member members[LIMIT_NODES];
@@ -58,8 +76,16 @@ static struct wall_time wall_time(const struct core *core)
             voters[voter_count++] = members[i].id;
         }
     }
-    return wall_clocks_time(&core->wall_clocks, core->config.id, voters, voter_count,
-                            core_now_ms(core), own_wall_ms(core));
+    struct wall_time wall = wall_clocks_time(&core->wall_clocks, core->config.id, voters,
+                                             voter_count, core_now_ms(core), own_wall_ms(core));
+    int64_t shift_ms = rewound_ms(core);
+    wall.own_ms += shift_ms;
+    if (wall.is_known) {
+        wall.ms += shift_ms;
+        wall.borne_ms += shift_ms;
+        wall.latest_ms += shift_ms;
+    }
+    return wall;
 }
 
 /* A leader knows ledger time even while it does not report it to its followers. */
@@ -71,7 +97,8 @@ static void note_ledger_time(struct core *core)
                           ? ledger_clock_peek(clock, now_ms)
                           : ledger_clock_now(clock, now_ms);
     if (time_ms > 0) {
-        clock_steps_set_time(&core->clock_steps, now_ms, time_ms);
+        clock_steps_set_time(&core->clock_steps, now_ms,
+                             time_ms > applied_time_ms(core) ? time_ms : applied_time_ms(core));
     }
 }
 
@@ -83,25 +110,57 @@ static struct wall_time observe_clocks(struct core *core)
     return wall;
 }
 
-static struct wall_time time_to_follow(struct core *core)
+/* If the clocks disagree, the latest one is the only candidate that ledger time cannot follow. */
+static int64_t candidate_ms(const struct wall_time *wall)
+{
+    return wall->is_agreed ? wall->ms : wall->latest_ms;
+}
+
+static void set_stamp(const struct core *core, struct ledger_stamp stamp,
+                      struct ledger_entry_header *header)
+{
+    header->clocks.rewound_ms = rewound_ms(core);
+    header->time_ms = stamp.time_ms - header->clocks.rewound_ms;
+    header->outage_credit_ms = stamp.credit_ms;
+}
+
+void core_stamp_lead(struct core *core, struct ledger_entry_header *header)
+{
+    uint64_t now_ms = core_now_ms(core);
+    core->leader_rewound_ms = core->applier.facts.rewound_ms;
+    struct wall_time wall = observe_clocks(core);
+    core->leads_from_start = !core->clock_steps.knows_time;
+    wall = clock_steps_filter(&core->clock_steps, now_ms, wall);
+    set_stamp(core, ledger_clock_lead(&core->clock, now_ms, &wall, applied_time_ms(core)), header);
+}
+
+void core_stamp(struct core *core, struct ledger_entry_header *header)
 {
     struct wall_time wall = observe_clocks(core);
-    return clock_steps_filter(&core->clock_steps, core_now_ms(core), wall);
-}
-
-struct ledger_stamp core_stamp_lead(struct core *core)
-{
-    struct wall_time wall = time_to_follow(core);
-    return ledger_clock_lead(&core->clock, core_now_ms(core), &wall, core->applier.facts.time_ms);
-}
-
-struct ledger_stamp core_stamp(struct core *core)
-{
-    struct wall_time wall = time_to_follow(core);
+    uint64_t now_ms = core_now_ms(core);
+    struct wall_time followed = clock_steps_filter(&core->clock_steps, now_ms, wall);
     struct ledger_stamp stamp =
-        ledger_clock_stamp(&core->clock, core_now_ms(core), &wall, core->applier.facts.time_ms);
+        ledger_clock_stamp(&core->clock, now_ms, &followed, applied_time_ms(core));
     note_ledger_time(core);
-    return stamp;
+    set_stamp(core, stamp, header);
+    if (core->applier.facts.version >= LEDGER_VERSION_CLOCKS && wall.is_known) {
+        int64_t offset_ms = candidate_ms(&wall) - stamp.time_ms;
+        header->clocks.wall_offset_ms = llabs(offset_ms) > LIMIT_CLOCK_STEP_MS ? offset_ms : 0;
+        header->clocks.is_confirmed = core->clock_steps.is_confirmed && stamp.credit_ms != 0;
+    }
+}
+
+void core_clocks_applied(struct core *core)
+{
+    ledger_clock_begun(&core->clock);
+    ledger_clock_applied(&core->clock, applied_time_ms(core));
+    /* The log had a rewind that was not applied when the term began, so the leader misread the
+     * clocks. It takes their time again, or the outage before its start would count as a step. */
+    if (core->leads_from_start && core->applier.facts.rewound_ms > core->leader_rewound_ms) {
+        core->clock.is_settled = false;
+        core->clock_steps = (struct clock_steps){0};
+    }
+    core->leads_from_start = false;
 }
 
 bool core_knows_time(const struct core *core)
@@ -113,12 +172,12 @@ int64_t core_ledger_time_ms(const struct core *core)
 {
     uint64_t now_ms = core_now_ms(core);
     const struct ledger_clock *clock = &core->clock;
-    int64_t applied_ms = core->applier.facts.time_ms;
+    int64_t applied_ms = applied_time_ms(core);
     int64_t time_ms = core_leads(core) ? ledger_clock_peek(clock, now_ms)
                       : clock->heard_ms != 0
                           ? clock->heard_ms + (int64_t)(now_ms - clock->heard_monotonic_ms)
                           : 0;
-    return time_ms > applied_ms ? time_ms : applied_ms;
+    return (time_ms > applied_ms ? time_ms : applied_ms) - core->applier.facts.rewound_ms;
 }
 
 static bool is_step_due(const struct core *core)
@@ -131,21 +190,21 @@ static bool is_step_due(const struct core *core)
 bool core_wants_tick(const struct core *core)
 {
     uint64_t now_ms = core_now_ms(core);
-    return core->applier.facts.next_due_ms <= ledger_clock_peek(&core->clock, now_ms) ||
+    return core->applier.facts.next_due_ms <=
+               ledger_clock_peek(&core->clock, now_ms) - core->applier.facts.rewound_ms ||
            (core->applier.facts.has_holds && ledger_clock_is_idle(&core->clock, now_ms)) ||
            (!core->clock.is_settled && wall_time(core).is_known) || is_step_due(core);
 }
 
 /* ---- steps ---- */
 
-/* If the clocks disagree, the latest one is the only candidate that ledger time cannot follow. */
 static int64_t offset_of(const struct core *core, const struct wall_time *wall)
 {
     int64_t ledger_ms = clock_steps_time(&core->clock_steps, core_now_ms(core));
     if (!wall->is_known || ledger_ms == 0) {
         return 0;
     }
-    return (wall->is_agreed ? wall->ms : wall->latest_ms) - ledger_ms;
+    return candidate_ms(wall) - ledger_ms;
 }
 
 int64_t core_wall_offset_ms(const struct core *core)
@@ -157,6 +216,9 @@ int64_t core_wall_offset_ms(const struct core *core)
 struct request_times core_request_times(const struct core *core)
 {
     const struct clock_steps *steps = &core->clock_steps;
+    if (core->applier.facts.version >= LEDGER_VERSION_CLOCKS) {
+        return (struct request_times){0};
+    }
     int64_t offset_ms = core_wall_offset_ms(core);
     if (offset_ms > LIMIT_CLOCK_STEP_MS) {
         int64_t now_ms = clock_steps_time(steps, core_now_ms(core));
@@ -170,28 +232,55 @@ struct request_times core_request_times(const struct core *core)
                                   .mean_ms = steps->followed_from_ms};
 }
 
+static bool may_rewind(const struct core *core, int64_t to_ms, struct error *why)
+{
+    const struct ledger_facts *facts = &core->applier.facts;
+    if (facts->version < LEDGER_VERSION_CLOCKS) {
+        return error_set(why,
+                         "that needs ledger version %d, but the cluster is at version %u. Upgrade "
+                         "all nodes, then run: holdfast cluster upgrade",
+                         LEDGER_VERSION_CLOCKS, facts->version);
+    }
+    if (!facts->can_rewind) {
+        return error_set(why, "the ledger has reached its maximum number of corrections");
+    }
+    if (rewound_ms(core) != facts->rewound_ms) {
+        return error_set(why, "another correction is in progress; try again");
+    }
+    return to_ms >= SETTING_DAY_MS || error_set(why, "the clocks are not set");
+}
+
 bool core_confirm_time(struct core *core, int64_t expected_ms, struct time_change *change,
                        struct error *why)
 {
     struct wall_time wall = observe_clocks(core);
     char by[SPAN_BYTES];
+    if (applier_is_frozen(&core->applier)) {
+        return error_set(why, "this cluster was restored read-only, so its time stands still");
+    }
     if (!wall.is_known || !wall.is_agreed) {
         return error_set(why, "no majority of the voters' clocks agrees on the time. Correct the "
                               "clocks or start the missing nodes first");
     }
-    if (expected_ms != 0 && llabs(wall.ms - expected_ms) > LIMIT_CLOCK_STEP_MS) {
+    int64_t shift_ms = rewound_ms(core);
+    int64_t wall_ms = wall.ms - shift_ms;
+    if (expected_ms != 0 && llabs(wall_ms - expected_ms) > LIMIT_CLOCK_STEP_MS) {
         return error_set(why,
                          "the voters' clocks are %s %s the caller's. Correct the clocks that are "
                          "wrong; if that is the caller's, use --force",
-                         span_text(wall.ms - expected_ms, by), side_text(wall.ms - expected_ms));
+                         span_text(wall_ms - expected_ms, by), side_text(wall_ms - expected_ms));
     }
-    int64_t ledger_ms = clock_steps_time(&core->clock_steps, core_now_ms(core));
-    *change = (struct time_change){ledger_ms, core->clock_steps.is_pending ? wall.ms : ledger_ms};
-    if (change->to_ms < change->from_ms) {
-        return error_set(why, "ledger time is %s ahead of the clocks, and cannot be set back",
-                         span_text(change->from_ms - change->to_ms, by));
+    int64_t ledger_ms = clock_steps_time(&core->clock_steps, core_now_ms(core)) - shift_ms;
+    *change = (struct time_change){ledger_ms, core->clock_steps.is_pending ? wall_ms : ledger_ms};
+    if (change->to_ms >= change->from_ms) {
+        core->clock_steps.is_confirmed = core->clock_steps.is_pending;
+        return true;
     }
-    core->clock_steps.is_confirmed = core->clock_steps.is_pending;
+    if (!may_rewind(core, wall_ms, why)) {
+        return error_wrap(why, "ledger time is %s ahead of the clocks, and cannot be set back",
+                          span_text(ledger_ms - wall_ms, by));
+    }
+    core->leader_rewound_ms = shift_ms + ledger_ms - wall_ms;
     return true;
 }
 
@@ -206,21 +295,45 @@ static void ping(struct core *core, uint64_t peer_id)
     }
 }
 
+/* Earlier releases close the connection if a message has a field that they do not know. */
+static bool takes_time(const struct core *core, uint64_t peer_id)
+{
+    const struct wall_clock *peer = wall_clocks_of(&core->wall_clocks, peer_id);
+    return peer != NULL && peer->ledger_version_known >= LEDGER_VERSION_CLOCKS;
+}
+
+static void pong(struct core *core, uint64_t peer_id, uint64_t echo_ms)
+{
+    int64_t time_ms = clock_steps_time(&core->clock_steps, core_now_ms(core));
+    const struct peer_message message = {
+        .type = PEER_PONG,
+        .pong = {.echo_ms = echo_ms,
+                 .wall_ms = own_wall_ms(core),
+                 .ledger_version_known = core->config.ledger_version_known,
+                 .ledger_time_ms = takes_time(core, peer_id) ? time_ms : 0},
+    };
+    core->env.send(core->env.context, peer_id, &message);
+}
+
 void core_clocks_receive(struct core *core, uint64_t peer_id, const struct peer_message *message)
 {
     if (message->type == PEER_PONG) {
+        bool took_time = takes_time(core, peer_id);
         wall_clocks_answered(&core->wall_clocks, peer_id, message->pong.echo_ms,
                              message->pong.wall_ms, message->pong.ledger_version_known,
                              core_now_ms(core));
+        if (message->pong.ledger_time_ms != 0 && !core->clock_steps.knows_time) {
+            clock_steps_set_time(&core->clock_steps, core_now_ms(core),
+                                 message->pong.ledger_time_ms);
+        }
+        /* A node that has just started needs this node's time before it can be elected. With an
+         * echo from the future, the answer does not count as a reading of the wall clock. */
+        if (!took_time && takes_time(core, peer_id) && core->clock_steps.knows_time) {
+            pong(core, peer_id, UINT64_MAX);
+        }
         return;
     }
-    const struct peer_message pong = {
-        .type = PEER_PONG,
-        .pong = {.echo_ms = message->ping.clock_ms,
-                 .wall_ms = own_wall_ms(core),
-                 .ledger_version_known = core->config.ledger_version_known},
-    };
-    core->env.send(core->env.context, peer_id, &pong);
+    pong(core, peer_id, message->ping.clock_ms);
 }
 
 void core_clocks_heard_leader(struct core *core, int64_t told_ms)
@@ -269,8 +382,12 @@ static void describe_step(const struct core *core, int64_t offset_ms,
     if (offset_ms < 0) {
         snprintf(text, CLOCK_WARNING_BYTES,
                  "ledger time is %s ahead of the wall clocks of a majority of the voters. If the "
-                 "clocks are wrong, correct them",
-                 span_text(offset_ms, by));
+                 "clocks are wrong, correct them. If they are right, set ledger time back: %s"
+                 "holdfast cluster confirm-time",
+                 span_text(offset_ms, by),
+                 core->applier.facts.version < LEDGER_VERSION_CLOCKS
+                     ? "holdfast cluster upgrade, then "
+                     : "");
         return;
     }
     snprintf(text, CLOCK_WARNING_BYTES,

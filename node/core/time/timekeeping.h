@@ -7,9 +7,11 @@
 
 #include "core/core.h"
 
-/* The stamp of this term's first entry, and of another one. */
-struct ledger_stamp core_stamp_lead(struct core *core);
-struct ledger_stamp core_stamp(struct core *core);
+/* Sets the time, credit and clocks in the header of this term's first entry, and of a later one. */
+void core_stamp_lead(struct core *core, struct ledger_entry_header *header);
+void core_stamp(struct core *core, struct ledger_entry_header *header);
+/* The leader has applied an entry of its own term. */
+void core_clocks_applied(struct core *core);
 /* May commands be stamped? A leader that has no idea of the time waits until it has. */
 bool core_knows_time(const struct core *core);
 /* About the ledger's time now, on any node: as the leader would stamp an entry, or as it was told.
@@ -22,9 +24,9 @@ bool core_wants_tick(const struct core *core);
  * agrees. 0 if either is unknown. */
 int64_t core_wall_offset_ms(const struct core *core);
 
-/* The ledger refuses a requested_at that is far ahead of ledger time, although the sender's clock
- * may be the right one. So the leader replaces a requested_at in (after_ms, until_ms] by mean_ms.
- * That field is not part of a request's hash. */
+/* Below version 5, the ledger refuses a requested_at that is far ahead of ledger time, although the
+ * sender's clock may be the right one. So the leader replaces a requested_at in (after_ms,
+ * until_ms] by mean_ms. That field is not part of a request's hash. */
 struct request_times {
     int64_t after_ms;
     int64_t until_ms;

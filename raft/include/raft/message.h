@@ -151,6 +151,7 @@ struct peer_message {
             uint64_t echo_ms;
             int64_t wall_ms; /* the wall clock when it was answered: Unix time */
             uint32_t ledger_version_known;
+            int64_t ledger_time_ms; /* as in append_entries, continued by the sender; 0: none */
         } pong;
     };
 };

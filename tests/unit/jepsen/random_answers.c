@@ -222,8 +222,11 @@ static void encode_call(struct buffer *entry, const struct call *call)
 static void begin_entry(struct world *world, struct buffer *entry)
 {
     world->entry_ms = 1000000 + world->now_ns / 1000000;
-    struct ledger_entry_header header = {LEDGER_ENTRY_FORMAT, LEDGER_VERSION_FIRST, world->entry_ms,
-                                         0, 0};
+    struct ledger_entry_header header = {
+        .format = LEDGER_ENTRY_FORMAT,
+        .ledger_version = LEDGER_VERSION_FIRST,
+        .time_ms = world->entry_ms,
+    };
     ledger_entry_begin(entry, &header);
 }
 

@@ -13,7 +13,7 @@
 #include "script_command.h"
 
 /* So that scripts can raise it. */
-#define VERSION_KNOWN 4
+#define VERSION_KNOWN 5
 
 void fixture_open(struct fixture *fixture)
 {
@@ -109,6 +109,7 @@ static void begin_entry(struct fixture *fixture)
         .ledger_version = LEDGER_VERSION_FIRST,
         .time_ms = fixture->time_ms,
         .outage_credit_ms = fixture->credit_ms,
+        .clocks = fixture->clocks,
     };
     if (fixture->entry_count == 0) {
         buffer_clear(&fixture->entry);
@@ -122,6 +123,7 @@ static void apply_entry(struct fixture *fixture, ledger_result_visit visit, void
     ledger_entry_finish(&fixture->entry, fixture->entry_count);
     fixture->index += 2; /* entries of the cluster stand between those of the ledger */
     fixture->credit_ms = 0;
+    fixture->clocks.is_confirmed = false;
     fixture->entry_count = 0;
     if (!ledger_apply(fixture->ledger, fixture->index, buffer_bytes(&fixture->entry), visit,
                       context, &error)) {
@@ -277,6 +279,20 @@ static void run_line(struct fixture *fixture, const char *line)
     }
     if (strcmp(verb, "credit") == 0) {
         fixture->credit_ms = words_duration_ms(&words, words_next(&words));
+        return;
+    }
+    if (strcmp(verb, "confirmed") == 0) {
+        fixture->clocks.is_confirmed = true;
+        return;
+    }
+    if (strcmp(verb, "clocks") == 0) {
+        fixture->clocks.wall_offset_ms = words_duration_ms(&words, words_next(&words));
+        return;
+    }
+    if (strcmp(verb, "rewind") == 0) {
+        int64_t by_ms = words_duration_ms(&words, words_next(&words));
+        fixture->clocks.rewound_ms += by_ms;
+        fixture->time_ms -= by_ms;
         return;
     }
     if (!script_ask(fixture, verb, &words, &answer)) {

@@ -39,6 +39,9 @@
  *   tick                         an entry without commands
  *   wait DURATION                time passes: 10ms 5s 3m 2h 1d, a sign is allowed
  *   credit DURATION              outage credit of the next entry
+ *   confirmed                    an operator has confirmed that credit
+ *   clocks DURATION              from now on, the voters' clocks are so far ahead of ledger time
+ *   rewind DURATION              the next entry sets ledger time back
  *
  *   stock SKU                    => STOCK, or absent
  *   sum SKU [by=DURATION]        => on_hand/reserved available=N [incoming=N] [promise=N
@@ -93,6 +96,7 @@ struct fixture {
     uint64_t index;
     int64_t time_ms;
     int64_t credit_ms;
+    struct ledger_entry_clocks clocks;
     uint64_t request_count;
     struct buffer entry; /* being built */
     uint32_t entry_count;

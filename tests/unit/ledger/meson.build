@@ -20,7 +20,7 @@ ledger_fixture = static_library('ledger_fixture',
 foreach path : [
     'audit/audit',
     'commands/admin/first_version', 'commands/admin/settings', 'commands/admin/trim_history', 'commands/admin/users',
-    'commands/admin/version', 'commands/admin/warehouse',
+    'commands/admin/ledger_time', 'commands/admin/version', 'commands/admin/warehouse',
     'commands/batch',
     'commands/counts/count',
     'commands/orders/backorder', 'commands/orders/due', 'commands/orders/order_edits', 'commands/orders/orders',

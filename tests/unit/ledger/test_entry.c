@@ -263,7 +263,7 @@ static void headers_of_others_are_refused(void **state)
 {
     (void)state;
     struct ledger_entry_header changed = header;
-    changed.format = LEDGER_ENTRY_FORMAT + 1;
+    changed.format = LEDGER_ENTRY_FORMAT_CLOCKS + 1;
     refuse(changed, "upgrade this node");
     changed = header;
     changed.format = 0;

@@ -163,10 +163,9 @@ static void same_entries_same_bytes(void **state)
 static void versions_are_pinned(void **state)
 {
     static const char *const digests[] = {
-        [1] = "bee3ac2a7850034d5e2e7a704eededc2",
-        [2] = "74fd34f88f43d148789cce65987fdd0f",
-        [3] = "7dd2266808712c2ad67e3379270841c5",
-        [4] = "99864ea9db19c5de675c729a3554d85e",
+        [1] = "bee3ac2a7850034d5e2e7a704eededc2", [2] = "74fd34f88f43d148789cce65987fdd0f",
+        [3] = "7dd2266808712c2ad67e3379270841c5", [4] = "99864ea9db19c5de675c729a3554d85e",
+        [5] = "3e06ac70645b94aba1c507e0ba4c5b01",
     };
     (void)state;
     for (uint16_t version = 1; version <= LEDGER_VERSION; version++) {

@@ -669,8 +669,11 @@ static void apply_stops_at_a_contradiction(void **state)
     stock_record_encode(&value, &(struct stock_record){.on_hand = 7, .version = 3});
     put(&fixture, KEY(stock, TEXT("A"), 1), &value);
     struct ledger_command command = {.kind = LEDGER_RELEASE, .order_id = TEXT("open")};
-    struct ledger_entry_header header = {LEDGER_ENTRY_FORMAT, LEDGER_VERSION_FIRST, fixture.time_ms,
-                                         0, 0};
+    struct ledger_entry_header header = {
+        .format = LEDGER_ENTRY_FORMAT,
+        .ledger_version = LEDGER_VERSION_FIRST,
+        .time_ms = fixture.time_ms,
+    };
     buffer_clear(&value);
     ledger_entry_begin(&value, &header);
     ledger_command_encode(&value, &command);

@@ -83,6 +83,24 @@ static void assert_warning(const struct core *core, const char *part)
     }
 }
 
+static void raise_version(struct world *world)
+{
+    const struct ledger_command raise = {.kind = LEDGER_RAISE_VERSION,
+                                         .version = LEDGER_VERSION_CLOCKS};
+    size_t open = 0;
+    world_propose(world, leader_of(world)->config.id, &raise, LEDGER_OK, &open);
+    WORLD_UNTIL(world, 5000, open == 0);
+}
+
+static uint64_t surviving_id;
+
+static void drop_votes_for_survivor(struct peer_message *message)
+{
+    if (message->type == PEER_REQUEST_VOTE && message->request_vote.candidate_id == surviving_id) {
+        message->request_vote.last_log_term = 0;
+    }
+}
+
 static void a_short_step_in_either_direction_has_no_effect(void **state)
 {
     (void)state;
@@ -189,6 +207,127 @@ static void one_slow_clock_of_two_is_neither_blamed_on_the_other_nor_followed(vo
     world_free(world);
 }
 
+/* The restarted node has heard no leader when it is elected. */
+static void a_restarted_node_learns_of_the_step_from_its_peers(void **state)
+{
+    (void)state;
+    size_t led_by_restarted = 0;
+    for (uint64_t survivor = 1; survivor <= 3; survivor++) {
+        struct world *world = running_world(3);
+        for (uint64_t id = 1; id <= 3; id++) {
+            if (id != survivor) {
+                world_crash(world, id, SIM_LOSE_ALL);
+                world->nodes[id].wall_off_ms = YEAR_MS;
+            }
+        }
+        world_go(world, 3000);
+        world->sees = drop_votes_for_survivor;
+        surviving_id = survivor;
+        for (uint64_t id = 1; id <= 3; id++) {
+            assert_true(id == survivor || world_start(world, id));
+        }
+        led_by_restarted += leader_of(world)->config.id != survivor;
+        assert_offset(world, 0);
+        world_free(world);
+    }
+    assert_int_equal(led_by_restarted, 3);
+}
+
+static void restart_all(struct world *world, int64_t outage_ms, int64_t off_ms)
+{
+    for (uint64_t id = 1; id <= world->node_count; id++) {
+        world_crash(world, id, SIM_LOSE_ALL);
+        world->nodes[id].wall_off_ms = off_ms;
+    }
+    world->now_ms += (uint64_t)outage_ms;
+    for (uint64_t id = 1; id <= world->node_count; id++) {
+        assert_true(world_start(world, id));
+    }
+    leader_of(world);
+    world_go(world, 2000);
+}
+
+static void a_confirmation_sets_ledger_time_back_for_good(void **state)
+{
+    (void)state;
+    for (size_t nodes = 1; nodes <= 3; nodes += 2) {
+        struct world *world = running_world(nodes);
+        struct time_change change;
+        struct error why;
+        raise_version(world);
+        restart_all(world, HOUR_MS, 48 * HOUR_MS);
+        assert_offset(world, 48 * HOUR_MS);
+        set_clocks(world, nodes, 0);
+        assert_warning(leader_of(world), "set ledger time back: holdfast cluster confirm-time");
+        assert_true(core_confirm_time(leader_of(world), true_time_ms(world), &change, &why));
+        assert_offset(world, 0);
+        world_go(world, 100);
+        for (uint64_t id = 1; id <= nodes; id++) {
+            const struct core *core = &world->nodes[id].core;
+            assert_warning(core, "");
+            assert_in_range(llabs(core_ledger_now_ms(core) - true_time_ms(world)), 0, 100);
+            assert_in_range(llabs(core_ledger_time_ms(core) - true_time_ms(world)), 0, 100);
+        }
+        if (nodes > 1) {
+            change_leader(world);
+            assert_offset(world, 0);
+        }
+        restart_all(world, 5 * HOUR_MS, 0); /* the states lose the rewind; the logs have it */
+        assert_offset(world, 0);
+        assert_warning(leader_of(world), "");
+        world_free(world);
+    }
+}
+
+static void below_version_5_ledger_time_is_not_set_back(void **state)
+{
+    (void)state;
+    struct world *world = running_world(1);
+    struct time_change change;
+    struct error why;
+    set_clocks(world, 1, -HOUR_MS);
+    assert_false(core_confirm_time(leader_of(world), 0, &change, &why));
+    assert_non_null(strstr(why.text, "needs ledger version 5"));
+    assert_offset(world, 0);
+    world_free(world);
+}
+
+static void below_version_5_the_leader_replaces_request_times(void **state)
+{
+    (void)state;
+    struct world *world = running_world(1);
+    set_clocks(world, 1, YEAR_MS);
+    int64_t requested_ms = true_time_ms(world) + YEAR_MS;
+    for (int i = 0; i < 2; i++) { /* during the wait, and for a retry after the step */
+        struct request_times times = core_request_times(leader_of(world));
+        assert_in_range(requested_ms, times.after_ms + 1, times.until_ms);
+        assert_in_range(llabs(times.mean_ms - true_time_ms(world)), 0, 16 * MINUTE_MS);
+        skip_time(world, 15 * MINUTE_MS);
+    }
+    assert_true(core_request_times(leader_of(world)).until_ms < true_time_ms(world) + YEAR_MS);
+    raise_version(world);
+    assert_int_equal(core_request_times(leader_of(world)).until_ms, 0);
+    world_free(world);
+}
+
+static void assert_no_time_in_pong(struct peer_message *message)
+{
+    assert_true(message->type != PEER_PONG || message->pong.ledger_version_known == 4 ||
+                message->pong.ledger_time_ms == 0);
+}
+
+static void an_earlier_release_gets_no_new_field(void **state)
+{
+    (void)state;
+    struct world *world = world_new(2);
+    world->nodes[2].ledger_version_known = 4;
+    world->sees = assert_no_time_in_pong;
+    assert_true(world_start(world, 1) && world_start(world, 2));
+    leader_of(world);
+    world_go(world, 3000);
+    world_free(world);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -198,6 +337,11 @@ int main(void)
         cmocka_unit_test(a_lasting_step_back_only_slows_ledger_time),
         cmocka_unit_test(a_confirmation_ends_the_wait_for_that_step_only),
         cmocka_unit_test(one_slow_clock_of_two_is_neither_blamed_on_the_other_nor_followed),
+        cmocka_unit_test(a_restarted_node_learns_of_the_step_from_its_peers),
+        cmocka_unit_test(a_confirmation_sets_ledger_time_back_for_good),
+        cmocka_unit_test(below_version_5_ledger_time_is_not_set_back),
+        cmocka_unit_test(below_version_5_the_leader_replaces_request_times),
+        cmocka_unit_test(an_earlier_release_gets_no_new_field),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

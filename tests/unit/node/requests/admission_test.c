@@ -78,7 +78,11 @@ static void test_a_good_reserve_comes_out_as_it_went_in(void **state)
         admission_command(admission, LEDGER_RESERVE, buffer_bytes(&message), &admitted, &error));
 
     struct buffer entry = {0};
-    struct ledger_entry_header header = {LEDGER_ENTRY_FORMAT, LEDGER_VERSION_FIRST, 1, 0, 0};
+    struct ledger_entry_header header = {
+        .format = LEDGER_ENTRY_FORMAT,
+        .ledger_version = LEDGER_VERSION_FIRST,
+        .time_ms = 1,
+    };
     ledger_entry_begin(&entry, &header);
     ledger_entry_append_encoded(&entry, buffer_bytes(&admitted.encoded));
     ledger_entry_finish(&entry, 1);
@@ -368,7 +372,11 @@ static void test_an_execute_is_resent_in_part_or_as_a_whole(void **state)
         struct error error;
         assert_true(admission_execute(admission, buffer_bytes(&message), &admitted, &error));
         struct buffer entry = {0};
-        struct ledger_entry_header header = {LEDGER_ENTRY_FORMAT, LEDGER_VERSION_FIRST, 1, 0, 0};
+        struct ledger_entry_header header = {
+            .format = LEDGER_ENTRY_FORMAT,
+            .ledger_version = LEDGER_VERSION_FIRST,
+            .time_ms = 1,
+        };
         ledger_entry_begin(&entry, &header);
         ledger_entry_append_encoded(&entry, buffer_bytes(&admitted.encoded));
         ledger_entry_finish(&entry, 2);

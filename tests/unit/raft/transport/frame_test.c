@@ -107,7 +107,9 @@ static void pings_and_pongs_come_back(void **state)
     assert_int_equal(out.pong.ledger_version_known, UINT32_MAX);
     /* A clock that shows nonsense is as wrong as can be, and no reason to part. */
     pong.pong.wall_ms = INT64_MIN;
+    pong.pong.ledger_time_ms = 7;
     frame_round_trip(&pong, &out);
+    assert_int_equal(out.pong.ledger_time_ms, 7);
     assert_int_equal(out.pong.wall_ms, 0);
     pong.pong.wall_ms = INT64_MAX;
     frame_round_trip(&pong, &out);

@@ -359,9 +359,11 @@ static void large_batches_keep_pace(void **state)
     for (int round = 0; round < 12; round++) {
         struct buffer entry = {0};
         struct error error;
-        struct ledger_entry_header header = {LEDGER_ENTRY_FORMAT, LEDGER_VERSION_FIRST,
-                                             fixture.time_ms + (round + 1) * INT64_C(172800000), 0,
-                                             0};
+        struct ledger_entry_header header = {
+            .format = LEDGER_ENTRY_FORMAT,
+            .ledger_version = LEDGER_VERSION_FIRST,
+            .time_ms = fixture.time_ms + (round + 1) * INT64_C(172800000),
+        };
         ledger_entry_begin(&entry, &header);
         put_orders(&entry, round, round >= 6);
         assert_true(ledger_apply(fixture.ledger, 100 + (uint64_t)round, buffer_bytes(&entry), NULL,

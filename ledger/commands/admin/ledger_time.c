@@ -1,0 +1,331 @@
+/*
+ * ledger_time.c - see ledger_time.h.
+ */
+#include "commands/admin/ledger_time.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "commands/admin/settings.h"
+#include "commands/admin/users.h"
+#include "records/store_access.h"
+
+/* An older jump is not taken for the reason why ledger time is ahead. */
+#define SUSPECT_JUMP_MS (7 * SETTING_DAY_MS)
+#define EARLIEST_MS     (NEVER_OBSERVED_MS + 1)
+
+static int64_t smaller(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+static int64_t larger(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
+
+/* ---- the record ---- */
+
+bool ledger_load_times(struct ledger *ledger, struct error *error)
+{
+    struct ledger_key key;
+    struct bytes value;
+    bool found;
+    return ledger_load(ledger, ledger_key_meta(&key, LEDGER_META_TIME), &value, &found, error) &&
+           (!found || time_record_decode(value, &ledger->times, error));
+}
+
+static void save_times(struct ledger *ledger)
+{
+    struct ledger_key key;
+    struct buffer *value = ledger_value(ledger);
+    assert(ledger_version(ledger) >= LEDGER_VERSION_CLOCKS);
+    time_record_encode(value, &ledger->times);
+    ledger_overwrite(ledger, ledger_key_meta(&key, LEDGER_META_TIME), buffer_bytes(value));
+}
+
+void ledger_begin_times(struct ledger *ledger)
+{
+    if (!ledger_has_any(ledger, LEDGER_KIND_STOCK)) {
+        ledger->times.born_ms = ledger_retention_now_ms(ledger);
+        save_times(ledger);
+    }
+}
+
+int64_t ledger_rewound_ms(const struct ledger *ledger)
+{
+    return ledger->times.rewound_ms;
+}
+
+bool ledger_can_rewind(const struct ledger *ledger)
+{
+    return ledger_version(ledger) >= LEDGER_VERSION_CLOCKS &&
+           ledger->times.rewind_count < LIMIT_TIME_REWINDS;
+}
+
+/* ---- elapsed time ---- */
+
+static int64_t uncounted_size(const struct time_jump *jump)
+{
+    return jump->is_confirmed ? 0 : jump->to_ms - jump->from_ms;
+}
+
+int64_t ledger_elapsed_ms(const struct ledger *ledger, int64_t since_ms)
+{
+    int64_t elapsed_ms = ledger_now_ms(ledger) - since_ms;
+    for (uint32_t i = ledger->times.jump_count; i-- > 0;) {
+        const struct time_jump *jump = &ledger->times.jumps[i];
+        if (jump->to_ms <= since_ms) {
+            break;
+        }
+        elapsed_ms -= smaller(uncounted_size(jump), jump->to_ms - since_ms);
+    }
+    return elapsed_ms;
+}
+
+/* The earliest time since which no more than elapsed_ms has elapsed. */
+static int64_t time_before(const struct ledger *ledger, int64_t elapsed_ms)
+{
+    int64_t time_ms = ledger_now_ms(ledger) - elapsed_ms;
+    for (uint32_t i = ledger->times.jump_count;
+         i-- > 0 && time_ms <= ledger->times.jumps[i].to_ms;) {
+        time_ms -= uncounted_size(&ledger->times.jumps[i]);
+    }
+    return time_ms;
+}
+
+static bool is_younger_than(const struct ledger *ledger, int64_t age_ms)
+{
+    return ledger->times.born_ms != 0 &&
+           ledger_retention_now_ms(ledger) - ledger->times.born_ms <= age_ms;
+}
+
+/* If ledger time is lead_ms ahead, from which time on it has been wrong: since the last jump that
+ * is large enough, or else since the creation of a new ledger. 0 if there is no such explanation.
+ */
+static int64_t wrong_since_ms(const struct ledger *ledger, int64_t lead_ms)
+{
+    for (uint32_t i = ledger->times.jump_count; i-- > 0;) {
+        const struct time_jump *jump = &ledger->times.jumps[i];
+        if (jump->to_ms - jump->from_ms >= lead_ms - LIMIT_CLOCK_STEP_MS &&
+            ledger_elapsed_ms(ledger, jump->to_ms) <= SUSPECT_JUMP_MS) {
+            return jump->from_ms + 1;
+        }
+    }
+    return is_younger_than(ledger, SUSPECT_JUMP_MS) ? EARLIEST_MS : 0;
+}
+
+/* ---- requests ---- */
+
+/* How far ledger time is ahead of the voters' clocks, if requests may go by them; otherwise 0. */
+static int64_t accepted_lead_ms(const struct ledger *ledger)
+{
+    int64_t accepted_ms = ledger->times.accepted_lead_ms;
+    int64_t lead_ms = larger(-ledger->wall_offset_ms, 0);
+    return accepted_ms != 0 && lead_ms <= accepted_ms + LIMIT_CLOCK_STEP_MS ? lead_ms : 0;
+}
+
+/* A first attempt was executed at requested_at minus the margin, or later (repetition.c). */
+static int64_t oldest_kept_request_ms(const struct ledger *ledger, int64_t life_ms)
+{
+    return time_before(ledger, life_ms) + LEDGER_REQUEST_MARGIN_MS;
+}
+
+static int64_t oldest_by_clocks_ms(const struct ledger *ledger, int64_t life_ms)
+{
+    return ledger_now_ms(ledger) - accepted_lead_ms(ledger) - life_ms + LEDGER_REQUEST_MARGIN_MS;
+}
+
+bool ledger_accepts_request_time(const struct ledger *ledger, int64_t requested_at_ms,
+                                 int64_t life_ms)
+{
+    int64_t latest_ms = ledger_now_ms(ledger) + LEDGER_REQUEST_MARGIN_MS;
+    if (requested_at_ms < ledger->times.oldest_request_ms ||
+        requested_at_ms > latest_ms + larger(ledger->wall_offset_ms, 0)) {
+        return false;
+    }
+    return requested_at_ms >= oldest_kept_request_ms(ledger, life_ms) ||
+           (requested_at_ms >= oldest_by_clocks_ms(ledger, life_ms) &&
+            requested_at_ms <= latest_ms - accepted_lead_ms(ledger));
+}
+
+int64_t ledger_request_purge_ms(const struct ledger *ledger, const struct ledger_command *command)
+{
+    /* The record of a request from ahead of ledger time must outlast the request's validity. */
+    int64_t ahead_ms = command->requested_at_ms - LEDGER_REQUEST_MARGIN_MS - ledger_now_ms(ledger);
+    return ledger_retention_now_ms(ledger) + ledger->settings.request_retention +
+           larger(smaller(ahead_ms, ledger->wall_offset_ms), 0);
+}
+
+static void refuse_requests_before(struct ledger *ledger, int64_t time_ms)
+{
+    ledger->times.oldest_request_ms = larger(ledger->times.oldest_request_ms, time_ms);
+}
+
+/* Clocks that are behind ledger time are accepted only while no request of their time can have been
+ * purged. From then on, the records of such requests last as long as the requests are valid. */
+static void set_wall_offset(struct ledger *ledger, int64_t offset_ms, bool is_known)
+{
+    ledger->wall_offset_ms = offset_ms;
+    if (offset_ms >= 0 && is_known && ledger->times.accepted_lead_ms != 0) {
+        ledger->times.accepted_lead_ms = 0;
+        save_times(ledger);
+    }
+    if (offset_ms >= 0 || accepted_lead_ms(ledger) != 0) {
+        return;
+    }
+    int64_t wall_ms = ledger_now_ms(ledger) + offset_ms;
+    int64_t life_ms = ledger_request_life_ms(ledger, wall_ms);
+    if (!is_younger_than(ledger, life_ms)) {
+        int64_t oldest_ms = oldest_kept_request_ms(ledger, life_ms);
+        if (wall_ms < oldest_ms || wrong_since_ms(ledger, -offset_ms) == 0) {
+            return;
+        }
+        refuse_requests_before(ledger, oldest_ms);
+    }
+    ledger->times.accepted_lead_ms = -offset_ms;
+    save_times(ledger);
+}
+
+/* ---- times in commands ---- */
+
+/* An observation that is placed too early only makes on_hand too low, so it is converted whenever
+ * it is ahead. For a movement the safe side is the later one, so it counts as occurring now. */
+static void convert_from_ahead(const struct ledger *ledger, int64_t *time_ms, bool is_movement)
+{
+    int64_t ahead_ms = *time_ms - ledger_now_ms(ledger) - LIMIT_TIME_AHEAD_MS;
+    if (ahead_ms > 0 && ahead_ms <= ledger->wall_offset_ms) {
+        *time_ms = is_movement ? ledger_now_ms(ledger)
+                               : larger(*time_ms - ledger->wall_offset_ms, EARLIEST_MS);
+    }
+}
+
+static void convert_from_behind(const struct ledger *ledger, int64_t *time_ms)
+{
+    int64_t lead_ms = -ledger->wall_offset_ms;
+    if (*time_ms != 0 && *time_ms >= wrong_since_ms(ledger, lead_ms) &&
+        *time_ms + lead_ms <= ledger_now_ms(ledger) + LIMIT_TIME_AHEAD_MS) {
+        *time_ms += lead_ms;
+    }
+}
+
+void ledger_convert_command_times(const struct ledger *ledger, struct ledger_command *command)
+{
+    int64_t offset_ms = ledger->wall_offset_ms;
+    if (offset_ms > 0) {
+        convert_from_ahead(ledger, &command->as_of_ms, false);
+        convert_from_ahead(ledger, &command->counted_at_ms, false);
+        convert_from_ahead(ledger, &command->occurred_at_ms, true);
+        return;
+    }
+    /* A past time fits both clocks. requested_at shows which of them the sender has. */
+    int64_t distance_ms = llabs(command->requested_at_ms - ledger_now_ms(ledger) - offset_ms);
+    if (command->requested_at_ms != 0 &&
+        distance_ms < smaller(-offset_ms / 2, LEDGER_REQUEST_MARGIN_MS)) {
+        convert_from_behind(ledger, &command->as_of_ms);
+        convert_from_behind(ledger, &command->counted_at_ms);
+        convert_from_behind(ledger, &command->occurred_at_ms);
+    }
+}
+
+/* ---- jumps ---- */
+
+/* Moves the oldest jump up to the next one. What happened between them then seems more recent,
+ * which is safe for the history but not for requests. */
+static void merge_oldest_jumps(struct ledger *ledger)
+{
+    struct time_jump *jumps = ledger->times.jumps;
+    int64_t size_ms = uncounted_size(&jumps[0]) + uncounted_size(&jumps[1]);
+    jumps[1] = (struct time_jump){jumps[1].to_ms - size_ms, jumps[1].to_ms, false};
+    refuse_requests_before(ledger, jumps[1].to_ms + LEDGER_REQUEST_MARGIN_MS);
+    memmove(jumps, jumps + 1, --ledger->times.jump_count * sizeof *jumps);
+}
+
+static void note_jump(struct ledger *ledger, int64_t size_ms, bool is_confirmed)
+{
+    struct time_record *times = &ledger->times;
+    int64_t now_ms = ledger_now_ms(ledger);
+    if (times->jump_count == LIMIT_TIME_JUMPS) {
+        merge_oldest_jumps(ledger);
+    }
+    times->jumps[times->jump_count++] = (struct time_jump){now_ms - size_ms, now_ms, is_confirmed};
+    if (!is_confirmed) {
+        times->uncounted_ms += size_ms;
+    } else if (size_ms + ledger->settings.request_retention > ledger->settings.order_retention) {
+        /* Orders that were closed during the wait are purged before their requests are old. */
+        refuse_requests_before(ledger, now_ms);
+    }
+    save_times(ledger);
+}
+
+/* ---- rewinds ---- */
+
+/* The times that the ledger keeps in memory. Those in records are converted when they are read. */
+static void correct_times(struct ledger *ledger, const struct time_rewind *rewind)
+{
+    struct trimmed_record *trimmed = &ledger->trimmed;
+    for (uint32_t i = 0; i < ledger->times.jump_count; i++) {
+        struct time_jump *jump = &ledger->times.jumps[i];
+        jump->from_ms = time_after_rewind(rewind, jump->from_ms);
+        jump->to_ms = time_after_rewind(rewind, jump->to_ms);
+    }
+    trimmed->last_ms = time_after_rewind(rewind, trimmed->last_ms);
+    trimmed->old_end_ms = time_after_rewind(rewind, trimmed->old_end_ms);
+    trimmed->old_step_ms = time_after_rewind(rewind, trimmed->old_step_ms);
+    ledger->history_due_ms = 0;
+    ledger->clock.time_ms -= rewind->by_ms;
+    ledger->clock.credits_ms -= rewind->by_ms;
+}
+
+static void set_back(struct ledger *ledger, int64_t by_ms)
+{
+    struct time_record *times = &ledger->times;
+    int64_t to_ms = ledger_now_ms(ledger) - by_ms;
+    if (!ledger_can_rewind(ledger) || to_ms < EARLIEST_MS) {
+        return;
+    }
+    int64_t since_ms = wrong_since_ms(ledger, by_ms);
+    const struct time_rewind rewind = {since_ms != 0 ? smaller(since_ms, to_ms) : to_ms, by_ms,
+                                       to_ms};
+    /* Requests that were too old stay so, but those from now on must be accepted. */
+    set_wall_offset(ledger, -by_ms, true);
+    int64_t life_ms = ledger_request_life_ms(ledger, to_ms);
+    refuse_requests_before(ledger, smaller(oldest_kept_request_ms(ledger, life_ms),
+                                           oldest_by_clocks_ms(ledger, life_ms)));
+    times->oldest_request_ms = smaller(times->oldest_request_ms, to_ms);
+    times->accepted_lead_ms = 0;
+
+    correct_times(ledger, &rewind);
+    times->rewinds[times->rewind_count++] = rewind;
+    times->rewound_ms += by_ms;
+    save_times(ledger);
+    ledger_note_token_times(ledger);
+    assert(time_from_stored(times, to_ms + times->rewound_ms) == ledger_now_ms(ledger));
+}
+
+/* ---- an entry ---- */
+
+/* A stamp below the last one counts as the last one. A leader may not know the time of the last
+ * entry, so its credit counts only up to the time that has passed since then. */
+void ledger_advance_time(struct ledger *ledger, const struct ledger_entry_header *header)
+{
+    struct clock_record *clock = &ledger->clock;
+    bool has_rules = ledger_version(ledger) >= LEDGER_VERSION_CLOCKS;
+    int64_t rewind_ms = has_rules ? header->clocks.rewound_ms - ledger->times.rewound_ms : 0;
+    int64_t time_ms = larger(header->time_ms + rewind_ms, clock->time_ms);
+    int64_t credit_ms =
+        smaller(header->outage_credit_ms, clock->time_ms != 0 ? time_ms - clock->time_ms : 0);
+    clock->credits_ms += credit_ms;
+    clock->time_ms = time_ms;
+    if (!has_rules) {
+        return;
+    }
+    if (credit_ms > LIMIT_CLOCK_STEP_MS) {
+        note_jump(ledger, credit_ms, header->clocks.is_confirmed);
+    }
+    if (rewind_ms > 0) {
+        set_back(ledger, rewind_ms);
+    }
+    /* A leader's first entry has no offset, and no commands. */
+    set_wall_offset(ledger, header->clocks.wall_offset_ms, header->count != 0);
+}

@@ -1,0 +1,41 @@
+/*
+ * ledger_time.h - advancing ledger time, and the rules for wrong clocks from ledger version 5 on.
+ * docs/internals/replication.md explains the design.
+ *
+ * - A credit of more than LIMIT_CLOCK_STEP_MS is a jump. Unless an operator confirmed it, it is not
+ *   elapsed time, and so counts toward no retention.
+ * - A request is new only if no record of an earlier attempt can have been purged.
+ * - While the voters' clocks differ from ledger time, either may be right, and clients of both
+ *   kinds are served.
+ * - An entry's header can set ledger time back.
+ *
+ * Below version 5 there are no jumps, rewinds or offsets, and these functions reduce to
+ * differences of ledger time.
+ */
+#ifndef LEDGER_COMMANDS_ADMIN_LEDGER_TIME_H
+#define LEDGER_COMMANDS_ADMIN_LEDGER_TIME_H
+
+#include "state.h"
+
+/* Loads ledger->times. */
+bool ledger_load_times(struct ledger *ledger, struct error *error);
+/* The ledger is being raised to version 5 or later. */
+void ledger_begin_times(struct ledger *ledger);
+/* The first step of an entry. */
+void ledger_advance_time(struct ledger *ledger, const struct ledger_entry_header *header);
+
+/* The time since then, without jumps. Negative for the future. */
+int64_t ledger_elapsed_ms(const struct ledger *ledger, int64_t since_ms);
+
+/* Whether a request of that time, whose record is kept for life_ms, can be executed as a new one.
+ */
+bool ledger_accepts_request_time(const struct ledger *ledger, int64_t requested_at_ms,
+                                 int64_t life_ms);
+/* The retention time after which the command's request id may be purged. */
+int64_t ledger_request_purge_ms(const struct ledger *ledger, const struct ledger_command *command);
+
+/* Converts as_of, counted_at and occurred_at to ledger time if the sender's clock agrees with the
+ * voters' clocks, and those differ from ledger time. */
+void ledger_convert_command_times(const struct ledger *ledger, struct ledger_command *command);
+
+#endif

@@ -1,0 +1,318 @@
+/*
+ * stored_times.c - see stored_times.h.
+ */
+#include "records/stored_times.h"
+
+typedef int64_t (*conversion)(const struct time_record *times, int64_t ms);
+
+static void convert_observed(const struct time_record *times, conversion convert,
+                             struct stock_observed *observed)
+{
+    observed->time_ms = convert(times, observed->time_ms);
+    observed->newest_ms = convert(times, observed->newest_ms);
+    observed->basis_ms = convert(times, observed->basis_ms);
+    observed->shortfall_ms = convert(times, observed->shortfall_ms);
+}
+
+static void convert_stock(const struct time_record *times, conversion convert,
+                          struct stock_record *record)
+{
+    record->created_ms = convert(times, record->created_ms);
+    record->updated_ms = convert(times, record->updated_ms);
+    record->counted_ms = convert(times, record->counted_ms);
+    convert_observed(times, convert, &record->observed);
+}
+
+bool stored_stock_decode(const struct time_record *times, struct bytes value,
+                         struct stock_record *record, struct error *error)
+{
+    bool decoded = stock_record_decode(value, record, error);
+    if (decoded && times->rewind_count != 0) {
+        convert_stock(times, time_from_stored, record);
+    }
+    return decoded;
+}
+
+void stored_stock_encode(const struct time_record *times, struct buffer *out,
+                         const struct stock_record *record)
+{
+    if (times->rewind_count == 0) {
+        stock_record_encode(out, record);
+        return;
+    }
+    struct stock_record stored = *record;
+    convert_stock(times, time_to_stored, &stored);
+    stock_record_encode(out, &stored);
+}
+
+static void convert_history(const struct time_record *times, conversion convert,
+                            struct history_record *record)
+{
+    record->time_ms = convert(times, record->time_ms);
+    record->occurred_ms = convert(times, record->occurred_ms);
+}
+
+bool stored_history_decode(const struct time_record *times, struct bytes value,
+                           struct history_record *record, struct error *error)
+{
+    bool decoded = history_record_decode(value, record, error);
+    if (decoded && times->rewind_count != 0) {
+        convert_history(times, time_from_stored, record);
+    }
+    return decoded;
+}
+
+void stored_history_encode(const struct time_record *times, struct buffer *out,
+                           const struct history_record *record)
+{
+    if (times->rewind_count == 0) {
+        history_record_encode(out, record);
+        return;
+    }
+    struct history_record stored = *record;
+    convert_history(times, time_to_stored, &stored);
+    history_record_encode(out, &stored);
+}
+
+static void convert_order(const struct time_record *times, conversion convert,
+                          struct order_record *record)
+{
+    record->created_ms = convert(times, record->created_ms);
+    record->closed_ms = convert(times, record->closed_ms);
+    record->confirmed_ms = convert(times, record->confirmed_ms);
+    if (record->confirmed_ms == 0) { /* otherwise it is a constant */
+        record->expires_ms = convert(times, record->expires_ms);
+    }
+}
+
+bool stored_order_decode(const struct time_record *times, struct bytes value,
+                         struct order_record *record, struct order_lines *room, struct error *error)
+{
+    bool decoded = order_record_decode(value, record, room, error);
+    if (decoded && times->rewind_count != 0) {
+        convert_order(times, time_from_stored, record);
+    }
+    return decoded;
+}
+
+void stored_order_encode(const struct time_record *times, struct buffer *out,
+                         const struct order_record *record)
+{
+    if (times->rewind_count == 0) {
+        order_record_encode(out, record);
+        return;
+    }
+    struct order_record stored = *record;
+    convert_order(times, time_to_stored, &stored);
+    if (stored.state == ORDER_ACTIVE && stored.confirmed_ms != 0) {
+        stored.confirmed_ms = stored.expires_hold_ms - ORDER_CONFIRMED_ROWS_MS; /* as in its row */
+    }
+    order_record_encode(out, &stored);
+}
+
+static void convert_request(const struct time_record *times, conversion convert,
+                            struct request_record *record)
+{
+    convert_stock(times, convert, &record->stock);
+}
+
+bool stored_request_decode(const struct time_record *times, struct bytes value,
+                           struct request_record *record, struct failed_lines *room,
+                           struct error *error)
+{
+    bool decoded = request_record_decode(value, record, room, error);
+    if (decoded && times->rewind_count != 0) {
+        convert_request(times, time_from_stored, record);
+    }
+    return decoded;
+}
+
+void stored_request_encode(const struct time_record *times, struct buffer *out,
+                           const struct request_record *record)
+{
+    if (times->rewind_count == 0) {
+        request_record_encode(out, record);
+        return;
+    }
+    struct request_record stored = *record;
+    convert_request(times, time_to_stored, &stored);
+    request_record_encode(out, &stored);
+}
+
+static void convert_transfer(const struct time_record *times, conversion convert,
+                             struct transfer_record *record)
+{
+    record->created_ms = convert(times, record->created_ms);
+    record->closed_ms = convert(times, record->closed_ms);
+}
+
+bool stored_transfer_decode(const struct time_record *times, struct bytes value,
+                            struct transfer_record *record, struct transfer_lines *room,
+                            struct error *error)
+{
+    bool decoded = transfer_record_decode(value, record, room, error);
+    if (decoded && times->rewind_count != 0) {
+        convert_transfer(times, time_from_stored, record);
+    }
+    return decoded;
+}
+
+void stored_transfer_encode(const struct time_record *times, struct buffer *out,
+                            const struct transfer_record *record)
+{
+    if (times->rewind_count == 0) {
+        transfer_record_encode(out, record);
+        return;
+    }
+    struct transfer_record stored = *record;
+    convert_transfer(times, time_to_stored, &stored);
+    transfer_record_encode(out, &stored);
+}
+
+static void convert_count(const struct time_record *times, conversion convert,
+                          struct count_record *record)
+{
+    record->opened_ms = convert(times, record->opened_ms);
+    record->closed_ms = convert(times, record->closed_ms);
+}
+
+bool stored_count_decode(const struct time_record *times, struct bytes value,
+                         struct count_record *record, struct error *error)
+{
+    bool decoded = count_record_decode(value, record, error);
+    if (decoded && times->rewind_count != 0) {
+        convert_count(times, time_from_stored, record);
+    }
+    return decoded;
+}
+
+void stored_count_encode(const struct time_record *times, struct buffer *out,
+                         const struct count_record *record)
+{
+    if (times->rewind_count == 0) {
+        count_record_encode(out, record);
+        return;
+    }
+    struct count_record stored = *record;
+    convert_count(times, time_to_stored, &stored);
+    count_record_encode(out, &stored);
+}
+
+static void convert_count_line(const struct time_record *times, conversion convert,
+                               struct count_line *record)
+{
+    record->counted_ms = convert(times, record->counted_ms);
+    record->until_ms = convert(times, record->until_ms);
+}
+
+bool stored_count_line_decode(const struct time_record *times, struct bytes value,
+                              struct count_line *record, struct error *error)
+{
+    bool decoded = count_line_decode(value, record, error);
+    if (decoded && times->rewind_count != 0) {
+        convert_count_line(times, time_from_stored, record);
+    }
+    return decoded;
+}
+
+void stored_count_line_encode(const struct time_record *times, struct buffer *out,
+                              const struct count_line *record)
+{
+    if (times->rewind_count == 0) {
+        count_line_encode(out, record);
+        return;
+    }
+    struct count_line stored = *record;
+    convert_count_line(times, time_to_stored, &stored);
+    count_line_encode(out, &stored);
+}
+
+static void convert_adjustment(const struct time_record *times, conversion convert,
+                               struct adjustment_record *record)
+{
+    record->asked_ms = convert(times, record->asked_ms);
+    record->given_ms = convert(times, record->given_ms);
+}
+
+bool stored_adjustment_decode(const struct time_record *times, struct bytes value,
+                              struct adjustment_record *record, struct error *error)
+{
+    bool decoded = adjustment_record_decode(value, record, error);
+    if (decoded && times->rewind_count != 0) {
+        convert_adjustment(times, time_from_stored, record);
+    }
+    return decoded;
+}
+
+void stored_adjustment_encode(const struct time_record *times, struct buffer *out,
+                              const struct adjustment_record *record)
+{
+    if (times->rewind_count == 0) {
+        adjustment_record_encode(out, record);
+        return;
+    }
+    struct adjustment_record stored = *record;
+    convert_adjustment(times, time_to_stored, &stored);
+    adjustment_record_encode(out, &stored);
+}
+
+static void convert_imported(const struct time_record *times, conversion convert,
+                             struct imported_level *record)
+{
+    convert_observed(times, convert, &record->before);
+}
+
+bool stored_imported_decode(const struct time_record *times, struct bytes value,
+                            struct imported_level *record, struct error *error)
+{
+    bool decoded = imported_level_decode(value, record, error);
+    if (decoded && times->rewind_count != 0) {
+        convert_imported(times, time_from_stored, record);
+    }
+    return decoded;
+}
+
+void stored_imported_encode(const struct time_record *times, struct buffer *out,
+                            const struct imported_level *record)
+{
+    if (times->rewind_count == 0) {
+        imported_level_encode(out, record);
+        return;
+    }
+    struct imported_level stored = *record;
+    convert_imported(times, time_to_stored, &stored);
+    imported_level_encode(out, &stored);
+}
+
+static void convert_user(const struct time_record *times, conversion convert,
+                         struct user_record *record)
+{
+    record->created_ms = convert(times, record->created_ms);
+    record->updated_ms = convert(times, record->updated_ms);
+    for (uint32_t i = 0; i < record->token_count; i++) {
+        record->tokens[i].added_ms = convert(times, record->tokens[i].added_ms);
+        record->tokens[i].expires_ms = convert(times, record->tokens[i].expires_ms);
+    }
+}
+
+bool stored_user_decode(const struct time_record *times, struct bytes value,
+                        struct user_record *record, struct error *error)
+{
+    bool decoded = user_record_decode(value, record, error);
+    if (decoded && times->rewind_count != 0) {
+        convert_user(times, time_from_stored, record);
+    }
+    return decoded;
+}
+
+void stored_user_encode(const struct time_record *times, struct buffer *out,
+                        const struct user_record *record)
+{
+    if (times->rewind_count == 0) {
+        user_record_encode(out, record);
+        return;
+    }
+    struct user_record stored = *record;
+    convert_user(times, time_to_stored, &stored);
+    user_record_encode(out, &stored);
+}

@@ -1,0 +1,60 @@
+/*
+ * stored_times.h - the codecs of records that contain ledger times. They convert between ledger
+ * time, which all rules and queries use, and stored time (time_record.h).
+ *
+ * Not converted: purge_ms, which is retention time; times that only a client defines, such as a
+ * transfer's expected_ms; order_record.changed and expires_hold_ms; and the informational times of
+ * warehouses, items, nodes and settings.
+ */
+#ifndef LEDGER_RECORDS_STORED_TIMES_H
+#define LEDGER_RECORDS_STORED_TIMES_H
+
+#include "ledger/record.h"
+#include "ledger/user.h"
+#include "records/time_record.h"
+
+bool stored_stock_decode(const struct time_record *times, struct bytes value,
+                         struct stock_record *record, struct error *error);
+void stored_stock_encode(const struct time_record *times, struct buffer *out,
+                         const struct stock_record *record);
+bool stored_history_decode(const struct time_record *times, struct bytes value,
+                           struct history_record *record, struct error *error);
+void stored_history_encode(const struct time_record *times, struct buffer *out,
+                           const struct history_record *record);
+bool stored_order_decode(const struct time_record *times, struct bytes value,
+                         struct order_record *record, struct order_lines *room,
+                         struct error *error);
+void stored_order_encode(const struct time_record *times, struct buffer *out,
+                         const struct order_record *record);
+bool stored_request_decode(const struct time_record *times, struct bytes value,
+                           struct request_record *record, struct failed_lines *room,
+                           struct error *error);
+void stored_request_encode(const struct time_record *times, struct buffer *out,
+                           const struct request_record *record);
+bool stored_transfer_decode(const struct time_record *times, struct bytes value,
+                            struct transfer_record *record, struct transfer_lines *room,
+                            struct error *error);
+void stored_transfer_encode(const struct time_record *times, struct buffer *out,
+                            const struct transfer_record *record);
+bool stored_count_decode(const struct time_record *times, struct bytes value,
+                         struct count_record *record, struct error *error);
+void stored_count_encode(const struct time_record *times, struct buffer *out,
+                         const struct count_record *record);
+bool stored_count_line_decode(const struct time_record *times, struct bytes value,
+                              struct count_line *record, struct error *error);
+void stored_count_line_encode(const struct time_record *times, struct buffer *out,
+                              const struct count_line *record);
+bool stored_adjustment_decode(const struct time_record *times, struct bytes value,
+                              struct adjustment_record *record, struct error *error);
+void stored_adjustment_encode(const struct time_record *times, struct buffer *out,
+                              const struct adjustment_record *record);
+bool stored_imported_decode(const struct time_record *times, struct bytes value,
+                            struct imported_level *record, struct error *error);
+void stored_imported_encode(const struct time_record *times, struct buffer *out,
+                            const struct imported_level *record);
+bool stored_user_decode(const struct time_record *times, struct bytes value,
+                        struct user_record *record, struct error *error);
+void stored_user_encode(const struct time_record *times, struct buffer *out,
+                        const struct user_record *record);
+
+#endif

@@ -1,0 +1,99 @@
+/*
+ * time_record.c - see time_record.h.
+ *
+ *   time  uncounted, born, oldest request, accepted lead i64; jump count u8, and of each from i64,
+ *         to i64, confirmed u8; rewind count u8, and of each pivot, by, to i64
+ */
+#include "records/time_record.h"
+
+#include "records/record_parts.h"
+
+void time_record_encode(struct buffer *out, const struct time_record *record)
+{
+    write_u8(out, RECORD_FORMAT);
+    write_i64(out, record->uncounted_ms);
+    write_i64(out, record->born_ms);
+    write_i64(out, record->oldest_request_ms);
+    write_i64(out, record->accepted_lead_ms);
+    write_u8(out, (uint8_t)record->jump_count);
+    for (uint32_t i = 0; i < record->jump_count; i++) {
+        write_i64(out, record->jumps[i].from_ms);
+        write_i64(out, record->jumps[i].to_ms);
+        write_u8(out, record->jumps[i].is_confirmed);
+    }
+    write_u8(out, (uint8_t)record->rewind_count);
+    for (uint32_t i = 0; i < record->rewind_count; i++) {
+        write_i64(out, record->rewinds[i].pivot_ms);
+        write_i64(out, record->rewinds[i].by_ms);
+        write_i64(out, record->rewinds[i].to_ms);
+    }
+}
+
+static void read_jumps(struct reader *in, struct time_record *record)
+{
+    int64_t last_ms = 0;
+    record->jump_count = read_enum(in, 0, LIMIT_TIME_JUMPS);
+    for (uint32_t i = 0; i < record->jump_count; i++) {
+        struct time_jump *jump = &record->jumps[i];
+        jump->from_ms = read_within(in, LIMIT_TIME_MS);
+        jump->to_ms = read_within(in, LIMIT_TIME_MS);
+        jump->is_confirmed = read_flag(in);
+        in->failed = in->failed || jump->from_ms < last_ms || jump->to_ms < jump->from_ms;
+        last_ms = jump->to_ms;
+    }
+}
+
+static void read_rewinds(struct reader *in, struct time_record *record)
+{
+    record->rewind_count = read_enum(in, 0, LIMIT_TIME_REWINDS);
+    for (uint32_t i = 0; i < record->rewind_count; i++) {
+        struct time_rewind *rewind = &record->rewinds[i];
+        rewind->pivot_ms = read_within(in, LIMIT_TIME_MS);
+        rewind->by_ms = read_within(in, LIMIT_TIME_MS - record->rewound_ms);
+        rewind->to_ms = read_within(in, LIMIT_TIME_MS);
+        record->rewound_ms += rewind->by_ms;
+        in->failed = in->failed || rewind->pivot_ms <= NEVER_OBSERVED_MS ||
+                     rewind->pivot_ms > rewind->to_ms || rewind->by_ms == 0;
+    }
+}
+
+bool time_record_decode(struct bytes value, struct time_record *record, struct error *error)
+{
+    struct reader in = reader_of(value);
+    *record = (struct time_record){0};
+    if (!read_format(&in, "time", error)) {
+        return false;
+    }
+    record->uncounted_ms = read_within(&in, LIMIT_TIME_MS);
+    record->born_ms = read_within(&in, LIMIT_TIME_MS);
+    record->oldest_request_ms = read_time(&in);
+    record->accepted_lead_ms = read_within(&in, LIMIT_TIME_MS);
+    read_jumps(&in, record);
+    read_rewinds(&in, record);
+    return read_end(&in, "time", error);
+}
+
+int64_t time_after_rewind(const struct time_rewind *rewind, int64_t time_ms)
+{
+    if (time_ms < rewind->pivot_ms) {
+        return time_ms;
+    }
+    return time_ms - rewind->by_ms > rewind->pivot_ms ? time_ms - rewind->by_ms : rewind->pivot_ms;
+}
+
+int64_t time_from_stored(const struct time_record *record, int64_t stored_ms)
+{
+    for (uint32_t i = 0; i < record->rewind_count; i++) {
+        stored_ms = time_after_rewind(&record->rewinds[i], stored_ms);
+    }
+    return stored_ms;
+}
+
+int64_t time_to_stored(const struct time_record *record, int64_t time_ms)
+{
+    int64_t most_ms = time_ms > LIMIT_TIME_MS ? time_ms : LIMIT_TIME_MS;
+    for (uint32_t i = record->rewind_count; i-- > 0;) {
+        time_ms += time_ms >= record->rewinds[i].pivot_ms ? record->rewinds[i].by_ms : 0;
+    }
+    return time_ms < most_ms ? time_ms : most_ms;
+}
