@@ -23,12 +23,13 @@ static bool is_voter(const struct sim_node *by, const struct sim_node *node)
     return false;
 }
 
-/* Its state is not being replaced, and it knows itself to be one of the voters. */
+/* Its state is not being replaced, and it knows itself to be one of the voters. Without a durable
+ * entry it would not know the members after a crash, and would rightly refuse to start. */
 static bool can_be_damaged(const struct sim_node *node)
 {
     return node->is_up && !node->is_wiped && !sim_node_is_damaged(node) &&
            core_has_usable_state(&node->core) && !fetching_is_staged(node->core.fetching) &&
-           is_voter(node, node);
+           is_voter(node, node) && log_store_last_index(node->core.log) > 0;
 }
 
 /* Could `source` get all that `node` has from node's log, whatever is being trimmed there? */
