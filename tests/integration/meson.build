@@ -120,6 +120,7 @@ foreach each : [
     ['fencing', 240, 1],
     ['restore', 240, 2],
     ['drill', 300, 1],
+    ['drill_faults', 600, 1],
     ['drill_s3', 600, 1],
     ['archive', 180, 2],
     ['archive_safety', 400, 3],
