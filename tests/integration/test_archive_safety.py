@@ -5,6 +5,7 @@ import fcntl
 import json
 import os
 import pathlib
+import re
 import secrets
 import subprocess
 from typing import Any
@@ -451,6 +452,39 @@ class Clocks(SafetyCase):
         clock.set(0)
         wait_until(lambda: "pruned" in archiver.log(), archiver.log, 60)
         self.assertEqual(archiver.log().count("stored a base backup"), 2)
+
+    def test_ledger_time_runs_ahead_and_is_set_back(self) -> None:
+        clock = Clock()
+        cluster = self.new_cluster(1, program=HOLDFASTD_NEXT)
+        node = cluster.nodes[0]
+        node.environment = clock.node_env
+        cluster.start()
+        archiver = self.archiver(cluster, "--base-every", "1s", "--keep", "1d")
+        self.wait_bases_taken(archiver, 1)
+        self.set_mugs(cluster, 1, archiver)
+        before = harness.instant()
+        self.set_mugs(cluster, 2, archiver)
+        kept = set(self.bases())
+        self.assertEqual(node.terminate(), 0)
+        clock.set(YEAR)
+        cluster.start()
+        meanwhile = harness.instant()
+        self.wait_base(self.set_mugs(cluster, 3, archiver))
+        self.assertEqual(node.terminate(), 0)
+        clock.set(0)
+        cluster.start()
+        self.holdfast(cluster, "cluster", "confirm-time")
+        self.set_mugs(cluster, 4, archiver)
+        after = harness.instant()
+        self.wait_base(self.set_mugs(cluster, 5, archiver))
+        archiver.stop()
+
+        self.assertLessEqual(kept, set(self.bases()))
+        self.assertEqual(self.restored_mugs("--until", before), 1)
+        self.assertEqual(self.restored_mugs("--until", after), 4)
+        candidates = re.findall(r"--until (\d+)", self.refusal("--until", meanwhile))
+        self.assertEqual([self.restored_mugs("--until", index) for index in candidates], [2, 3])
+        self.assertEqual(self.restored_mugs("--read-only", "on"), 5)
 
     def test_ages_outlast_a_restart(self) -> None:
         cluster = self.open_cluster(1)
