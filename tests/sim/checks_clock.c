@@ -134,6 +134,7 @@ struct passage {
     int64_t to_ms;
     int64_t credit_ms;    /* what the ledger takes of it */
     int64_t overtaken_ms; /* as of the one before */
+    int64_t lag_ms;       /* the same */
 };
 
 static struct passage passage_of(const struct known *before,
@@ -144,6 +145,7 @@ static struct passage passage_of(const struct known *before,
         passage.from_us = before->stamped_us;
         passage.overtaken_ms = before->overtaken_ms;
         passage.from_ms = before->ledger_ms;
+        passage.lag_ms = before->lag_ms;
     }
     if (passage.to_ms < passage.from_ms) {
         passage.to_ms = passage.from_ms;
@@ -204,6 +206,17 @@ static void check_holds(struct checks *checks, size_t node, const struct entry *
     }
 }
 
+/* A leader that has received no time since its start continues from its last applied stamp. The
+ * other nodes keep counting meanwhile, and it or the next leader may move on to their time. */
+static int64_t lag_ms(const struct clock_view *clock, const struct passage *passage,
+                      uint64_t now_us)
+{
+    int64_t kept_ms =
+        passage->from_ms + passage->lag_ms + most_passed_ms(now_us - passage->from_us);
+    bool may_lag = !clock->knows_time && passage->from_ms != 0 && kept_ms > passage->to_ms;
+    return may_lag ? kept_ms - passage->to_ms : 0;
+}
+
 /* Time that is ahead already goes on at its own rate; a new leader goes on from what it was told,
  * which the entry before may have overtaken. */
 static void check_bound(struct checks *checks, size_t node, const struct entry *entry,
@@ -212,12 +225,12 @@ static void check_bound(struct checks *checks, size_t node, const struct entry *
     const struct node_view *view = &checks->nodes[node];
     int64_t borne_ms = borne_out_ms(checks, view);
     int64_t most_ms = passage->from_ms + most_passed_ms(checks->world->now_us - passage->from_us) +
-                      (view->clock.owes_barrier ? passage->overtaken_ms : 0);
+                      passage->lag_ms + (view->clock.owes_barrier ? passage->overtaken_ms : 0);
     if (passage->to_ms > borne_ms + AHEAD_MS && passage->to_ms > most_ms) {
         world_fail(checks->world, CHECK_CLOCK,
                    "n%zu stamps entry %" PRIu64 " %" PRId64
-                   " ms ahead of the wall clocks of a majority",
-                   node + 1, entry->index, passage->to_ms - borne_ms);
+                   " ms ahead of the wall clocks of a majority, %" PRId64 " ms too far",
+                   node + 1, entry->index, passage->to_ms - borne_ms, passage->to_ms - most_ms);
     }
 }
 
@@ -295,6 +308,7 @@ void checks_stamped(struct checks *checks, size_t node, const struct entry *entr
     known->is_stamped = true;
     known->stamped_us = checks->world->now_us;
     known->overtaken_ms = overtaken_ms(&view->clock, &passage, checks->world->now_us);
+    known->lag_ms = lag_ms(&view->clock, &passage, checks->world->now_us);
     known->ledger_ms = passage.to_ms;
     check_holds(checks, node, entry, &passage);
     check_bound(checks, node, entry, &passage);

@@ -42,6 +42,7 @@ struct known {
     /* Of a leader's commands: when they were stamped, and what time the ledger has there. */
     bool is_stamped;
     uint64_t stamped_us;
+    int64_t lag_ms;       /* by how much its stamp may be behind the time that other nodes keep */
     int64_t overtaken_ms; /* what their leader told before may lie so much ahead of that, at most */
     int64_t ledger_ms;
     /* Of a configuration: */
