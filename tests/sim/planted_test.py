@@ -102,7 +102,7 @@ CAUGHT = {
     "change-before-barrier": Planted(("members",), 20, MEMBERS),
     # By libraft.
     "change-before-change": Planted(("fail-stop",), 20, MEMBERS, "a configuration change is already in progress"),
-    "start-forgets-applied": Planted(("liveness",), 400, SNAPSHOTS, first=718),
+    "start-forgets-applied": Planted(("liveness",), 400, SNAPSHOTS, first=990),
     # By the replica: of such a point it can't say what the members were.
     "read-answer-untold": Planted((ASSERTION,), 60, SNAPSHOTS, first=32),
     "snapshot-ahead": Planted(("snapshot",), 10, SNAPSHOTS),
