@@ -33,7 +33,9 @@ struct frame {
 static void cap_versions(struct sequence_entry *entry, struct command_pool *pool, uint64_t seed)
 {
     uint16_t cap = seed % 5 == 1 ? 2 : RELEASED_LEDGER_VERSION;
+#if LEDGER_VERSION >= 5 /* this file is also compiled with a released ledger */
     entry->clocks = (struct ledger_entry_clocks){0};
+#endif
     for (uint32_t i = 0; i < entry->count; i++) {
         if (entry->commands[i]->kind == LEDGER_RAISE_VERSION && entry->commands[i]->version > cap) {
             struct ledger_command *capped = command_pool_add(pool, entry->commands[i]);
