@@ -206,15 +206,19 @@ static void check_holds(struct checks *checks, size_t node, const struct entry *
     }
 }
 
-/* A leader that has received no time since its start continues from its last applied stamp. The
- * other nodes keep counting meanwhile, and it or the next leader may move on to their time. */
+/* A leader that has no current time begins with the last applied stamp, so its barrier stands
+ * still. The nodes keep counting meanwhile, and it or a later leader may move on to their time.
+ * Only such a barrier increases the lag. */
 static int64_t lag_ms(const struct clock_view *clock, const struct passage *passage,
                       uint64_t now_us)
 {
-    int64_t kept_ms =
-        passage->from_ms + passage->lag_ms + most_passed_ms(now_us - passage->from_us);
-    bool may_lag = !clock->knows_time && passage->from_ms != 0 && kept_ms > passage->to_ms;
-    return may_lag ? kept_ms - passage->to_ms : 0;
+    int64_t behind_ms = passage->from_ms + passage->lag_ms +
+                        most_passed_ms(now_us - passage->from_us) - passage->to_ms;
+    if (passage->from_ms == 0 || behind_ms <= 0) {
+        return 0;
+    }
+    bool stood_still = clock->owes_barrier && passage->to_ms == passage->from_ms;
+    return stood_still || behind_ms < passage->lag_ms ? behind_ms : passage->lag_ms;
 }
 
 /* Time that is ahead already goes on at its own rate; a new leader goes on from what it was told,

@@ -73,7 +73,7 @@ CAUGHT = {
     "vote-after-messages": Planted(("said-durable",), 10),
     "log-not-synced": Planted(("said-durable", "fail-stop"), 20),
     "segment-name-not-synced": Planted(("said-durable", "fail-stop"), 20),
-    "last-batch-not-rewritten": Planted(("said-durable", "fail-stop"), 60),
+    "last-batch-not-rewritten": Planted(("said-durable", "fail-stop"), 60, first=8),
     "torn-batch-not-zeroed": Planted(("fail-stop",), 120, first=31),
     "failed-write-ignored": Planted(("fail-stop", "said-durable"), 20),
     "old-generation-completion": Planted(("said-durable", "applied", ASSERTION), 60, DISORDER),
@@ -157,7 +157,7 @@ CAUGHT = {
     "one-vote-stops": Planted(("fail-stop",), 20, SPOILT, WRONG),
     "leader-exempts-itself": Planted(("liveness",), 60, SPOILT),
     "copies-count": Planted(("fail-stop",), 120, COPIES, WRONG, first=31),
-    "lineage-forgotten": Planted(("fail-stop",), 120, COPIES, WRONG, first=564),
+    "lineage-forgotten": Planted(("fail-stop",), 120, COPIES, WRONG, first=679),
     "no-deduplication": Planted(("model",), 20),
     "resent-forgotten": Planted(("final",), 60, HELD_UP),
     # Fail-stop: the ledger itself, when the order gives back, or takes out, what was never held.
