@@ -55,7 +55,7 @@ static bool remove_contents(const char *directory, struct error *error)
                                         "state.2",
                                         "lock",
                                         FENCE_REPLACEMENT_NOTE,
-                                        FENCE_REPLACEMENT_NOTE ".new"};
+                                        (FENCE_REPLACEMENT_NOTE ".new")};
     char path[PATH_MAX];
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (unlink(join(directory, names[i], path)) != 0 && errno != ENOENT &&
