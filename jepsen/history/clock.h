@@ -1,6 +1,8 @@
 /*
- * clock.h - the clock that a run goes by: its histories, its plan, its bounds. It is the machine's
- * monotonic one, which no fault touches. Any thread; a signal's handler too.
+ * clock.h - the clock for a run's history, schedule and time limits.
+ *
+ * This is the machine's monotonic clock, which the injected clock faults do not affect. The
+ * functions may be called from any thread and from signal handlers.
  */
 #ifndef JEPSEN_CLOCK_H
 #define JEPSEN_CLOCK_H
@@ -23,7 +25,7 @@ static inline int64_t clock_now_ns(void)
     return clock_read_ns(CLOCK_MONOTONIC);
 }
 
-/* The calling thread's CPU time, for limits on work that must not depend on the machine's load. */
+/* Returns the calling thread's CPU time, for work limits that must not depend on machine load. */
 static inline int64_t clock_cpu_ns(void)
 {
     return clock_read_ns(CLOCK_THREAD_CPUTIME_ID);

@@ -1,9 +1,9 @@
 /*
- * edn.c - a reader of EDN by recursive descent, bounded in depth and in nodes.
+ * edn.c - a recursive-descent EDN parser, with limits on nesting depth and node count.
  *
- * Happy path: skip what means nothing, look at one byte, read that kind of value. Fails: bytes that
- * begin no value, a value that does not end, a map with an odd number of forms, an integer beyond
- * 64 bits, an escape that nobody knows, too deep, too many.
+ * The parser skips white space and comments, and the next byte then selects the kind of value. It
+ * rejects bytes that cannot start a value, unterminated values, maps with an odd number of forms,
+ * integers beyond 64 bits, unknown escapes, and input that exceeds a limit.
  */
 #include "edn.h"
 
@@ -41,7 +41,8 @@ static bool is_space(uint8_t byte)
     return byte == ' ' || byte == ',' || (byte >= '\t' && byte <= '\r');
 }
 
-/* What ends a name or a number. NUL is one: it begins no value, and is refused where it stands. */
+/* Returns whether the byte ends a name or a number. NUL is a delimiter that cannot start a value,
+ * so the parser reports an error at its offset. */
 static bool is_delimiter(uint8_t byte)
 {
     switch (byte) {
@@ -62,7 +63,7 @@ static bool is_delimiter(uint8_t byte)
 
 static bool read_value(struct parser *parser, unsigned depth, uint32_t *node);
 
-/* Spaces, commas, comments and discarded values. */
+/* Skips white space, commas, comments and discarded values. */
 static bool skip(struct parser *parser, unsigned depth)
 {
     while (parser->at < parser->len) {
@@ -352,7 +353,7 @@ bool edn_parse(struct edn *edn, struct bytes input, struct error *error)
     if (!skip(&parser, 0)) {
         return false;
     }
-    /* A discarded value in front would take node 0. */
+    /* Drop the nodes of any leading discarded values, so that the root becomes node 0. */
     edn->count = 0;
     if (!read_value(&parser, 0, &root) || !skip(&parser, 0)) {
         return false;

@@ -1,13 +1,16 @@
 /*
- * edn.h - reads EDN (github.com/edn-format/edn), the part of it that histories are made of: nil,
- * true, false, integers, floats, strings, keywords, symbols, lists, vectors, maps, sets, and tags,
- * which are read over. Comments and #_ discards are read over too.
+ * edn.h - a parser for the subset of EDN (github.com/edn-format/edn) that histories use.
  *
- * A value becomes nodes in one array; a node is named by its position. Texts live in the document.
+ * It supports nil, true, false, integers, floats, strings, keywords, symbols, lists, vectors, maps
+ * and sets. It skips tags, comments and #_ discards.
  *
- * Ownership: the document owns everything until the next edn_parse or edn_free; it must not outlive
- * the input for raw spans. Errors: whatever the bytes are, edn_parse ends, with false and the
- * offset of what it did not understand.
+ * The parsed values are stored as nodes in one array, and a node is identified by its index.
+ *
+ * Ownership: the document (struct edn) owns the nodes and their text until the next edn_parse or
+ * edn_free. edn_raw points into the input, so the input must stay valid while edn_raw is used.
+ *
+ * Errors: edn_parse terminates on any input. If the input is invalid, it returns false and reports
+ * the byte offset of the problem.
  */
 #ifndef JEPSEN_EDN_H
 #define JEPSEN_EDN_H
@@ -15,8 +18,8 @@
 #include "base/bytes.h"
 #include "base/error.h"
 
-#define EDN_DEPTH 32         /* of nested values */
-#define EDN_NODES 16777216   /* of one document */
+#define EDN_DEPTH 32         /* maximum nesting depth */
+#define EDN_NODES 16777216   /* maximum number of nodes in a document */
 #define EDN_NONE  UINT32_MAX /* no node */
 
 enum edn_kind {
@@ -25,7 +28,7 @@ enum edn_kind {
     EDN_INTEGER,
     EDN_FLOAT,
     EDN_STRING,
-    EDN_KEYWORD, /* text without the colon */
+    EDN_KEYWORD, /* its text excludes the colon */
     EDN_SYMBOL,
     EDN_LIST,
     EDN_VECTOR,
@@ -35,13 +38,13 @@ enum edn_kind {
 
 struct edn_node {
     enum edn_kind kind;
-    uint32_t first; /* child */
-    uint32_t next;  /* sibling */
-    uint32_t count; /* children */
-    int64_t number; /* integer, bool, or a float's whole part */
-    size_t text;    /* where its text begins, and how long it is: strings, names */
+    uint32_t first; /* first child, or EDN_NONE */
+    uint32_t next;  /* next sibling, or EDN_NONE */
+    uint32_t count; /* number of children */
+    int64_t number; /* value of an integer or bool, or the integer part of a float */
+    size_t text;    /* offset in edn.texts of a string, keyword or symbol */
     size_t text_len;
-    size_t begin; /* its span in the input */
+    size_t begin; /* offset of the value in the input */
     size_t end;
 };
 
@@ -53,7 +56,7 @@ struct edn {
     struct buffer texts;
 };
 
-/* Reads exactly one value, node 0. */
+/* Parses an input that contains exactly one value. That value becomes node 0. */
 bool edn_parse(struct edn *edn, struct bytes input, struct error *error);
 void edn_free(struct edn *edn);
 
@@ -65,11 +68,11 @@ static inline struct bytes edn_text(const struct edn *edn, uint32_t node)
 {
     return bytes_of(edn->texts.data + edn->nodes[node].text, edn->nodes[node].text_len);
 }
-/* The value of the map's keyword; EDN_NONE: it has none, or this is no map. */
+/* Looks up `keyword` in `map`. Returns EDN_NONE if the key is missing or `map` is not a map. */
 uint32_t edn_get(const struct edn *edn, uint32_t map, const char *keyword);
-/* Is it this keyword? */
+/* Returns whether the node is the given keyword. */
 bool edn_is_keyword(const struct edn *edn, uint32_t node, const char *keyword);
-/* As it stands in the input. */
+/* Returns the node's source text, which points into the input. */
 struct bytes edn_raw(const struct edn *edn, uint32_t node);
 
 #endif

@@ -1,6 +1,4 @@
-/*
- * event.c - the words of events: the API's names as EDN keywords.
- */
+/* event.c - the EDN keywords for event types, functions and the API's enums. */
 #include "event.h"
 
 #define NAME(table, number)                                                                        \

@@ -1,34 +1,38 @@
 /*
- * event.h - one event of a history, as a client or the nemesis saw it, and its text.
+ * event.h - one event of a history, as a client or the nemesis recorded it, and its text format.
  *
- * A history is a sequence of events in Jepsen's sense: a process invokes an operation, and later
- * that operation completes, as
+ * As in Jepsen, a history is a sequence of events. A process invokes an operation, and the
+ * operation later completes with one of three types:
  *
- *   ok     it has taken place, and this is the answer
- *   fail   it has surely not taken place: the ledger refused it (the event then has a verdict and a
- *          place in the log), or nobody ever took it (it has no verdict, but an error)
- *   info   nobody knows: a timeout, a broken connection. It may take place at any later moment. A
- *          process never does anything again after an info; who goes on is a new process.
+ *   ok     The operation took effect, and the event holds the response.
+ *   fail   The operation certainly had no effect. If the ledger refused it, the event has a
+ *          verdict and a log position. If it was never executed, the event has an error.
+ *   info   The outcome is unknown, for example after a timeout or a broken connection. The
+ *          operation may take effect at any later time. The process ends, and its client
+ *          continues under a new process number.
  *
- * Faults are events of the process :nemesis, always of type info: one when the fault is about to be
- * made, another when it has been. Their functions are free words; "start-X" and "stop-X" bound the
- * window of fault X, "finish-X" moves its end (faults.h), any other word is a moment.
+ * Faults are info events of the process :nemesis. The nemesis records one event before it injects a
+ * fault and one after. The function of a fault event can be any keyword. "start-X" and "stop-X"
+ * delimit the time window of fault X, and "finish-X" extends that window (see faults.h). Any other
+ * keyword is a one-off action.
  *
- * The text is one EDN map a line, keys as in Jepsen (:type :f :value :process :time :index, and
- * :error), written in event_write.c and read in event_read.c:
+ * The text format is one EDN map per line, with Jepsen's keys (:type :f :value :process :time
+ * :index :error). event_write.c writes it, and event_read.c parses it. For example:
  *
- *   {:type :invoke, :f :reserve, :value {:order "o-1", :lines [["A" 2]]}, :process 3, :time 12,
- * :index 17}
- *   {:type :ok, :f :reserve, :value {:order "o-1", :verdict :ok, :log-index 9, :log-position 0,
- *    :state :active}, :process 3, :time 3456, :index 18}
+ *   {:type :invoke, :f :reserve, :value {:order "o-1", :lines [["A" 2]]}, :process 3,
+ *    :time 12, :index 17}
+ *   {:type :ok, :f :reserve, :value {:order "o-1", :verdict :ok, :log-index 9,
+ *    :log-position 0, :state :active}, :process 3, :time 3456, :index 18}
  *
- * A stock is named by its SKU, "A", or by [SKU warehouse] where the warehouse is not 1.
+ * A stock level is written as its SKU, "A", or as [SKU warehouse] if the warehouse is not 1.
  *
- * The commands of an atomic Execute are operations of their own, each by a process of its own: all
- * are invoked, then all are completed.
- * docs/internals/chaos.md has the values of every function.
+ * Each command of an atomic Execute is a separate operation with its own process. The invocations
+ * of all the commands are recorded first, and then their completions.
  *
- * Ownership: struct event owns nothing; what a reader gives lives until its next call.
+ * docs/internals/chaos.md lists the fields of every function.
+ *
+ * Ownership: struct event owns no memory. An event from event_read is valid until the next call
+ * with the same reader.
  */
 #ifndef JEPSEN_EVENT_H
 #define JEPSEN_EVENT_H
@@ -39,19 +43,19 @@
 #include "base/error.h"
 #include "edn.h"
 
-#define EVENT_NEMESIS   UINT32_MAX          /* as a process */
-#define EVENT_PROCESSES (UINT32_MAX - 1)    /* processes are numbers below */
-#define EVENT_LINES     1024                /* of one operation: lines, stocks */
-#define EVENT_PLACES    16                  /* sources of a command */
-#define EVENT_ROWS      1000000             /* of one reading of a history */
-#define EVENT_TEXT      (UINT32_C(1) << 28) /* bytes of one line of a file */
+#define EVENT_NEMESIS   UINT32_MAX          /* process number of the nemesis */
+#define EVENT_PROCESSES (UINT32_MAX - 1)    /* client process numbers are below this */
+#define EVENT_LINES     1024                /* maximum lines or stock levels per operation */
+#define EVENT_PLACES    16                  /* maximum source warehouses per command */
+#define EVENT_ROWS      1000000             /* maximum history rows per read */
+#define EVENT_TEXT      (UINT32_C(1) << 28) /* maximum length of a text line, in bytes */
 
 enum event_type { EVENT_INVOKE, EVENT_OK, EVENT_FAIL, EVENT_INFO };
 
 enum event_function {
     FUNCTION_SET_STOCK,
     FUNCTION_ADJUST_STOCK,
-    FUNCTION_SET_POLICY, /* its safety stock */
+    FUNCTION_SET_POLICY, /* sets the safety stock */
     FUNCTION_RETIRE_SKU,
     FUNCTION_RESERVE,
     FUNCTION_DEDUCT,
@@ -60,32 +64,32 @@ enum event_function {
     FUNCTION_CANCEL,
     FUNCTION_EXTEND,
     FUNCTION_RETURN_ORDER,
-    FUNCTION_TRANSFER,      /* from one warehouse to another, at once */
-    FUNCTION_SHIP_TRANSFER, /* the same over some time, and what comes of it */
+    FUNCTION_TRANSFER,      /* immediate transfer between warehouses */
+    FUNCTION_SHIP_TRANSFER, /* starts a transfer that is received or cancelled later */
     FUNCTION_RECEIVE_TRANSFER,
     FUNCTION_CANCEL_TRANSFER,
-    FUNCTION_OPEN_COUNT, /* a stocktaking, of warehouse 1 */
+    FUNCTION_OPEN_COUNT, /* starts a stock count in warehouse 1 */
     FUNCTION_SUBMIT_COUNT,
     FUNCTION_POST_COUNT,
     FUNCTION_CANCEL_COUNT,
-    FUNCTION_PUT_WAREHOUSE,   /* does it take new holds? */
-    FUNCTION_CHANGE_SETTINGS, /* one of them */
-    FUNCTION_CONFIRM,         /* known only to check_shelf.c, like the next three */
+    FUNCTION_PUT_WAREHOUSE,   /* enables or disables new holds in a warehouse */
+    FUNCTION_CHANGE_SETTINGS, /* changes one setting */
+    FUNCTION_CONFIRM,         /* only check_shelf.c checks this and the next three */
     FUNCTION_MARK_STOCK,
     FUNCTION_UNDO_IMPORT,
     FUNCTION_PUT_ITEM,    /* its request id is the item's new name */
-    FUNCTION_READ_STOCK,  /* one stock or more, at one index */
-    FUNCTION_CHECK_STOCK, /* are these quantities available? */
+    FUNCTION_READ_STOCK,  /* reads one or more stock levels at one log index */
+    FUNCTION_CHECK_STOCK, /* checks whether quantities are available */
     FUNCTION_READ_ORDER,
     FUNCTION_READ_ITEM,
-    FUNCTION_READ_HISTORY, /* all rows of one stock */
-    FUNCTION_READ_EVENTS,  /* what a consumer was sent since it read last */
-    FUNCTION_READ_DIGEST,  /* of one node's state */
-    FUNCTION_FAULT,        /* the nemesis' */
+    FUNCTION_READ_HISTORY, /* reads all history rows of one stock level */
+    FUNCTION_READ_EVENTS,  /* changes that a consumer received since its previous read */
+    FUNCTION_READ_DIGEST,  /* reads the digest of one node's state */
+    FUNCTION_FAULT,        /* an event of the nemesis */
     FUNCTION_COUNT
 };
 
-/* What units are, or become. */
+/* The condition of units before or after a command. */
 enum event_condition {
     CONDITION_NONE,
     CONDITION_SELLABLE,
@@ -95,7 +99,7 @@ enum event_condition {
     CONDITION_COUNT
 };
 
-/* Commands change something and have a place of their own in the log; reads are the rest. */
+/* Returns whether the function is a command, which has its own log position, and not a read. */
 static inline bool function_is_command(enum event_function function)
 {
     return function < FUNCTION_READ_STOCK;
@@ -114,7 +118,7 @@ static inline bool function_is_transfer(enum event_function function)
     return function >= FUNCTION_TRANSFER && function <= FUNCTION_CANCEL_TRANSFER;
 }
 
-/* Does `to_warehouse` name where its lines go? */
+/* Returns whether `to_warehouse` is the destination of the function's lines. */
 static inline bool function_has_destination(enum event_function function)
 {
     return function_is_transfer(function) || function == FUNCTION_RETURN_ORDER;
@@ -125,7 +129,7 @@ static inline bool function_is_count(enum event_function function)
     return function >= FUNCTION_OPEN_COUNT && function <= FUNCTION_CANCEL_COUNT;
 }
 
-/* Are their lines names of stocks, without quantities? */
+/* Returns whether the function's lines list only stock levels, without quantities. */
 static inline bool function_names_stocks(enum event_function function)
 {
     return function == FUNCTION_READ_STOCK || function == FUNCTION_OPEN_COUNT ||
@@ -137,28 +141,29 @@ static inline bool function_shows_rows(enum event_function function)
     return function == FUNCTION_READ_HISTORY || function == FUNCTION_READ_EVENTS;
 }
 
-/* Those that may make an order. */
+/* Returns whether the function can create an order. */
 static inline bool function_makes_order(enum event_function function)
 {
     return function == FUNCTION_RESERVE || function == FUNCTION_DEDUCT_NOW;
 }
 
-/* "reserve"; "unavailable-stock" and so on: EDN's keywords without the colon. Static. A number that
- * nobody knows: "unrecognised". */
+/* These functions return the EDN keyword for a value, without the colon, such as "reserve" or
+ * "insufficient-stock". The strings are static. An unknown value gives "unrecognised". */
 const char *event_type_name(enum event_type type);
 const char *event_function_name(enum event_function function);
 const char *event_verdict_name(int verdict);
 const char *event_state_name(hf_order_state state);
 const char *event_history_op_name(hf_history_op op);
 const char *event_condition_name(int condition);
-/* What `order` names: "order", "transfer", "count", "setting", "consumer", "import", "item". */
+/* Returns the EDN key under which event.order is stored for this function: "order", "transfer",
+ * "count", "setting", "consumer", "import" or "item". */
 const char *event_name_key(enum event_function function);
 
 struct event_line {
     struct bytes sku;
     uint32_t warehouse; /* 0 means 1 */
-    /* SetStock: on hand; AdjustStock: the change; SetPolicy: what is kept back; where nothing is
-     * asked: 0 */
+    /* The new on-hand quantity for SetStock, the change for AdjustStock, the safety stock for
+     * SetPolicy, and otherwise the line's quantity. 0 if the function takes no quantity. */
     int64_t quantity;
 };
 
@@ -186,7 +191,7 @@ struct event_order_line {
     int64_t released;
     int64_t expired;
     int64_t returned;
-    int64_t backordered; /* open units that are promised, and not there yet */
+    int64_t backordered; /* open units that are promised but not yet in stock */
 };
 
 struct event_failed_line {
@@ -203,9 +208,9 @@ struct event_row {
     hf_history_op op;
     int64_t on_hand_change;
     int64_t reserved_change;
-    struct bytes order; /* or transfer, or count; empty: none */
+    struct bytes order; /* id of the order, transfer or count; empty if none */
     int64_t backordered_change;
-    struct bytes sku; /* READ_EVENTS: whose row it is */
+    struct bytes sku; /* READ_EVENTS only: the row's SKU */
     uint32_t warehouse;
 };
 
@@ -213,92 +218,106 @@ struct event {
     enum event_type type;
     enum event_function function;
     uint32_t process;
-    int64_t time_ns;    /* monotonic, since the run began */
-    uint64_t index;     /* its place in the history: 0, 1, 2, ... */
-    struct bytes error; /* why there is no answer; empty: none */
+    int64_t time_ns;    /* monotonic time since the start of the run */
+    uint64_t index;     /* position in the history, counted from 0 */
+    struct bytes error; /* why there is no response; empty if there is one */
 
-    /* faults */
-    struct bytes fault;       /* "start-partition" */
-    struct bytes fault_value; /* EDN, as it is to stand in the file; empty: nil */
+    /* ---- fields of fault events ---- */
 
-    /* what was asked: in invocations */
-    struct bytes order;   /* or what else it is about (event_name_key); in completions too, so that
-                             a search finds them */
-    struct bytes request; /* request id; empty: none */
-    struct bytes batch;   /* the atomic Execute that it is a part of; empty: none */
-    struct bytes other;   /* another order: the one that it replaces, or that holds again what it
-                             returns */
-    const struct event_line *lines; /* what a command or a read names; set and adjust name one */
+    struct bytes fault;       /* for example "start-partition" */
+    struct bytes fault_value; /* EDN text, written verbatim; empty means nil */
+
+    /* ---- request fields, set in invocations ---- */
+
+    /* Id of the order or other subject (see event_name_key). Completions repeat it, so that a text
+     * search for the id finds them too. */
+    struct bytes order;
+    struct bytes request; /* request id; empty if none */
+    struct bytes batch;   /* id of the enclosing atomic Execute; empty if none */
+    /* A second order: the order that this one replaces, or the new order that holds the returned
+     * units. */
+    struct bytes other;
+    const struct event_line *lines; /* SetStock and AdjustStock have exactly one */
     uint32_t line_count;
-    int64_t ttl_ms; /* Reserve, Extend; 0: the ledger's default */
+    int64_t ttl_ms; /* Reserve, Extend; 0 selects the ledger's default */
     bool add_lines;
     bool set_lines;
     bool final;
     bool reacquire;
     bool has_expected_version;
     uint64_t expected_version;
-    /* Reserve, DeductNow: the warehouses that the lines may come from, for they name none. */
+    /* Reserve, DeductNow: warehouses from which the ledger chooses the source of each line. */
     const uint32_t *sources;
     uint32_t source_count;
     bool split;
     bool split_lines;
-    uint32_t to_warehouse; /* Transfer, ShipTransfer, ReturnOrder; PutWarehouse: which one */
-    bool disabled;         /* PutWarehouse: it takes no new holds */
+    /* The destination of a Transfer, ShipTransfer or ReturnOrder, or the warehouse that
+     * PutWarehouse changes. */
+    uint32_t to_warehouse;
+    bool disabled; /* PutWarehouse: the warehouse accepts no new holds */
     bool from_outside;
-    bool allow_backorder; /* Reserve */
-    bool strict;          /* OpenCount */
-    int64_t setting;      /* ChangeSettings: what it becomes */
-    bool resumed;         /* READ_EVENTS: by a new stream, from where the last one's reader was */
-    bool stale;           /* reads */
+    bool allow_backorder; /* Reserve only */
+    bool strict;          /* OpenCount only */
+    int64_t setting;      /* ChangeSettings: the new value */
+    bool resumed;         /* READ_EVENTS: a new stream resumed at the consumer's position */
+    bool stale;           /* reads only */
     uint64_t min_index;
-    int64_t at_ms; /* as_of or occurred_at, in Unix time; 0: none. Not with an expected version */
-    bool confirm;  /* Reserve */
-    bool net_of_confirmed; /* SetStock */
+    /* as_of or occurred_at in Unix milliseconds, or 0. It cannot be combined with an expected
+     * version. */
+    int64_t at_ms;
+    bool confirm;          /* Reserve only */
+    bool net_of_confirmed; /* SetStock only */
     bool net_of_unsellable;
-    enum event_condition from_condition; /* MarkStock */
-    enum event_condition condition;      /* MarkStock, ReturnOrder, Receive- and CancelTransfer */
-    uint32_t node;                       /* READ_DIGEST */
+    enum event_condition from_condition; /* MarkStock only */
+    /* The new condition, for MarkStock, ReturnOrder, ReceiveTransfer and CancelTransfer. */
+    enum event_condition condition;
+    uint32_t node; /* READ_DIGEST only */
 
-    /* the answer: in completions that have one */
-    int verdict; /* hf_verdict, positive; 0: there was no answer */
+    /* ---- response fields, set in completions that have a response ---- */
+
+    int verdict; /* a positive hf_verdict, or 0 if there was no response */
     bool replayed;
-    bool existed;          /* Release, Cancel */
-    uint64_t log_index;    /* a command's own; or the one that a read was answered at */
-    uint32_t log_position; /* commands */
+    bool existed;          /* Release and Cancel only */
+    uint64_t log_index;    /* index of the command, or index at which the read was served */
+    uint32_t log_position; /* commands only */
     hf_order_state state;
-    uint32_t attempts;      /* how often the client sent it; 0 means 1 */
-    int64_t age_ms;         /* stale reads */
-    int64_t held_ms;        /* Reserve, Extend: for how long from then on; 0: not told */
-    const uint32_t *placed; /* with sources: each line's warehouse, if all are told */
+    uint32_t attempts; /* number of times the client sent the request; 0 means 1 */
+    int64_t age_ms;    /* stale reads only */
+    int64_t held_ms;   /* Reserve, Extend: remaining duration of the hold; 0 if not reported */
+    /* For a command with sources: the warehouse that the ledger chose for each line. Set only if
+     * the response reports all of them. */
+    const uint32_t *placed;
     uint32_t placed_count;
-    const struct event_stock *stocks; /* READ_STOCK: all; SET, ADJUST: one or none */
+    const struct event_stock *stocks; /* READ_STOCK: all that were read; commands: at most one */
     uint32_t stock_count;
-    const struct event_order_line *order_lines; /* READ_ORDER */
+    const struct event_order_line *order_lines; /* READ_ORDER only */
     uint32_t order_line_count;
-    const struct event_failed_line *failed; /* commands on orders, CHECK_STOCK */
+    const struct event_failed_line *failed; /* order commands and CHECK_STOCK */
     uint32_t failed_count;
-    const struct event_row *rows; /* READ_HISTORY, READ_EVENTS */
+    const struct event_row *rows; /* READ_HISTORY and READ_EVENTS */
     uint32_t row_count;
     struct bytes digest; /* READ_DIGEST: 32 hexadecimal digits */
-    struct bytes name;   /* READ_ITEM */
+    struct bytes name;   /* READ_ITEM only */
 };
 
-/* Appends the event's line, with its end. */
+/* Appends the event as one line of EDN, including the newline. */
 void event_write(struct buffer *out, const struct event *event);
-/* A string in EDN's quotes. */
+/* Appends `text` as a quoted and escaped EDN string. */
 void event_write_string(struct buffer *out, struct bytes text);
 
-/* Reads lines; owns what the last event shows. Zeroed is ready; event_reader_free when done. */
+/* A parser for lines of a history. It owns the memory of the last event that it returned.
+ * Zero-initialize it before use, and release it with event_reader_free. */
 struct event_reader {
     struct edn edn;
-    struct buffer lines; /* what the event's arrays point into */
+    struct buffer lines; /* this buffer and the following ones back the event's arrays */
     struct buffer stocks;
     struct buffer order_lines;
     struct buffer failed;
     struct buffer rows;
     struct buffer warehouses;
 };
-/* False: it is no event, and the error says why. Keys that are not known are left alone. */
+/* Parses one line. Returns false and sets `error` if the line is not a valid event. Unknown keys
+ * are ignored. */
 bool event_read(struct event_reader *reader, struct bytes line, struct event *event,
                 struct error *error);
 void event_reader_free(struct event_reader *reader);

@@ -1,10 +1,9 @@
 /*
- * event_read.c - lines of EDN as events.
+ * event_read.c - parses a line of EDN into an event.
  *
- * Happy path: the line is one map; its type, function and process say which keys of its value are
- * looked at. Fails: a key that must be there is not, a value of another kind than it must be, a
- * number out of range, a word that no table has. What is not asked for is left alone: other
- * programs may add keys.
+ * Each line is one map. Its type, function and process determine which keys of :value are read.
+ * Parsing fails on a missing required key, a value of the wrong type, a number out of range, or an
+ * unknown keyword. Other keys are ignored, so other programs may add their own.
  */
 #include <stdlib.h>
 
@@ -24,7 +23,8 @@ static const char *function_name(int number)
 static bool read_line(struct reading *reading, uint32_t node, bool bare, struct event_line *line)
 {
     const struct edn *edn = reading->edn;
-    bool counts = reading->event->function == FUNCTION_SUBMIT_COUNT; /* an empty shelf */
+    /* Only a count may report 0 units. */
+    bool counts = reading->event->function == FUNCTION_SUBMIT_COUNT;
     if (bare) {
         return reading_stock_name(reading, node, &line->sku, &line->warehouse);
     }
@@ -61,7 +61,8 @@ static bool read_lines(struct reading *reading, uint32_t value, const char *key,
     return true;
 }
 
-/* The one stock that a command or a read is about. */
+/* Parses :stock into the event's only line. `quantity` is the key of the line's quantity, or NULL
+ * if it has none. */
 static bool read_one_stock(struct reading *reading, uint32_t value, const char *quantity,
                            int64_t least)
 {
@@ -87,7 +88,7 @@ static bool read_one_stock(struct reading *reading, uint32_t value, const char *
     return true;
 }
 
-/* ---- what was asked ---- */
+/* ---- requests ---- */
 
 static bool need_order(struct reading *reading)
 {
@@ -139,7 +140,8 @@ static bool read_stock_command(struct reading *reading, uint32_t value)
            reading_u64(reading, value, "expected-version", &event->expected_version);
 }
 
-/* What only a request id tells from its repetition has one; and a SKU goes one way at a time. */
+/* Parses a transfer command. It needs a request id, because nothing else distinguishes a retry from
+ * a new command. Each SKU may appear in only one line. */
 static bool read_transfer(struct reading *reading, uint32_t value)
 {
     struct event *event = reading->event;
@@ -282,7 +284,7 @@ static bool read_asked(struct reading *reading, uint32_t value)
     case FUNCTION_READ_HISTORY:
         return read_one_stock(reading, value, NULL, 0) && read_consistency(reading, value);
     case FUNCTION_READ_EVENTS:
-        event->stale = true; /* as old as the consumer is slow */
+        event->stale = true; /* a slow consumer can lag by any amount */
         return reading_flag(reading, value, "resumed", &event->resumed) &&
                (event->order.len != 0 || error_set(reading->error, ":consumer is missing"));
     case FUNCTION_READ_DIGEST:
@@ -294,7 +296,7 @@ static bool read_asked(struct reading *reading, uint32_t value)
     return true;
 }
 
-/* ---- the event ---- */
+/* ---- whole events ---- */
 
 static bool read_fault(struct reading *reading, uint32_t function)
 {

@@ -1,6 +1,4 @@
-/*
- * event_read_answer.c - what a completion says (event_reading.h).
- */
+/* event_read_answer.c - parses the response fields of a completion (see event_reading.h). */
 #include "event_reading.h"
 
 static const char *state_name(int number)
@@ -73,7 +71,7 @@ static bool read_order_lines(struct reading *reading, uint32_t value)
     struct buffer *lines = &reading->reader->order_lines;
     uint32_t node = edn_get(edn, value, "lines");
     if (node == EDN_NONE) {
-        return true; /* a tombstone has none */
+        return true; /* a tombstone has no lines */
     }
     if (!reading_open(reading, node, "lines", EDN_MAP, 2 * EVENT_LINES, &node)) {
         return false;
@@ -178,7 +176,7 @@ static bool read_rows(struct reading *reading, uint32_t value)
     return true;
 }
 
-/* What only some functions answer. */
+/* Parses the response fields that are specific to the event's function. */
 static bool read_particulars(struct reading *reading, uint32_t value)
 {
     struct event *event = reading->event;

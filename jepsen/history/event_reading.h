@@ -1,8 +1,11 @@
 /*
- * event_reading.h - the parts of the reader of events among themselves: event_values.c reads single
- * values, event_read.c what was asked, event_read_answer.c what was answered.
+ * event_reading.h - internal interface of the event parser.
  *
- * False: the error says why. A key that is missing leaves the value as it is.
+ * event_values.c parses single values, event_read.c parses requests, and event_read_answer.c parses
+ * responses.
+ *
+ * Every function returns false and sets the error on failure. If a key is missing, the function
+ * succeeds and leaves its output unchanged.
  */
 #ifndef JEPSEN_EVENT_READING_H
 #define JEPSEN_EVENT_READING_H
@@ -23,20 +26,21 @@ bool reading_u64(struct reading *reading, uint32_t map, const char *key, uint64_
 bool reading_u32(struct reading *reading, uint32_t map, const char *key, uint32_t *value);
 bool reading_flag(struct reading *reading, uint32_t map, const char *key, bool *flag);
 bool reading_text(struct reading *reading, uint32_t map, const char *key, struct bytes *text);
-/* The number whose name the keyword is; `names` tells it for 0 .. count-1. */
+/* Parses a keyword as an enum value. `names` returns the keyword of each value below `count`. */
 bool reading_word(struct reading *reading, uint32_t node, const char *key, int count,
                   const char *(*names)(int), int *number);
 bool reading_stock_name(struct reading *reading, uint32_t node, struct bytes *sku,
                         uint32_t *warehouse);
-/* The first child of a collection; count: how many there are. */
+/* Checks that `node` is a collection of the given kind with at most `most` children, and stores its
+ * first child in `first`. */
 bool reading_open(struct reading *reading, uint32_t node, const char *key, enum edn_kind kind,
                   uint32_t most, uint32_t *first);
-/* Numbers from 1 on. They stay where they are until the next event: what is asked has one such
- * list, and what is answered. */
+/* Parses a list of warehouse numbers, each at least 1. The list is valid until the next event is
+ * parsed. Call this at most once per event, because all lists share one buffer. */
 bool reading_warehouses(struct reading *reading, uint32_t value, const char *key, uint32_t most,
                         const uint32_t **warehouses, uint32_t *count);
 
-/* What the event's completion says. */
+/* Parses the response fields of a completion. */
 bool reading_answer(struct reading *reading, uint32_t value);
 
 #endif

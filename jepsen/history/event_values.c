@@ -1,6 +1,4 @@
-/*
- * event_values.c - single values of an event's maps (event_reading.h).
- */
+/* event_values.c - parses single values in the maps of an event (see event_reading.h). */
 #include "base/limits.h"
 #include "event_reading.h"
 
@@ -9,7 +7,7 @@ bool reading_refuse(struct reading *reading, const char *key, const char *wanted
     return error_set(reading->error, ":%s is not %s", key, wanted);
 }
 
-/* ---- single values; a key that is missing leaves the value as it is ---- */
+/* ---- scalar values ---- */
 
 bool reading_integer(struct reading *reading, uint32_t map, const char *key, int64_t least,
                      int64_t *value)
@@ -87,7 +85,7 @@ bool reading_word(struct reading *reading, uint32_t node, const char *key, int c
     return reading_refuse(reading, key, "one of the words that are known");
 }
 
-/* ---- stocks and lines ---- */
+/* ---- stock levels and collections ---- */
 
 bool reading_stock_name(struct reading *reading, uint32_t node, struct bytes *sku,
                         uint32_t *warehouse)

@@ -1,6 +1,4 @@
-/*
- * event_write.c - events as lines of EDN. What has its default is left out.
- */
+/* event_write.c - formats events as lines of EDN. Fields with default values are omitted. */
 #include <inttypes.h>
 
 #include "event.h"
@@ -43,7 +41,7 @@ static void write_stock_name(struct buffer *out, struct bytes sku, uint32_t ware
     buffer_printf(out, " %" PRIu32 "]", warehouse);
 }
 
-/* ", :key " but for a map's first. */
+/* Writes ":key ", preceded by a comma unless it is the first key of the map. */
 static void write_key(struct buffer *out, const char *key)
 {
     if (out->data[out->len - 1] != '{') {
@@ -97,7 +95,7 @@ static void write_condition(struct buffer *out, const char *key, enum event_cond
     }
 }
 
-/* ---- what was asked ---- */
+/* ---- requests ---- */
 
 static void write_lines(struct buffer *out, const struct event *event)
 {
@@ -132,7 +130,7 @@ static void write_warehouses(struct buffer *out, const char *key, const uint32_t
     write_text(out, "]");
 }
 
-/* An order's commands say where its lines come from, a transfer's where they go. */
+/* Writes the source warehouses of an order, or the destination of a transfer or return. */
 static void write_places(struct buffer *out, const struct event *event)
 {
     write_warehouses(out, "sources", event->sources, event->source_count);
@@ -214,7 +212,7 @@ static void write_asked(struct buffer *out, const struct event *event)
     write_nonzero(out, "min-index", (int64_t)event->min_index);
 }
 
-/* ---- the answer ---- */
+/* ---- responses ---- */
 
 static void write_stock(struct buffer *out, const struct event_stock *stock)
 {

@@ -1,6 +1,4 @@
-/*
- * faults.c - windows from the nemesis' events.
- */
+/* faults.c - builds fault windows from the nemesis events (see faults.h). */
 #include "faults.h"
 
 static bool begins_with(struct bytes text, const char *prefix)
@@ -14,7 +12,7 @@ static struct bytes behind(struct bytes text, const char *prefix)
     return bytes_of(text.data + strlen(prefix), text.len - strlen(prefix));
 }
 
-/* The last window of that name, NULL if there is none. */
+/* Returns the last window with this name, or NULL if there is none. */
 static struct fault_window *last_of(struct fault_window *windows, uint32_t count, struct bytes name)
 {
     for (uint32_t i = count; i > 0; i--) {
@@ -35,7 +33,7 @@ struct fault_window *fault_windows(const struct history *history, uint32_t *coun
         struct bytes value = event->value != NAME_NONE ? names_text(&history->texts, event->value)
                                                        : bytes_of(NULL, 0);
         bool start = begins_with(word, "start-");
-        bool finish = begins_with(word, "finish-"); /* what `stop` left to be done */
+        bool finish = begins_with(word, "finish-"); /* cleanup that follows the stop */
         bool stop = begins_with(word, "stop-") || finish;
         struct bytes name = start    ? behind(word, "start-")
                             : finish ? behind(word, "finish-")
@@ -50,7 +48,7 @@ struct fault_window *fault_windows(const struct history *history, uint32_t *coun
             continue;
         }
         if (known != NULL && !known->ended) {
-            /* The act's second event. */
+            /* This is the second event of the pair, recorded after the nemesis acted. */
             known->ended = !start;
             known->until_ns = start ? known->until_ns : event->time_ns;
             continue;

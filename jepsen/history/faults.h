@@ -1,9 +1,12 @@
 /*
- * faults.h - when which fault was there: the nemesis' events as windows of time.
+ * faults.h - converts the nemesis events of a history into time windows.
  *
- * A window of fault X reaches from the first "start-X" to the last "stop-X" or "finish-X" before
- * the next "start-X"; one that nobody stopped reaches to the end. Any other word is a moment: the
- * two events of one act (about to, done) make one window, from the one to the other.
+ * The window of fault X starts at the first "start-X" event. It ends at the last "stop-X" or
+ * "finish-X" event before the next window of X. A fault that was never stopped lasts until the end
+ * of the history.
+ *
+ * Any other nemesis event is a one-off action. Its window runs from the event recorded before the
+ * action to the event recorded after it.
  */
 #ifndef JEPSEN_FAULTS_H
 #define JEPSEN_FAULTS_H
@@ -11,18 +14,18 @@
 #include "history.h"
 
 struct fault_window {
-    struct bytes name;  /* "partition", "transfer-leader"; lives in the history */
-    struct bytes value; /* what the nemesis said of it first; empty: nothing */
+    struct bytes name;  /* such as "partition" or "transfer-leader"; owned by the history */
+    struct bytes value; /* EDN value of the window's first event; may be empty */
     int64_t from_ns;
     int64_t until_ns;
     bool moment;
     bool ended;
 };
 
-/* In the order of their beginnings; the caller frees. */
+/* Returns all fault windows, sorted by start time. The caller frees the array. */
 struct fault_window *fault_windows(const struct history *history, uint32_t *count);
-/* What kind of fault it is: the name's first word, "partition" of "partition-halves"; a moment's
- * whole name. */
+/* Returns the kind of a fault, which is the first word of its name: "partition" for
+ * "partition-halves". For a one-off action, returns the whole name. */
 struct bytes fault_kind(const struct fault_window *window);
 
 #endif

@@ -1,9 +1,9 @@
 /*
- * history.c - events become operations.
+ * history.c - builds a history by pairing invocations with their completions.
  *
- * Happy path: an invocation makes an operation, which its process then waits for; the completion by
- * the same process, of the same function, fills the answer in. Fails: events that no client could
- * have recorded; the history is of no use then.
+ * An invocation creates an operation. The next completion from the same process must have the same
+ * function, and supplies the response. A sequence of events that no client could have recorded
+ * makes the whole history fail to load.
  */
 #include "history.h"
 
@@ -16,9 +16,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Of a process, in `running`: what it does. */
+/* Values in history.running for a process that has no pending operation. */
 #define PROCESS_IDLE 0
-#define PROCESS_GONE UINT32_MAX /* it has met an info */
+#define PROCESS_GONE UINT32_MAX /* the process ended with an info event */
 
 static void *list_room(void *items, uint32_t *capacity, uint32_t count, uint32_t more, size_t size)
 {
@@ -29,7 +29,7 @@ static void *list_room(void *items, uint32_t *capacity, uint32_t count, uint32_t
     }
     return items;
 }
-/* Room for `more` after the list's items. */
+/* Ensures that the list has capacity for `more` additional items. */
 #define LIST_ROOM(list, more)                                                                      \
     ((list)->items = list_room((list)->items, &(list)->capacity, (list)->count, (more),            \
                                sizeof *(list)->items))
@@ -71,7 +71,7 @@ static uint32_t stock_of(struct history *history, struct bytes sku, uint32_t war
 {
     uint8_t key[sizeof warehouse + UINT8_MAX + 1];
     uint32_t named = warehouse == 0 ? 1 : warehouse;
-    size_t len = sku.len < UINT8_MAX ? sku.len : UINT8_MAX; /* the API's bound */
+    size_t len = sku.len < UINT8_MAX ? sku.len : UINT8_MAX; /* the API's limit on SKU length */
     memcpy(key, &named, sizeof named);
     memcpy(key + sizeof named, sku.data, len);
     return names_add(&history->stock_names, bytes_of(key, sizeof named + len));
@@ -90,7 +90,7 @@ uint32_t history_warehouse(const struct history *history, uint32_t stock)
     return warehouse;
 }
 
-/* What the process does: a place that stays until the next call. */
+/* Returns the process's entry in history.running. The pointer is valid until the next call. */
 static uint32_t *running_of(struct history *history, uint32_t process)
 {
     uint32_t at = names_add(&history->processes, bytes_of(&process, sizeof process));
@@ -108,7 +108,8 @@ static uint32_t places_of(const struct event *event)
     return event->source_count + goes;
 }
 
-/* Its lines, and after them the same in the other warehouses that it names. */
+/* Appends the request's lines, followed by one copy of them for each source or destination
+ * warehouse. */
 static void add_asked_lines(struct history *history, const struct event *event)
 {
     const uint32_t *places = event->source_count > 0 ? event->sources : &event->to_warehouse;
@@ -271,7 +272,8 @@ static void add_rows(struct history *history, struct operation *operation,
     }
 }
 
-/* The ledger has found a place for each line. */
+/* If the response reports the warehouse that the ledger chose for every line, updates the lines to
+ * refer to those warehouses. */
 static void place_lines(struct history *history, struct operation *operation,
                         const struct event *event)
 {
@@ -288,7 +290,7 @@ static void place_lines(struct history *history, struct operation *operation,
 static void add_answer(struct history *history, struct operation *operation,
                        const struct event *event)
 {
-    int64_t told_ms = event->age_ms + event->held_ms; /* one of them */
+    int64_t told_ms = event->age_ms + event->held_ms; /* at most one is nonzero */
     operation->verdict = (uint8_t)event->verdict;
     operation->replayed = event->replayed;
     operation->existed = event->existed;
@@ -363,9 +365,11 @@ static bool add_completion(struct history *history, const struct event *event, s
     return true;
 }
 
-/* Takes the next event; its `index` is not looked at, the history counts by itself. False: it can't
- * follow what is there (a completion without an invocation, an invocation by a process that waits
- * or that has met an info, a time that runs back). */
+/* Appends the next event. Events are numbered by their position, and event->index is ignored.
+ * Returns false if the event cannot follow the earlier ones:
+ * - it completes an operation that was not invoked;
+ * - it is an invocation by a process that has a pending operation or has ended with an info;
+ * - its time is earlier than that of the previous event. */
 static bool add(struct history *history, const struct event *event, struct error *error)
 {
     if (event->time_ns < history->end_ns) {

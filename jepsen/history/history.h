@@ -1,14 +1,18 @@
 /*
- * history.h - a run's history in memory: its operations, each invocation with its completion, and
- * what the nemesis did. Made from events, or from a history.edn that holds them; read by all
- * checkers, changed by none.
+ * history.h - the history of a run in memory.
  *
- * The order of events (`invoked`, `completed`) is the real-time order that checkers go by: an
- * operation whose completion stands before the invocation of another has returned before that other
- * was begun. Times are for people, for ages and for plots.
+ * A history holds the client operations and the nemesis events. Each operation combines an
+ * invocation with its completion. The history is built from the events in history.edn, and the
+ * checkers only read it.
  *
- * Memory: 96 bytes an operation, and 16 to 64 for each line, stock or row that it names; every text
- * once. Ownership: the history owns all of it. Threads: one while it is made, any number after.
+ * Checkers take real-time order from the event numbers (`invoked` and `completed`). If A's
+ * completion has a lower number than B's invocation, then A returned before B started. Timestamps
+ * are used only for durations, reports and plots.
+ *
+ * Memory: 96 bytes per operation, plus one record for each of its lines, stock levels and rows.
+ * Each distinct string is stored once.
+ * Ownership: the history owns all of its memory.
+ * Threads: one thread builds the history. After that, any number of threads may read it.
  */
 #ifndef JEPSEN_HISTORY_H
 #define JEPSEN_HISTORY_H
@@ -16,46 +20,55 @@
 #include "event.h"
 #include "names.h"
 
-#define HISTORY_NEVER      UINT32_MAX /* an event that never came */
+#define HISTORY_NEVER      UINT32_MAX /* event number of an event that never occurred */
 #define HISTORY_NEVER_NS   INT64_MAX
 #define HISTORY_OPERATIONS UINT32_C(1000000000)
 
-/* What became of an operation, as far as its client knows. */
+/* The outcome of an operation, as far as its client knows. */
 enum outcome {
-    OUTCOME_OK,      /* it has taken place, or the read has its answer */
-    OUTCOME_REFUSED, /* the ledger has answered, and nothing has changed */
-    OUTCOME_FAILED,  /* surely not executed; there is no answer */
-    OUTCOME_UNKNOWN  /* info, or never completed */
+    OUTCOME_OK,      /* the command took effect, or the read got a response */
+    OUTCOME_REFUSED, /* the ledger refused the command and changed nothing */
+    OUTCOME_FAILED,  /* no response, and certainly not executed */
+    OUTCOME_UNKNOWN  /* completed with info, or never completed */
 };
 
 struct operation {
     int64_t invoked_ns;
-    int64_t completed_ns; /* HISTORY_NEVER_NS: never */
-    uint64_t log_index;   /* with an answer */
-    int64_t number; /* asked: Reserve, Extend: ttl_ms; SetStock, AdjustStock: the expected version;
-                       PutWarehouse: which; ChangeSettings: what it becomes; READ_DIGEST: the node;
-                       other reads: min_index; with has_time: at_ms */
+    int64_t completed_ns; /* HISTORY_NEVER_NS if it never completed */
+    uint64_t log_index;   /* set only if there is a response */
+    /* The numeric argument of the request. It is at_ms if has_time is set, and otherwise depends on
+     * the function:
+     * - Reserve, Extend: ttl_ms
+     * - SetStock, AdjustStock: the expected version
+     * - PutWarehouse: the warehouse
+     * - ChangeSettings: the new value
+     * - READ_DIGEST: the node
+     * - other reads: min_index */
+    int64_t number;
     uint32_t log_position;
-    uint32_t invoked;   /* events: places in the history */
-    uint32_t completed; /* HISTORY_NEVER: never */
+    uint32_t invoked;   /* event number of the invocation */
+    uint32_t completed; /* event number of the completion, or HISTORY_NEVER */
     uint32_t process;
-    uint32_t order;    /* in history.texts, or what else it is about (event_name_key); NAME_NONE:
-                          nothing */
-    uint32_t other;    /* likewise: the order that it replaces, or that holds again */
-    uint32_t request;  /* likewise: the request id */
-    uint32_t batch;    /* likewise: the atomic Execute that it is a part of */
-    uint32_t note;     /* likewise: why there is no answer, a digest, or an item's name */
-    uint32_t asked;    /* of history.lines, `asked_count` of them */
-    uint32_t answered; /* of history.stocks, order_lines, failed or rows, by function */
+    /* Id of the order or other subject (see event_name_key). This member and the next four are
+     * indexes into history.texts, or NAME_NONE. */
+    uint32_t order;
+    uint32_t other;   /* the replaced order, or the new order that holds returned units */
+    uint32_t request; /* request id */
+    uint32_t batch;   /* id of the enclosing atomic Execute */
+    uint32_t note;    /* error message, digest or item name */
+    uint32_t asked;   /* index in history.lines of the first of `asked_count` request lines */
+    /* Index of the first response item. The function selects the list: history.stocks, order_lines,
+     * failed or rows. */
+    uint32_t answered;
     uint32_t answered_count;
-    uint32_t age_ms; /* of a stale read's answer; Reserve, Extend: held_ms */
+    uint32_t age_ms; /* age of a stale read, or held_ms of a Reserve or Extend */
     uint16_t asked_count;
     uint8_t function; /* enum event_function */
     uint8_t outcome;  /* enum outcome */
-    uint8_t verdict;  /* hf_verdict of an answer; 0: there is none */
-    uint8_t state;    /* hf_order_state of an answer */
-    uint8_t attempts; /* 1 and up; 255: as many or more */
-    uint8_t places;   /* other warehouses that it names for its lines: see operation_stock_at */
+    uint8_t verdict;  /* hf_verdict of the response, or 0 if there is none */
+    uint8_t state;    /* hf_order_state in the response */
+    uint8_t attempts; /* number of times it was sent, capped at 255 */
+    uint8_t places;   /* number of source or destination warehouses; see operation_stock_at */
     bool replayed : 1;
     bool existed : 1;
     bool stale : 1;
@@ -65,12 +78,12 @@ struct operation {
     bool reacquire : 1;
     bool has_expected_version : 1;
     bool split : 1;
-    bool placed : 1; /* with sources: its lines are where the ledger has found them */
+    bool placed : 1; /* the lines refer to the source warehouses that the ledger chose */
     bool from_outside : 1;
-    bool disabled : 1; /* PutWarehouse */
+    bool disabled : 1; /* PutWarehouse only */
     bool allow_backorder : 1;
-    bool strict : 1;  /* OpenCount */
-    bool resumed : 1; /* READ_EVENTS */
+    bool strict : 1;  /* OpenCount only */
+    bool resumed : 1; /* READ_EVENTS only */
     bool has_time : 1;
     bool confirm : 1;
     bool split_lines : 1;
@@ -89,7 +102,9 @@ static inline bool operation_is_command(const struct operation *operation)
 {
     return function_is_command((enum event_function)operation->function);
 }
-/* May it have taken effect at a place that no answer tells? */
+/* Returns whether the operation is "hidden": a command that may have taken effect at a log position
+ * that no response reports. This applies if its outcome is unknown, or if it was sent more than
+ * once. */
 static inline bool operation_is_hidden(const struct operation *operation)
 {
     return operation_is_command(operation) &&
@@ -97,7 +112,8 @@ static inline bool operation_is_hidden(const struct operation *operation)
             (operation_answered(operation) && operation->attempts > 1));
 }
 
-/* A stock is named by its place in history.stocks_named. */
+/* In the following structs, `stock` identifies a stock level by its index in
+ * history.stock_names. */
 struct history_line {
     uint32_t stock;
     int64_t quantity;
@@ -138,16 +154,16 @@ struct history_row {
     int64_t on_hand_change;
     int64_t reserved_change;
     int64_t backordered_change;
-    uint32_t order; /* or transfer, or count; NAME_NONE: none */
+    uint32_t order; /* id of the order, transfer or count, or NAME_NONE */
     uint32_t stock;
 };
 
-/* What the nemesis did: an event of its own. */
+/* One event of the nemesis. */
 struct fault_event {
     int64_t time_ns;
     uint32_t event;
-    uint32_t fault; /* in history.texts: "start-partition" */
-    uint32_t value; /* likewise, EDN; NAME_NONE: nil */
+    uint32_t fault; /* index in history.texts of a name such as "start-partition" */
+    uint32_t value; /* index in history.texts of the EDN value; NAME_NONE means nil */
 };
 
 #define HISTORY_LIST(type)                                                                         \
@@ -158,33 +174,36 @@ struct fault_event {
     }
 
 struct history {
-    HISTORY_LIST(struct operation) operations; /* in the order of their invocations */
+    HISTORY_LIST(struct operation) operations; /* in invocation order */
     HISTORY_LIST(struct fault_event) faults;
     HISTORY_LIST(struct history_line) lines;
     HISTORY_LIST(struct history_stock) stocks;
     HISTORY_LIST(struct history_order_line) order_lines;
     HISTORY_LIST(struct history_failed_line) failed;
     HISTORY_LIST(struct history_row) rows;
-    HISTORY_LIST(uint32_t) running; /* by process number's place: operation + 1; see history.c */
-    HISTORY_LIST(uint32_t) event_operations; /* of each event: its operation; NAME_NONE: a fault */
+    /* For each entry of `processes`: the index + 1 of its pending operation, or PROCESS_IDLE or
+     * PROCESS_GONE (see history.c). */
+    HISTORY_LIST(uint32_t) running;
+    HISTORY_LIST(uint32_t) event_operations; /* event -> operation; NAME_NONE for a fault */
     struct names texts;
-    struct names stock_names; /* warehouse, then SKU: numbers are those of stocks */
+    struct names stock_names; /* stock levels; each name is the warehouse followed by the SKU */
     struct names processes;
     uint32_t events;
     int64_t end_ns; /* time of the last event */
-    bool torn;      /* the file ended within a line: the run died; what was whole is here */
+    bool torn; /* the file ended in mid-line because the run died; all complete lines were loaded */
 };
 
 struct history *history_new(void);
-void history_free(struct history *history); /* NULL is allowed */
+void history_free(struct history *history); /* accepts NULL */
 
-/* Reads history.edn: one event a line; empty lines and ones that begin with ; are left out, and so
- * is a last line without an end (`torn`). NULL: the error names the file and the line. */
+/* Loads history.edn, which has one event per line. Skips empty lines and lines that start with a
+ * semicolon. An unterminated last line is skipped too, and sets `torn`. On failure, returns NULL
+ * with an error that names the file and the line. */
 struct history *history_load(const char *path, struct error *error);
-/* The same from memory; `name` is for errors. */
+/* Parses a history from memory, like history_load. `name` appears in error messages. */
 struct history *history_parse(struct bytes text, const char *name, struct error *error);
 
-/* ---- looking at it ---- */
+/* ---- accessors ---- */
 
 struct bytes history_sku(const struct history *history, uint32_t stock);
 uint32_t history_warehouse(const struct history *history, uint32_t stock);
@@ -193,36 +212,39 @@ static inline uint32_t history_stock_count(const struct history *history)
     return history->stock_names.count;
 }
 
-/* The quantity of a command on one stock: what is set, or the change. */
+/* Returns the quantity of the operation's first line, such as the new on-hand quantity of a
+ * SetStock or the change of an AdjustStock. */
 int64_t operation_quantity(const struct history *history, const struct operation *operation);
 uint32_t operation_stock(const struct history *history, const struct operation *operation);
-/* The stock of the command's line `line` in its warehouse `place`, of those beside the line's own:
- * the first is where a transfer goes; or they are the sources of an order's lines. */
+/* Returns the stock level for the SKU of line `line` in the command's warehouse number `place`. For
+ * a transfer or return, place 0 is the destination. For an order, the places are its sources. */
 uint32_t operation_stock_at(const struct history *history, const struct operation *operation,
                             uint32_t place, uint32_t line);
-/* Do its lines leave it to the ledger where they come from? Until an answer tells, they are taken
- * to come from the first source: what can't be had is refused there. */
+/* Returns whether the ledger chooses the source warehouses of the command's lines. Unless a
+ * response reports that choice, the lines refer to the first source, which is also the warehouse
+ * that a refusal reports. */
 static inline bool operation_is_sourced(const struct operation *operation)
 {
     return operation->places > 0 && function_makes_order((enum event_function)operation->function);
 }
 
-/* Does the answer name this stock among those that were not enough, or not there? */
+/* Returns whether the response lists this stock level among its failed lines. */
 bool operation_failed_on(const struct history *history, const struct operation *operation,
                          uint32_t stock);
 
-/* The operation's events as they stand in history.edn: the invocation, and the completion if there
- * is one. */
+/* These functions append the operation's invocation or completion in the format of history.edn.
+ * history_write_completion appends nothing if the operation never completed. */
 void history_write_invocation(struct buffer *out, const struct history *history,
                               uint32_t operation);
 void history_write_completion(struct buffer *out, const struct history *history,
                               uint32_t operation);
-/* All of it, in order. */
+/* Appends all events in their original order. */
 void history_write(struct buffer *out, const struct history *history);
 
-/* "reserve o-1 A=2 (event 17: ok at 9/0)": for reasons. */
+/* Appends a description for a checker's report: "reserve o-1 A=2 (event 17: ok at 9/0)". */
 void history_describe(struct buffer *out, const struct history *history, uint32_t operation);
-/* What was asked, "reserve o-1 A=2", and what was answered, "ok at 9/0, active". */
+/* These functions describe only the request ("reserve o-1 A=2") or only the response ("ok at 9/0,
+ * active"). */
 void history_describe_asked(struct buffer *out, const struct history *history, uint32_t operation);
 void history_describe_answer(struct buffer *out, const struct history *history, uint32_t operation);
 

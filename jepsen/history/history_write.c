@@ -1,6 +1,4 @@
-/*
- * history_write.c - operations as events again, and in words.
- */
+/* history_write.c - converts operations back into events, and describes them for reports. */
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -41,7 +39,7 @@ static void set_number(struct event *event, const struct operation *operation)
     }
 }
 
-/* The warehouses beside those of the lines. */
+/* Sets the event's destination or source warehouses. */
 static void show_places(const struct history *history, const struct operation *operation,
                         struct event *event, uint32_t *sources)
 {
@@ -106,7 +104,7 @@ void history_write_invocation(struct buffer *out, const struct history *history,
     free(lines);
 }
 
-/* ---- answers: each array in a block of its own, which the caller frees ---- */
+/* ---- responses: each function returns the array that it allocated, which the caller frees ---- */
 
 static void *show_stocks(const struct history *history, const struct operation *operation,
                          struct event *event)
@@ -192,7 +190,7 @@ static void *show_rows(const struct history *history, const struct operation *op
     return rows;
 }
 
-/* Where the ledger has placed the lines. */
+/* Sets the warehouses that the ledger chose for the lines. */
 static uint32_t *show_placed(const struct history *history, const struct operation *operation,
                              struct event *event)
 {
@@ -311,7 +309,7 @@ void history_write(struct buffer *out, const struct history *history)
     }
 }
 
-/* ---- in words ---- */
+/* ---- descriptions for reports ---- */
 
 static void describe_text(struct buffer *out, struct bytes text)
 {

@@ -1,6 +1,4 @@
-/*
- * log_order.c - sorts operations by their place in the log.
- */
+/* log_order.c - sorts operations by log position (see log_order.h). */
 #include "log_order.h"
 
 #include <stdlib.h>

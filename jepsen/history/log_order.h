@@ -1,8 +1,9 @@
 /*
- * log_order.h - the order that the ledger's answers name: by log index, then position.
+ * log_order.h - orders operations by the log positions that their responses report.
  *
- * A key is such a place. A read's key lies after everything of its index. Keys hold indexes below
- * 2^32.
+ * A "key" is a log position packed into 64 bits: the log index in the upper half, and the command's
+ * position within the entry in the lower half. A read's key sorts after all commands at its log
+ * index. Log indexes must be below 2^32.
  */
 #ifndef JEPSEN_LOG_ORDER_H
 #define JEPSEN_LOG_ORDER_H
@@ -22,25 +23,28 @@ static inline uint64_t key_of(const struct operation *operation)
                                            : key_of_index(operation->log_index);
 }
 
-/* Does its answer show how far the log has come for clients? */
+/* Returns whether the operation has a key, which requires a response. Digest reads have none,
+ * because the index of a digest does not show which entries were visible to clients. */
 static inline bool has_key(const struct operation *operation)
 {
     return operation_answered(operation) && operation->function != FUNCTION_READ_DIGEST;
 }
 
-/* The operations that have a key, by it; the caller frees. */
+/* Returns the operations that have a key, sorted by key. The caller frees the array. */
 uint32_t *log_order(const struct history *history, uint32_t *count);
-/* Of each operation the largest key that was complete when it was invoked: its own place comes
- * after that. The caller frees. */
+/* Returns the "floor" of each operation: the largest key among the operations that had completed
+ * when it was invoked. A command's own log position must be after its floor. The caller frees the
+ * array. */
 uint64_t *log_floors(const struct history *history);
 
-/* Commands whose answers have shown that the log had come further than any before, by time. */
+/* The commands whose responses reported a higher log index than all earlier ones, in completion
+ * order. */
 struct log_progress {
-    uint32_t *operations; /* the caller frees */
+    uint32_t *operations; /* freed by the caller */
     uint32_t count;
 };
 struct log_progress log_progress(const struct history *history);
-/* The last that was answered before this time; NAME_NONE: none. */
+/* Returns the last command in `progress` that completed before `time_ns`, or NAME_NONE. */
 uint32_t log_progress_before(const struct history *history, const struct log_progress *progress,
                              int64_t time_ns);
 

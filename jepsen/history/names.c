@@ -1,5 +1,5 @@
 /*
- * names.c - a hash table from texts to numbers; texts stand in blocks that never move.
+ * names.c - a hash table from strings to numbers. The strings are stored in blocks that never move.
  */
 #include "names.h"
 
@@ -26,7 +26,7 @@ static struct bytes keep(struct names *names, struct bytes text)
     return bytes_of(at, text.len);
 }
 
-/* Where the text stands in the table, or would. */
+/* Returns the slot that holds the string, or the empty slot in which to insert it. */
 static uint32_t slot_of(const struct names *names, struct bytes text)
 {
     uint32_t mask = names->table_size - 1;

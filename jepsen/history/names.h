@@ -1,7 +1,8 @@
 /*
- * names.h - texts kept once and known by number: SKUs, order ids, request ids, words of errors.
+ * names.h - interned strings, such as SKUs, order ids, request ids and error messages.
  *
- * Numbers count from 0 in the order of first use. A text's bytes never move while it is kept.
+ * Each distinct string is stored once and numbered from 0, in order of first use. Its bytes stay at
+ * the same address until names_free.
  */
 #ifndef JEPSEN_NAMES_H
 #define JEPSEN_NAMES_H
@@ -14,16 +15,16 @@ struct names {
     struct bytes *items;
     uint32_t count;
     uint32_t capacity;
-    uint32_t *table; /* open addressing: number + 1 */
+    uint32_t *table; /* open-addressing hash table of string number + 1; 0 is an empty slot */
     uint32_t table_size;
-    uint8_t **blocks; /* the texts */
+    uint8_t **blocks; /* storage for the strings */
     uint32_t block_count;
     size_t block_used;
 };
 
-/* The text's number, which it gets now if it has none. */
+/* Returns the number of the string, and adds the string first if it is new. */
 uint32_t names_add(struct names *names, struct bytes text);
-/* NAME_NONE: not known. */
+/* Returns the number of the string, or NAME_NONE if it was never added. */
 uint32_t names_find(const struct names *names, struct bytes text);
 void names_free(struct names *names);
 

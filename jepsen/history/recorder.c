@@ -1,8 +1,9 @@
 /*
- * recorder.c - events in one order, into one file.
+ * recorder.c - writes the events of all threads to one file, in a single order.
  *
- * Happy path: take the lock, take the time, append the line; a full block is written in place.
- * Fails: the file (kept, and told by recorder_failed and recorder_close).
+ * The recording thread takes the lock, reads the clock and appends the line. If the block is then
+ * full, the same thread writes it out. The first write error is stored, and recorder_failed and
+ * recorder_close report it.
  */
 #include "recorder.h"
 
@@ -43,7 +44,7 @@ struct recorder *recorder_open(const char *path, struct error *error)
     return recorder;
 }
 
-/* Under the lock. */
+/* Writes the buffered events to the file. The caller must hold the lock or be the only user. */
 static void write_block(struct recorder *recorder)
 {
     size_t at = 0;

@@ -1,17 +1,17 @@
 /*
- * recorder.h - writes history.edn while the run goes.
+ * recorder.h - writes history.edn during a run.
  *
- * Any number of threads record; the recorder stamps each event with its place and its time, in one
- * order under one lock: what is recorded before a request is sent stands before everything that is
- * recorded after its answer has come. Record an invocation right before it is sent, a completion
- * right after the answer has been received.
+ * Any number of threads may record events. The recorder assigns each event its index and time under
+ * one lock, so the file is in real-time order. Record an invocation immediately before sending the
+ * request, and a completion immediately after receiving the response.
  *
- * Lines reach the file in blocks of 64 KiB and at each recorder_flush; call that every second or
- * so: a run that dies leaves what it had up to then, at worst with half a line at the end, which
- * readers leave out. Memory: one block.
+ * Events are buffered in one 64 KiB block, which is written when it is full and by recorder_flush.
+ * Call recorder_flush about once a second, so that a run that dies leaves its history up to that
+ * point. At worst the file then ends with a partial line, which the parser skips.
  *
- * Errors: a write that fails is kept; from then on nothing is written, recorder_failed tells, and
- * recorder_close returns false. A run with a broken history is worth nothing: end it.
+ * Errors: after a write fails, nothing more is written, recorder_failed returns true, and
+ * recorder_close returns false. The caller should end the run, because an incomplete history cannot
+ * be checked.
  */
 #ifndef JEPSEN_RECORDER_H
 #define JEPSEN_RECORDER_H
@@ -20,15 +20,18 @@
 
 struct recorder;
 
-/* Makes the file, which must not be there; time counts from now. NULL: the error tells. */
+/* Creates the file, which must not exist, and starts the recorder's clock at 0. Returns NULL and
+ * sets `error` on failure. */
 struct recorder *recorder_open(const char *path, struct error *error);
-/* `event` needs no index and no time. Returns its time, in ns since the run began. */
+/* Records the event, overwriting its index and time. Returns that time, in nanoseconds since the
+ * start of the run. */
 int64_t recorder_add(struct recorder *recorder, struct event event);
-/* Now, in the recorder's time. */
+/* Returns the current time in nanoseconds since recorder_open. */
 int64_t recorder_now_ns(const struct recorder *recorder);
 bool recorder_flush(struct recorder *recorder);
 bool recorder_failed(struct recorder *recorder, struct error *error);
-/* Writes and syncs what is left, and frees. */
+/* Writes the buffered events, syncs the file and frees the recorder. Returns false on an I/O
+ * error. */
 bool recorder_close(struct recorder *recorder, struct error *error);
 
 #endif
