@@ -1,6 +1,4 @@
-/*
- * check.c - verdicts, reasons and facts.
- */
+/* check.c - records a checker's verdict, its reasons and its statistics ("facts"). */
 #include "check.h"
 
 #include <stdarg.h>
@@ -36,7 +34,7 @@ static void add_reason(struct check *check, enum check_verdict verdict, struct c
     char text[REASON_TEXT];
     struct buffer whole = {0};
     if (verdict < check->verdict) {
-        return; /* a doubt says nothing where the answer is known */
+        return; /* a reason for unknown adds nothing once the verdict is invalid */
     }
     if (verdict > check->verdict) {
         forget_reasons(check);

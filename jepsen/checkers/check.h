@@ -1,23 +1,28 @@
 /*
- * check.h - what every checker gives: a verdict, and the reasons, which name operations.
+ * check.h - the interface of all checkers.
  *
- *   valid    the history is as it must be, as far as this checker looks
- *   unknown  the checker could not finish (time, memory, too much that nobody knows): does not pass
- *   invalid  it is not; each reason tells what contradicts what
- *   skipped  the history has nothing that this checker is about
+ * A checker produces a verdict, and reasons that refer to the operations involved.
  *
- * A checker never says invalid of a history that a correct ledger could have produced: what nobody
- * knows counts for the ledger. It may miss something; what it misses, another looks for.
+ *   valid    The checker found no violation.
+ *   unknown  The checker ran out of time or memory, or too many operations have an unknown
+ *            outcome. The run does not pass.
+ *   invalid  The checker found a violation. Each reason describes one contradiction.
+ *   skipped  The history contains nothing that this checker examines.
  *
- * Ownership: a check owns its texts; check_free. It refers to the history while it is filled.
+ * A checker never rejects a history that a correct ledger could have produced, so it resolves any
+ * uncertainty in the ledger's favour. It may therefore miss a violation, and relies on the other
+ * checkers to find it.
+ *
+ * Ownership: a struct check owns the text of its reasons, which check_free releases. The history
+ * must stay valid while the checker runs.
  */
 #ifndef JEPSEN_CHECK_H
 #define JEPSEN_CHECK_H
 
 #include "history.h"
 
-#define CHECK_REASONS 16 /* that are kept, of as many as there are */
-#define CHECK_NAMED   6  /* operations that one reason names */
+#define CHECK_REASONS 16 /* maximum reasons stored; further ones are only counted */
+#define CHECK_NAMED   6  /* maximum operations that one reason refers to */
 #define CHECK_FACTS   24
 
 enum check_verdict { CHECK_SKIPPED, CHECK_VALID, CHECK_UNKNOWN, CHECK_INVALID };
@@ -29,23 +34,23 @@ struct check_reason {
 };
 
 struct check_fact {
-    const char *name; /* static; an EDN keyword without the colon */
+    const char *name; /* a static string, written as an EDN keyword */
     int64_t value;
 };
 
 struct check {
-    const char *name; /* static */
+    const char *name; /* a static string */
     const struct history *history;
     enum check_verdict verdict;
-    struct check_reason reasons[CHECK_REASONS]; /* for being invalid first, if it is */
+    struct check_reason reasons[CHECK_REASONS]; /* only reasons for the current verdict */
     uint32_t reason_count;
-    uint64_t found; /* reasons for this verdict, kept or not */
+    uint64_t found; /* number of reasons for this verdict, including those not stored */
     struct check_fact facts[CHECK_FACTS];
     uint32_t fact_count;
     int64_t duration_ns;
 };
 
-/* Operations that a reason names; NAME_NONE is left out. */
+/* The operations that a reason refers to. NAME_NONE entries are ignored. */
 struct check_named {
     uint32_t operations[CHECK_NAMED];
     uint32_t count;
@@ -56,37 +61,38 @@ struct check_named {
 #define CHECK_NAMES_NONE ((struct check_named){{0}, 0})
 
 void check_begin(struct check *check, const char *name, const struct history *history);
-/* There is something to look at: valid, unless a reason comes. */
+/* Records that the checker found something to examine, which turns skipped into valid. */
 void check_looked(struct check *check);
-/* The operations' descriptions are appended to the text. */
+/* These functions add a reason and raise the verdict to invalid or unknown. Descriptions of the
+ * operations in `named` are appended to the message. */
 void check_invalid(struct check *check, struct check_named named, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 void check_unknown(struct check *check, struct check_named named, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 void check_add_fact(struct check *check, const char *name, int64_t value);
-/* 0: there is no such fact. */
+/* Returns the value of a statistic that check_add_fact recorded, or 0 if there is none. */
 int64_t check_fact(const struct check *check, const char *name);
 const char *check_verdict_name(enum check_verdict verdict);
 void check_free(struct check *check);
 
-/* What a run promises, and what its checkers may take for granted. Kept in test.edn, so that a
- * stored run is analysed again by the same measure. */
+/* The requirements that a run must meet, and the assumptions that its checkers may make. They are
+ * stored in test.edn, so that a later analysis of the run uses the same values. */
 struct check_options {
-    uint64_t least_operations;       /* that must have been answered */
-    int64_t least_answered_permille; /* of all operations */
-    uint64_t least_faults;           /* that must have been there */
+    uint64_t least_operations;       /* minimum number of operations with a response */
+    int64_t least_answered_permille; /* minimum share of operations with a response */
+    uint64_t least_faults;           /* minimum number of faults */
     int64_t search_limit_ms;         /* total CPU time of the linearizability search */
-    int64_t recovery_limit_ms;       /* from the end of a fault to the first answered command */
-    int64_t expiry_slack_ms;         /* ledger time may run ahead of the clients' by so much */
-    int64_t age_slack_ms;            /* a node's clock against the clients', for ages */
-    int64_t default_ttl_ms;          /* of a Reserve that names none */
-    uint64_t skip;                   /* checkers that don't run: bits by their place in the table */
+    int64_t recovery_limit_ms; /* maximum time from the end of a fault to a command's response */
+    int64_t expiry_slack_ms;   /* how far ledger time may be ahead of the clients' clock */
+    int64_t age_slack_ms;      /* clock error tolerated in the reported age of a read */
+    int64_t default_ttl_ms;    /* TTL of a Reserve that does not specify one */
+    uint64_t skip;             /* bit i disables checkers[i] */
 };
 struct check_options check_options_default(void);
 /* Returns whether the share of answered operations is high enough for a verdict. */
 bool check_share_suffices(int64_t answered, int64_t all, const struct check_options *options);
 
-/* ---- the checkers; each in its own file ---- */
+/* ---- the checkers, each in its own file ---- */
 
 typedef void (*checker_run)(struct check *check, const struct history *history,
                             const struct check_options *options);
@@ -109,14 +115,14 @@ void check_set(struct check *, const struct history *, const struct check_option
 void check_digests(struct check *, const struct history *, const struct check_options *);
 void check_recovery(struct check *, const struct history *, const struct check_options *);
 void check_enough(struct check *, const struct history *, const struct check_options *);
-/* Not of the history: what nodes have left in `directory`, files NAME.log. */
+/* Checks the node logs, which are the files NAME.log in `directory`. */
 void check_logs(struct check *check, const struct history *history, const char *directory);
 
-/* ---- all of them ---- */
+/* ---- running all checkers ---- */
 
 struct checker {
     const char *name;
-    checker_run run; /* NULL: the logs */
+    checker_run run; /* NULL for check_logs, which has a different signature */
 };
 extern const struct checker checkers[];
 extern const uint32_t checker_count;
@@ -125,10 +131,10 @@ extern const uint32_t checker_count;
 struct analysis {
     struct check checks[CHECKERS_MOST];
     uint32_t count;
-    enum check_verdict verdict; /* the worst */
+    enum check_verdict verdict; /* the worst verdict of all checks */
 };
-/* Runs what the options don't skip; logs is the directory with the nodes' logs, NULL: there is
- * none. */
+/* Runs every checker that options->skip does not disable. `logs` is the directory that contains the
+ * node logs, or NULL if there are none. */
 void analysis_run(struct analysis *analysis, const struct history *history, const char *logs,
                   const struct check_options *options);
 void analysis_free(struct analysis *analysis);

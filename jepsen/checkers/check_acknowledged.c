@@ -1,10 +1,11 @@
 /*
- * check_acknowledged.c - nothing acknowledged is lost, nothing is done twice, and nothing is done
- * that was said not to be.
+ * check_acknowledged.c - checks that no acknowledged command is lost or executed twice, and that no
+ * command reported as not executed took effect.
  *
- * By orders and real time alone, without the log: what was acknowledged before a linearizable read
- * of its order was invoked must show in it. Closed orders never open again, so each read of an
- * order is held against the first acknowledgement of each kind.
+ * This checker uses only orders and real time, not log positions. A linearizable read of an order
+ * must reflect every command that was acknowledged before the read was invoked. A closed order
+ * never reopens, so it is enough to compare each read with the first acknowledgement of each kind
+ * of command.
  */
 #include <stdlib.h>
 
@@ -28,7 +29,7 @@ static bool returned_before(const struct acknowledged *acknowledged, uint32_t at
     return at != NAME_NONE && operation_at(acknowledged, at)->completed < read->invoked;
 }
 
-/* The granted units, line by line. */
+/* Returns whether the read shows exactly the lines and quantities of the Reserve `granted`. */
 static bool has_lines(const struct acknowledged *acknowledged, const struct operation *read,
                       uint32_t granted)
 {
@@ -88,20 +89,22 @@ static void check_read(struct acknowledged *acknowledged, uint32_t at)
     }
 }
 
-/* ---- twice ---- */
+/* ---- duplicate execution ---- */
 
-/* Was this done by this call, and not found done? */
+/* Returns whether this call executed the command, as opposed to getting a replayed response. */
 static bool is_done(const struct operation *operation)
 {
     return operation_is_command(operation) && operation->outcome == OUTCOME_OK &&
            !operation->replayed;
 }
 
-/* What tells repetitions: the order and the act, from Reserve to DeductNow, or the request id. */
+/* Duplicates are detected in separate namespaces. Each function from Reserve to DeductNow has one,
+ * keyed by order id. The last namespace, BY_ID, is keyed by request id. */
 #define ACTS  (FUNCTION_DEDUCT_NOW - FUNCTION_RESERVE + 2u)
 #define BY_ID (ACTS - 1)
 
-/* The first that did it, by that. */
+/* Reports each command that was executed again under an order id or request id that is already used
+ * in its namespace. */
 static void check_twice(struct acknowledged *acknowledged)
 {
     const struct history *history = acknowledged->history;

@@ -1,9 +1,12 @@
 /*
- * check_batches.c - an atomic Execute is done as a whole, or not at all.
+ * check_batches.c - checks that an atomic Execute (a batch) is applied completely or not at all.
  *
- * By its answers: all of its commands were done, or none; of those that were refused one has the
- * reason. And by the histories of stocks, for those too that nobody has an answer of: what its
- * orders did to stocks for the first time stands at one log index, or nowhere.
+ * The first check uses the responses. Either all commands of a batch succeeded or none did, and
+ * exactly one command of a refused batch carries the reason.
+ *
+ * The second check uses the history rows of the stock levels, so it also covers batches that got no
+ * response. The first rows of all orders that a batch creates must have the same log index, or must
+ * all be absent.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -14,10 +17,10 @@
 struct part {
     uint32_t batch;
     uint32_t operation;
-    uint64_t log_index; /* of its answer */
+    uint64_t log_index; /* from the response; 0 if there is none */
 };
 
-/* The first row of an order in a stock's history. */
+/* A history row of an order. Only the first row for each order and stock level is looked up. */
 struct first_row {
     uint32_t order;
     uint32_t stock;
@@ -27,12 +30,12 @@ struct first_row {
 struct batches {
     struct check *check;
     const struct history *history;
-    struct part *parts; /* by batch, then by answer */
+    struct part *parts; /* commands of all batches, sorted by batch, then log index */
     uint32_t part_count;
-    struct first_row *rows; /* by order, then stock */
+    struct first_row *rows; /* sorted by order, stock level and log index */
     uint32_t row_count;
-    uint64_t *ends;   /* stock -> the log index up to which its history was read */
-    uint32_t *makers; /* order -> the batch that makes it; NAME_NONE: others may, too */
+    uint64_t *ends;   /* stock level -> log index up to which its history was read */
+    uint32_t *makers; /* order -> the only batch that can create it, or NAME_NONE */
 };
 
 static const struct operation *operation_at(const struct batches *batches, uint32_t at)
@@ -67,16 +70,16 @@ static void collect_parts(struct batches *batches)
     qsort(batches->parts, batches->part_count, sizeof *batches->parts, by_answer);
 }
 
-/* ---- answers ---- */
+/* ---- responses ---- */
 
-/* Parts first .. end - 1 were told at one log index: by one answer, or by as many as have the same
- * part. */
+/* Checks parts[first] to parts[end - 1], which belong to one batch and have the same log index.
+ * They may come from several responses, in which case each command appears once per response. */
 static void check_answers_at(struct batches *batches, uint32_t first, uint32_t end)
 {
     uint32_t done = 0;
     uint32_t reasons = 0;
     uint32_t answers = 0;
-    bool beside = false; /* refused as a request: all say so */
+    bool beside = false; /* the whole request was refused, so every command has that verdict */
     for (uint32_t i = first; i < end; i++) {
         const struct operation *command = operation_at(batches, batches->parts[i].operation);
         answers +=
@@ -113,7 +116,7 @@ static void check_answers(struct batches *batches)
     }
 }
 
-/* ---- the histories of stocks ---- */
+/* ---- history rows ---- */
 
 static int by_order(const void *left, const void *right)
 {
@@ -151,7 +154,8 @@ static void collect_rows(struct batches *batches)
     qsort(batches->rows, batches->row_count, sizeof *batches->rows, by_order);
 }
 
-/* 0: the stock's history has none of the order. */
+/* Returns the log index of the order's first row in the stock level's history, or 0 if it has
+ * none. */
 static uint64_t first_index(const struct batches *batches, uint32_t order, uint32_t stock)
 {
     uint32_t low = 0;
@@ -197,11 +201,12 @@ static void find_makers(struct batches *batches)
 }
 
 struct sight {
-    uint32_t operation; /* NAME_NONE: none yet */
+    uint32_t operation; /* NAME_NONE until a row is found */
     uint64_t log_index;
 };
 
-/* All lines of orders that this batch makes, of parts first .. end - 1. */
+/* Checks that all lines of the orders that one batch creates first appear at the same log index.
+ * The batch consists of parts[first] to parts[end - 1]. */
 static void check_batch(struct batches *batches, uint32_t first, uint32_t end)
 {
     const struct history *history = batches->history;

@@ -1,12 +1,18 @@
 /*
- * check_conservation.c - units come from somewhere and go somewhere: on hand = set + received -
- * sold, reserved = what open orders hold, when each stock is read for the last time.
+ * check_conservation.c - checks that units are neither created nor lost.
  *
- * Both sides are sums over the history alone, without replay: what was acknowledged before that
- * read, in the order of the log. An order that was read at the end tells itself what it has
- * sold, however it came to that. What is unknown gives a range: an order of unknown fate may hold,
- * have sold, or neither. A stock with a SetStock of unknown outcome is left out, and so is one that
- * people count.
+ * The last linearizable read of each stock level must satisfy two equations:
+ *
+ *   on hand  = quantity set + units received - units sold
+ *   reserved = units held by open orders
+ *
+ * The right-hand sides are sums over the acknowledged commands that precede the read in the log.
+ * Nothing is replayed. If an order was read at the end of the run, its units sold are taken from
+ * that read instead of from its commands.
+ *
+ * Uncertainty turns a sum into a range. For example, an order with an unknown outcome may hold its
+ * units, may have sold them, or may not exist. A stock level is skipped if it has a SetStock with
+ * an unknown outcome, or if it is part of a stock count or a transfer.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -21,11 +27,11 @@ struct range {
 };
 
 struct account {
-    uint32_t read;  /* the last linearizable read of it; NAME_NONE: none */
-    uint32_t shown; /* what it read, in history.stocks */
+    uint32_t read;  /* last linearizable read of the stock level, or NAME_NONE */
+    uint32_t shown; /* result of that read, as an index into history.stocks */
     uint64_t read_key;
-    uint64_t set_key; /* of the last SetStock before that read; 0: none */
-    uint32_t set;     /* this SetStock */
+    uint64_t set_key; /* key of the last SetStock before that read, or 0 */
+    uint32_t set;     /* operation index of that SetStock */
     bool unsure;
     struct range on_hand;
     struct range reserved;
@@ -37,7 +43,7 @@ struct conservation {
     struct check *check;
     const struct history *history;
     struct order_facts *orders;
-    uint32_t *order_reads; /* order -> the last linearizable read of it */
+    uint32_t *order_reads; /* order -> its last linearizable read */
     struct account *accounts;
 };
 
@@ -77,7 +83,7 @@ static void find_reads(struct conservation *conservation)
     }
 }
 
-/* ---- commands on stocks ---- */
+/* ---- stock commands ---- */
 
 static void take_set(struct conservation *conservation, const struct operation *set)
 {
@@ -94,10 +100,11 @@ static void take_set(struct conservation *conservation, const struct operation *
     }
 }
 
-/* All that is said under one request id is done once, if somebody was told that it is. */
+/* The AdjustStock calls that share one request id. If any of them succeeded, the adjustment was
+ * applied exactly once. */
 struct request {
-    uint32_t first; /* AdjustStock under it */
-    uint32_t told; /* that was granted: the first to be so, or, if there is one, not a repetition */
+    uint32_t first; /* the first call that was invoked */
+    uint32_t told;  /* the first successful call; one that is not a replay takes precedence */
 };
 
 static struct request *find_requests(const struct conservation *conservation)
@@ -123,8 +130,9 @@ static struct request *find_requests(const struct conservation *conservation)
     return requests;
 }
 
-/* Of the request it is surely known that it was done after the SetStock and before the read: told
- * so by one operation, it says nothing of the others. */
+/* Accounts for an adjustment whose request certainly took effect between the last SetStock and the
+ * last read. The quantity is added only once, for the call request->told. Returns false if the
+ * request's position is uncertain, and the caller must then account for `adjust` separately. */
 static bool take_request(struct conservation *conservation, const struct request *request,
                          const struct operation *adjust)
 {
@@ -164,7 +172,7 @@ static void take_adjustment(struct conservation *conservation, const struct oper
     }
 }
 
-/* What goes from one stock to another is check_transfers.c's. */
+/* Excludes the stock levels that take part in transfers. check_transfers.c covers them. */
 static void take_transfers(struct conservation *conservation)
 {
     const struct history *history = conservation->history;
@@ -203,7 +211,7 @@ static void take_stock_commands(struct conservation *conservation)
 
 /* ---- orders that were read ---- */
 
-/* The last linearizable read of each order counts. */
+/* Finds the last linearizable read of each order. */
 static void find_order_reads(struct conservation *conservation)
 {
     const struct history *history = conservation->history;
@@ -222,7 +230,8 @@ static void find_order_reads(struct conservation *conservation)
     }
 }
 
-/* Was the order closed by a command, and not by its end, of which nobody knows the place? */
+/* Returns whether a command closed the order. The alternative is an expiry, whose log position is
+ * unknown. */
 static bool is_closed_by_command(const struct conservation *conservation,
                                  const struct operation *read)
 {
@@ -233,10 +242,16 @@ static bool is_closed_by_command(const struct conservation *conservation,
     return !expired;
 }
 
-/* Does the read show the order as it was when the stock was read? At the same index it does.
- * Deducted or released, an order never changes again (expired, it may be taken again), unless units
- * of it come back or are paid late; after the last command nothing does that. One that is not
- * there never was. */
+/*
+ * Returns whether an order read shows the order as it was at the last read of the stock level.
+ *
+ * - If both reads have the same log index, it does.
+ * - If the order was read earlier, it must have been closed permanently. A deducted or released
+ *   order can change only through a return or a late payment, and an expired order can be
+ *   reacquired. None of these can happen after the order's last command.
+ * - If the order was read later, it must either not exist, or have been closed by a command before
+ *   the stock level was read.
+ */
 static bool shows_order_at(const struct conservation *conservation, const struct operation *read,
                            const struct account *account, const struct order_facts *facts)
 {
@@ -251,7 +266,7 @@ static bool shows_order_at(const struct conservation *conservation, const struct
                                                    is_closed_by_command(conservation, read));
 }
 
-/* Was the order made after the SetStock? */
+/* Returns whether the order was created after the stock level's last SetStock, if there is one. */
 static bool is_behind_set(const struct conservation *conservation, uint32_t order,
                           const struct account *account)
 {
@@ -260,7 +275,8 @@ static bool is_behind_set(const struct conservation *conservation, uint32_t orde
                                         operation_at(conservation, reserve)->invoked;
 }
 
-/* A read tells all of what the order did to the stock, and it did it after the SetStock. */
+/* Returns whether the order's last read shows its exact effect on the stock level, and all of that
+ * effect came after the last SetStock. */
 static bool is_settled(const struct conservation *conservation, uint32_t order,
                        const struct account *account)
 {
@@ -271,8 +287,10 @@ static bool is_settled(const struct conservation *conservation, uint32_t order,
            is_behind_set(conservation, order, account);
 }
 
-/* The read shows at least what was sold of the order, for it and that of the stock came after the
- * last command. Its hold may have ended between them, or what it waited for may have come. */
+/* Returns whether the order's last read at least shows its exact units sold. This requires that the
+ * order and the stock level were both read after the order's last command. The units held may still
+ * differ between the two reads, because the hold may have expired or a backorder may have been
+ * filled. */
 static bool tells_sold(const struct conservation *conservation, uint32_t order,
                        const struct account *account)
 {
@@ -310,15 +328,15 @@ static void take_order_reads(struct conservation *conservation)
     }
 }
 
-/* ---- other orders ---- */
+/* ---- orders without a usable read ---- */
 
 static bool is_before(const struct conservation *conservation, uint32_t at, uint64_t key)
 {
     return at != NAME_NONE && key_of(operation_at(conservation, at)) < key;
 }
 
-/* A whole deduct or release that was not a repetition says where it took place; of repetitions only
- * that it was before. */
+/* Returns whether the log position of a full Deduct or Release is known, or there is no such
+ * command. A replayed response shows only that the command took effect at some earlier position. */
 static bool is_placed(const struct conservation *conservation, uint32_t at)
 {
     return at == NAME_NONE || !operation_at(conservation, at)->replayed;
@@ -337,7 +355,7 @@ static void take_line(struct conservation *conservation, uint32_t order,
     }
     if (facts->unsure || facts->partial || facts->granted == NAME_NONE ||
         !is_placed(conservation, facts->deducted) || !is_placed(conservation, facts->released)) {
-        /* What was sold before the SetStock may have come back after it. */
+        /* Units that were sold before the SetStock may have been returned after it. */
         bool comes_in = facts->returns && !is_behind_set(conservation, order, account);
         widen(&account->on_hand, -units, comes_in ? units : 0);
         widen(&account->reserved, 0, units);
@@ -353,7 +371,7 @@ static void take_line(struct conservation *conservation, uint32_t order,
     }
 }
 
-/* The order that the command may make; NAME_NONE: none. */
+/* Returns the order that the command can create, or NAME_NONE. */
 static uint32_t made_order(const struct operation *command)
 {
     return function_makes_order((enum event_function)command->function) ? command->order
@@ -361,7 +379,8 @@ static uint32_t made_order(const struct operation *command)
                                                                         : NAME_NONE;
 }
 
-/* Wherever the lines may come from. */
+/* Accounts for the command's lines. If the ledger's choice of source is unknown, each line counts
+ * for every possible source. */
 static void take_lines(struct conservation *conservation, const struct operation *reserve)
 {
     const struct history *history = conservation->history;
@@ -376,8 +395,9 @@ static void take_lines(struct conservation *conservation, const struct operation
     }
 }
 
-/* An order that added lines, or conflicting Reserves of which one is unknown: all of their lines
- * count, as ranges. */
+/* Accounts for the orders from their commands. If an order is uncertain, for example because lines
+ * were added or one of several conflicting Reserves has an unknown outcome, the lines of all its
+ * possible Reserves count as ranges. */
 static void take_orders(struct conservation *conservation)
 {
     const struct history *history = conservation->history;

@@ -1,12 +1,16 @@
 /*
- * check_counts.c - stocktaking while goods are sold: a stock is corrected by what was counted less
- * what it had when it was counted, so that sales in between are kept. What another count has
- * corrected since is not corrected again. A stock that was set since, or in a strict count has
- * changed at all, is not posted.
+ * check_counts.c - checks stock counts that run concurrently with sales.
  *
- * What a stock had at any time is told by its history, which check_record.c holds against all that
- * was read. A submission of unknown outcome may have any place after what was complete when it was
- * sent; what counts for a posting is the last one before it.
+ * Posting a count must correct a stock level by the counted quantity minus the quantity on hand at
+ * the time of counting, so that later sales are preserved. A difference that another count has
+ * corrected in the meantime must not be corrected again. The posting must be refused if the stock
+ * level was set after it was counted. In a strict count, any change after counting must cause a
+ * refusal.
+ *
+ * The quantity on hand at each log index comes from the stock level's history rows, which
+ * check_record.c verifies against all reads. A posting uses the last submission before it. A
+ * submission with an unknown outcome may be at any log position after the operations that had
+ * completed when it was sent.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -14,15 +18,15 @@
 #include "linearizability/said_table.h"
 #include "linearizability/stock_table.h"
 
-/* What somebody has counted of one stock. */
+/* The quantity that one SubmitCount reported for one stock level. */
 struct shelf {
     uint32_t stock;
-    uint32_t count; /* its name */
+    uint32_t count; /* id of the count, as an index into history.texts */
     int64_t quantity;
     const struct said *said;
 };
 
-/* An answer to who posts it. */
+/* A PostCount call that got a response other than a replay. */
 struct posting {
     uint32_t count;
     uint32_t operation;
@@ -32,18 +36,18 @@ struct counts {
     struct check *check;
     const struct history *history;
     struct said *said;
-    bool *strict;          /* by the count's name */
-    uint32_t *requests;    /* likewise: to post it, that may have been granted */
-    struct shelf *shelves; /* by stock, then count */
+    bool *strict;          /* count id -> whether the count is strict */
+    uint32_t *requests;    /* count id -> number of PostCount requests that may have succeeded */
+    struct shelf *shelves; /* sorted by stock level, then count */
     uint32_t shelf_count;
-    struct posting *postings; /* by count */
+    struct posting *postings; /* sorted by count */
     uint32_t posting_count;
-    /* of the stock at hand */
-    bool counted_twice; /* by more than one count */
+    /* State of the stock level that is being checked. */
+    bool counted_twice; /* it appears in more than one count */
     uint32_t reading;
     const struct history_row *rows;
     uint32_t row_count;
-    int64_t *on_hand; /* before each row, and after the last */
+    int64_t *on_hand; /* quantity before each row, and after the last row */
     int64_t posted;
     int64_t refused;
 };
@@ -53,7 +57,7 @@ static const struct operation *operation_at(const struct counts *counts, uint32_
     return &counts->history->operations.items[at];
 }
 
-/* ---- what was counted ---- */
+/* ---- submissions and postings ---- */
 
 static int by_stock(const void *left, const void *right)
 {
@@ -122,9 +126,9 @@ static void find_postings(struct counts *counts)
     qsort(counts->postings, counts->posting_count, sizeof *counts->postings, by_count);
 }
 
-/* ---- what the stock had ---- */
+/* ---- history of the stock level ---- */
 
-/* The first row of this log index or a later one. */
+/* Returns the first row at or after this log index. */
 static uint32_t row_at(const struct counts *counts, uint64_t log_index)
 {
     uint32_t low = 0;
@@ -140,7 +144,8 @@ static uint32_t row_at(const struct counts *counts, uint64_t log_index)
     return low;
 }
 
-/* The entries in which it may have been counted, for a posting at `until`. */
+/* Computes the first and last log index at which a submission may have taken effect, given that the
+ * count was posted at log index `until`. */
 static void window_of(const struct said *said, uint64_t until, uint64_t *first, uint64_t *last)
 {
     uint64_t end = said->until < key_of_index(until) ? said->until : key_of_index(until);
@@ -148,7 +153,8 @@ static void window_of(const struct said *said, uint64_t until, uint64_t *first, 
     *last = end >> 32;
 }
 
-/* Rows first .. end - 1: was it corrected there; or, if `any`, changed at all? */
+/* Returns whether a SetStock or a count changed the on-hand quantity in rows `first` to `end` - 1.
+ * If `any` is set, every kind of change qualifies. */
 static bool has_changed(const struct counts *counts, uint32_t first, uint32_t end, bool any)
 {
     for (uint32_t i = first; i < end; i++) {
@@ -160,9 +166,9 @@ static bool has_changed(const struct counts *counts, uint32_t first, uint32_t en
     return false;
 }
 
-/* ---- postings ---- */
+/* ---- checking postings ---- */
 
-/* By how much counts have corrected it in rows first .. end - 1. */
+/* Returns the sum of the corrections that counts made in rows `first` to `end` - 1. */
 static int64_t counted_in(const struct counts *counts, uint32_t first, uint32_t end)
 {
     int64_t units = 0;
@@ -172,8 +178,8 @@ static int64_t counted_in(const struct counts *counts, uint32_t first, uint32_t 
     return units;
 }
 
-/* Does the difference come from this shelf? The posting is in this entry, before row `at`, and
- * leaves `after`. */
+/* Returns whether this submission explains a posting that leaves `after` units on hand. The posting
+ * is in the entry `log_index`, and `at` is the number of rows that precede it. */
 static bool comes_from(const struct counts *counts, const struct shelf *shelf, uint64_t log_index,
                        uint32_t at, int64_t after)
 {
@@ -196,7 +202,8 @@ static bool comes_from(const struct counts *counts, const struct shelf *shelf, u
     return false;
 }
 
-/* The shelves first .. end - 1 are of one stock and count, which was posted in this entry. */
+/* Returns whether any of the submissions `first` to `end` - 1 can be the last one before the
+ * posting, and explains it. The submissions all belong to one stock level and count. */
 static bool is_explained(const struct counts *counts, uint32_t first, uint32_t end,
                          uint64_t log_index, uint32_t at, int64_t after)
 {
@@ -223,7 +230,7 @@ static void complain(struct counts *counts, uint32_t first, uint32_t at, const c
                   (const char *)name.data, what);
 }
 
-/* What its history shows of the count. True: something. */
+/* Checks the history rows that the count wrote. Returns whether there are any. */
 static bool judge_rows(struct counts *counts, uint32_t first, uint32_t end)
 {
     bool shown = false;
@@ -255,13 +262,14 @@ static bool names_stock(const struct counts *counts, const struct operation *pos
     return named;
 }
 
-/* Posted, and nothing was changed: there was nothing to correct. */
+/* Checks a successful posting that wrote no history row, which is valid only if there was nothing
+ * to correct. */
 static void judge_silence(struct counts *counts, uint32_t first, uint32_t end, uint32_t at)
 {
     const struct operation *post = operation_at(counts, at);
     uint32_t to = row_at(counts, post->log_index + 1);
     if (counts->shelves[first].said->until >= key_of(post)) {
-        return; /* it was counted later, perhaps */
+        return; /* the submission may have come after the posting */
     }
     counts->posted++;
     for (uint32_t i = row_at(counts, post->log_index); i <= to; i++) {
@@ -272,7 +280,8 @@ static void judge_silence(struct counts *counts, uint32_t first, uint32_t end, u
     complain(counts, first, at, "posted, and the difference is not in its history");
 }
 
-/* May another count have found it later, and have been posted? That leaves no row if it agreed. */
+/* Returns whether another count may have counted the stock level later than the submission `own`
+ * and been posted. Such a posting writes no row if it finds no difference. */
 static bool may_be_overtaken(const struct counts *counts, uint32_t own,
                              const struct operation *post)
 {
@@ -291,7 +300,8 @@ static bool may_be_overtaken(const struct counts *counts, uint32_t own,
     return false;
 }
 
-/* Another count may have corrected it by nothing, which no row tells. */
+/* Returns whether a refusal as stale may be justified, either by a change since the submission or
+ * by another count that was posted without writing a row. */
 static bool has_reason(const struct counts *counts, uint32_t first, uint32_t end,
                        const struct operation *post)
 {
@@ -339,7 +349,7 @@ static void judge_posting(struct counts *counts, uint32_t first, uint32_t end, u
     }
 }
 
-/* One count of the stock at hand. */
+/* Checks one count of the current stock level, given its submissions `first` to `end` - 1. */
 static void judge_count(struct counts *counts, uint32_t first, uint32_t end)
 {
     uint32_t name = counts->shelves[first].count;
@@ -359,7 +369,7 @@ static void judge_count(struct counts *counts, uint32_t first, uint32_t end)
     }
 }
 
-/* ---- one stock after the other ---- */
+/* ---- iteration over stock levels ---- */
 
 static void load_rows(struct counts *counts, uint32_t reading)
 {
@@ -375,7 +385,8 @@ static void load_rows(struct counts *counts, uint32_t reading)
     counts->on_hand[counts->row_count] = on_hand;
 }
 
-/* The first shelf that is of another stock; or, with `same_count`, of another count. */
+/* Returns the index of the first submission after `first` that belongs to another stock level. If
+ * `same_count` is set, a submission of another count also ends the range. */
 static uint32_t end_of(const struct counts *counts, uint32_t first, bool same_count)
 {
     const struct shelf *shelves = counts->shelves;

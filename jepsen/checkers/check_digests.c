@@ -1,10 +1,9 @@
 /*
- * check_digests.c - equal states at equal index: nodes that tell the digest of their state at one
- * log index tell the same. Digests go with the log index that they are of.
+ * check_digests.c - checks that all nodes report the same state digest at the same log index.
  *
- * A node that was asked has read all its records, too. Where they broke an invariant, or their
- * digest was not the one that it keeps, the nemesis' moment :not-sound says so: invalid, even if
- * all nodes are equal.
+ * A node that is asked for its digest also verifies all of its records. If the records violate an
+ * invariant or do not match the node's stored digest, the history has a :not-sound nemesis event.
+ * That event makes the history invalid even if all digests are equal.
  */
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,7 +1,8 @@
 /*
- * check_enough.c - a run that hardly did anything proves nothing: too few operations, too few of
- * them answered, or not one fault where there were to be some, is unknown. Tells what the run was
- * made of.
+ * check_enough.c - checks that the run did enough for its result to be meaningful.
+ *
+ * The verdict is unknown if too few operations got a response, in number or as a share, or if there
+ * were fewer faults than required. This checker also reports the run's operation counts.
  */
 #include <inttypes.h>
 #include <stdlib.h>

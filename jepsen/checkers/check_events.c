@@ -1,12 +1,13 @@
 /*
- * check_events.c - consumers of the ledger's events, who are ended and go on elsewhere from where
- * they were: each sees every change once, in the order of the log.
+ * check_events.c - checks that each change-feed consumer receives every change exactly once and in
+ * log order, even if it is interrupted and resumes on another node.
  *
- * What a consumer was told, read after read, is held against the histories of all stocks. So it
- * also adds up to what was read of them (check_record.c). A consumer begins with the oldest change.
+ * The events of each consumer are compared with the history rows of all stock levels.
+ * check_record.c verifies those rows against the reads, so the events agree with the reads too.
+ * Every consumer starts at the oldest change.
  *
- * A stream that says how old it is at most has told all that was acknowledged so long before it was
- * begun; any other may still be on its way.
+ * If a stream reports a maximum age, it must have delivered every change that was acknowledged at
+ * least that long before the read was invoked. A stream that reports no age may lag by any amount.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -25,12 +26,12 @@ struct events {
     const struct check_options *options;
     struct stock_facts *stocks;
     struct log_progress progress;
-    const struct history_row **rows; /* of all stocks, by their places in the log */
+    const struct history_row **rows; /* rows of all stock levels, in log order */
     uint32_t row_count;
-    struct read *reads; /* by consumer, then time */
+    struct read *reads; /* sorted by consumer, then invocation */
     uint32_t read_count;
-    /* of the consumer at hand */
-    uint32_t next; /* the row that it is to be told next */
+    /* State of the consumer that is being checked. */
+    uint32_t next; /* index of the row that it should receive next */
     const struct history_row *last;
     bool failed;
     int64_t told;
@@ -42,7 +43,7 @@ static const struct operation *operation_at(const struct events *events, uint32_
     return &events->history->operations.items[at];
 }
 
-/* ---- what there is to be told ---- */
+/* ---- expected events ---- */
 
 static int compare_places(const struct history_row *a, const struct history_row *b)
 {
@@ -98,9 +99,10 @@ static void find_reads(struct events *events)
     qsort(events->reads, events->read_count, sizeof *events->reads, by_consumer);
 }
 
-/* ---- what was told ---- */
+/* ---- received events ---- */
 
-/* One reason for each consumer: what follows is wrong because of it. */
+/* Reports a violation and stops checking this consumer, because its later events would only produce
+ * follow-on errors. */
 static void complain(struct events *events, uint32_t at, const struct history_row *row,
                      const char *what)
 {
@@ -142,7 +144,7 @@ static void take_event(struct events *events, uint32_t at, const struct history_
     events->told++;
 }
 
-/* Up to where must it have been told by now? */
+/* If the read reports an age, checks that the consumer has received all changes older than that. */
 static void check_end(struct events *events, uint32_t at)
 {
     const struct operation *read = operation_at(events, at);

@@ -1,11 +1,13 @@
 /*
- * check_logs.c - what nodes have written while they ran: no assertion, no crash, no sanitizer's
- * report, no state that is not that of the others. Reads every file NAME.log of the directory; what
- * lies deeper are the nodes' disks, where databases have files of that name.
+ * check_logs.c - searches the node logs for failed assertions, crashes, sanitizer reports and
+ * diverged states.
  *
- * A node that stops by its own decision because its disk fails writes none of these marks. One that
- * stops because its state is wrong does, and by the time digests are compared it may have been
- * replaced: so that counts, unless the run has flipped bits of it.
+ * It reads every file NAME.log in the run's directory. It skips subdirectories, because they hold
+ * the nodes' data, and the databases there also have .log files.
+ *
+ * A node that stops itself after a disk failure logs none of these messages. A node that stops
+ * because its state has diverged does log one, and may have been replaced by the time digests are
+ * compared. That message is therefore a violation, unless the run injected bit flips.
  */
 #include <dirent.h>
 #include <errno.h>
@@ -23,8 +25,8 @@ static const char *const marks[] = {
     "ThreadSanitizer",
     "UndefinedBehaviorSanitizer",
     "MemorySanitizer",
-    "runtime error:", /* UBSan's lines */
-    "Assertion `",    /* assert */
+    "runtime error:", /* UBSan */
+    "Assertion `",    /* assert() */
     "assertion failed",
     "Segmentation fault",
     "segfault",
@@ -36,16 +38,16 @@ static const char *const marks[] = {
     "malloc(): ",
     "free(): invalid",
     "core dumped",
-    "ended by a signal:", /* what the testbed writes of a node that it has not ended itself */
-    "terminate called",   /* C++ below RocksDB */
+    "ended by a signal:", /* written by the testbed if it did not send the signal */
+    "terminate called",   /* uncaught C++ exception in RocksDB */
     "pure virtual method called",
 };
 
-/* node/core/digests.c */
+/* Messages from node/core/digests.c that report a diverged state. */
 static const char *const marks_of_states[] = {
     "but a majority of the voters have",
     "and no majority of the voters agrees",
-    "that of a majority of the voters is", /* this and the next: earlier releases */
+    "that of a majority of the voters is", /* earlier releases log this and the next */
     "and none has a majority of the voters",
 };
 
@@ -53,7 +55,7 @@ struct scan {
     struct check *check;
     int64_t files;
     int64_t lines;
-    bool flipped; /* states may have gone wrong on their disks */
+    bool flipped; /* the run injected bit flips, so states may diverge */
 };
 
 static bool has_mark(const struct scan *scan, const char *line)
@@ -97,7 +99,8 @@ static void scan_file(struct scan *scan, const char *path)
     scan->files++;
     for (ssize_t len; (len = getline(&line, &room, file)) >= 0; number++) {
         for (ssize_t i = 0; i < len; i++) {
-            line[i] = line[i] == '\0' ? ' ' : line[i]; /* a torn log must not hide its rest */
+            /* Replace NUL bytes, which would hide the rest of a torn line. */
+            line[i] = line[i] == '\0' ? ' ' : line[i];
         }
         if (has_mark(scan, line)) {
             line[strcspn(line, "\n")] = '\0';

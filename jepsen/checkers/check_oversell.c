@@ -1,10 +1,10 @@
 /*
- * check_oversell.c - never are more units promised than there are.
+ * check_oversell.c - checks that the ledger never holds more units than are on hand.
  *
- * Twice. Every stock that anybody was shown holds 0 <= reserved <= on hand. And in the order of the
- * log: of each stock, what is surely held at a moment against the most that can be on hand then.
- * Surely held is what was granted to orders of which everything is known, and not yet given back;
- * what is unknown counts for the ledger.
+ * There are two checks. First, every stock level in a response must satisfy 0 <= reserved <= on
+ * hand. Second, the commands are replayed in log order, and a lower bound on the units held must
+ * never exceed an upper bound on the units on hand. The lower bound includes only the open holds of
+ * orders whose commands are fully known, so uncertainty favours the ledger.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -14,11 +14,11 @@
 #include "log_order.h"
 
 struct tally {
-    int64_t most_on_hand; /* but for what may have been received */
+    int64_t most_on_hand; /* upper bound on units on hand, excluding may_have_received */
     int64_t may_have_received;
     int64_t surely_held;
-    uint32_t set; /* the last event that completed a SetStock */
-    bool unsure;  /* nothing bounds it: a SetStock of unknown outcome, or what others fill */
+    uint32_t set; /* event number of the last SetStock completion */
+    bool unsure;  /* no upper bound is known, as after a transfer or an uncertain SetStock */
     bool told;
 };
 
@@ -30,7 +30,8 @@ struct oversell {
     struct tally *tallies;
 };
 
-/* People may count less than orders hold. */
+/* Returns whether a stock level in a response is valid. A stock count may leave fewer units on hand
+ * than are reserved. */
 static bool is_shown_sound(const struct oversell *oversell, const struct history_stock *stock)
 {
     return !stock->found || (stock->reserved >= 0 && (stock->reserved <= stock->on_hand ||
@@ -61,9 +62,10 @@ static uint64_t check_shown(const struct oversell *oversell)
     return shown;
 }
 
-/* ---- in the order of the log ---- */
+/* ---- replay in log order ---- */
 
-/* Units that were sold before a SetStock, which does not count them, may come back after it. */
+/* Raises the upper bounds for possible returns. Units that were sold before a SetStock are not part
+ * of its quantity, but may be returned after it. */
 static void take_returns(struct oversell *oversell)
 {
     const struct history *history = oversell->history;
@@ -87,7 +89,7 @@ static void take_returns(struct oversell *oversell)
     }
 }
 
-/* Nothing bounds what a stock has that others fill. */
+/* Excludes both ends of a transfer from the replay, which does not track transferred units. */
 static void take_transfer(struct oversell *oversell, const struct operation *transfer)
 {
     for (uint32_t i = 0; transfer->places > 0 && i < transfer->asked_count; i++) {
@@ -97,7 +99,8 @@ static void take_transfer(struct oversell *oversell, const struct operation *tra
     }
 }
 
-/* What may have been received without anybody's knowing counts from the beginning. */
+/* Accounts for commands whose log position is unknown. Units that they may have added count from
+ * the start of the history. */
 static void take_unknown(struct oversell *oversell)
 {
     const struct history *history = oversell->history;
@@ -117,7 +120,7 @@ static void take_unknown(struct oversell *oversell)
             oversell->tallies[operation_stock(history, operation)].unsure = true;
         } else if (operation->function == FUNCTION_ADJUST_STOCK) {
             struct tally *tally = &oversell->tallies[operation_stock(history, operation)];
-            /* An answer that repeats is left out below, so that this is its only count. */
+            /* take_stock_command skips a retried receipt, so it is counted only here. */
             int64_t quantity = operation_quantity(history, operation);
             tally->may_have_received += quantity > 0 ? quantity : 0;
         }
@@ -138,7 +141,8 @@ static void tell(struct oversell *oversell, uint32_t at, uint32_t stock)
                   (int)sku.len, (const char *)sku.data, tally->surely_held, most);
 }
 
-/* Units that the order holds, from its granted Reserve; sign 0: that sold them at once. */
+/* Adds the lines of the Reserve `granted`, multiplied by `sign`, to the units held. If `sold` is
+ * set, also subtracts them from the units on hand. A DeductNow passes a `sign` of 0. */
 static void change_held(struct oversell *oversell, uint32_t granted, int64_t sign, bool sold)
 {
     const struct history *history = oversell->history;

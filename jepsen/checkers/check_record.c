@@ -1,19 +1,21 @@
 /*
- * check_record.c - the history of each stock, row by row: what the ledger says that it has done,
- * against what it has shown, and against what must never be done.
+ * check_record.c - replays the history rows of each stock level, and checks them against the reads
+ * and the ledger's invariants.
  *
- * A stock's history has all that ever happened to it. So up to any log index its rows add up to
- * what was read there: of the stock, and of each order what it holds, waits for and was sold. So
- * units are neither made nor lost: what is on hand came in, and was not sold. And no row
+ * The rows record every change to a stock level. The rows up to a log index must therefore add up
+ * to any read at that index. This applies to the stock level itself, and to the held, backordered
+ * and sold units of each order. It follows that no units are created or lost.
  *
- *   takes what orders hold; only people may find that there is less
- *   gives an order what another one has waited for longer
- *   gives a new order what is there for those who wait
+ * In addition, no row may:
+ * - remove units that orders hold, unless the row comes from a stock count;
+ * - fill a backorder ahead of one that has waited longer;
+ * - give a new order units that are needed for waiting backorders.
  *
- * Where orders hold more than there is, the history has said so.
+ * If orders hold more units than are on hand, the rows must report the stock level as
+ * overcommitted.
  *
- * Rows are not believed in: check_rows.c holds them against what was asked and acknowledged. Of
- * stocks whose history nobody has read nothing is said.
+ * The rows themselves are not trusted: check_rows.c compares them with the requests and responses.
+ * A stock level whose history was never read is not checked.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -21,45 +23,48 @@
 #include "linearizability/stock_table.h"
 #include "log_order.h"
 
-/* So few who wait are all served by the entry that brings the units. */
+/* With at most this many waiting orders, backorders must be filled in the same log entry that makes
+ * units available. */
 #define SERVED_AT_ONCE 100
 
-/* An order, as the stock at hand knows it. */
+/* One order's units of the stock level that is being replayed. */
 struct holder {
-    int64_t sold; /* less what has come back */
+    int64_t sold; /* net of returns */
     int64_t held;
     int64_t waiting;
-    uint64_t since;      /* its place among those who wait: a row, counted from 1 */
-    uint64_t left_index; /* when it waited last, and for how much: who replaces it then has that */
+    uint64_t since; /* queue position: the row, counted from 1, at which it joined the queue */
+    /* The log index at which its backorder last shrank, and (in `left`) the units that were waiting
+     * before that. An order that replaces it in the same entry inherits its queue position. */
+    uint64_t left_index;
     int64_t left;
 };
 
-/* What a read shows at its log index: a stock, or an order's line. */
+/* A stock level or an order line, as a read returned it. */
 struct sight {
     uint64_t log_index;
     uint32_t stock;
     uint32_t operation;
-    uint32_t shown; /* in history.stocks or order_lines */
+    uint32_t shown; /* index into history.stocks or history.order_lines */
 };
 
 struct record {
     struct check *check;
     const struct history *history;
-    struct sight *sights; /* by stock, then log index */
+    struct sight *sights; /* sorted by stock level, then log index */
     uint32_t sight_count;
-    uint32_t *replaced; /* order -> the one whose units it has taken over; NAME_NONE */
-    /* of the stock at hand, after the rows so far */
+    uint32_t *replaced; /* order -> the order whose units it took over, or NAME_NONE */
+    /* State of the current stock level after the rows replayed so far. */
     uint32_t stock;
     uint32_t reading;
     bool found;
     int64_t on_hand;
     int64_t reserved;
     int64_t backordered;
-    uint64_t log_index;     /* of the last row */
-    int64_t lacked;         /* before that entry */
-    bool is_overcommitted;  /* as the rows say */
-    struct holder *holders; /* by order */
-    uint32_t *queue;        /* orders that wait, in no order */
+    uint64_t log_index;     /* log index of the last row */
+    int64_t lacked;         /* units reserved beyond on_hand before that log entry */
+    bool is_overcommitted;  /* as reported by the rows */
+    struct holder *holders; /* indexed by order */
+    uint32_t *queue;        /* orders with backordered units, unsorted */
     uint32_t queue_count;
     int64_t compared;
     int64_t covered;
@@ -75,7 +80,7 @@ static int64_t lacking(const struct record *record)
     return record->reserved > record->on_hand ? record->reserved - record->on_hand : 0;
 }
 
-/* ---- what was read ---- */
+/* ---- reads ---- */
 
 static void add_sights(struct record *record, uint32_t at)
 {
@@ -158,7 +163,8 @@ static void compare_order(struct record *record, const struct sight *sight)
     }
 }
 
-/* All that was read of the stock before this log index, from `at` on. The next one. */
+/* Checks the reads of the current stock level that precede `log_index`, starting with sights[at].
+ * Returns the index of the first read that remains unchecked. */
 static uint32_t compare_before(struct record *record, uint32_t at, uint64_t log_index)
 {
     while (at < record->sight_count && record->sights[at].stock == record->stock &&
@@ -201,7 +207,8 @@ static void leave_queue(struct record *record, uint32_t order)
     }
 }
 
-/* Who wants more goes to the end; who takes the place of another order has that. */
+/* Moves an order whose backorder grew to the end of the queue. An order that replaces another, and
+ * waits for no more units than that one did, inherits its position instead. */
 static void join_queue(struct record *record, const struct history_row *row, uint64_t place)
 {
     struct holder *holder = &record->holders[row->order];
@@ -216,7 +223,7 @@ static void join_queue(struct record *record, const struct history_row *row, uin
     holder->since = takes_place ? before->since : place;
 }
 
-/* Before the row counts: may it be? */
+/* Checks that an order's row respects the backorder queue. Called before the row is applied. */
 static void judge_order_row(struct record *record, const struct history_row *row)
 {
     const struct holder *holder = &record->holders[row->order];
@@ -256,8 +263,8 @@ static void take_order_row(struct record *record, const struct history_row *row,
     }
 }
 
-/* So many units that orders hold may be missing after the row. What an order has taken over from
- * another one, in the same step, was missing before that. */
+/* Returns by how many units reserved may exceed on_hand after this row. If an order takes over the
+ * units of another, the shortage from before the log entry carries over. */
 static int64_t lacking_most(const struct record *record, const struct history_row *row)
 {
     bool takes_over = row->order != NAME_NONE && record->replaced[row->order] != NAME_NONE;
@@ -290,7 +297,7 @@ static void take_row(struct record *record, const struct history_row *row, uint6
     }
 }
 
-/* `at`: the stock's first sight. */
+/* Replays the current stock level. `at` is the index of its first entry in record->sights. */
 static void replay(struct record *record, uint32_t at)
 {
     const struct operation *reading = operation_at(record, record->reading);
@@ -311,9 +318,10 @@ static void replay(struct record *record, uint32_t at)
     }
 }
 
-/* ---- */
+/* ---- entry point ---- */
 
-/* Units go from one order to another in one step: whoever waits has no claim on them. */
+/* Finds the orders that take over another order's units, through a replacement or a return. The
+ * handover is atomic, so waiting backorders have no claim on those units. */
 static void find_replaced(struct record *record)
 {
     const struct history *history = record->history;

@@ -1,18 +1,21 @@
 /*
- * check_recovery.c - how long it takes, after faults, until commands are answered again.
+ * check_recovery.c - checks that the cluster responds to commands soon after faults end.
  *
- * Faults that overlap are healed together, at the moment from which none is on. From there to the
- * first answer of a command that was invoked after it: longer than the limit is invalid. Where the
- * next fault begins, or the commands end - at a run's end there are reads alone -, earlier than the
- * limit and before an answer, nobody can tell; so it is of a fault that was never stopped. These
- * are counted as unjudged, and if there are no others, the verdict is unknown.
+ * Overlapping faults form a "storm", which ends when the last of them ends. The recovery time runs
+ * from the end of a storm to the first response to a command that was invoked after it. A recovery
+ * time above the limit makes the history invalid.
  *
- * What faults have left to be done ("finish-X") is done while none is on: from its beginning on
- * commands must be answered as well.
+ * Recovery cannot be measured if a fault was never stopped. Nor can it be measured if the next
+ * fault starts, or the commands end, before both the first response and the limit. (A run ends with
+ * only reads.) Such faults are counted as "unjudged". If all faults are unjudged, the verdict is
+ * unknown.
  *
- * The nemesis itself may have seen that the cluster was not well again in time, whatever it
- * answered: a node that does not run, has no vote, or lags behind. The moment :not-healthy is
- * invalid.
+ * The cleanup after a fault ("finish-X") runs while no fault is active, so the same limit applies
+ * from the start of the cleanup.
+ *
+ * The nemesis records a :not-healthy event if the cluster did not become healthy in time, for
+ * example because a node is down, is not a voter, or lags behind. That event makes the history
+ * invalid even if commands got responses.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -26,13 +29,14 @@ struct recovery {
     const struct fault_window *windows;
     uint32_t window_count;
     int64_t limit_ns;
-    int64_t asked_ns; /* the commands' end */
+    int64_t asked_ns; /* time of the last command event */
     int64_t *times_ns;
     uint32_t measured;
-    uint32_t unjudged; /* faults */
+    uint32_t unjudged; /* number of faults whose recovery could not be measured */
 };
 
-/* When the last command was invoked, or answered: nobody waits for one later. */
+/* Returns the time of the last invocation or completion of a command. No response can be expected
+ * after that time. */
 static int64_t asked_until(const struct history *history)
 {
     int64_t until_ns = 0;
@@ -47,7 +51,7 @@ static int64_t asked_until(const struct history *history)
     return until_ns;
 }
 
-/* When the next fault begins, or the commands end. */
+/* Returns when the next fault after `time_ns` starts or the commands end, whichever is earlier. */
 static int64_t quiet_until(const struct recovery *recovery, int64_t time_ns)
 {
     int64_t until_ns = recovery->asked_ns;
@@ -60,8 +64,9 @@ static int64_t quiet_until(const struct recovery *recovery, int64_t time_ns)
     return until_ns;
 }
 
-/* The first command that was invoked after this moment and answered: the one whose answer came
- * first. Operations stand in the order of invocation. */
+/* Returns the command that got the earliest response, among those invoked between `time_ns` and
+ * `limit_ns`. Returns NAME_NONE if there is none. Relies on the operations being in invocation
+ * order. */
 static uint32_t first_answered(const struct history *history, int64_t time_ns, int64_t limit_ns)
 {
     uint32_t found = NAME_NONE;
@@ -101,8 +106,10 @@ static void take_nemesis_word(struct check *check, const struct fault_window *wi
     }
 }
 
-/* How long from this moment until a command was answered, or, if none was while it was quiet, until
- * that ended. Longer than the limit is invalid: the one whose name and deed these are is why. */
+/* Stores in `took_ns` the time from `time_ns` until the first response to a command, and returns
+ * true. If the fault-free period ends without a response, stores the length of that period and
+ * returns false. In both cases, a time above the limit is reported as a violation, with `name` and
+ * `what` describing the fault event. */
 static bool measure(struct recovery *recovery, int64_t time_ns, struct bytes name, const char *what,
                     int64_t *took_ns)
 {
@@ -124,8 +131,8 @@ static bool measure(struct recovery *recovery, int64_t time_ns, struct bytes nam
     return answered;
 }
 
-/* Those that overlap, from the first one on: how many windows. `last` is the one that healed all.
- */
+/* Returns the number of windows in the storm that starts with window `first`. Stores the window
+ * that ends last in `last`. */
 static uint32_t storm_of(const struct recovery *recovery, uint32_t first,
                          const struct fault_window **last)
 {
@@ -140,7 +147,7 @@ static uint32_t storm_of(const struct recovery *recovery, uint32_t first,
     return next - first;
 }
 
-/* `faults` of them, healed by the end of the last. */
+/* Checks the recovery from a storm of `faults` faults, of which `last` ended last. */
 static void judge_storm(struct recovery *recovery, const struct fault_window *last, uint32_t faults)
 {
     int64_t took_ns = 0;
@@ -153,7 +160,7 @@ static void judge_storm(struct recovery *recovery, const struct fault_window *la
     }
 }
 
-/* Returns how many faults there are; moments are none. */
+/* Checks all storms. Returns the number of faults, not counting one-off actions. */
 static uint32_t check_storms(struct recovery *recovery)
 {
     uint32_t all = 0;

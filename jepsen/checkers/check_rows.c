@@ -1,10 +1,13 @@
 /*
- * check_rows.c - the ledger's own record of what it did, against what it told its clients: every
- * change that the history of a stock shows was asked for by somebody, and every acknowledged one is
- * shown, once, at the place that its answer named.
+ * check_rows.c - compares the history rows of each stock level with the clients' requests and
+ * responses.
  *
- * Of each stock the last linearizable reading of its history counts. What nobody knows explains
- * changes of its own order, or of its own stock; expiries are left to the witness.
+ * Every row must be explained by a command. Every acknowledged change must have exactly one row, at
+ * the log index that its response reported.
+ *
+ * The last linearizable read of each stock level's history is used. A command whose log position is
+ * unknown explains any row of its order. If it has no order, it explains any row without an order
+ * in its stock level. Expiries are left to the witness checker.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -17,10 +20,10 @@ struct rows {
     struct check *check;
     const struct history *history;
     struct order_facts *orders;
-    const uint32_t *sorted; /* the answered operations by key */
+    const uint32_t *sorted; /* the operations with a response, sorted by key */
     uint32_t sorted_count;
     struct stock_facts *stocks;
-    bool *unsure; /* stock -> a command on itself has an unknown outcome or was sent twice */
+    bool *unsure; /* stock level -> a command without an order id is hidden (operation_is_hidden) */
     int64_t compared;
 };
 
@@ -34,8 +37,8 @@ static const struct history_row *rows_of(const struct rows *rows, const struct o
     return &rows->history->rows.items[reading->answered];
 }
 
-/* What it does to a stock, as the history has it; Extend does nothing, and transfers do one thing
- * at either end. */
+/* Returns the main kind of history row (hf_history_op) that the command writes, or 0 if it writes
+ * none, like Extend. For an outgoing transfer, this is the row at the source. */
 static uint32_t op_of(const struct operation *command)
 {
     static const uint32_t ops[FUNCTION_COUNT] = {
@@ -58,8 +61,9 @@ static uint32_t op_of(const struct operation *command)
     return ops[command->function];
 }
 
-/* Some do two things: a final Deduct and an edit give the rest back, and what a Cancel finds sold
- * returns. */
+/* Returns whether the command can write a row of this kind. Some commands write more than one kind:
+ * a final Deduct or an edit releases the remaining units, and a Cancel returns units that were
+ * sold. */
 static bool may_do(const struct operation *command, uint32_t op)
 {
     bool gives_back =
@@ -72,7 +76,8 @@ static bool may_do(const struct operation *command, uint32_t op)
            (op == HF_OP_TRANSFER_IN && op_of(command) == HF_OP_TRANSFER_OUT);
 }
 
-/* A release of the order that it replaces, a hold of the one that has again what came back. */
+/* Returns whether the command can write a row of this kind for its second order. A replaced order
+ * gets a release row, and the order that holds returned units gets a reserve row. */
 static bool may_do_to_other(const struct operation *command, uint32_t op)
 {
     return op == (command->function == FUNCTION_RETURN_ORDER ? HF_OP_RESERVE : HF_OP_RELEASE);
@@ -90,7 +95,7 @@ static bool names_stock(const struct history *history, const struct operation *c
     return false;
 }
 
-/* Has the command made this row of the stock's history? */
+/* Returns whether the command can have written this row of the stock level's history. */
 static bool may_have_made(const struct rows *rows, const struct operation *command,
                           const struct history_row *row, uint32_t stock)
 {
@@ -108,9 +113,9 @@ static bool is_done(const struct operation *operation)
            !operation->replayed;
 }
 
-/* ---- each row was asked for ---- */
+/* ---- every row has a command ---- */
 
-/* The first answered operation at this log index or after it. */
+/* Returns the position in rows->sorted of the first operation at or after this log index. */
 static uint32_t first_at(const struct rows *rows, uint64_t log_index)
 {
     uint32_t low = 0;
@@ -140,7 +145,8 @@ static bool was_answered(const struct rows *rows, const struct history_row *row,
     return false;
 }
 
-/* The ledger does it by itself, or only says how things stand. */
+/* Returns whether the ledger writes this row without a command. That applies to expiries, filled
+ * backorders and status changes such as low stock. */
 static bool needs_nobody(const struct history_row *row)
 {
     return row->op == HF_OP_EXPIRE || row->op == HF_OP_COVER ||
@@ -180,9 +186,10 @@ static void check_reading(struct rows *rows, uint32_t stock)
     }
 }
 
-/* ---- each acknowledged change is shown ---- */
+/* ---- every acknowledged change has a row ---- */
 
-/* How often the reading shows it, with these changes. */
+/* Counts the rows in `read` that are at the command's log index and have the given kind and
+ * changes. */
 static uint32_t count_shown(const struct rows *rows, const struct operation *read,
                             const struct operation *command, uint32_t op, int64_t on_hand,
                             int64_t held)
@@ -216,7 +223,7 @@ static void check_shown(struct rows *rows, uint32_t at, uint32_t stock, uint32_t
         return;
     }
     uint32_t shown = count_shown(rows, operation_at(rows, reading), command, op, on_hand, held);
-    bool once = command->order != NAME_NONE; /* two adjustments of one entry may be alike */
+    bool once = command->order != NAME_NONE; /* one entry may hold two identical adjustments */
     if (shown == 0 || (once && shown > 1)) {
         check_invalid(rows->check, CHECK_NAMES(at, reading),
                       shown == 0 ? "acknowledged, but the history of the stock does not have it"
@@ -225,7 +232,7 @@ static void check_shown(struct rows *rows, uint32_t at, uint32_t stock, uint32_t
     }
 }
 
-/* Of orders of which everything is known. */
+/* Checks the rows of an order command, if all commands of the order are fully known. */
 static void check_order_command(struct rows *rows, uint32_t at)
 {
     const struct operation *command = operation_at(rows, at);
@@ -246,7 +253,8 @@ static void check_order_command(struct rows *rows, uint32_t at)
     }
 }
 
-/* What leaves, and what comes at once. */
+/* Checks the rows at the source of a transfer. For an immediate transfer, also checks the rows at
+ * the destination. */
 static void check_transfer(struct rows *rows, uint32_t at)
 {
     const struct history *history = rows->history;
@@ -276,10 +284,10 @@ static void check_command(struct rows *rows, uint32_t at)
     } else if (command->function == FUNCTION_ADJUST_STOCK) {
         check_shown(rows, at, operation_stock(rows->history, command), HF_OP_ADJUST,
                     operation_quantity(rows->history, command), 0);
-    } /* a SetStock to what is there already changes nothing */
+    } /* SetStock is not checked, because it writes no row if the quantity is unchanged. */
 }
 
-/* ---- */
+/* ---- entry point ---- */
 
 static void mark_unsure(struct rows *rows, const struct operation *command)
 {

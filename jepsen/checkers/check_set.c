@@ -1,16 +1,18 @@
 /*
- * check_set.c - unique holds as a set, as in Jepsen's set-full: each order that was granted a hold
- * of a stock is an element, each linearizable reading of the stock's history shows the set.
+ * check_set.c - checks holds as a grow-only set, like Jepsen's set-full checker.
  *
- * An element is known once its Reserve was acknowledged, or a reading that has returned shows it. A
- * reading that is invoked later must show it. Of each element:
+ * Each order that was granted a hold on a stock level is an element. Each linearizable read of the
+ * stock level's history is a read of the set.
  *
- *   stable       shown by every reading from some moment on; if some before that, but after its
- *                being known, did not show it, it is also stale
- *   lost         known, and the last readings after that don't show it
- *   never read   no reading was invoked after it was known
- *   doubled      shown twice by one reading
- *   unexpected   shown, but surely never reserved
+ * An element is "known" once its Reserve has been acknowledged or a completed read has contained
+ * it. Every read that is invoked after that must contain it. Elements are classified as follows:
+ *
+ *   stable      contained in every read after it became known
+ *   stale       missing from a read after it became known, but present in the final reads
+ *   lost        known, but missing from the final reads
+ *   never read  no read was invoked after it became known
+ *   doubled     contained twice in one read
+ *   unexpected  contained in a read, although it was certainly never reserved
  *
  * Lost, stale, doubled and unexpected elements make the history invalid.
  */
@@ -20,25 +22,25 @@
 
 struct element {
     uint32_t order;
-    uint32_t reserve;     /* acknowledged, or NAME_NONE */
-    uint32_t known;       /* event from which on it is known */
-    uint32_t missed;      /* reading that should have shown it and did not; the first */
-    uint32_t last_missed; /* the last */
-    uint32_t shown;       /* the last reading that showed it */
-    bool asked;           /* some reading was invoked after its being known */
+    uint32_t reserve;     /* the acknowledged Reserve, or NAME_NONE */
+    uint32_t known;       /* event number at which it became known */
+    uint32_t missed;      /* first read that should have contained it but did not */
+    uint32_t last_missed; /* last such read */
+    uint32_t shown;       /* last read that contained it */
+    bool asked;           /* a read was invoked after it became known */
 };
 
 struct set {
     struct check *check;
     const struct history *history;
     struct order_facts *orders;
-    uint32_t *readings; /* of one stock, in the order of invocation */
+    uint32_t *readings; /* history reads of the current stock level, in invocation order */
     uint32_t reading_count;
     struct element *elements;
     uint32_t element_count;
     uint32_t element_capacity;
-    uint32_t *places; /* order -> element + 1, of this stock */
-    uint32_t *marks;  /* order -> reading + 1 that showed it last */
+    uint32_t *places; /* order -> its index in `elements` + 1, or 0 */
+    uint32_t *marks;  /* order -> 1 + the last read that contained it */
     int64_t stable;
     int64_t lost;
     int64_t stale;
@@ -65,7 +67,7 @@ static struct element *element_of(struct set *set, uint32_t order)
     return &set->elements[set->places[order] - 1];
 }
 
-/* Elements that were acknowledged. */
+/* Adds an element for each acknowledged hold on the stock level. */
 static void take_holds(struct set *set, uint32_t stock)
 {
     for (uint32_t i = 0; i < set->history->operations.count; i++) {
@@ -82,7 +84,7 @@ static void take_holds(struct set *set, uint32_t stock)
     }
 }
 
-/* Marks what the reading shows. */
+/* Marks the elements that the read contains, and reports doubled and unexpected ones. */
 static void take_rows(struct set *set, uint32_t reading)
 {
     const struct operation *read = operation_at(set, reading);
@@ -106,7 +108,7 @@ static void take_rows(struct set *set, uint32_t reading)
     }
 }
 
-/* What was known when the reading was invoked must be in it. */
+/* Records which elements are missing from the read although they were known when it was invoked. */
 static void compare(struct set *set, uint32_t reading)
 {
     const struct operation *read = operation_at(set, reading);

@@ -1,19 +1,22 @@
 /*
- * check_settings.c - the numbers that the ledger goes by change while commands come: each command
- * is judged by one that was valid when it had its place in the log.
+ * check_settings.c - checks that each command is evaluated with the settings that were in effect at
+ * its log position.
  *
- * A setting is a register: ChangeSettings writes it, and each command that it bounds reads it.
+ * A setting is treated as a register. ChangeSettings writes it, and each command that depends on it
+ * reads it.
  *
- *   largest_adjustment   an AdjustStock by more is refused, one by no more is not
- *   most_lines           the same of a new order's lines
- *   longest_ttl          the same of a `ttl` that is named
- *   default_ttl          how long an order is held that names none
+ *   largest_adjustment   an AdjustStock is refused if and only if its change is larger
+ *   most_lines           a new order is refused if and only if it has more lines
+ *   longest_ttl          an explicit TTL is refused if and only if it is longer
+ *   default_ttl          the duration of a hold that has no explicit TTL
  *
- * The places of commands respect real time (witness.c), so a setting that was valid there was valid
- * between the command's start and its end. A change of unknown outcome may have any place after
- * what was complete when it was sent, up to the answer that repeats it.
+ * witness.c checks that log positions respect real time. A value that was in effect at a command's
+ * position was therefore in effect between the command's invocation and its completion. A change
+ * with an unknown outcome may be at any position after the operations that had completed when it
+ * was sent, up to the position of a retry that replays it.
  *
- * Nothing is said of what came before a setting's first change: nobody knows what it was.
+ * Commands before the first change of a setting are not checked, because the initial value is
+ * unknown.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -21,7 +24,7 @@
 #include "check.h"
 #include "linearizability/said_table.h"
 
-#define CLOCKS_MS INT64_C(1800000) /* that of who asks against the ledger's, at most */
+#define CLOCKS_MS INT64_C(1800000) /* maximum skew between client and ledger clocks */
 
 enum setting { LARGEST_ADJUSTMENT, MOST_LINES, LONGEST_TTL, DEFAULT_TTL, SETTINGS };
 
@@ -33,11 +36,11 @@ static const char *const setting_names[SETTINGS] = {
 };
 
 struct changes {
-    const struct said **items; /* by `until` */
+    const struct said **items; /* the changes of one setting, sorted by `until` */
     uint32_t count;
-    uint32_t passed; /* `until` is over */
-    uint64_t since;  /* said_since */
-    bool known;      /* one has surely taken effect */
+    uint32_t passed; /* number of changes that certainly precede the current command */
+    uint64_t since;  /* result of said_since over those changes */
+    bool known;      /* at least one change has certainly taken effect */
 };
 
 struct settings {
@@ -91,13 +94,14 @@ static bool is_less(int64_t value, int64_t asked)
     return value < asked;
 }
 
-/* By the client's clock, and the ledger's. */
+/* Returns whether a hold lasted for the TTL `value`, allowing for clock skew. */
 static bool is_about(int64_t value, int64_t held_ms)
 {
     return value - held_ms <= CLOCKS_MS && held_ms - value <= CLOCKS_MS;
 }
 
-/* Was there a value at this place that fits? Places never get smaller from call to call. */
+/* Returns whether the setting can have had a value at `key` for which fits(value, asked) is true.
+ * `key` must not decrease between calls. */
 static bool may_have(struct settings *settings, enum setting setting, uint64_t key,
                      bool (*fits)(int64_t value, int64_t asked), int64_t asked)
 {
@@ -129,7 +133,7 @@ static void complain(struct settings *settings, uint32_t at, enum setting settin
                   setting_names[setting]);
 }
 
-/* Was it judged by this number, and not refused for it? */
+/* Checks a command that the limit did not refuse: the setting must have been at least `asked`. */
 static void pass(struct settings *settings, uint32_t at, enum setting setting, int64_t asked)
 {
     uint64_t key = key_of(operation_at(settings, at));
@@ -165,8 +169,9 @@ static void judge_adjustment(struct settings *settings, uint32_t at)
     }
 }
 
-/* One that names no ttl, and does something, makes its order. One that adds lines is judged by
- * those that the order has, too. */
+/* Checks an order command against the TTL and line limits. A command that has no TTL, is not a
+ * replay and does not edit or replace an order must have created its order. If a command adds
+ * lines, the order's existing lines count too, so any line limit can explain a refusal. */
 static void judge_order(struct settings *settings, uint32_t at)
 {
     const struct operation *command = operation_at(settings, at);
@@ -209,7 +214,8 @@ void check_settings(struct check *check, const struct history *history,
     }
     for (uint32_t i = 0; i < count && changes > 0; i++) {
         const struct operation *command = operation_at(&settings, sorted[i]);
-        /* A repetition was judged before; what may wait can be held for longer. */
+        /* A replay was evaluated at its original position. An order that allows backorders may be
+         * held for longer. */
         if (!operation_is_command(command) || command->replayed || command->allow_backorder) {
             continue;
         }

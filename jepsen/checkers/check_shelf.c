@@ -1,18 +1,24 @@
 /*
- * check_shelf.c - late reports, undo, confirmed and split orders, unsellable units and items.
+ * check_shelf.c - checks late stock reports, undo, confirmed and split orders, unsellable units and
+ * item names.
  *
- * Every read of a stock level must show what the requests granted before it add up to. on_hand is
- * the newest observation that was not undone, plus the units that it leaves out, plus the movements
- * that occurred after it, whatever their order in the log. confirmed, damaged, inspection and
- * incoming are plain sums. The ledger's history is not used. A read is skipped if a request on its
- * level may lie on either side of it. A read of an item must show a name that may be its last.
+ * Every read of a stock level must equal the result of the requests that succeeded before it.
+ * on_hand is the newest observation that was not undone, plus the units that the observation
+ * excludes, plus the movements that occurred after it. The times of the requests decide this, not
+ * their order in the log. confirmed, damaged, inspection and incoming are plain sums. The ledger's
+ * history rows are not used. A read is skipped if a request on its stock level could be either
+ * before or after it. A read of an item must return a name that can be the latest one.
  *
- * The checker applies to histories whose SetStock commands have times. Their workload must give
- * every command a request id, every movement a time, and every order and transfer one line and one
- * client. Stock must be plentiful, so that only a stale observation or an expired cart is refused.
- * An import is one row, which makes a correction. A split order has two sources, and stock levels
- * that only its client changes. Only those get observations without a time or net of confirmed
- * units, and then nothing but a Deduct: the history does not say when an order was confirmed.
+ * The checker runs only on histories in which SetStock commands have times. The workload must
+ * follow these rules:
+ * - Every command has a request id, and every movement has a time.
+ * - Every order and transfer has one line and is used by one client.
+ * - Stock is plentiful, so only stale observations and commands on expired carts are refused.
+ * - An import has one row, and that row makes a correction.
+ * - A split order has two sources, and uses private stock levels, which only its client changes.
+ * - Only private stock levels get observations that have no time or are net of confirmed units. The
+ *   only command that may follow such an observation is a Deduct, because the history does not
+ *   record when an order was confirmed.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -24,20 +30,20 @@ enum quantity { ON_HAND, CONFIRMED, DAMAGED, INSPECTION, INCOMING, QUANTITIES };
 static const char *const quantity_names[QUANTITIES] = {"on hand", "confirmed", "damaged",
                                                        "in inspection", "incoming"};
 
-/* What one request does to one stock level, or what one read shows of it. */
+/* The effect of one request on one stock level, or the result of one read of it. */
 struct step {
     uint32_t stock;
     uint32_t operation;
     enum { STEP_CHANGE, STEP_OBSERVATION, STEP_STALE, STEP_UNDO, STEP_READ } kind;
-    uint64_t from;  /* it took place after this key in the log, */
-    uint64_t until; /* and at this one at the latest */
+    uint64_t from;  /* the step took effect after this key */
+    uint64_t until; /* the step took effect at or before this key */
     int64_t at_ms;
     int64_t units[QUANTITIES];
-    /* observations */
-    uint32_t import; /* also of an undo; NAME_NONE: none */
+    /* Fields of observations. */
+    uint32_t import; /* import id, or NAME_NONE; also set for an undo */
     bool net_of_confirmed;
     bool net_of_unsellable;
-    uint64_t undone_by; /* the `until` of its undo, once that is replayed; 0: none */
+    uint64_t undone_by; /* `until` of the step that undid it; 0 until that step is replayed */
 };
 
 /* An order, a transfer or an import. */
@@ -46,17 +52,17 @@ struct document {
     uint32_t destination;
     int64_t units;
     bool is_confirmed;
-    uint32_t second_stock; /* of a split order */
+    uint32_t second_stock; /* second source of a split order */
     int64_t second_units;
 };
 
 struct shelves {
     struct check *check;
     const struct history *history;
-    struct document *documents; /* by name */
-    int64_t *last_set;          /* by stock level: the quantity of its last SetStock so far */
+    struct document *documents; /* indexed by id */
+    int64_t *last_set;          /* stock level -> quantity of its latest SetStock so far */
     struct buffer steps;
-    struct buffer names; /* struct said, of each PutItem that may have been granted */
+    struct buffer names; /* one struct said for each PutItem that may have succeeded */
     int64_t reads;
     int64_t skipped_reads;
     int64_t stale_observations;
@@ -66,9 +72,9 @@ struct shelves {
     int64_t item_reads;
 };
 
-/* ---- requests become steps ---- */
+/* ---- converting requests to steps ---- */
 
-/* The step is valid until the next one is added. */
+/* Appends a step for the request. The returned pointer is valid until the next step is added. */
 static struct step *add_step(struct shelves *shelves, const struct said *said, uint32_t stock)
 {
     const struct operation *command = &shelves->history->operations.items[said->first];
@@ -93,7 +99,9 @@ static void arrive(struct step *step, unsigned condition, int64_t units)
     mark(step, condition, units);
 }
 
-/* A source that has the whole line gives it. Otherwise the first gives all that it has. */
+/* Divides an order between its two sources. If either source can supply the whole line, the first
+ * such source does. Otherwise the first source supplies all of its units, and the second the
+ * rest. */
 static void split(struct shelves *shelves, const struct operation *command, struct document *order)
 {
     order->stock = operation_stock_at(shelves->history, command, 0, 0);
@@ -247,9 +255,10 @@ static void add_read(struct shelves *shelves, uint32_t at)
     }
 }
 
-/* ---- steps are replayed ---- */
+/* ---- replaying steps ---- */
 
-/* By stock level, then by the earliest place in the log. A read comes before what is after it. */
+/* Orders steps by stock level, then by `from`. A read sorts before other steps with the same
+ * `from`, because those take effect after that key. */
 static int by_place(const void *left, const void *right)
 {
     const struct step *a = left;
@@ -263,15 +272,16 @@ static int by_place(const void *left, const void *right)
     return (b->kind == STEP_READ) - (a->kind == STEP_READ);
 }
 
-/* One stock level, after all steps so far. */
+/* The state of one stock level after the steps replayed so far. */
 struct level {
     int64_t units[QUANTITIES];
-    struct step basis;     /* the newest observation; zeroed: none */
-    uint64_t certain_from; /* the key by which all of them have taken place */
+    struct step basis;     /* the newest observation; zeroed if there is none */
+    uint64_t certain_from; /* the key by which all those steps have certainly taken effect */
 };
 
-/* What a change adds to on_hand. The observation includes an earlier one, except for the units that
- * it leaves out. */
+/* Returns the units that `change` adds to on_hand, given the observation `basis`. A change that
+ * occurred before the observation is already part of it, apart from any confirmed or unsellable
+ * units that the observation excludes. */
 static int64_t added_to(const struct step *basis, const struct step *change)
 {
     const int64_t *units = change->units;

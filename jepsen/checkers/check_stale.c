@@ -1,11 +1,12 @@
 /*
- * check_stale.c - a read holds what it promises to hold.
+ * check_stale.c - checks that each read is as fresh as its consistency level promises.
  *
- * By log indexes and times alone:
- *  - linearizable: everything that anybody was told before it was invoked
- *  - stale: everything that had been acknowledged `age` before it was invoked; its answer is made
- *    later than that, so the promise reaches at least so far
- *  - with min-index: that index
+ * The check uses only log indexes and times.
+ * - A linearizable read must include everything that any client had seen before the read was
+ *   invoked.
+ * - A stale read must include every command that was acknowledged at least `age_ms` before the read
+ *   was invoked. The node measures the age after the invocation, so this bound is conservative.
+ * - A read with min_index must be served at that log index or later.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -18,7 +19,8 @@ static const struct operation *operation_at(const struct history *history, uint3
     return &history->operations.items[at];
 }
 
-/* Events come as fast as their consumer takes them: check_events.c. */
+/* Returns whether this checker covers the operation. Change-feed reads are excluded, because they
+ * arrive at the consumer's pace. check_events.c covers them. */
 static bool is_read(const struct operation *operation)
 {
     return !operation_is_command(operation) && has_key(operation) &&
@@ -56,9 +58,9 @@ static void check_read(struct check *check, const struct history *history, uint3
 void check_stale(struct check *check, const struct history *history,
                  const struct check_options *options)
 {
-    uint32_t told = NAME_NONE; /* of what anybody was told, the furthest */
-    uint32_t *told_at =
-        memory_alloc((history->operations.count + 1u) * sizeof *told_at); /* its invocation */
+    uint32_t told = NAME_NONE; /* the completed operation with the highest log index so far */
+    /* The value of `told` when each operation was invoked. */
+    uint32_t *told_at = memory_alloc((history->operations.count + 1u) * sizeof *told_at);
     struct log_progress progress = log_progress(history);
     int64_t linearizable = 0;
     int64_t stale = 0;

@@ -1,15 +1,17 @@
 /*
- * check_transfers.c - what goes from one warehouse to another is never lost, nor there twice: of a
- * SKU that is moved, all warehouses together have what was set and received, less what was sold,
- * with what is on its way. At every index at which anybody has read them all at once.
+ * check_transfers.c - checks that transfers neither lose nor duplicate units.
  *
- * By sums alone, without replay: a transfer changes none of them, at no moment, whether anybody
- * knows of it or not. What else is unknown gives a range: an adjustment without an answer, an order
- * of which not everything is known. Such an order is known again from the read on that comes after
- * its last command.
+ * For each SKU that is transferred, the units on hand in all warehouses plus the units in transit
+ * must equal the units set and received minus the units sold. This is checked at every read that
+ * covers all warehouses of the SKU.
  *
- * Left out: SKUs that come in by a transfer from outside, or whose count was set again, by a
- * SetStock or by people who count.
+ * The check uses sums and replays nothing. A transfer never changes the total, so its outcome does
+ * not matter. Other uncertainty turns the expected total into a range, for example an adjustment
+ * without a response or an order whose commands are not fully known. Such an order's contribution
+ * becomes exact again at a read that follows its last command.
+ *
+ * A SKU is skipped if it is transferred in from outside, is set more than once in a warehouse, or
+ * is part of a stock count.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -17,7 +19,7 @@
 #include "linearizability/order_table.h"
 #include "log_order.h"
 
-/* The bounds of a SKU's sum change by so much at a key. */
+/* A change to the lower and upper bounds of a SKU's total, which takes effect at `key`. */
 struct step {
     uint32_t sku;
     uint64_t key;
@@ -26,7 +28,7 @@ struct step {
 };
 
 struct sku {
-    uint32_t stocks; /* warehouses */
+    uint32_t stocks; /* number of warehouses that have the SKU */
     bool moved;
     bool left_out;
 };
@@ -37,8 +39,8 @@ struct transfers {
     struct order_facts *orders;
     uint32_t *reads; /* order -> its last linearizable read */
     struct names names;
-    uint32_t *sku_of; /* stock -> its SKU */
-    bool *set;        /* stock -> it has been */
+    uint32_t *sku_of; /* stock level -> its SKU */
+    bool *set;        /* stock level -> whether a SetStock has been seen */
     struct sku *skus;
     HISTORY_LIST(struct step) steps;
     int64_t compared;
@@ -61,7 +63,8 @@ static void add_step(struct transfers *transfers, uint32_t stock, uint64_t key, 
         (struct step){transfers->sku_of[stock], key, least, most};
 }
 
-/* At any place, or never; `until`, where it is known to have taken place by then. */
+/* Adds a change that may take effect at any log position. If `until` is KEY_NEVER, the change may
+ * also never take effect. Otherwise it has certainly taken effect by that key. */
 static void add_doubt(struct transfers *transfers, uint32_t stock, int64_t change, uint64_t until)
 {
     int64_t least = change < 0 ? change : 0;
@@ -72,7 +75,7 @@ static void add_doubt(struct transfers *transfers, uint32_t stock, int64_t chang
     }
 }
 
-/* ---- which SKUs ---- */
+/* ---- selecting SKUs ---- */
 
 static void find_skus(struct transfers *transfers)
 {
@@ -96,7 +99,7 @@ static void find_skus(struct transfers *transfers)
     }
 }
 
-/* ---- what changes a sum ---- */
+/* ---- changes to the totals ---- */
 
 static void take_set(struct transfers *transfers, const struct operation *set)
 {
@@ -115,8 +118,9 @@ static void take_set(struct transfers *transfers, const struct operation *set)
     add_step(transfers, stock, key_of(set), quantity, quantity);
 }
 
-/* Of all that was said under one request id, the answer that tells most of where it took place: one
- * that it was done, at once; or that it had been; or none. */
+/* Returns whichever of two calls with the same request id locates the adjustment more precisely. An
+ * original success is best, followed by the earliest replayed success, and then by a call with an
+ * unknown outcome. `known` may be NAME_NONE. */
 static uint32_t better(const struct transfers *transfers, uint32_t known, uint32_t at)
 {
     const struct operation *adjust = operation_at(transfers, at);
@@ -182,14 +186,15 @@ static void find_reads(struct transfers *transfers)
     }
 }
 
-/* Everything is known of it: when it was sold, if it was. */
+/* Returns whether the order's commands show for certain whether it was sold, and at which log
+ * position. */
 static bool is_known(const struct transfers *transfers, const struct order_facts *facts)
 {
     return !facts->unsure && !facts->partial &&
            (facts->deducted == NAME_NONE || !operation_at(transfers, facts->deducted)->replayed);
 }
 
-/* Units that the command may have made the order's. */
+/* Accounts for the sale of the units that the command `at` may have reserved for `order`. */
 static void take_reserve(struct transfers *transfers, uint32_t at, uint32_t order)
 {
     const struct history *history = transfers->history;
@@ -216,7 +221,8 @@ static void take_reserve(struct transfers *transfers, uint32_t at, uint32_t orde
     }
 }
 
-/* From its last read on, what the order has had in the end. */
+/* Accounts for the order's final units sold, from the position of its last read onward. Does
+ * nothing unless that read follows the order's last command. */
 static void take_read(struct transfers *transfers, uint32_t order)
 {
     const struct history *history = transfers->history;
@@ -251,7 +257,7 @@ static void take_orders(struct transfers *transfers)
     }
 }
 
-/* ---- what was read ---- */
+/* ---- checking reads ---- */
 
 static int by_sku(const void *left, const void *right)
 {
@@ -263,7 +269,8 @@ static int by_sku(const void *left, const void *right)
     return a->key < b->key ? -1 : a->key > b->key;
 }
 
-/* From changes to bounds: each step has the sum of all up to it. */
+/* Sorts the steps and replaces them with running totals per SKU, so that each step holds the bounds
+ * at its key. */
 static void sum_up(struct transfers *transfers)
 {
     struct step *steps = transfers->steps.items;
@@ -278,7 +285,7 @@ static void sum_up(struct transfers *transfers)
     }
 }
 
-/* The last step of the SKU at this key or before it; NULL: there is none. */
+/* Returns the SKU's last step at or before `key`, or NULL if there is none. */
 static const struct step *bounds_at(const struct transfers *transfers, uint32_t sku, uint64_t key)
 {
     const struct step *steps = transfers->steps.items;
@@ -295,7 +302,8 @@ static const struct step *bounds_at(const struct transfers *transfers, uint32_t 
     return low > 0 && steps[low - 1].sku == sku ? &steps[low - 1] : NULL;
 }
 
-/* The SKU of the `first` stock that the read shows, if it shows all of its warehouses. */
+/* Checks the total of one SKU in the read `at`, if the read covers all warehouses of that SKU.
+ * `first` is the position of the SKU's first stock level in the response. */
 static void compare(struct transfers *transfers, uint32_t at, uint32_t first)
 {
     const struct history *history = transfers->history;

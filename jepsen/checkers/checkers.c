@@ -1,6 +1,4 @@
-/*
- * checkers.c - all checkers, in the order in which results name them.
- */
+/* checkers.c - the table of all checkers, in the order in which their results are listed. */
 #include "check.h"
 #include "clock.h"
 

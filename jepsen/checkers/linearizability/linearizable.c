@@ -1,16 +1,20 @@
 /*
- * linearizable.c - linearizability without a witness, stock by stock.
+ * linearizable.c - checks linearizability by search, one stock level at a time.
  *
- * The log index is not looked at: this holds even if the order that answers name were made up.
- * Linearizability is local, so each stock with its orders is searched by itself (search.h), as long
- * as no order, in any attempt, names two stocks, and nothing else ties it to others: a transfer, an
- * order that it replaces, a batch. What hangs together so is left out and counted, and with nothing
- * left the checker is skipped. An order of which nobody names a stock is
- * searched alone. A read of several stocks counts as one read
- * of each; stale reads promise something else and are left out.
+ * This checker ignores log positions, so its result holds even if the ledger reports false ones.
  *
- * The searches share one limit of time; the shorter ones go first. What is not decided within it is
- * unknown.
+ * Linearizability is a local property, so each stock level is searched separately, together with
+ * its orders (see search.h). That requires the stock level to be independent of all others. It is
+ * not independent if one of its orders ever names another stock level, or if it is part of a
+ * transfer, a replacement or a batch. Such stock levels are left out, and their operations are
+ * counted. If none remains, the verdict is skipped.
+ *
+ * An order that no command links to a stock level is searched on its own. A read of several stock
+ * levels counts as one read of each. Stale reads are ignored, because they need not be
+ * linearizable.
+ *
+ * All searches share one time limit, and the smallest run first. A search that does not finish in
+ * time makes the verdict unknown.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -24,14 +28,14 @@ struct part {
     uint32_t count;
     uint32_t capacity;
     struct search_item *items;
-    bool left_out; /* an order with another stock too */
+    bool left_out; /* the part cannot be searched on its own */
 };
 
 struct partition {
     const struct history *history;
     const struct check_options *options;
-    struct part *parts; /* by stock; after those, by orders that have none */
-    uint32_t *stock_of; /* order -> its stock; NAME_NONE: none */
+    struct part *parts; /* one per stock level, then one per order id for orders without one */
+    uint32_t *stock_of; /* order -> its stock level, or NAME_NONE */
 };
 
 static struct search_item *add_item(struct partition *partition, uint32_t stock,
@@ -46,7 +50,7 @@ static struct search_item *add_item(struct partition *partition, uint32_t stock,
     return &part->items[part->count - 1];
 }
 
-/* ---- which stock an order belongs to ---- */
+/* ---- assigning orders to stock levels ---- */
 
 static void find_stocks(struct partition *partition)
 {
@@ -78,7 +82,8 @@ static void leave_out_order(struct partition *partition, uint32_t order)
     }
 }
 
-/* What its search knows nothing of: what is kept back, retired or disabled, promised or counted. */
+/* Excludes the stock levels that use features that the search does not model: safety stock,
+ * retirement, disabled warehouses, backorders and counts. */
 static void leave_out_policies(struct partition *partition)
 {
     const struct history *history = partition->history;
@@ -101,7 +106,8 @@ static void leave_out_policies(struct partition *partition)
     }
 }
 
-/* After find_stocks. */
+/* Excludes the stock levels and orders that are tied to others by a batch, a second order, or
+ * source or destination warehouses. Must run after find_stocks. */
 static void leave_out_tied(struct partition *partition)
 {
     const struct history *history = partition->history;
@@ -121,9 +127,9 @@ static void leave_out_tied(struct partition *partition)
     }
 }
 
-/* ---- items ---- */
+/* ---- search items ---- */
 
-/* The first event after which the order may have expired; HISTORY_NEVER: none. */
+/* Returns the first event after which the order can have expired, or HISTORY_NEVER. */
 static uint32_t expiry_event(const struct partition *partition, const struct operation *reserve)
 {
     const struct history *history = partition->history;
@@ -139,7 +145,7 @@ static uint32_t expiry_event(const struct partition *partition, const struct ope
         uint32_t middle = low + (high - low) / 2;
         uint32_t at = history->event_operations.items[middle];
         const struct operation *operation = at != NAME_NONE ? &history->operations.items[at] : NULL;
-        int64_t event_ns = operation == NULL              ? time_ns /* a fault: go left, early */
+        int64_t event_ns = operation == NULL ? time_ns /* a fault: assume the earlier half */
                            : operation->invoked == middle ? operation->invoked_ns
                                                           : operation->completed_ns;
         if (event_ns < time_ns) {
@@ -174,7 +180,7 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
         return;
     }
     if (command->function == FUNCTION_EXTEND && command->outcome == OUTCOME_UNKNOWN) {
-        return; /* no answer shows it: a hold may go on after its first end anyway */
+        return; /* no response depends on it, because the search never requires a hold to expire */
     }
     if (command->function == FUNCTION_RESERVE &&
         expiry_event(partition, command) != HISTORY_NEVER) {
@@ -193,7 +199,8 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
     if (command_repeats_refusal(command)) {
         return; /* none of its attempts was granted */
     }
-    /* What a request id repeats is of an attempt that nobody has an answer of. */
+    /* A response that replays a request id adds no required item. The effect belongs to an earlier
+     * attempt that got no response. */
     if (beside || (by_request && command->replayed)) {
         if (command->attempts > 1 && !beside) {
             add_hidden(partition, at, stock, NAME_NONE);
@@ -278,7 +285,7 @@ static void add_operation(struct partition *partition, uint32_t at)
     }
 }
 
-/* ---- the searches ---- */
+/* ---- running the searches ---- */
 
 struct sized {
     uint32_t count;

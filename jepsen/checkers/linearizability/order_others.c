@@ -1,9 +1,10 @@
 /*
- * order_others.c - what a command makes of another order that it names beside its own.
+ * order_others.c - models the effect of a command on its second order (operation.other).
  *
- * An order that is replaced ends in the same step, and what it holds is there for the new one: here
- * that is a release in front of the new hold. One of which anything was ever sold can't be
- * replaced. What comes back from a shipment that failed is held again by a new order.
+ * A replaced order is closed atomically, and its units become available to the new order. The model
+ * treats this as a release just before the new hold. An order that has ever sold units cannot be
+ * replaced. A return, as after a failed shipment, can create a new order that holds the returned
+ * units.
  */
 #include "order_parts.h"
 
@@ -29,7 +30,8 @@ static void replace(struct order_state *order, struct order_answer *answer,
     }
 }
 
-/* The units have just come back, so they are there. */
+/* Creates the order that holds returned units. It needs no available stock, because the same
+ * command has just returned those units. */
 static bool hold_again(struct order_state *order, const struct order_wish *wish,
                        struct order_answer *answer, struct order_effects *effects)
 {

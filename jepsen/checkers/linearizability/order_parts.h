@@ -1,14 +1,16 @@
 /*
- * order_parts.h - the parts of the rules of an order's life among themselves (order_rules.h):
- * order_rules.c has the commands, order_reserve.c those that may make an order, order_others.c
- * what they do to other orders that they name, order_state.c what they have in common.
+ * order_parts.h - internal interface of the order model (see order_rules.h).
+ *
+ * order_reserve.c implements the commands that can create an order, and order_rules.c the other
+ * commands. order_others.c implements a command's effect on a second order. order_state.c has the
+ * shared helpers.
  */
 #ifndef JEPSEN_ORDER_PARTS_H
 #define JEPSEN_ORDER_PARTS_H
 
 #include "order_rules.h"
 
-/* A command's lines, those of one stock summed, in the order of their first. */
+/* The lines of a command, merged by stock level, in order of first appearance. */
 struct order_wish {
     uint32_t count;
     struct {
@@ -16,39 +18,42 @@ struct order_wish {
         int64_t quantity;
     } items[ORDER_LINES];
 };
-/* `way`: see order_apply_way. False: too many. */
+/* Fills `wish` with the command's lines. `way` selects their sources (see order_apply_way). Returns
+ * false if there are more than ORDER_LINES stock levels. */
 bool order_take_lines(struct order_wish *wish, const struct history *history,
                       const struct operation *command, uint32_t way);
 
-/* NULL: it has none of this stock. */
+/* Returns the order's line for this stock level, or NULL if it has none. */
 struct order_line_state *order_line(struct order_state *order, uint32_t stock);
-/* Held. */
+/* Returns the units that the line currently holds. */
 static inline int64_t order_open_units(const struct order_line_state *line)
 {
     return line->reserved - line->deducted - line->released - line->expired;
 }
-/* What was given back is not the order's any more. */
+/* Returns the units that still belong to the order, whether held or sold. */
 static inline int64_t order_units_left(const struct order_line_state *line)
 {
     return line->reserved - line->released - line->expired - line->returned;
 }
 
-/* Of each SKU that the order does not have, what is wished is held. False: more lines than fit. */
+/* Adds a held line for each requested stock level that the order does not have yet. Returns false
+ * if the order would exceed ORDER_LINES. */
 bool order_hold_new_lines(struct order_state *order, const struct order_wish *wish,
                           struct order_effects *effects);
-/* A command has one effect on a stock, whatever it does there. */
+/* Adds an effect, merging it with any existing effect on the same stock level. */
 void order_add_effect(struct order_effects *effects, struct order_effect effect);
-/* Why a closed order is refused. */
+/* Returns the verdict that refuses a command on this closed order. */
 int order_closed_verdict(const struct order_state *order);
-/* After `act`, a state: if nothing is open any more, it has closed the order. */
+/* Closes the order with the state `act` (an hf_order_state) if it has no open units left. */
 void order_settle(struct order_state *order, uint8_t act);
 void order_give_back_open(struct order_state *order, bool expired, struct order_effects *effects);
-/* The same, and that is the order's end. */
+/* Releases or expires all open units, like order_give_back_open, and then closes the order. */
 void order_give_back(struct order_state *order, bool expired, struct order_effects *effects);
-/* Was this request granted, and may it come again? */
+/* Returns whether the order has recorded this request as granted, so that a retry is a replay. */
 bool order_knows_request(const struct order_state *order, uint32_t request);
 
-/* False: more lines or requests than fit. */
+/* These functions apply a Reserve or a DeductNow. They return false if the order would exceed
+ * ORDER_LINES or ORDER_REQUESTS. */
 bool order_reserve(struct order_state *order, const struct order_wish *wish,
                    const struct history *history, const struct operation *command,
                    struct order_answer *answer, struct order_effects *effects);

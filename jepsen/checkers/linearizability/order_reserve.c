@@ -1,12 +1,13 @@
 /*
- * order_reserve.c - the commands that may make an order: Reserve, which also adds lines to one that
- * is there and edits it, and DeductNow.
+ * order_reserve.c - models the commands that can create an order: Reserve and DeductNow. Reserve
+ * can also add lines to an existing order, or edit it.
  */
 #include "order_parts.h"
 
-/* ---- requests that were granted ---- */
+/* ---- granted requests ---- */
 
-/* All attempts at one call are one request; so are calls under one id. */
+/* Returns a number that identifies the request. All attempts of one call share it, and so do all
+ * calls with the same request id. */
 static uint32_t request_of(const struct history *history, const struct operation *command)
 {
     return command->request != NAME_NONE
@@ -14,8 +15,9 @@ static uint32_t request_of(const struct history *history, const struct operation
                : history->texts.count + (uint32_t)(command - history->operations.items);
 }
 
-/* Of a command that needs a request id, who replays it knows more than the order. False: too many.
- */
+/* Records a granted request if it may be retried. For commands that need a request id
+ * (command_needs_request), the caller tracks retries instead. Returns false if the order already
+ * has ORDER_REQUESTS requests. */
 static bool note_request(struct order_state *order, const struct history *history,
                          const struct operation *command)
 {
@@ -33,7 +35,8 @@ static bool note_request(struct order_state *order, const struct history *histor
 
 /* ---- lines ---- */
 
-/* Has the order other lines, or the same with other quantities? */
+/* Returns whether the requested lines or quantities differ from the order's. With `add_lines`, only
+ * the lines that the order already has are compared. */
 static bool conflicts(struct order_state *order, const struct order_wish *wish, bool add_lines)
 {
     uint32_t left = 0;
@@ -81,8 +84,8 @@ static int64_t wished_units(const struct order_wish *wish, uint32_t stock)
     return 0;
 }
 
-/* What the order holds becomes what is wished. A line of which nothing else has ever been is gone
- * with its last unit. */
+/* Sets the units held by each existing line to the requested quantity. A line that drops to 0 is
+ * removed, unless some of its units were deducted, released or expired. */
 static void edit_lines(struct order_state *order, const struct order_wish *wish,
                        struct order_effects *effects)
 {
@@ -112,7 +115,7 @@ static bool needs_stock(const struct order_effects *effects)
     return false;
 }
 
-/* ---- the commands ---- */
+/* ---- commands ---- */
 
 bool order_reserve(struct order_state *order, const struct order_wish *wish,
                    const struct history *history, const struct operation *command,
@@ -140,7 +143,7 @@ bool order_reserve(struct order_state *order, const struct order_wish *wish,
     answer->verdict = HF_OK;
     answer->replayed = effects->count == 0;
     answer->on_stock = needs_stock(effects);
-    /* Its ttl; or another order ends, and this one is as it was. */
+    /* Even if the lines are unchanged, the command may extend the hold or replace another order. */
     answer->may_prolong = answer->replayed && (command->number != 0 || command->other != NAME_NONE);
     answer->is_first = true;
     order->state = HF_STATE_ACTIVE;

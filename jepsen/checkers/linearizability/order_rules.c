@@ -1,7 +1,8 @@
 /*
- * order_rules.c - what a command makes of an order.
+ * order_rules.c - models the commands on an existing order, and dispatches all order commands.
  *
- * Order of checks as the rules have it: the order's state, then its lines, then stocks.
+ * As in the specification, the order's state is checked first, then its lines, and then the stock
+ * levels.
  */
 #include "order_parts.h"
 
@@ -35,8 +36,8 @@ static void want_all(struct order_state *order, struct order_wish *wish, bool re
     }
 }
 
-/* What the end of the hold gave back and nobody has paid since: the verdict that tells of it; 0:
- * nothing. */
+/* Returns HF_ORDER_EXPIRED or HF_ORDER_RELEASED if the order is closed and has units that a late
+ * payment could reacquire. Otherwise returns 0. */
 static int rest_of(const struct order_state *order)
 {
     for (uint32_t i = 0; order->state != HF_STATE_ACTIVE && i < order->line_count; i++) {
@@ -134,7 +135,7 @@ static void release(struct order_state *order, const struct order_wish *wish, bo
     order_settle(order, HF_STATE_RELEASED);
 }
 
-/* Only what was sold, and has not come back yet. */
+/* Applies a ReturnOrder. Only units that were sold and not yet returned can be returned. */
 static void return_units(struct order_state *order, struct order_wish *wish, bool whole,
                          struct order_answer *answer, struct order_effects *effects)
 {
@@ -167,7 +168,7 @@ static void return_units(struct order_state *order, struct order_wish *wish, boo
     }
 }
 
-/* What was sold comes back, what is held is given back. */
+/* Applies a Cancel, which returns the sold units and releases the held ones. */
 static void cancel(struct order_state *order, struct order_answer *answer,
                    struct order_effects *effects)
 {
@@ -192,7 +193,8 @@ static void cancel(struct order_state *order, struct order_answer *answer,
     answer->replayed = effects->count == 0;
 }
 
-/* Whether the hold lasts for longer now, or did so before, ledger time says. */
+/* Applies an Extend. Whether it lengthens the hold depends on ledger time, so the answer allows
+ * both a replay and a first execution. */
 static void extend(const struct order_state *order, struct order_answer *answer)
 {
     if (order->state == HF_STATE_NONE) {

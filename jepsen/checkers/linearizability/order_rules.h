@@ -1,88 +1,96 @@
 /*
- * order_rules.h - the life of one order, written from the rules (ledger/verdict_cases.md, ledger
- * version 2): what a command makes of it, and what that asks of and does to stocks. A naive model
- * for checkers; it shares nothing with ledger/ but the words.
+ * order_rules.h - a simple model of one order, for the checkers.
  *
- * A transfer that takes some time has such a life, too (transfer_rules.c): it is `shipped` while
- * something of it is on its way, and its lines have what that is.
+ * The model computes how a command changes the order, and what the command requires of and does to
+ * stock levels. It is written from the specification (ledger/verdict_cases.md, ledger version 2)
+ * and shares no code with ledger/.
  *
- * Stocks are elsewhere: a command whose answer depends on them is judged as if they sufficed, and
- * the effects tell what they must have (`need`). Who holds the stocks looks, and throws the new
- * state away if one does not suffice.
+ * A shipped transfer is modelled with the same struct (see transfer_rules.c). It is `shipped` while
+ * any of its units are in transit, and its lines hold those units.
+ *
+ * The model does not track stock levels. It evaluates each command as if there were enough stock,
+ * and reports the required units in order_effect.need. The caller checks that requirement, and
+ * discards the new state if it is not met.
  */
 #ifndef JEPSEN_ORDER_RULES_H
 #define JEPSEN_ORDER_RULES_H
 
 #include "history.h"
 
-/* By which they go; a cluster whose ledger is of an earlier one is judged wrongly. */
+/* The ledger version that the model implements. Results for a cluster with an earlier ledger
+ * version are wrong. */
 #define ORDER_RULES_VERSION 2
 
-/* Of one order; with more, checkers say unknown. */
+/* Limits per order. If an order exceeds one, the checkers report unknown. */
 #define ORDER_LINES    64
 #define ORDER_REQUESTS 32
 
 struct order_line_state {
     uint32_t stock;
-    uint32_t to; /* of a transfer: the stock that the units go to */
+    uint32_t to; /* transfers only: the destination stock level */
     int64_t reserved;
     int64_t deducted;
     int64_t released;
     int64_t expired;
-    int64_t returned; /* of the deducted units */
-    /* Of those that were released or expired: by the act that closed the order. A late payment can
-     * have them. */
+    int64_t returned; /* deducted units that were returned */
+    /* Units that were released or expired when the order was closed. A late payment (a Deduct with
+     * `reacquire`) can take them back. */
     int64_t last;
 };
 
 struct order_state {
-    uint8_t state; /* hf_order_state; NONE: never seen; closed: the act that did it */
+    /* An hf_order_state. NONE means that the order does not exist. For a closed order, this is the
+     * action that closed it, and order_shown_state gives the reported state. */
+    uint8_t state;
     bool tombstone;
     bool shipped;
-    bool from_outside; /* a transfer: its lines come from no stock */
+    bool from_outside; /* transfers only: the units come from outside the ledger */
     uint8_t line_count;
     uint8_t request_count;
-    struct order_line_state lines[ORDER_LINES]; /* in the order in which they came */
-    /* Those of a Reserve or DeductNow that was granted, and may come again: it is the same request
-     * then. */
+    struct order_line_state lines[ORDER_LINES]; /* in the order in which they were added */
+    /* The granted Reserve and DeductNow requests that may be retried. A retry of one is a
+     * replay. */
     uint32_t requests[ORDER_REQUESTS];
 };
 
-/* On one stock; a command has one for each that it touches. */
+/* A command's effect on one stock level. */
 struct order_effect {
     uint32_t stock;
     int64_t on_hand;
     int64_t reserved;
-    int64_t need;     /* available before it */
-    int64_t incoming; /* on the way to it */
+    int64_t need;     /* units that must be available before the command */
+    int64_t incoming; /* change of the units in transit to the stock level */
 };
 
 struct order_effects {
     uint32_t count;
-    struct order_effect items[2 * ORDER_LINES]; /* an edit drops some, and adds others; a transfer
-                                                   has two ends */
+    /* Twice ORDER_LINES, because an edit can replace every line, and a transfer changes a source
+     * and a destination. */
+    struct order_effect items[2 * ORDER_LINES];
 };
 
 struct order_answer {
     int verdict; /* hf_verdict */
     bool replayed;
     bool existed;
-    bool on_stock; /* OK only if the stocks have what is needed */
-    /* A Reserve that is OK and holds nothing new, or an Extend: `replayed`, unless its ttl has
-     * prolonged the hold. Which of the two it is, ledger time says, and nobody here knows. */
+    bool on_stock; /* the verdict is OK only if the stock levels meet each effect's `need` */
+    /* Set for an Extend, and for a successful Reserve that holds nothing new. The ledger reports
+     * such a command as replayed unless its TTL extended the hold. That depends on ledger time,
+     * which the model does not know. */
     bool may_prolong;
-    bool is_first; /* the first time that this request is granted */
-    uint8_t state; /* hf_order_state, as answers tell it */
+    bool is_first; /* this request is granted for the first time */
+    uint8_t state; /* the hf_order_state that a response would report */
 };
 
-/* Would the ledger have said so, in this regard? */
+/* Returns whether the command's `replayed` flag is consistent with the model's answer. */
 static inline bool order_answer_repeats(const struct order_answer *answer,
                                         const struct operation *command)
 {
     return answer->replayed == command->replayed || (answer->may_prolong && answer->is_first);
 }
 
-/* The same of `existed`, which only some answers tell; of a batch that is refused none does. */
+/* Returns whether the command's `existed` flag is consistent with the model's answer. Only Release
+ * and Cancel report the flag, and not as part of a refused batch. */
 static inline bool order_answer_existed(const struct order_answer *answer,
                                         const struct operation *command)
 {
@@ -91,40 +99,41 @@ static inline bool order_answer_existed(const struct order_answer *answer,
            answer->existed == command->existed;
 }
 
-/* What the command makes of the order. Refused: nothing changes. False: more lines than fit. */
+/* Applies the command to the order, and fills in the expected answer and the effects. A refused
+ * command changes nothing. Returns false if the order would exceed the model's limits. */
 bool order_apply(struct order_state *order, const struct history *history,
                  const struct operation *command, struct order_answer *answer,
                  struct order_effects *effects);
-/* The same where the ledger was to choose where the lines come from, and nobody was told: one of
- * the ways, from 0 on. */
+/* Works like order_apply, for a command whose source warehouses the ledger chose but no response
+ * reported. `way` selects one possible choice, from 0 to order_ways() - 1. */
 bool order_apply_way(struct order_state *order, const struct history *history,
                      const struct operation *command, uint32_t way, struct order_answer *answer,
                      struct order_effects *effects);
 #define ORDER_WAYS 64
-/* How many there are; 0: more than ORDER_WAYS. */
+/* Returns the number of possible choices of source warehouses, or 0 if it exceeds ORDER_WAYS. */
 uint32_t order_ways(const struct operation *command);
-/* What the command makes of the other order that it names: one that it replaces, or that holds
- * again what comes back. */
+/* Applies the command to its second order (operation.other). That is the order that it replaces, or
+ * the new order that holds the returned units. */
 bool order_apply_other(struct order_state *order, const struct history *history,
                        const struct operation *command, struct order_answer *answer,
                        struct order_effects *effects);
-/* What the command makes of the transfer that it names. */
+/* Applies a transfer command to its transfer. Returns false if it has too many lines. */
 bool transfer_apply(struct order_state *transfer, const struct history *history,
                     const struct operation *command, struct order_answer *answer,
                     struct order_effects *effects);
-/* The order is active: its time is over. */
+/* Expires the order, which must be active. */
 void order_expire(struct order_state *order, struct order_effects *effects);
-/* Is the order, as it was read, this one? */
+/* Returns whether the result of `read` matches the order. */
 bool order_matches(const struct order_state *order, const struct history *history,
                    const struct operation *read);
-/* Units of the stock that it holds. */
+/* Returns the units of this stock level that the order holds. */
 int64_t order_holds(const struct order_state *order, uint32_t stock);
-/* What has become of the order, as answers and reads tell it. */
+/* Returns the hf_order_state that responses and reads report for the order. */
 uint8_t order_shown_state(const struct order_state *order);
 bool order_states_equal(const struct order_state *a, const struct order_state *b);
 void order_copy(struct order_state *to, const struct order_state *from);
 
-/* Does only a request id tell this command's repetition from a second one? */
+/* Returns whether only a request id can distinguish a retry of this command from a new command. */
 static inline bool command_needs_request(const struct operation *command)
 {
     enum event_function function = (enum event_function)command->function;
@@ -136,7 +145,8 @@ static inline bool command_needs_request(const struct operation *command)
            ((function == FUNCTION_DEDUCT || function == FUNCTION_RELEASE) &&
             command->asked_count > 0);
 }
-/* Can it be OK, `replayed`, though this request is new: there was nothing left to do? */
+/* Returns whether the command can be reported as OK and replayed even under a new request id,
+ * because there was nothing left to do. */
 static inline bool command_may_find_done(const struct operation *command)
 {
     return command->function == FUNCTION_CANCEL || command->function == FUNCTION_EXTEND ||
@@ -144,14 +154,14 @@ static inline bool command_may_find_done(const struct operation *command)
            (command->batch != NAME_NONE &&
             function_is_order_command((enum event_function)command->function));
 }
-/* A refusal that is not of the place it has: an earlier attempt of the same call was given it, and
- * the ledger has kept it. */
+/* Returns whether the response replays a refusal that the ledger stored for an earlier attempt of
+ * the same call. Such a refusal was not decided at the log position that the response reports. */
 static inline bool command_repeats_refusal(const struct operation *command)
 {
     return command->replayed && command->verdict != HF_OK && command->attempts > 1 &&
            !command_needs_request(command);
 }
-/* The same but for who asks, and when. */
+/* Returns whether two commands have the same content, regardless of client and time. */
 bool commands_equal(const struct history *history, const struct operation *a,
                     const struct operation *b);
 

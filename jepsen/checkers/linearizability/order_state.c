@@ -1,6 +1,4 @@
-/*
- * order_state.c - what the rules of an order's life have in common, and comparing orders.
- */
+/* order_state.c - shared helpers of the order model, and comparisons of orders and commands. */
 #include "order_parts.h"
 
 /* ---- lines ---- */
@@ -10,7 +8,7 @@ static bool is_open(const struct operation *command)
     return operation_is_sourced(command) && !command->placed;
 }
 
-/* One source has them all; or each line has any of them. */
+/* Without `split`, one source supplies all lines. With it, each line can come from any source. */
 uint32_t order_ways(const struct operation *command)
 {
     uint32_t ways = is_open(command) ? command->places : 1;
@@ -96,7 +94,8 @@ uint8_t order_shown_state(const struct order_state *order)
         sold += order->lines[i].deducted;
         returned += order->lines[i].returned;
     }
-    /* Something was sold, whatever was done last; or all of that has come back. */
+    /* A closed order that sold any units is reported as deducted, whichever command closed it. If
+     * all those units were returned, it is reported as returned. */
     return sold == 0 ? order->state : sold == returned ? HF_STATE_RETURNED : HF_STATE_DEDUCTED;
 }
 
@@ -171,7 +170,7 @@ bool order_knows_request(const struct order_state *order, uint32_t request)
     return false;
 }
 
-/* ---- comparing ---- */
+/* ---- comparisons ---- */
 
 bool order_matches(const struct order_state *order, const struct history *history,
                    const struct operation *read)
@@ -231,7 +230,8 @@ void order_copy(struct order_state *to, const struct order_state *from)
     memcpy(to->requests, from->requests, from->request_count * sizeof *from->requests);
 }
 
-/* As they were asked for, wherever they were found. */
+/* Returns whether two commands request the same lines, ignoring the sources that the ledger
+ * chose. */
 static bool lines_equal(const struct history *history, const struct operation *a,
                         const struct operation *b)
 {
@@ -256,7 +256,7 @@ static bool lines_equal(const struct history *history, const struct operation *a
     return true;
 }
 
-/* The same warehouses beside those of the lines. */
+/* Returns whether two commands list the same source or destination warehouses. */
 static bool places_equal(const struct history *history, const struct operation *a,
                          const struct operation *b)
 {

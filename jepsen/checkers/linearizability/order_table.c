@@ -1,6 +1,4 @@
-/*
- * order_table.c - one pass over the history.
- */
+/* order_table.c - summarizes each order in one pass over the history (see order_table.h). */
 #include "order_table.h"
 
 #include "order_rules.h"
@@ -11,7 +9,7 @@ static bool returned_earlier(const struct history *history, uint32_t at, uint32_
            history->operations.items[at].completed < history->operations.items[other].completed;
 }
 
-/* Could the hold have ended by itself before the history did? */
+/* Returns whether the hold can have expired before the history ended. */
 static bool may_expire(const struct history *history, const struct operation *reserve,
                        const struct check_options *options)
 {
@@ -34,7 +32,7 @@ static void take_command(struct order_facts *facts, const struct history *histor
         return;
     }
     if (function == FUNCTION_EXTEND) {
-        return; /* the order is what it was */
+        return; /* an Extend changes neither the state nor the lines */
     }
     bool hidden = command->outcome == OUTCOME_UNKNOWN || command->attempts > 1;
     uint32_t last = hidden ? HISTORY_NEVER : command->completed;
@@ -52,7 +50,7 @@ static void take_command(struct order_facts *facts, const struct history *histor
         facts->possible |= command->outcome == OUTCOME_UNKNOWN || command->attempts > 1 || done;
         facts->unsure |= function == FUNCTION_RESERVE && may_expire(history, command, options);
         if (done && !command->replayed) {
-            /* But for edits, one of them has prolonged the hold. */
+            /* Unless the order was edited, a second successful Reserve has extended the hold. */
             facts->unsure |= facts->granted != NAME_NONE && !facts->edited;
             facts->granted = returned_earlier(history, at, facts->granted) ? at : facts->granted;
         }
@@ -68,7 +66,8 @@ static void take_command(struct order_facts *facts, const struct history *histor
     }
 }
 
-/* It ends for another order's sake; or it holds again what came back to another one. */
+/* Updates the facts of a command's second order: the replaced order, or the new order that holds
+ * returned units. */
 static void take_other(struct order_facts *facts, const struct history *history, uint32_t at)
 {
     const struct operation *command = &history->operations.items[at];

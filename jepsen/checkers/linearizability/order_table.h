@@ -1,6 +1,8 @@
 /*
- * order_table.h - what a history tells of each order at a glance: who acknowledged what first, and
- * whether somebody's doing is unknown. For checkers that don't replay.
+ * order_table.h - a summary of each order in a history, for checkers that do not replay commands.
+ *
+ * The summary lists the first acknowledged command of each kind, and flags the orders whose state
+ * is uncertain.
  */
 #ifndef JEPSEN_ORDER_TABLE_H
 #define JEPSEN_ORDER_TABLE_H
@@ -8,28 +10,31 @@
 #include "check.h"
 
 struct order_facts {
-    /* "Reserve" is a DeductNow, too, which makes an order that is sold at once. */
-    uint32_t reserve;   /* the first Reserve that was invoked, whatever became of it */
-    uint32_t granted;   /* acknowledged, done by this very call; the one that returned first */
-    uint32_t deducted;  /* a whole Deduct that was acknowledged, replayed or not; returned first */
-    uint32_t released;  /* the same of Release; not of an order never seen */
-    uint32_t cancelled; /* the same of Cancel, whatever it has found */
-    uint32_t last; /* event after which no command does anything to it; HISTORY_NEVER: some may */
-    bool unsure; /* a command with an unknown outcome or more than one attempt, or its hold may have
-                    expired */
-    bool partial;   /* commands on some lines, lines that were added, a hold that was taken again */
-    bool edited;    /* its lines may have been set: a stock may have been held twice */
-    bool paid_late; /* Deducts that reacquire: closed, it may have been sold all the same */
-    bool waits;     /* for units that are not there, perhaps */
-    bool returns;   /* units of it may have come back: what was sold may be less from then on */
-    bool possible;  /* some Reserve of it may have been executed */
+    /* The next five members are operation indexes, or NAME_NONE. "Reserve" includes DeductNow,
+     * which creates an order and sells it immediately. */
+    uint32_t reserve;   /* first Reserve that was invoked, whatever its outcome */
+    uint32_t granted;   /* first Reserve to return successfully, excluding replays */
+    uint32_t deducted;  /* first full Deduct to return successfully, including replays */
+    uint32_t released;  /* first full Release of an existing order to return successfully */
+    uint32_t cancelled; /* first Cancel to return successfully */
+    uint32_t last;      /* event after which no command can change the order, or HISTORY_NEVER */
+    bool unsure; /* a command has an unknown outcome or was retried, or the hold may have expired */
+    /* The order's quantities may differ from those of its first Reserve. Causes include commands on
+     * some of its lines, edits, returns, late payments and backorders. */
+    bool partial;
+    bool edited; /* its lines may have been replaced, so a stock level may have been held twice */
+    bool paid_late; /* a Deduct with `reacquire` may have sold it after it was closed */
+    bool waits;     /* it may have backordered units */
+    bool returns;   /* units may have been returned, which reduces the units sold */
+    bool possible;  /* at least one Reserve may have been executed */
 };
 
-/* One for each text of the history (most are no orders: reserve is NAME_NONE); the caller frees. Of
- * transfers and counts it has `unsure` alone. */
+/* Returns an array that is indexed like history.texts. For a string that is not an order id,
+ * `reserve` is NAME_NONE. For transfers and counts, only `unsure` is set. The caller frees the
+ * array. */
 struct order_facts *order_table(const struct history *history, const struct check_options *options);
 
-/* Units of the stock that the Reserve asked for. */
+/* Returns the units of this stock level that the Reserve requested. */
 int64_t reserve_units(const struct history *history, uint32_t reserve, uint32_t stock);
 
 #endif

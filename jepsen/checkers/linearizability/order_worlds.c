@@ -1,5 +1,6 @@
 /*
- * order_worlds.c - see order_worlds.h.
+ * order_worlds.c - maintains the possible states of an order, and merges their effects on stock
+ * levels (see order_worlds.h).
  */
 #include "order_worlds.h"
 
@@ -91,7 +92,7 @@ void orders_add_effects(struct orders *orders, struct world *world,
     }
 }
 
-/* ---- what all worlds together say ---- */
+/* ---- merging the effects of all worlds ---- */
 
 static struct witness_effect *find_effect(struct witness *witness, uint32_t first,
                                           const struct witness_effect *effect)

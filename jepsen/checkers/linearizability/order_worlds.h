@@ -1,28 +1,32 @@
 /*
- * order_worlds.h - of the witness of one order (witness_orders.c): what it may have been through,
- * and what all these worlds together say of stocks.
+ * order_worlds.h - the possible states of one order during the witness checker's replay.
  *
- * Internal to the witness. Bounded: so many worlds; whatever is left out for it is remembered
- * (`dropped`), for then nothing is proven. Threads: one.
+ * A "world" is one possible past of the order: its state, the hidden operations (see
+ * operation_is_hidden) that have taken effect, and its effects on stock levels. witness_orders.c
+ * explains the replay.
+ *
+ * The number of worlds is limited. Discarding a world sets `dropped`, because the replay then
+ * proves nothing. This header is internal to the witness checker, and its functions are not
+ * thread-safe.
  */
 #ifndef JEPSEN_ORDER_WORLDS_H
 #define JEPSEN_ORDER_WORLDS_H
 
 #include "witness/witness.h"
 
-#define ORDER_WORLDS 128 /* of one order */
-#define ORDER_HIDDEN 60  /* operations of one order without a known place, and request ids */
+#define ORDER_WORLDS 128 /* maximum worlds per order */
+#define ORDER_HIDDEN 60  /* maximum hidden operations, and maximum request ids, per order */
 #define NO_NODE      UINT32_MAX
 
 struct world {
     struct order_state order;
-    uint64_t used;      /* hidden operations */
-    uint64_t kept;      /* those of which an attempt was refused with what the last one was told */
-    uint64_t done;      /* request ids that were executed, and granted */
-    uint64_t refused;   /* request ids that were executed, and refused */
-    int64_t expires_ns; /* not before */
-    int64_t due_ns;     /* a guess */
-    uint32_t effects;   /* the last of them, a node */
+    uint64_t used;      /* bit set of the hidden operations that have been executed */
+    uint64_t kept;      /* bit set of the hidden operations that have a stored refusal */
+    uint64_t done;      /* bit set of the request ids that were granted */
+    uint64_t refused;   /* bit set of the request ids that were refused */
+    int64_t expires_ns; /* earliest time at which the hold can expire */
+    int64_t due_ns;     /* estimated time at which it expires */
+    uint32_t effects;   /* newest effect, as the head of a linked list in orders.nodes */
 };
 
 struct node {
@@ -37,9 +41,9 @@ struct orders {
     struct world next[ORDER_WORLDS];
     uint32_t count;
     bool dropped;
-    /* of the order at hand, or the transfer */
-    uint32_t name;           /* NAME_NONE: a transfer at once */
-    const uint32_t *answers; /* by key */
+    /* The order or transfer that is being replayed. */
+    uint32_t name;           /* its id; NAME_NONE for an immediate transfer */
+    const uint32_t *answers; /* its operations that have a response, sorted by key */
     uint32_t answer_count;
     const uint32_t *hidden;
     uint32_t hidden_count;
@@ -48,27 +52,30 @@ struct orders {
     HISTORY_LIST(struct node) nodes;
 };
 
-/* Does the command name the order at hand beside its own? */
+/* Returns whether the current order is the command's second order (operation.other). */
 static inline bool orders_name_beside(const struct orders *orders, const struct operation *command)
 {
     return command->other != NAME_NONE && command->other == orders->name &&
            command->order != orders->name;
 }
-/* A verdict that stocks are the reason of. */
+/* Returns whether the verdict is a refusal caused by a stock level or its warehouse. */
 bool orders_is_on_stock(int verdict);
-/* What the operation, which the worlds agree with, tells of stocks. */
+/* Records the facts about stock levels that follow from the operation's response. The worlds must
+ * already agree with that response. */
 void orders_add_facts(struct orders *orders, uint32_t operation);
-/* The order at hand, from its beginning to its end. */
+/* Replays the current order or transfer from start to end. */
 void orders_replay(struct orders *orders);
 
 void order_world_copy(struct world *to, const struct world *from);
-/* Unless there is one like it. */
+/* Adds a copy of the world, unless an equal world exists. */
 void orders_add_world(struct orders *orders, const struct world *world);
-/* What the operation does to stocks in this world. */
+/* Appends the operation's effects to the world. They take place between the keys `from` and
+ * `until`. */
 void orders_add_effects(struct orders *orders, struct world *world,
                         const struct order_effects *effects, uint32_t operation, uint64_t from,
                         uint64_t until, bool expiry);
-/* To the witness. What the worlds have in common is sure; what only some have is not. */
+/* Passes the effects of all worlds to the witness. An effect is marked `sure` only if every world
+ * has it. */
 void orders_tell_effects(struct orders *orders);
 
 #endif

@@ -1,11 +1,10 @@
-/*
- * said_table.c - one pass over the history.
- */
+/* said_table.c - bounds the log position of each request id (see said_table.h). */
 #include "said_table.h"
 
 #include <stdlib.h>
 
-/* Another command under the same id says nothing of it. */
+/* Returns whether the response reports the request's outcome. A refusal of the request id itself,
+ * as reused or expired, does not. */
 static bool is_answer(const struct operation *command)
 {
     return operation_answered(command) && command->verdict != HF_IDEMPOTENCY_MISMATCH &&

@@ -1,9 +1,12 @@
 /*
- * said_table.h - what was said under one request id, however often and by whomever, is done once at
- * most: where in the log that was, and which of several things that were said was the last one at
- * some place.
+ * said_table.h - locates each request id in the log.
  *
- * For checkers that hold a command against what another one has left: a setting, a count.
+ * All calls with the same request id take effect at most once. This table bounds the log position
+ * at which that happened. The helpers then determine which of several requests can be the latest
+ * one at a given position.
+ *
+ * It is used by checkers that compare a command with a value written by another command, such as a
+ * setting or a counted quantity.
  */
 #ifndef JEPSEN_SAID_TABLE_H
 #define JEPSEN_SAID_TABLE_H
@@ -11,29 +14,32 @@
 #include "log_order.h"
 
 struct said {
-    uint32_t first; /* the operation that said it first; NAME_NONE: none, or surely in vain */
-    uint32_t told;  /* whose answer has the first place in the log; NAME_NONE: nobody has one */
-    uint64_t from;  /* a key: it was done after this one */
-    uint64_t until; /* and at this one at the latest; KEY_NEVER: or never */
+    uint32_t first; /* first call that may have been executed, or NAME_NONE */
+    uint32_t told; /* call whose response has the lowest key, or NAME_NONE if none has a response */
+    uint64_t from; /* the request took effect after this key */
+    uint64_t until; /* it took effect at or before this key; KEY_NEVER if it may never have */
 };
 
-/* One for each text of the history (most are no request ids); the caller frees. */
+/* Returns an array that is indexed like history.texts. For a string that is not a request id,
+ * `first` is NAME_NONE. The caller frees the array. */
 struct said *said_table(const struct history *history);
 
-/* Was it granted, as far as anybody knows? */
+/* Returns whether the request may have succeeded, which means that no response refused it. */
 static inline bool said_may_be_done(const struct history *history, const struct said *said)
 {
     return said->first != NAME_NONE &&
            (said->told == NAME_NONE || history->operations.items[said->told].verdict == HF_OK);
 }
 
-/* Of things that take each other's place, and of which the last one counts: at `key` none does that
- * was done by the key which is returned. `since`: the same by the others so far. */
+/* Computes a cutoff for requests that overwrite the same value. A request that took effect at or
+ * before the cutoff has certainly been overwritten by `key`. Start with a `since` of 0, and call
+ * this once for each request, passing in the previous result. */
 static inline uint64_t said_since(uint64_t since, const struct said *said, uint64_t key)
 {
     return said->until < key && said->from > since ? said->from : since;
 }
-/* With all of them in `since`: may this one be what counts at `key`? */
+/* Returns whether this request can be the latest write at `key`. `since` is the cutoff that
+ * said_since computed over all the requests. */
 static inline bool said_may_count(const struct said *said, uint64_t since, uint64_t key)
 {
     return said->until > since && said->from < key;

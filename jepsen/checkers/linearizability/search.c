@@ -1,22 +1,28 @@
 /*
- * search.c - see search.h.
+ * search.c - the depth-first search for a linearization (see search.h).
  *
- * A configuration is what has been put in order so far, and the state that this makes: the stock,
- * and the orders. From one, each item may come next whose invocation stands before the first return
- * that is still open. Configurations are remembered by a hash of 128 bits and not looked at twice.
+ * A configuration is the set of items linearized so far, plus the resulting state of the stock
+ * level and its orders. An item can be linearized next if it was invoked before the earliest return
+ * among the remaining items. Configurations are memoized by a 128-bit hash, so that none is
+ * explored twice.
  *
- * Items that must be are in a list of their calls and returns, in the order of events; putting one
- * in order takes both out, going back puts them in again.
+ * The calls and returns of the required items form a linked list in event order. Linearizing an
+ * item removes both of its entries, and backtracking reinserts them.
  *
- * Optional items - of unknown outcome, expiries, first attempts of commands that were sent twice -
- * would double the configurations each. But to put one in earlier than something notices it gains
- * nothing: exchanged with what follows it, the order is as good. So an optional item is put in only
- * right before an item that is wrong without it, and a chain of them only if it makes that item
- * right. Within a chain, items of different orders commute, so they come in the order of their
- * orders; whether stock sufficed is looked at after the chain, for of a sound end there is an
- * order in which it always did. Items that nothing else is about, and that do the same, are taken
- * in turn. What commutes with nothing (a SetStock of unknown outcome) makes a search that finds
- * nothing undecided.
+ * Optional items are commands with an unknown outcome, expiries, and earlier attempts of retried
+ * commands. Each of them could double the number of configurations, so these rules limit the
+ * choices:
+ * - An optional item can be postponed until an item depends on it. A sequence of optional items (a
+ *   "chain") is therefore inserted only immediately before a required item, and only if the chain
+ *   explains that item's response.
+ * - Items of different orders commute, so a chain is sorted by order number.
+ * - The stock level's invariants are checked only at the end of a chain. If they hold there, the
+ *   chain can be rearranged so that they hold throughout.
+ * - Optional items that have the same effect, and are the only items of their orders, are
+ *   interchangeable. Only the first unused one is tried.
+ *
+ * A SetStock with an unknown outcome commutes with nothing. If there is one, a search that fails is
+ * inconclusive.
  */
 #include <stdlib.h>
 
@@ -24,9 +30,9 @@
 #include "clock.h"
 #include "search_state.h"
 
-#define SEEN_BITS 26 /* configurations that are remembered: at most half of 2^bits */
+#define SEEN_BITS 26 /* the memo table has at most 2^SEEN_BITS slots, and is filled to half */
 
-/* What fails with the first is tried again with the second. */
+/* A search that is inconclusive with the first limits is repeated with the second. */
 static const struct effort efforts[] = {{64, 20000, 2}, {1024, 2000000, CHAIN}};
 
 /* ---- the search ---- */
@@ -37,7 +43,7 @@ static void open_frame(struct search *search)
     *frame = (struct frame){.call = 0, .undo_count = search->undo_count};
 }
 
-/* The next call that may come next, after frame->call; false: there is none. */
+/* Advances frame->call to the next call that can be linearized. Returns false if there is none. */
 static bool next_call(struct search *search, struct frame *frame)
 {
     uint32_t at = search->entries[frame->call].next;
@@ -53,11 +59,12 @@ static bool next_call(struct search *search, struct frame *frame)
         }
         return true;
     }
-    frame->chain_count = 1; /* the empty one */
+    frame->chain_count = 1; /* the first pass tries only the empty chain */
     return true;
 }
 
-/* Puts the chain and the call's item in order. False: it does not go, or was seen before. */
+/* Linearizes the chain and then the item of frame->call. Returns false, with the state restored, if
+ * the model disagrees or the resulting configuration was seen before. */
 static bool advance(struct search *search, struct frame *frame, const struct chain *chain)
 {
     uint32_t item = search->entries[frame->call].item;
@@ -136,7 +143,7 @@ static enum search_outcome walk(struct search *search, int64_t deadline_ns)
     }
 }
 
-/* ---- begin and end ---- */
+/* ---- setup and teardown ---- */
 
 struct moment {
     uint32_t event;
@@ -198,7 +205,7 @@ static void list_optional(struct search *search)
     }
 }
 
-/* Few items look for each other; many have a table. */
+/* Up to this many items, orders are looked up by linear search. Above it, a table is used. */
 #define FEW 64
 
 static uint32_t find_order(const struct search *search, uint32_t item, const uint32_t *numbers)

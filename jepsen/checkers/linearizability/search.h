@@ -1,10 +1,12 @@
 /*
- * search.h - is there an order of these operations, all on one stock and its orders, in which each
- * answer is right, and which keeps real time?
+ * search.h - searches for a linearization of the operations on one stock level and its orders.
  *
- * Wing and Gong's search (Testing and Verifying Concurrent Objects, 1993) with Lowe's memory of
- * configurations (Testing for Linearizability, 2017), as in Knossos and Porcupine. The log is not
- * looked at.
+ * A linearization is a sequence of the operations that respects real time and in which the model
+ * reproduces every response. Log positions are not used.
+ *
+ * The algorithm is Wing and Gong's search (Testing and Verifying Concurrent Objects, 1993) with
+ * Lowe's memoization of configurations (Testing for Linearizability, 2017), as in Knossos and
+ * Porcupine.
  */
 #ifndef JEPSEN_SEARCH_H
 #define JEPSEN_SEARCH_H
@@ -12,39 +14,42 @@
 #include "check.h"
 
 enum search_kind {
-    SEARCH_COMMAND, /* the operation itself */
-    SEARCH_EXPIRE,  /* of the order that the operation, a Reserve, is about */
-    SEARCH_SEE,     /* a read: `number` in history.stocks */
+    SEARCH_COMMAND, /* the operation is a command */
+    SEARCH_EXPIRE,  /* expiry of the order that the operation, a Reserve, holds */
+    SEARCH_SEE,     /* a read that returned history.stocks.items[number] */
     SEARCH_ORDER,   /* a read of an order */
-    SEARCH_NEED,    /* `number` were available */
-    SEARCH_EXACTLY, /* just `number` were available */
-    SEARCH_MISSING  /* the stock was not there */
+    SEARCH_NEED,    /* at least `number` units were available */
+    SEARCH_EXACTLY, /* exactly `number` units were available */
+    SEARCH_MISSING  /* the stock level did not exist */
 };
 
 struct search_item {
     enum search_kind kind;
     uint32_t operation;
     int64_t number;
-    uint32_t begins; /* event; */
-    uint32_t ends;   /* event; HISTORY_NEVER for what may take place any time later */
-    bool optional;   /* it may also never take place */
-    bool never;      /* optional, and it does not: search_refine found that out */
-    uint32_t before; /* optional: only before this item, which has the same operation; NAME_NONE:
-                        free */
+    uint32_t begins; /* event number after which the item can take effect */
+    uint32_t ends;   /* event number by which it takes effect; HISTORY_NEVER if unbounded */
+    bool optional;   /* the item may also never take effect */
+    bool never;      /* search_refine has shown that this optional item never takes effect */
+    /* For an optional item that stands for an earlier attempt: the item of the final attempt, which
+     * it must precede. Otherwise NAME_NONE. */
+    uint32_t before;
 };
 
 enum search_outcome { SEARCH_FOUND, SEARCH_IMPOSSIBLE, SEARCH_GAVE_UP };
 
 struct search_report {
-    uint64_t configurations; /* that were looked at */
-    uint32_t furthest;       /* the most items in order, of those that must be */
-    uint32_t stuck;          /* an operation that could not be put there */
+    uint64_t configurations; /* number of configurations examined */
+    uint32_t furthest;       /* most required items that were linearized */
+    uint32_t stuck;          /* the operation that could not be linearized at that point */
 };
 
-/* What orders say of their own optional items, told to the items. */
+/* Narrows the intervals of the optional items, or sets `never`, by searching each order
+ * separately. */
 void search_refine(const struct history *history, struct search_item *items, uint32_t count);
 
-/* Until `deadline_ns` of clock_cpu_ns(). Items are the caller's. */
+/* Runs the search, and gives up when clock_cpu_ns() passes `deadline_ns`. The caller keeps
+ * ownership of `items`. */
 enum search_outcome search_run(const struct history *history, const struct search_item *items,
                                uint32_t count, int64_t deadline_ns, struct search_report *report);
 

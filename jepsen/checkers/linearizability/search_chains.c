@@ -1,9 +1,10 @@
 /*
- * search_chains.c - chains of optional items that make an item right which is wrong without them.
+ * search_chains.c - finds chains of optional items that explain the response of a required item.
  *
- * All chains of length 1, then 2, and so on; one that holds a shorter one, and besides it only what
- * is about other orders, says nothing that could not come later. What may help an item that is
- * about an order alone is about that order; what may help one about the stock is everything.
+ * Chains are enumerated by increasing length. A chain is discarded if it only adds items of
+ * unrelated orders to a shorter chain, because those items can be linearized later. If the required
+ * item depends only on its order, only optional items of that order are tried. If it depends on the
+ * stock level, all optional items are tried.
  */
 #include <stdlib.h>
 
@@ -11,7 +12,8 @@
 
 /* ---- chains of optional items ---- */
 
-/* The first return that is open: everything that is put in order now has begun before it. */
+/* Returns the event number of the earliest remaining return. Only items that began before it can be
+ * linearized now. */
 static uint32_t first_return(const struct search *search)
 {
     uint32_t at = search->entries[0].next;
@@ -38,7 +40,7 @@ static bool does_the_same(const struct search *search, uint32_t a, uint32_t b)
     return operation_quantity(search->history, one) == operation_quantity(search->history, other);
 }
 
-/* Is an item in front of it in `optional` as good, and not used? */
+/* Returns whether an unused item before search->optional[place] is interchangeable with it. */
 static bool has_equal(const struct search *search, uint32_t place)
 {
     uint32_t item = search->optional[place];
@@ -51,7 +53,8 @@ static bool has_equal(const struct search *search, uint32_t place)
     return false;
 }
 
-/* May an optional item help an item that is about this order (NAME_NONE: about stock only)? */
+/* Returns whether the optional item can help to explain a required item of `order`. `order` is
+ * NAME_NONE if the required item concerns only the stock level. */
 static bool may_help(const struct search *search, uint32_t item, uint32_t order)
 {
     return search->on_stock || (order != NAME_NONE && search->order_of[item] == order);
@@ -62,9 +65,10 @@ static uint32_t rank_of(const struct search *search, uint32_t item)
     return search->order_of[item] == NAME_NONE ? search->order_count : search->order_of[item];
 }
 
-/* An item that is right as it is needs nothing of other orders before it, for that could as well
- * come after it; only a SetStock commutes with nothing. On its own order there may still be
- * something: which act closes an order is told by their order. */
+/* Returns whether optional items of other orders must be tried before this item. If the model
+ * already reproduces the item's response, they can be postponed, unless the item is a SetStock,
+ * which commutes with nothing. Optional items of the item's own order are always tried, because
+ * their sequence determines how the order is closed. */
 static bool is_about_stock(struct search *search, uint32_t item)
 {
     const struct operation *operation = search_operation(search, item);
@@ -84,7 +88,8 @@ static void keep_chain(struct search *search, struct frame *frame)
     frame->chains[frame->chain_count++] = search->trying;
 }
 
-/* Chains of `left` more items that make `item` right. The state is as it was, in the end. */
+/* Extends the current chain by `left` items in every possible way, and keeps the chains that
+ * explain `item`. Restores the state before it returns. */
 static void extend_chain(struct search *search, struct frame *frame, uint32_t item, uint32_t before,
                          uint32_t left)
 {
@@ -125,7 +130,7 @@ static void extend_chain(struct search *search, struct frame *frame, uint32_t it
     }
 }
 
-/* Is the item about this order, or that of some item of the chain? */
+/* Returns whether the item belongs to `order`, or to the order of an item in the chain. */
 static bool is_bound(const struct search *search, uint32_t item, uint32_t order,
                      const struct chain *chain)
 {
@@ -137,8 +142,8 @@ static bool is_bound(const struct search *search, uint32_t item, uint32_t order,
     return bound;
 }
 
-/* Is one chain another with some left out that could as well come later? That holds for what is
- * about orders of its own only. */
+/* Returns whether `large` consists of `small` plus items that can be postponed. An extra item can
+ * be postponed only if it shares no order with `item` or with `small`. */
 static bool is_within(const struct search *search, uint32_t item, const struct chain *small,
                       const struct chain *large)
 {
@@ -163,7 +168,8 @@ static uint32_t latest_end(const struct search *search, const struct chain *chai
     return latest;
 }
 
-/* What must take place soon is the better guess. */
+/* Sorts the chains by deadline. A chain whose items must take effect soon is more likely to be
+ * right, so it is tried first. */
 static void sort_chains(const struct search *search, struct frame *frame)
 {
     for (uint32_t i = 1; i < frame->chain_count; i++) {
@@ -199,10 +205,10 @@ static void look_for_chains(struct search *search, struct frame *frame, uint32_t
         }
         frame->chain_count = kept;
         if (search->work == work) {
-            return; /* nothing is left to add */
+            return; /* there are no items left to add */
         }
         if (known > 0 && length > frame->chains[0].count + search->effort->beyond) {
-            search->incomplete = true; /* longer ways are not looked for */
+            search->incomplete = true; /* longer chains are not tried */
             return;
         }
     }

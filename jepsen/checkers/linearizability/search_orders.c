@@ -1,33 +1,36 @@
 /*
- * search_orders.c - what each order alone says of its optional items, before the search begins.
+ * search_orders.c - narrows the optional items by analyzing each order before the main search.
  *
- * Evidence about an order may stand thousands of operations after the moment when the search has
- * to decide: its last read says that a Reserve of unknown outcome never took effect. So each order
- * is searched by itself first, all orders of its items that keep real time and give each answer, as
- * if stocks always sufficed. An optional item that none of them has is dropped; one that never
- * stands before some item begins with it at the earliest, and one that always stands before some
- * item ends with it. All this only narrows: whatever the search of the stock finds is among it.
+ * The evidence about an optional item may come thousands of operations after the point at which the
+ * main search must decide on it. For example, an order's last read may show that a Reserve with an
+ * unknown outcome never took effect. This pass therefore enumerates all linearizations of each
+ * order on its own, assuming that there is always enough stock. It then applies three rules:
+ * - An optional item that appears in no linearization is dropped.
+ * - An optional item that never precedes a required item cannot begin before that item begins.
+ * - An optional item that always precedes a required item must end when that item ends.
+ *
+ * These rules never exclude a linearization that the main search could find.
  */
 #include <stdlib.h>
 
 #include "order_rules.h"
 #include "search.h"
 
-#define ITEMS 40   /* of one order; with more it is left as it is */
-#define WORK  4000 /* configurations of one order; likewise */
+#define ITEMS 40   /* an order with more items is not narrowed */
+#define WORK  4000 /* an order that needs more configurations is not narrowed */
 
 struct alone {
     const struct history *history;
-    struct search_item *items; /* all of the search */
-    uint32_t places[ITEMS];    /* of the order's own */
+    struct search_item *items; /* all items of the main search */
+    uint32_t places[ITEMS];    /* indexes into `items` of this order's items */
     uint32_t count;
-    uint32_t must; /* those that are not optional */
-    uint64_t done; /* bits by place */
+    uint32_t must; /* number of required items */
+    uint64_t done; /* items linearized so far; bit i stands for places[i] */
     uint32_t work;
-    uint64_t ever;          /* optional items that some order of items has */
-    uint64_t always;        /* and that all have */
-    uint64_t before[ITEMS]; /* [i]: items that stand somewhere before i */
-    uint64_t after[ITEMS];  /* [i]: items that stand somewhere after i, or are missing there */
+    uint64_t ever;          /* items that appear in at least one linearization */
+    uint64_t always;        /* items that appear in every linearization */
+    uint64_t before[ITEMS]; /* [i]: items that precede item i in some linearization */
+    uint64_t after[ITEMS]; /* [i]: items that follow item i, or are absent, in some linearization */
     bool found;
     bool given_up;
 };
@@ -37,7 +40,8 @@ static bool is_on_stock(int verdict)
     return verdict == HF_INSUFFICIENT_STOCK || verdict == HF_SKU_NOT_FOUND;
 }
 
-/* Does the item go here, as if stocks sufficed? */
+/* Applies the item to `order`, assuming that there is enough stock. Returns whether the item can be
+ * linearized at this point. */
 static bool goes(struct alone *alone, const struct search_item *item, struct order_state *order)
 {
     const struct operation *operation = &alone->history->operations.items[item->operation];
@@ -75,14 +79,15 @@ static bool goes(struct alone *alone, const struct search_item *item, struct ord
            order_answer_existed(&said, operation);
 }
 
-/* All that must be is in order. */
+/* Records a linearization that contains all required items. in_front[i] is the set of items that
+ * precede item i. */
 static void note_found(struct alone *alone, const uint64_t *in_front)
 {
     for (uint32_t i = 0; i < alone->count; i++) {
         bool here = (alone->done >> i & 1) != 0;
         alone->before[i] |= here ? in_front[i] : 0;
         for (uint32_t k = 0; k < alone->count; k++) {
-            /* i is not always before k, unless it is here and in front of it */
+            /* If item i is absent or does not precede item k, it does not always precede k. */
             if (!here || (in_front[k] >> i & 1) == 0) {
                 alone->after[k] |= UINT64_C(1) << i;
             }

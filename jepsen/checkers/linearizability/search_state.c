@@ -1,6 +1,7 @@
 /*
- * search_state.c - a configuration of the search: the stock, its orders, which items are in order;
- * how an item changes it, and the way back.
+ * search_state.c - applies items to the search's configuration, and undoes them.
+ *
+ * A configuration consists of the stock level, its orders, and the set of linearized items.
  */
 #include "search_state.h"
 
@@ -44,7 +45,7 @@ struct hash_pair search_hash_of_order(const struct search *search, uint32_t numb
         mix_in(&hash, (uint64_t)order->lines[i].expired);
         mix_in(&hash, (uint64_t)order->lines[i].returned);
     }
-    for (uint32_t i = 0; i < order->request_count; i++) { /* in whatever order they came */
+    for (uint32_t i = 0; i < order->request_count; i++) { /* XOR makes their sequence irrelevant */
         search_toggle(&hash, mix(order->requests[i], number));
     }
     return hash;
@@ -60,12 +61,11 @@ static struct hash_pair hash_of_all(const struct search *search)
     return hash;
 }
 
-/* True: it is new. */
 bool search_remember(struct search *search)
 {
     struct hash_pair hash = hash_of_all(search);
     if (search->seen_count >= search->seen_size / 2) {
-        return true; /* full: looked at again, perhaps */
+        return true; /* the table is full, so a configuration may be explored again */
     }
     uint64_t mask = search->seen_size - 1;
     hash.low |= hash.low == 0 && hash.high == 0;
@@ -82,7 +82,7 @@ bool search_remember(struct search *search)
     }
 }
 
-/* ---- the state, forth and back ---- */
+/* ---- saving and restoring the state ---- */
 
 static void grow_undos(struct search *search)
 {
@@ -123,7 +123,7 @@ static void set_order(struct search *search, uint32_t number, const struct order
     search_toggle(&search->orders_hash, search_hash_of_order(search, number));
 }
 
-/* Takes calls and returns of what must be out of the list, or back in. */
+/* The removed entries keep their own links, so that relink_item can reinsert them. */
 void search_unlink(struct search *search, uint32_t item)
 {
     uint32_t both[] = {search->calls[item], search->returns[item]};
@@ -174,7 +174,7 @@ void search_go_back(struct search *search, uint32_t to)
     }
 }
 
-/* ---- what items do ---- */
+/* ---- applying items ---- */
 
 static void add_effect(struct stock_state *stock, const struct order_effects *effects)
 {
@@ -190,7 +190,8 @@ static bool is_on_stock(int verdict)
     return verdict == HF_INSUFFICIENT_STOCK || verdict == HF_SKU_NOT_FOUND;
 }
 
-/* What a refused line found of this stock. Units that the order holds are there for it, too. */
+/* Returns whether the stock level justifies the refusal and matches the response's failed lines. A
+ * failed line counts units that the order already holds as available. */
 static bool agrees_with_refusal(const struct search *search, const struct operation *command,
                                 const struct order_effects *effects)
 {
@@ -213,7 +214,7 @@ static bool agrees_with_refusal(const struct search *search, const struct operat
     return !enough;
 }
 
-/* Does the model give this answer? If so the state is changed by it. */
+/* Returns whether the model reproduces the command's response. If it does, applies the command. */
 static bool run_order_command(struct search *search, uint32_t item)
 {
     const struct operation *command = search_operation(search, item);
@@ -287,7 +288,6 @@ bool search_is_right(struct search *search, uint32_t item)
     return right;
 }
 
-/* An optional item takes effect; false: it would have none. */
 bool search_run_optional(struct search *search, uint32_t at)
 {
     const struct search_item *item = &search->items[at];

@@ -1,5 +1,5 @@
 /*
- * search_state.h - the parts of the search among themselves. search.c tells how it works.
+ * search_state.h - internal state of the linearizability search. search.c explains the algorithm.
  */
 #ifndef JEPSEN_SEARCH_STATE_H
 #define JEPSEN_SEARCH_STATE_H
@@ -7,17 +7,18 @@
 #include "search.h"
 #include "stock_rules.h"
 
-#define CHAIN    12 /* optional items before one item */
+#define CHAIN    12 /* maximum optional items in a chain */
 #define NO_ENTRY UINT32_MAX
 
-/* How hard the search tries to make one item right. */
+/* Limits on the search for chains. A chain is a sequence of optional items that is inserted before
+ * a required item to explain its response. */
 struct effort {
-    uint32_t chains; /* ways */
-    uint32_t work;   /* looked at for them */
-    uint32_t beyond; /* how much longer than the shortest they may be */
+    uint32_t chains; /* maximum chains kept for one item */
+    uint32_t work;   /* maximum optional items tried while finding them */
+    uint32_t beyond; /* how much longer than the shortest chain a chain may be */
 };
 
-/* A call or a return in the list. */
+/* A call or a return, in the linked list of required items that are not yet linearized. */
 struct entry {
     uint32_t previous;
     uint32_t next;
@@ -29,7 +30,7 @@ struct entry {
 struct undo {
     struct stock_state stock;
     uint32_t item;
-    uint32_t order; /* NAME_NONE: it changed none */
+    uint32_t order; /* number of the item's order, or NAME_NONE */
     uint8_t state;
     bool tombstone;
     uint8_t line_count;
@@ -46,14 +47,14 @@ struct chain {
     uint32_t items[CHAIN];
 };
 
-/* One step of the way: what came next, and what else could. */
+/* One level of the depth-first search: the current choice and the remaining alternatives. */
 struct frame {
-    uint32_t call;        /* entry that is being tried */
-    bool explaining;      /* second pass: with optional items */
-    struct chain *chains; /* for this call */
+    uint32_t call;        /* the entry that is being tried */
+    bool explaining;      /* set in the second pass, which inserts optional items */
+    struct chain *chains; /* candidate chains for this call */
     uint32_t chain_count;
     uint32_t chain_next;
-    uint32_t undo_count; /* to go back to */
+    uint32_t undo_count; /* size of the undo stack to restore when backtracking */
 };
 
 struct search {
@@ -61,17 +62,17 @@ struct search {
     const struct search_item *items;
     uint32_t count;
     struct stock_state stock;
-    struct order_state *orders; /* by number */
-    uint32_t *order_of;         /* item -> order number; NAME_NONE */
-    uint32_t *others;           /* order number -> items that must be and are about it */
+    struct order_state *orders; /* indexed by order number */
+    uint32_t *order_of;         /* item -> order number, or NAME_NONE */
+    uint32_t *others;           /* order number -> number of items that concern the order */
     uint32_t order_count;
-    struct entry *entries; /* [0] is the list's head */
-    uint32_t *calls;       /* item -> its entries */
+    struct entry *entries; /* entries[0] is the list head */
+    uint32_t *calls;       /* item -> its call entry */
     uint32_t *returns;
     bool *used;
-    uint32_t *optional; /* items, by their beginnings */
+    uint32_t *optional; /* the optional items, sorted by `begins` */
     uint32_t optional_count;
-    struct hash_pair *marks; /* of items */
+    struct hash_pair *marks; /* item -> its random value for Zobrist hashing */
     struct hash_pair in_order;
     struct hash_pair orders_hash;
     struct hash_pair *seen;
@@ -83,39 +84,41 @@ struct search {
     struct frame *frames;
     uint32_t depth;
     const struct effort *effort;
-    bool incomplete; /* something was not tried */
-    bool hopeless;   /* nor would it be with more effort */
-    uint32_t work;   /* of the chains for one item */
+    bool incomplete; /* a limit kept some possibility from being tried */
+    bool hopeless;   /* higher limits would not make the search complete */
+    uint32_t work;   /* optional items tried so far for the current item */
     struct chain trying;
-    bool on_stock; /* what is about other orders may help the item too */
+    bool on_stock; /* optional items of other orders can also explain the current item */
     struct search_report *report;
 };
 
-/* ---- search_state.c: what is in order, forth and back ---- */
+/* ---- search_state.c: applying and undoing items ---- */
 
 const struct operation *search_operation(const struct search *search, uint32_t item);
 void search_toggle(struct hash_pair *hash, struct hash_pair other);
 struct hash_pair search_hash_of_order(const struct search *search, uint32_t number);
-/* The configuration as it is now. True: it is new. */
+/* Memoizes the current configuration. Returns true if it was not seen before. */
 bool search_remember(struct search *search);
-/* Keeps what this item is about, to go back to. */
+/* Saves the state that the item can change on the undo stack. */
 void search_push(struct search *search, uint32_t item);
-/* The item is in order now, or not any more. */
+/* Toggles whether the item is marked as linearized. */
 void search_mark(struct search *search, uint32_t item);
-/* Takes the item's call and return out of the list. */
+/* Removes the item's call and return from the list. */
 void search_unlink(struct search *search, uint32_t item);
-/* Until only so many are kept. */
+/* Undoes items until the undo stack has `to` entries. */
 void search_go_back(struct search *search, uint32_t to);
-/* Does the model give the item's answer? If so the state is changed by it. */
+/* Applies the item to the state. Returns whether the model reproduces the item's response. If it
+ * does not, the caller must restore the state. */
 bool search_run_item(struct search *search, uint32_t item);
-/* Does it, as things are? The state stays. */
+/* Returns whether the model would reproduce the item's response now. Leaves the state unchanged. */
 bool search_is_right(struct search *search, uint32_t item);
-/* An optional item takes effect; false: it would have none. */
+/* Applies an optional item to the state. Returns false if the item would have no effect. */
 bool search_run_optional(struct search *search, uint32_t item);
 
 /* ---- search_chains.c ---- */
 
-/* The chains of optional items, for the frame, that make the item right. */
+/* Stores in `frame` the chains of optional items after which the model reproduces the item's
+ * response. */
 void search_find_chains(struct search *search, struct frame *frame, uint32_t item);
 
 #endif

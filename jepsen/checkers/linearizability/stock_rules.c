@@ -1,6 +1,4 @@
-/*
- * stock_rules.c - see stock_rules.h.
- */
+/* stock_rules.c - the model of one stock level (see stock_rules.h). */
 #include "stock_rules.h"
 
 #include "base/limits.h"

@@ -1,6 +1,7 @@
 /*
- * stock_rules.h - one stock, and what commands on stocks and warehouses make of it; written from
- * the rules, as order_rules.h, which has what orders do to it.
+ * stock_rules.h - a simple model of one stock level, and of the stock and warehouse commands.
+ *
+ * The model is written from the specification. order_rules.h covers the effects of orders.
  */
 #ifndef JEPSEN_STOCK_RULES_H
 #define JEPSEN_STOCK_RULES_H
@@ -15,32 +16,33 @@ struct stock_state {
     int64_t incoming;
     int64_t safety_stock;
     bool retired;
-    bool disabled; /* its warehouse takes no new holds */
+    bool disabled; /* its warehouse accepts no new holds */
 };
 
-/* Beside what orders hold. */
+/* Returns the units on hand that are not reserved. */
 static inline int64_t stock_free(const struct stock_state *stock)
 {
     return stock->on_hand - stock->reserved;
 }
-/* To those who sell: less what is kept back. */
+/* Returns the units available for sale: unreserved units minus the safety stock, but at least 0. */
 static inline int64_t stock_available(const struct stock_state *stock)
 {
     int64_t available = stock_free(stock) - stock->safety_stock;
     return available > 0 ? available : 0;
 }
-/* Is it there for them at all? */
+/* Returns whether the stock level is for sale, which means that it exists and is not retired. */
 static inline bool stock_is_sold(const struct stock_state *stock)
 {
     return stock->found && !stock->retired;
 }
 
-/* The ledger's invariants of it. */
+/* Returns whether the stock level satisfies the ledger's invariants. */
 bool stock_is_sound(const struct stock_state *stock);
-/* Is it as it was shown? */
+/* Returns whether the state matches the stock level that a response reported. */
 bool stock_is_as_seen(const struct stock_state *stock, const struct history_stock *seen);
 bool stock_states_equal(const struct stock_state *a, const struct stock_state *b);
-/* The verdict; refused: nothing changes. */
+/* Applies a stock or warehouse command, and returns its verdict. A refused command changes
+ * nothing. */
 int stock_run(struct stock_state *stock, const struct history *history,
               const struct operation *command);
 

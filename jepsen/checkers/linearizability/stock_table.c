@@ -1,6 +1,4 @@
-/*
- * stock_table.c - one pass over the history.
- */
+/* stock_table.c - summarizes each stock level in one pass over the history (see stock_table.h). */
 #include "stock_table.h"
 
 #include "log_order.h"

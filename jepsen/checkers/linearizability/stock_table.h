@@ -1,6 +1,6 @@
 /*
- * stock_table.h - what a history tells of each stock at a glance: who has read its history, and
- * what orders alone don't tell of it.
+ * stock_table.h - a summary of each stock level in a history: the last read of its history rows,
+ * and whether backorders or counts affect it.
  */
 #ifndef JEPSEN_STOCK_TABLE_H
 #define JEPSEN_STOCK_TABLE_H
@@ -8,19 +8,19 @@
 #include "check.h"
 
 struct stock_facts {
-    /* The linearizable reading of its history that goes farthest; NAME_NONE: none. */
+    /* The linearizable read of its history rows with the highest log index, or NAME_NONE. */
     uint32_t reading;
-    /* An order may wait for units of it: what it holds depends on others. */
+    /* An order may backorder it, so the units that one order holds depend on other orders. */
     bool promised;
-    /* People count it: there may be less than orders hold. */
+    /* It is part of a stock count, so it may have fewer units on hand than are reserved. */
     bool counted;
 };
 
-/* One for each stock; the caller frees. */
+/* Returns an array with one entry per stock level. The caller frees it. */
 struct stock_facts *stock_table(const struct history *history);
 
-/* Do its orders' commands, and those on itself, tell all that happens to it? Of others
- * check_record.c has the replay. */
+/* Returns whether the requests and responses alone determine every change to the stock level. If
+ * they do not, check_record.c covers it by replaying its history rows. */
 static inline bool stock_is_told_by_commands(const struct stock_facts *facts)
 {
     return !facts->promised && !facts->counted;

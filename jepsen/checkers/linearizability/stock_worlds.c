@@ -1,11 +1,12 @@
 /*
- * stock_worlds.c - what open effects make of a stock (stock_worlds.h).
+ * stock_worlds.c - applies effects to the possible states of a stock level (see stock_worlds.h).
  *
- * A world that can't agree is tried with open effects placed right there, the fewest that make it
- * agree: more would only be placed earlier than they need to be. Open effects that act alike are
- * placed by their ends, the nearest first; so what is tried is how many of each kind.
+ * If a world contradicts a response, open effects are placed immediately before that response to
+ * explain it. Only minimal sets are placed, because any further effect can still be placed later.
+ * Interchangeable effects form a group and are placed in the order of their deadlines, so the
+ * search only chooses how many to take from each group.
  *
- * What can fail: nothing. Beyond the bounds the least likely is dropped.
+ * If a limit is exceeded, the least likely possibilities are dropped.
  */
 #include "stock_worlds.h"
 
@@ -21,9 +22,10 @@ void world_set_placed(struct world *world, uint32_t slot, bool placed)
         placed ? world->placed[slot / 64] | bit : world->placed[slot / 64] & ~bit;
 }
 
-/* ---- what is done to a stock ---- */
+/* ---- applying effects ---- */
 
-/* Where there is none, what comes to a stock makes it. */
+/* Returns whether the effect can apply to the stock level. An effect that adds on-hand or incoming
+ * units creates a missing stock level. */
 static bool may_be_on(const struct witness_effect *effect, const struct stock_state *stock)
 {
     return stock->found || effect->on_hand > 0 || effect->incoming > 0;
@@ -51,7 +53,8 @@ bool stocks_place(const struct stocks *stocks, struct world *world, uint32_t slo
     return world->stock.found;
 }
 
-/* Whether it was beyond a bound that somebody had set, check_settings.c says. */
+/* Returns whether the command may have been refused because of the largest_adjustment setting.
+ * check_settings.c checks those refusals. */
 static bool may_be_beyond(const struct stocks *stocks, const struct operation *command)
 {
     return command->verdict == HF_LIMIT_EXCEEDED &&
@@ -72,9 +75,14 @@ static bool agrees_with_command(const struct stocks *stocks, struct world *world
            stock_is_as_seen(&world->stock, &stocks->history->stocks.items[command->answered]);
 }
 
-/* Units that are there for the operation. What an order takes over from another one can be had
- * whatever has become of the stock; and of a late Deduct nobody knows whether the hold had ended.
- * Of such commands too much is allowed here. */
+/*
+ * Returns the units that the operation can take from the stock level.
+ *
+ * Safety stock, retirement and disabled warehouses do not restrict an adjustment, or units that an
+ * order takes over from another order. They restrict a late Deduct only if its hold had ended,
+ * which is unknown. All these commands are allowed every unreserved unit, which may be more than
+ * the ledger allows.
+ */
 static int64_t available_to(const struct stocks *stocks, const struct stock_state *stock,
                             uint32_t at)
 {
@@ -152,7 +160,8 @@ static uint32_t disorder_of(const struct stocks *stocks, const struct world *wor
     return disorder;
 }
 
-/* Too many: the one that is least likely goes. */
+/* Makes space in a full set of worlds by dropping the least likely one, which has the most expiries
+ * out of order. That may be the new world itself. */
 static void keep_likely(struct stocks *stocks, const struct world *world)
 {
     uint32_t worst = 0;
@@ -183,7 +192,7 @@ void stocks_keep(struct stocks *stocks, const struct world *world)
     stocks->next[stocks->next_count++] = kept;
 }
 
-/* ---- explaining an answer with open effects ---- */
+/* ---- explaining a response with open effects ---- */
 
 static bool comes_in_order(const struct stocks *stocks, const struct witness_effect *effect)
 {
@@ -202,7 +211,7 @@ static bool act_alike(const struct stocks *stocks, const struct witness_effect *
            a->reserved == b->reserved && a->incoming == b->incoming && a->sure == b->sure;
 }
 
-/* Of two that act alike: is the first the one to be placed later? */
+/* Returns whether `a` should be placed after `b`. The two effects are in the same group. */
 static bool comes_later(const struct stocks *stocks, const struct witness_effect *a,
                         const struct witness_effect *b)
 {
@@ -225,7 +234,7 @@ static void add_alike(struct stocks *stocks, uint32_t slot)
         stocks->alike[kind].count = 0;
         stocks->alike_count++;
     }
-    stocks->dropped |= comes_in_order(stocks, effect); /* other orders are not tried */
+    stocks->dropped |= comes_in_order(stocks, effect); /* other sequences are not tried */
     struct alike *alike = &stocks->alike[kind];
     uint32_t at = alike->count++;
     for (; at > 0 && comes_later(stocks, stocks_effect_in(stocks, alike->slots[at - 1]), effect);
@@ -245,7 +254,7 @@ static void sort_open(struct stocks *stocks, const struct world *world)
     }
 }
 
-/* Is it more than an explanation that has been found? */
+/* Returns whether the current choice of effects includes an explanation that was already found. */
 static bool is_more(const struct stocks *stocks)
 {
     for (uint32_t i = 0; i < stocks->found_count; i++) {
@@ -260,8 +269,7 @@ static bool is_more(const struct stocks *stocks)
     return false;
 }
 
-/* Those that are chosen of the kinds that change counts, or of those that set them. False: one
- * can't be there. */
+/* Places the chosen effects of kind `wanted`. Returns false if one of them cannot take place. */
 static bool place_chosen(const struct stocks *stocks, struct world *world, enum effect_kind wanted)
 {
     for (uint32_t kind = 0; kind < stocks->alike_count; kind++) {
@@ -278,7 +286,8 @@ static bool place_chosen(const struct stocks *stocks, struct world *world, enum 
     return true;
 }
 
-/* What sets a count comes first or last: between the others would be some other choice. */
+/* Tries the current choice of effects. Commands such as SetStock are placed either before or after
+ * all additive effects. A position in between is equivalent to a different choice. */
 static void try_chosen(struct stocks *stocks, const struct world *from)
 {
     static const enum effect_kind kinds[] = {EFFECT_COMMAND, EFFECT_ADD};
@@ -301,7 +310,7 @@ static void try_chosen(struct stocks *stocks, const struct world *from)
     }
 }
 
-/* All ways to choose `left` more of the kinds from `kind` on. */
+/* Tries every way to choose `left` more effects from the groups numbered `kind` and higher. */
 static void choose(struct stocks *stocks, const struct world *from, uint32_t kind, uint32_t left)
 {
     if (stocks->tries >= stocks->effort->tries ||

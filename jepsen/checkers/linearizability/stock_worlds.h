@@ -1,9 +1,13 @@
 /*
- * stock_worlds.h - of the witness of one stock (witness_stocks.c): the worlds that agree with what
- * was seen so far, and how one is made to agree with the next answer.
+ * stock_worlds.h - the possible states of one stock level during the witness checker's replay.
  *
- * Internal to these two files. Bounded: so many worlds, open effects and ways to try; whatever is
- * left out for it is remembered (`dropped`), for then nothing is proven. Threads: one.
+ * An effect is "open" while the replay is inside the range of keys in which it may have taken
+ * place. A "world" is one state that agrees with all responses so far, together with the set of
+ * open effects that have been applied ("placed") in it. witness_stocks.c explains the replay.
+ *
+ * The numbers of worlds, open effects and combinations to try are limited. Skipping a possibility
+ * sets `dropped`, because a failed replay then proves nothing. This header is internal to
+ * stock_worlds.c and witness_stocks.c, and its functions are not thread-safe.
  */
 #ifndef JEPSEN_STOCK_WORLDS_H
 #define JEPSEN_STOCK_WORLDS_H
@@ -11,15 +15,17 @@
 #include "stock_rules.h"
 #include "witness/witness.h"
 
-#define STOCK_WORLDS 256 /* of one stock */
-#define STOCK_OPEN   256 /* effects without a place, at one time */
-#define STOCK_KINDS  24  /* of open effects that act alike */
+#define STOCK_WORLDS 256 /* maximum worlds per stock level */
+#define STOCK_OPEN   256 /* maximum effects that are open at the same time */
+#define STOCK_KINDS  24  /* maximum groups of interchangeable open effects */
 
-/* Which expiries are taken to come in the order in which they fell due, whatever they give back. */
+/* Which expiries are assumed to occur in the order of their due times, regardless of their
+ * quantities: all of them, only those that are `sure`, or none. */
 enum in_order { IN_ORDER_ALL, IN_ORDER_SURE, IN_ORDER_NONE };
 
-/* How hard a stock is tried: ways to explain one answer, how many more effects than the fewest they
- * have, ways altogether. */
+/* Limits on one replay of a stock level. `tries` limits the combinations of open effects that are
+ * tried for one response, and `altogether` those for the whole replay. `beyond` is how many more
+ * effects than the smallest explanation a combination may have. */
 struct effort {
     enum in_order expiries;
     uint32_t tries;
@@ -29,40 +35,40 @@ struct effort {
 
 struct world {
     struct stock_state stock;
-    uint64_t placed[STOCK_OPEN / 64]; /* of the open effects: by slot */
-    uint32_t disorder; /* expiries that are placed before others that fell due earlier */
+    uint64_t placed[STOCK_OPEN / 64]; /* bit set of the open effects applied, by slot */
+    uint32_t disorder; /* number of pairs of expiries that are placed out of due order */
 };
 
-/* In the order of their ranks at one key. What a command gives a stock is there for what it takes
- * (an order that replaces another one). */
+/* Steps with the same key run in this order. STEP_GIVE precedes STEP_APPLY so that a command can
+ * take the units that it releases, as when one order replaces another. */
 enum step_kind { STEP_CLOSE, STEP_FACT, STEP_GIVE, STEP_APPLY, STEP_MAYBE, STEP_OPEN };
 
 struct step {
     uint64_t key;
     uint32_t stock;
-    uint32_t place; /* in witness->facts or stocks->effects */
+    uint32_t place; /* index into witness->facts or stocks->effects */
     enum step_kind kind;
 };
 
 struct alike {
     uint32_t count;
-    uint32_t slots[STOCK_OPEN]; /* by their ends */
+    uint32_t slots[STOCK_OPEN]; /* a group of interchangeable open effects, most urgent first */
 };
 
 struct stocks {
     struct witness *witness;
     const struct history *history;
-    const struct witness_effect *effects; /* that are replayed */
+    const struct witness_effect *effects; /* the effects that are being replayed */
     struct world worlds[STOCK_WORLDS];
     struct world next[STOCK_WORLDS];
     uint32_t count;
     uint32_t next_count;
     bool dropped;
-    uint32_t open[STOCK_OPEN]; /* slot -> effect + 1; 0: free */
+    uint32_t open[STOCK_OPEN]; /* slot -> effect index + 1, or 0 if the slot is free */
     uint32_t open_count;
     uint32_t open_commands;
     const struct step *step;
-    /* of one answer that is to be explained */
+    /* Scratch space of stocks_explain. */
     struct alike alike[STOCK_KINDS];
     uint32_t alike_count;
     uint32_t chosen[STOCK_KINDS];
@@ -75,18 +81,18 @@ struct stocks {
 
 bool world_is_placed(const struct world *world, uint32_t slot);
 void world_set_placed(struct world *world, uint32_t slot, bool placed);
-/* What the effect changes, in its place. */
+/* Adds the effect's changes to the world's stock level, without checking them. */
 void world_add(struct world *world, const struct witness_effect *effect);
 
 const struct witness_effect *stocks_effect_in(const struct stocks *stocks, uint32_t slot);
-/* Puts the open effect into the world. False: it can't be there. */
+/* Applies the open effect in `slot` to the world. Returns false if it cannot take place there. */
 bool stocks_place(const struct stocks *stocks, struct world *world, uint32_t slot);
-/* Does the world agree with what happens at the present step? It is changed by it. */
+/* Applies the current step to the world. Returns whether the world is consistent with the step. */
 bool stocks_agree(const struct stocks *stocks, struct world *world);
-/* After the present step it is one of the worlds. */
+/* Adds the world to those that remain after the current step, unless an equal one is there. */
 void stocks_keep(struct stocks *stocks, const struct world *world);
-/* Keeps what the fewest open effects, in every way that is not more than another, make of a world
- * that does not agree by itself. */
+/* Finds the minimal sets of open effects that make `from` consistent with the current step, and
+ * keeps the resulting worlds. */
 void stocks_explain(struct stocks *stocks, const struct world *from);
 
 #endif

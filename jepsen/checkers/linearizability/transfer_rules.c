@@ -1,8 +1,9 @@
 /*
- * transfer_rules.c - units on their way from one warehouse to another (order_rules.h): what is
- * shipped leaves one end and is incoming at the other, until it is received there or called back.
+ * transfer_rules.c - models transfers between warehouses (see order_rules.h).
  *
- * A transfer is known while something of it is on its way. Then its id is free again.
+ * Shipped units leave the source, and count as incoming at the destination until they are received
+ * or the transfer is cancelled. A transfer exists only while it has units in transit. After that,
+ * its id can be reused.
  */
 #include "order_parts.h"
 
@@ -11,8 +12,7 @@ static void forget(struct order_state *transfer)
     *transfer = (struct order_state){.state = HF_STATE_NONE};
 }
 
-/* Units leave `from`, if they come from a stock, and are on hand, or on their way, at the other
- * end. */
+/* Adds the effect that removes the units from the source `from`, unless they come from outside. */
 static void leave(struct order_effects *effects, const struct operation *command, uint32_t from,
                   int64_t quantity)
 {

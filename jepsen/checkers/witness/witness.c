@@ -1,43 +1,52 @@
 /*
- * witness.c - the order of the log as a witness that the history is linearizable.
+ * witness.c - checks linearizability by using the order of the log as a witness.
  *
- * The ledger names a place in one order for everything that it answers. A witness needs no trust:
- * if that order respects real time, and a naive model that goes through it gives every answer that
- * was given, then the history is linearizable, whoever made the order up.
+ * Every response reports a log position, which is packed into a "key" (see log_order.h). The
+ * checker does not have to trust those positions. If their order respects real time, and a simple
+ * model that follows that order reproduces every response, then the history is linearizable. The
+ * check has three stages:
  *
- *  1. Real time. What had returned before something was invoked has the smaller key; reads too. A
- *     linearizable read stands at or after all that. No two commands share a place.
- *  2. Orders and transfers (witness_lives.c, witness_orders.c). Each one's commands and reads, in
- * the order of keys, against the rules of one order's life. What each does to stocks comes out.
- *  3. Stocks (witness_stocks.c). Each stock's effects and all that answers tell about it - reads,
- *     what a refused line found, that a granted one had enough - in the order of keys.
+ * 1. Real time. If an operation returned before a command was invoked, the command must have a
+ *    larger key. A linearizable read must have a key that is at least as large. No two commands may
+ *    have the same key.
+ * 2. Orders and transfers (witness_lives.c, witness_orders.c). The commands and reads of each order
+ *    are replayed in key order against the order model. This yields the order's effects on stock
+ *    levels. A command that names two orders is replayed for both.
+ * 3. Stock levels (witness_stocks.c). The effects on each stock level are replayed in key order and
+ *    compared with the "facts" about it. Facts come from reads, from failed lines, and from granted
+ *    lines, which imply that there was enough stock.
  *
- * Orders meet in stocks and stocks in orders, so each is replayed by itself, and the whole costs a
- * sort. A command that names two orders is one of either's life.
+ * Orders interact only through stock levels, and stock levels only through orders. Each can
+ * therefore be replayed separately, and the total cost is about that of a sort.
  *
- * What nobody knows. An operation with an unknown outcome may have taken effect at any place after
- * what was complete when it was invoked, or never; so may an earlier attempt of a command that was
- * sent twice; so may an expiry, from its time on. These have no key, and the replay must place
- * them. First the order that they belong to says what is possible: a Reserve whose order is read
- * later took place before that read and after the last answer that did not see it. This leaves
- * effects with an interval, and stocks, whose counts are told exactly all the time, place them: no
- * earlier than an answer demands, for to place an effect later than it was hurts nothing that has
- * not seen it. Where several could explain an answer, all explanations are kept until later answers
- * decide. Only when none is left is the history invalid. Explanations are bounded; a history that
- * dies after some were dropped is unknown.
+ * Some changes have no key. A command with an unknown outcome may take effect at any position after
+ * the operations that had completed when it was invoked, or never. The same is true of an earlier
+ * attempt of a retried command, and of an expiry once it is due. The replay positions these changes
+ * in two steps:
+ * - Stage 2 narrows each one to an interval. For example, a Reserve must precede the first read
+ *   that shows its order, and follow the last response that does not.
+ * - Stage 3 applies each effect as late as the responses allow. Delaying an effect is harmless as
+ *   long as no response has observed it. If several sets of effects explain a response, all of them
+ *   are kept until later responses decide.
  *
- * Where a stock's history was read, the places that its rows show are tried before all others
- * (witness_rows.c): a witness too needs no trust. They never make a history invalid.
+ * The history is invalid only if no explanation remains. The number of explanations is limited, so
+ * a replay that fails after dropping some gives the verdict unknown.
  *
- * Stocks that orders wait for, and that people count, are left to check_record.c: what is done to
- * them depends on more than one order. Their orders are replayed as all others.
+ * If a stock level's history rows were read, the positions in those rows are tried first (see
+ * witness_rows.c). The rows are only hints, and never make a history invalid.
  *
- * Fails, that is misses: one unknown operation with several lines is placed for each stock by
- * itself, so that one torn in time passes here (its final state does not). And where an order may
- * have lived in several ways, stocks are told what each would have done as so many things that may
- * have been, not that it was one of them (but for a Deduct that reacquires, witness_orders.c). The
- * checkers of linearizability and conservation, and of histories' rows, look at the same from other
- * sides.
+ * Stock levels with backorders or counts are left to check_record.c, because their changes depend
+ * on more than one order. Their orders are still replayed in stage 2.
+ *
+ * This checker can miss two kinds of violation:
+ * - The lines of a command with an unknown outcome are positioned independently for each stock
+ *   level. A command that is partially applied for a while passes, although a partial final state
+ *   does not.
+ * - If an order has several possible pasts, stage 3 treats each of their effects as optional, and
+ *   does not require that exactly one past occurred. The exception is a Deduct with `reacquire`
+ *   (see witness_orders.c).
+ *
+ * The linearizable, conservation and rows checkers examine the same behaviour by other methods.
  */
 #include "witness.h"
 
@@ -69,14 +78,14 @@ void witness_add_fact(struct witness *witness, struct witness_fact fact)
     witness->facts.items[witness->facts.count++] = fact;
 }
 
-/* ---- 1. real time ---- */
+/* ---- stage 1: real time ---- */
 
 static bool must_be_behind(const struct operation *operation)
 {
     return has_key(operation) && !operation->stale;
 }
 
-/* An operation that was complete before `event` and has this key. */
+/* Returns an operation that has this key and completed before `event`, or NAME_NONE. */
 static uint32_t who_reached(const struct witness *witness, uint32_t event, uint64_t key)
 {
     const struct history *history = witness->history;
@@ -148,7 +157,8 @@ uint64_t witness_reached(const struct witness *witness, int64_t time_ns)
     return low > 0 ? witness->reached[low - 1] : 0;
 }
 
-/* The log's stamps never run back, and no command is in it before it was invoked. */
+/* Computes a lower bound on the log timestamp of each command. Timestamps never decrease along the
+ * log, and no command enters the log before it is invoked. */
 static void guess_stamps(struct witness *witness, const uint32_t *sorted, uint32_t count)
 {
     const struct history *history = witness->history;
@@ -165,7 +175,7 @@ static void guess_stamps(struct witness *witness, const uint32_t *sorted, uint32
     }
 }
 
-/* No two commands share a place. */
+/* Checks that no two commands have the same log position. */
 static void check_places(struct witness *witness, const uint32_t *sorted, uint32_t count)
 {
     const struct operation *operations = witness->history->operations.items;
@@ -178,7 +188,7 @@ static void check_places(struct witness *witness, const uint32_t *sorted, uint32
     }
 }
 
-/* ---- facts of reads ---- */
+/* ---- facts from responses ---- */
 
 void witness_add_failed_line(struct witness *witness, uint32_t at,
                              const struct history_failed_line *line, int64_t held)

@@ -1,6 +1,4 @@
-/*
- * witness.h - the parts of the witness checker among themselves. witness.c tells how it works.
- */
+/* witness.h - internal interface of the witness checker. witness.c explains the algorithm. */
 #ifndef JEPSEN_WITNESS_H
 #define JEPSEN_WITNESS_H
 
@@ -9,13 +7,14 @@
 #include "linearizability/stock_table.h"
 #include "log_order.h"
 
-/* How something acts on one stock. */
+/* How an effect changes a stock level. */
 enum effect_kind {
-    EFFECT_ADD,    /* on_hand and reserved change by so much, if `need` is available */
-    EFFECT_COMMAND /* a SetStock, or an AdjustStock with an expected version: as the command says */
+    EFFECT_ADD,    /* adds the effect's deltas, provided that `need` units are available */
+    EFFECT_COMMAND /* runs the command, such as a SetStock or a conditional AdjustStock */
 };
 
-/* It takes place at one key, after `from` and before `until`; from == until: exactly there. */
+/* A change to one stock level. It takes place at some key after `from` and before `until`. If the
+ * two are equal, it takes place at exactly that key. */
 struct witness_effect {
     uint64_t from;
     uint64_t until;
@@ -23,24 +22,24 @@ struct witness_effect {
     int64_t reserved;
     int64_t need;
     int64_t incoming;
-    int64_t due_ns; /* of an expiry: when it was due, as far as can be guessed */
+    int64_t due_ns; /* expiries only: the estimated due time */
     uint32_t stock;
     uint32_t operation;
-    uint32_t order; /* whose life it is of, order or transfer; NAME_NONE: none */
+    uint32_t order; /* the order or transfer that causes it, or NAME_NONE */
     enum effect_kind kind;
-    bool sure; /* false: perhaps never */
+    bool sure; /* false if the effect may never take place */
     bool expiry;
 };
 
-/* What an answer tells of one stock. */
+/* What a response shows about one stock level. `number` is witness_fact.number. */
 enum stock_fact {
-    FACT_NEED,      /* it is there, and at least so much is available */
-    FACT_AVAILABLE, /* exactly so much */
-    FACT_LESS,      /* it is not there, or less than so much is available */
-    FACT_MISSING,   /* it is not there, or retired */
-    FACT_DISABLED,  /* its warehouse takes no new holds */
-    FACT_SEEN,      /* a read: the stock is as history.stocks.items[number] */
-    FACT_COMMAND    /* a command on the stock itself, with its answer */
+    FACT_NEED,      /* it exists, and at least `number` units are available */
+    FACT_AVAILABLE, /* exactly `number` units are available */
+    FACT_LESS,      /* it does not exist, or fewer than `number` units are available */
+    FACT_MISSING,   /* it does not exist, or is retired */
+    FACT_DISABLED,  /* its warehouse accepts no new holds */
+    FACT_SEEN,      /* a read returned history.stocks.items[number] */
+    FACT_COMMAND    /* a stock or warehouse command, with its response */
 };
 struct witness_fact {
     uint64_t key;
@@ -55,41 +54,50 @@ struct witness {
     const struct history *history;
     const struct check_options *options;
     struct stock_facts *stocks;
-    uint64_t *floors;   /* log_floors */
-    int64_t *stamps_ns; /* of each operation: when it entered the log, a guess from below: the
-                           latest invocation of all that the log has up to it */
-    /* The largest key that was complete at each completion, in the order of time. */
+    uint64_t *floors; /* the result of log_floors */
+    /* For each operation, a lower bound on the time at which it entered the log. This is the latest
+     * invocation time among the commands up to its log position. */
+    int64_t *stamps_ns;
+    /* The progress of the log over time: reached[i] became the largest completed key at
+     * times_ns[i]. */
     int64_t *times_ns;
     uint64_t *reached;
     uint32_t reached_count;
     HISTORY_LIST(struct witness_effect) effects;
     HISTORY_LIST(struct witness_fact) facts;
-    /* Of each operation: it is a part of a batch that was refused, and whoever judged it had done
-     * something before that is nowhere to be seen (witness_batches.c). */
+    /* For each operation: whether it was refused within a batch, in a state that earlier commands
+     * of the batch may have changed. That state was rolled back, so the refusal cannot be checked
+     * (see witness_batches.c). */
     bool *entangled;
-    uint64_t undecided; /* effects of which nobody knows the place */
-    bool broken; /* an order is invalid or unknown: stocks that don't add up say nothing new */
+    uint64_t undecided; /* number of effects without an exact log position */
+    /* Set once an order or request has failed its check. Mismatches in stock levels may then be
+     * follow-on errors, and are not reported. */
+    bool broken;
 };
 
 void witness_add_effect(struct witness *witness, struct witness_effect effect);
 void witness_add_fact(struct witness *witness, struct witness_fact fact);
-/* The largest key that was complete before this time; KEY_NEVER: the history had ended. */
+/* Returns the largest key that had completed before `time_ns`, or KEY_NEVER if that time is after
+ * the end of the history. */
 uint64_t witness_reached(const struct witness *witness, int64_t time_ns);
-/* What a refused line tells of its stock, if the order held `held` units of it, which were there
- * for it besides what is available. */
+/* Records the fact that a failed line shows about its stock level. `held` is the number of units
+ * that the order already held, which the response counts as available. */
 void witness_add_failed_line(struct witness *witness, uint32_t operation,
                              const struct history_failed_line *line, int64_t held);
 
 void witness_batches(struct witness *witness, const uint32_t *sorted, uint32_t count);
-/* Every order and transfer by itself: answers against the model; effects and facts for stocks.
- * `sorted` has the answered operations by key. */
+/* Replays each order and transfer separately, and checks its responses against the model. Records
+ * the resulting effects on stock levels and the facts about them. `sorted` lists the operations
+ * that have a response, sorted by key. */
 void witness_lives(struct witness *witness, const uint32_t *sorted, uint32_t count);
-/* Commands on stocks themselves: which of them take effect, and which only repeat. */
+/* Checks that the calls with one request id take effect only once, and records the effects and
+ * facts of stock and warehouse commands. */
 void witness_requests(struct witness *witness, const uint32_t *sorted, uint32_t count);
-/* The effects where the stocks' histories show those that no answer places; those that they don't
- * show are left out. Neither more nor less likely to be true; the caller frees. */
+/* Returns a copy of the effects in which those without an exact position are moved to their history
+ * rows. Uncertain effects that the rows rule out are omitted. The result is only a hint, which the
+ * replay must verify. The caller frees the array. */
 struct witness_effect *witness_effects_shown(const struct witness *witness, uint32_t *count);
-/* Every stock by itself: facts against effects. */
+/* Replays each stock level separately, and checks the facts against the effects. */
 void witness_stocks(struct witness *witness);
 
 #endif

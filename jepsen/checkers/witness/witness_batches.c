@@ -1,9 +1,10 @@
 /*
- * witness_batches.c - which refusals of an atomic Execute can't be judged from outside.
+ * witness_batches.c - finds the refusals in an atomic Execute that cannot be checked.
  *
- * Its commands are judged one after the other, each as if those before it were done. After a
- * refusal nothing of that is left. So a command that was refused, and that names an order or a
- * stock which one before it has changed, was refused by a state that nobody ever sees.
+ * The ledger evaluates the commands of a batch in sequence, so each one sees the effects of those
+ * before it. A refusal rolls all of them back. If the refused command names an order or a stock
+ * level that an earlier command of the batch changed, the refusal was based on a state that no
+ * client can observe.
  */
 #include "witness.h"
 
@@ -24,14 +25,15 @@ static bool names_stock(const struct history *history, const struct operation *c
     return false;
 }
 
-/* Lines of a transfer that comes to its end say where it came from, and not where it goes. */
+/* Returns whether the command's lines list every stock level that it changes. The lines of a
+ * ReceiveTransfer do not, because they name the source and not the destination. */
 static bool tells_its_stocks(const struct operation *command)
 {
     return command->asked_count > 0 && command->other == NAME_NONE &&
            command->function != FUNCTION_RECEIVE_TRANSFER;
 }
 
-/* May the one have changed what the other is judged by? */
+/* Returns whether `before` may have changed state on which the verdict of `command` depends. */
 static bool may_matter(const struct history *history, const struct operation *before,
                        const struct operation *command)
 {
@@ -48,7 +50,7 @@ static bool may_matter(const struct history *history, const struct operation *be
     return false;
 }
 
-/* The parts of a batch stand next to each other. */
+/* Sets witness->entangled. The commands of one batch are adjacent in `sorted`. */
 void witness_batches(struct witness *witness, const uint32_t *sorted, uint32_t count)
 {
     const struct history *history = witness->history;

@@ -1,6 +1,8 @@
 /*
- * witness_facts.c - what the answers to an order's commands tell of stocks: what a refusal found
- * there, and that a source which was passed over did not have enough.
+ * witness_facts.c - derives facts about stock levels from the responses to an order's commands.
+ *
+ * A refusal reports how many units were available. A choice of source warehouse implies that the
+ * skipped sources did not have enough.
  */
 #include "linearizability/order_worlds.h"
 
@@ -10,7 +12,8 @@ bool orders_is_on_stock(int verdict)
            verdict == HF_WAREHOUSE_DISABLED;
 }
 
-/* Units of the stock that the order holds. False: the worlds differ in that. */
+/* Stores in `held` the units of this stock level that the order holds. Returns false if the worlds
+ * disagree on that number. */
 static bool held_units(const struct orders *orders, uint32_t stock, int64_t *held)
 {
     *held = order_holds(&orders->worlds[0].order, stock);
@@ -22,9 +25,8 @@ static bool held_units(const struct orders *orders, uint32_t stock, int64_t *hel
     return true;
 }
 
-/* Does the command count as there for it what the order at hand holds? An edit does of its own
- * order, and whoever replaces one. Of a command that does neither, its own order has nothing to
- * say. */
+/* Returns whether the command can reuse the units that the current order holds. This is true if it
+ * edits the order or replaces it. */
 static bool counts_held(const struct orders *orders, const struct operation *command)
 {
     return command->set_lines || orders_name_beside(orders, command);
@@ -65,16 +67,18 @@ static void add_refusal(struct orders *orders, uint32_t at)
     }
 }
 
-/* Two orders have a say in what is there for it: neither alone tells. */
+/* Returns whether the units available to the command cannot be derived from the current order
+ * alone, because they depend on the other order that the command names. */
 static bool is_of_two(const struct orders *orders, const struct operation *command)
 {
     return command->other != NAME_NONE &&
            (command->set_lines || !orders_name_beside(orders, command));
 }
 
-/* ---- sources ---- */
+/* ---- source warehouses ---- */
 
-/* Which of the command's sources the line came from. */
+/* Returns the position, in the command's list of sources, of the warehouse that supplied the
+ * line. */
 static uint32_t source_of(const struct history *history, const struct operation *command,
                           uint32_t line)
 {
@@ -86,9 +90,10 @@ static uint32_t source_of(const struct history *history, const struct operation 
     return source;
 }
 
-/* Sources are asked in their order. One that was passed over may have had this line, and lacked
- * another; not if there is no other, nor if the lines come from several sources: then each is from
- * the first that has it. */
+/* Records that the sources before the chosen one did not have enough units for a line. The ledger
+ * tries the sources in order, but may skip one because it lacks a different line. The fact
+ * therefore follows only if the command has a single line, or if its lines came from several
+ * sources. In both cases, each line comes from the first source that can supply it. */
 static void add_choice(struct orders *orders, uint32_t at)
 {
     const struct history *history = orders->history;

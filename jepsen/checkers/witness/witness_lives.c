@@ -1,22 +1,22 @@
 /*
- * witness_lives.c - which operations are of the life of which order or transfer. Each is replayed
- * by itself (witness_orders.c).
+ * witness_lives.c - groups the operations by order or transfer, and replays each group with
+ * witness_orders.c.
  *
- * Orders and transfers have names of their own. A transfer at once is known by its request id
- * alone. A command that names two orders is of both lives.
+ * Orders and transfers have separate id namespaces. An immediate transfer has no id, so its request
+ * id identifies it. A command that names two orders belongs to both groups.
  */
 #include <stdlib.h>
 
 #include "linearizability/order_worlds.h"
 
-/* Operations by life: firsts[l] .. firsts[l + 1] of `items` are those of life l. */
+/* Operations by group. Group g consists of items[firsts[g]] to items[firsts[g + 1] - 1]. */
 struct lives {
     uint32_t *firsts;
     uint32_t *items;
 };
 
-/* Lives are numbered: orders by their names, then transfers, then those at once by their request
- * ids. */
+/* Group numbers form three ranges, each indexed like history.texts: orders by id, shipped transfers
+ * by id, and immediate transfers by request id. */
 #define LIFE_KINDS 3
 static uint32_t life_of(const struct history *history, const struct operation *operation)
 {
@@ -49,7 +49,7 @@ static void count_in(struct lives *lives, const struct history *history, uint32_
     }
 }
 
-/* In each life they stand as they do in the list. */
+/* Groups the operations, and preserves their relative order within each group. */
 static struct lives group(const struct history *history, const uint32_t *operations, uint32_t count)
 {
     size_t life_count = LIFE_KINDS * (size_t)history->texts.count;

@@ -1,14 +1,15 @@
 /*
- * witness_orders.c - an order, or a transfer, against the rules of its life.
+ * witness_orders.c - replays one order or transfer, and checks its responses against the model.
  *
- * What an order has been through is a world: its state, which of the operations without a known
- * place have been used, and the effects so far. It begins as never seen. At each answer, in the
- * order of keys, the worlds grow by everything hidden that may have come before it, and those in
- * which the answer would have been another die. None left: invalid. What the worlds at the end have
- * in common is sure; what only some have is not.
+ * A "world" is one possible past of the order: its state, the hidden operations (see
+ * operation_is_hidden) that have been executed, and its effects so far. The replay starts with a
+ * single world, in which the order does not exist, and processes the responses in key order. Before
+ * each response, it adds a world for every hidden operation or expiry that may have happened by
+ * then. It then discards the worlds that would have produced a different response. If none remains,
+ * the history is invalid. At the end, an effect is certain only if all remaining worlds have it.
  *
- * An order that nobody was unsure about has one world from beginning to end. Worlds are bounded
- * (ORDER_WORLDS); an order that dies after some were left out is unknown.
+ * An order without hidden operations or possible expiries has one world throughout. If the limit
+ * ORDER_WORLDS forces a world to be dropped, the verdict is unknown.
  */
 #include <stdlib.h>
 
@@ -19,13 +20,14 @@ static const struct operation *operation_at(const struct orders *orders, uint32_
     return &orders->history->operations.items[at];
 }
 
-/* One to name in a reason. */
+/* Returns an arbitrary operation of the order, for use in a report. */
 static uint32_t any_operation(const struct orders *orders)
 {
     return orders->hidden_count > 0 ? orders->hidden[0] : orders->answers[0];
 }
 
-/* The bit of the command's request id; 0: it needs none. */
+/* Returns the bit that stands for the command's request id in world.done and world.refused. Returns
+ * 0 if the request id is not tracked. */
 static uint64_t request_bit(struct orders *orders, const struct operation *command)
 {
     if (!command_needs_request(command) || command->request == NAME_NONE) {
@@ -44,8 +46,8 @@ static uint64_t request_bit(struct orders *orders, const struct operation *comma
     return UINT64_C(1) << orders->request_count++;
 }
 
-/* A Reserve or an Extend that is granted for the first time: the hold lasts at least as long as it
- * asks for. */
+/* Updates the expiry times for a newly granted command that creates or extends a hold. The hold
+ * lasts at least as long as the requested TTL. */
 static void set_expiry(const struct orders *orders, struct world *world,
                        const struct operation *reserve)
 {
@@ -64,9 +66,9 @@ static void set_expiry(const struct orders *orders, struct world *world,
     }
 }
 
-/* ---- what a command makes of the order at hand ---- */
+/* ---- applying a command to the current order ---- */
 
-/* Units of it may not be there, though it has them. */
+/* Returns whether units of the order may be missing from stock because of backorders or counts. */
 static bool may_lack(const struct orders *orders, const struct order_state *order)
 {
     for (uint32_t i = 0; i < order->line_count; i++) {
@@ -92,7 +94,7 @@ static bool apply(const struct orders *orders, struct order_state *order,
     return fits;
 }
 
-/* Verdicts that don't come from the order. */
+/* Returns whether the verdict is independent of the order's state. */
 static bool is_beside_order(int verdict)
 {
     return verdict == HF_IDEMPOTENCY_MISMATCH || verdict == HF_REQUEST_EXPIRED ||
@@ -100,8 +102,9 @@ static bool is_beside_order(int verdict)
            verdict == HF_WAREHOUSE_NOT_FOUND || verdict == HF_MALFORMED_COMMAND;
 }
 
-/* The other order that it names is why: one that was sold can't be replaced, one that is there
- * can't hold anything again. That order's life says whether it is so. */
+/* Returns whether the command's second order can explain the refusal. An order with sold units
+ * cannot be replaced, and an existing order cannot hold returned units. The replay of the second
+ * order checks such a refusal. */
 static bool is_refused_for_other(const struct operation *command)
 {
     return command->other != NAME_NONE &&
@@ -109,7 +112,9 @@ static bool is_refused_for_other(const struct operation *command)
                (command->function == FUNCTION_RETURN_ORDER ? HF_ALREADY_EXISTS : HF_ORDER_DEDUCTED);
 }
 
-/* Is it refused in these words, if its order was in this state and stocks did not suffice? */
+/* Returns whether the command's refusal is consistent with the model's answer `said`. `state` is
+ * the order's state before the command. A refusal for lack of stock is consistent whenever the
+ * answer depends on stock. */
 static bool is_refused_so(const struct operation *command, const struct order_answer *said,
                           uint8_t state)
 {
@@ -124,9 +129,10 @@ static bool is_refused_so(const struct operation *command, const struct order_an
            order_answer_existed(said, command);
 }
 
-/* ---- what is hidden ---- */
+/* ---- hidden operations and expiries ---- */
 
-/* One of the ways in which it may have been executed. */
+/* Adds the worlds in which the hidden operation `which` was executed between the keys `before` and
+ * `key`. `way` selects its source warehouses. */
 static void try_way(struct orders *orders, const struct world *world, uint32_t which, uint32_t way,
                     uint64_t before, uint64_t key)
 {
@@ -181,8 +187,8 @@ static void try_hidden(struct orders *orders, const struct world *world, uint32_
     }
 }
 
-/* An attempt is refused, and nobody hears of it; the last one is told the same. Nothing is granted
- * to the call after that. */
+/* Adds a world in which an earlier attempt of the call was refused and its response was lost. The
+ * final attempt replays that refusal, so no attempt in between can be granted. */
 static void try_refusal(struct orders *orders, const struct world *world, uint32_t which,
                         uint64_t key)
 {
@@ -227,8 +233,8 @@ static void try_expiry(struct orders *orders, const struct world *world, uint64_
     orders_add_world(orders, &tried);
 }
 
-/* All that may have come after `before` and before `key`. Worlds that are added are looked at in
- * their turn. */
+/* Adds a world for everything that may have happened between the keys `before` and `key`. The loop
+ * also expands the worlds that it adds. */
 static void grow(struct orders *orders, uint64_t before, uint64_t key)
 {
     for (uint32_t i = 0; i < orders->count; i++) {
@@ -242,9 +248,9 @@ static void grow(struct orders *orders, uint64_t before, uint64_t key)
     }
 }
 
-/* ---- what was answered ---- */
+/* ---- responses ---- */
 
-/* Is the operation, an attempt of which is hidden, among these? */
+/* Returns whether the operation `at` is in `these`, a bit set over orders->hidden. */
 static bool is_among(const struct orders *orders, uint64_t these, uint32_t at)
 {
     for (uint32_t which = 0; which < orders->hidden_count; which++) {
@@ -255,7 +261,7 @@ static bool is_among(const struct orders *orders, uint64_t these, uint32_t at)
     return false;
 }
 
-/* What is granted for the first time changes the order, and stocks. */
+/* Stores the new order state and the effects of a newly granted command in the world. */
 static void take_granted(struct orders *orders, struct world *world, uint32_t at,
                          const struct order_state *order, const struct order_effects *effects)
 {
@@ -265,8 +271,8 @@ static void take_granted(struct orders *orders, struct world *world, uint32_t at
     orders_add_effects(orders, world, effects, at, key, key, false);
 }
 
-/* The same of a command that names this order beside its own. Only what it does here counts; what
- * else it was refused for is told by its own. */
+/* Works like takes_command, for a command whose second order is the current order. Only the effect
+ * on this order is checked. The replay of the command's own order checks other refusals. */
 static bool takes_beside(struct orders *orders, struct world *world, uint32_t at,
                          struct order_answer *said)
 {
@@ -293,7 +299,8 @@ static bool takes_beside(struct orders *orders, struct world *world, uint32_t at
     return true;
 }
 
-/* Would the model have given this answer? `said` is what it says instead. */
+/* Applies the command to the world. Returns whether the model reproduces its response, and stores
+ * the model's answer in `said`. */
 static bool takes_command(struct orders *orders, struct world *world, uint32_t at,
                           struct order_answer *said)
 {
@@ -354,7 +361,8 @@ static bool takes(struct orders *orders, struct world *world, uint32_t at,
                                                                                   said);
 }
 
-/* The first world, before all others died, tells what is expected. */
+/* Reports that no world agrees with the response orders->answers[place]. `said` is the answer that
+ * the first world expected. */
 static void complain(struct orders *orders, uint32_t place, const struct order_answer *said)
 {
     struct check *check = orders->witness->check;
@@ -382,7 +390,7 @@ static void complain(struct orders *orders, uint32_t place, const struct order_a
     }
 }
 
-/* Is `expired` the active world `active`, but for an expiry in front of this key? */
+/* Returns whether `expired` is the world `active` plus an expiry just before `key`. */
 static bool is_expired_of(const struct orders *orders, const struct world *expired,
                           const struct world *active, uint64_t key)
 {
@@ -395,10 +403,14 @@ static bool is_expired_of(const struct orders *orders, const struct world *expir
            at == active->effects;
 }
 
-/* A Deduct that reacquires does the same to all stocks, and leaves the same order, whether a hold
- * ended or not, if it ended at the last moment. So of two worlds after it, orders->next[], that
- * were the same before but for that, the one whose hold went on says nothing of its own. Together
- * they would leave open which deduction there was, and so, whether there was any. */
+/*
+ * Returns whether the world orders->next[which] is redundant after a Deduct with `reacquire`.
+ *
+ * Such a Deduct leaves the same order and the same stock levels whether the hold was still active
+ * or had just expired. If two worlds differed only in that expiry, the one with the active hold is
+ * redundant. Keeping both would make each of their deductions optional, so the replay of the stock
+ * levels would accept a history with no deduction at all.
+ */
 static bool is_said_by_other(const struct orders *orders, const uint32_t *befores, uint32_t kept,
                              uint32_t which, uint32_t at)
 {
@@ -423,7 +435,7 @@ static bool is_said_by_other(const struct orders *orders, const uint32_t *before
 
 static bool replay_answers(struct orders *orders)
 {
-    uint32_t befores[ORDER_WORLDS]; /* of orders->next: the world that it was */
+    uint32_t befores[ORDER_WORLDS]; /* index in orders->worlds of each entry of orders->next */
     bool said_by_other[ORDER_WORLDS];
     uint64_t before = 0;
     for (uint32_t place = 0; place < orders->answer_count; place++) {

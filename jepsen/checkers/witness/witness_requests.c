@@ -1,12 +1,14 @@
 /*
- * witness_requests.c - commands that only a request id tells from their repetition: which of those
- * that were sent under one id takes effect, and which only repeat its answer. What those on orders
- * do is told by their orders; those on stocks, SetStock and AdjustStock, become effects here.
+ * witness_requests.c - checks the commands whose retries are recognized only by their request id.
  *
- * The first that the log has under an id is the original; the rest must repeat its verdict, or be
- * refused for other fields. If the first that was answered is itself a repetition, the original is
- * one of those that nobody has an answer of; but an edit, an Extend or a Cancel may also have found
- * done what it asks for, which its order tells.
+ * The first command in the log with a given request id is the original. Each later one must replay
+ * the original's verdict, or be refused because its content differs. If the first response is
+ * itself a replay, the original must be a hidden attempt (see operation_is_hidden). An edit, an
+ * Extend or a Cancel is an exception, because it is also reported as replayed if there was nothing
+ * left to do. The replay of its order checks that case.
+ *
+ * This file also records the effects of stock and warehouse commands. The effects of order commands
+ * come from witness_orders.c.
  */
 #include <stdlib.h>
 
@@ -14,7 +16,7 @@
 
 struct attempt {
     uint32_t request;
-    bool hidden; /* after the answered ones of its id */
+    bool hidden; /* hidden attempts sort after those with a response */
     uint64_t key;
     uint32_t operation;
 };
@@ -22,7 +24,7 @@ struct attempt {
 struct requests {
     struct witness *witness;
     const struct history *history;
-    const struct attempt *answered; /* of one id, by key */
+    const struct attempt *answered; /* attempts of one request id with a response, sorted by key */
     uint32_t answered_count;
     const struct attempt *hidden;
     uint32_t hidden_count;
@@ -52,8 +54,9 @@ static bool is_on_stock(const struct operation *command)
            command->function == FUNCTION_PUT_WAREHOUSE;
 }
 
-/* The next stock that the command acts on, from `stock` on: its own, or all of its warehouse.
- * NAME_NONE: no more. */
+/* Returns the first stock level, numbered `stock` or higher, that the command affects. A
+ * PutWarehouse affects all stock levels of its warehouse. Returns NAME_NONE if there are no
+ * more. */
 static uint32_t next_stock(const struct requests *requests, const struct operation *command,
                            uint32_t stock)
 {
@@ -68,7 +71,7 @@ static uint32_t next_stock(const struct requests *requests, const struct operati
     return stock < history_stock_count(requests->history) ? stock : NAME_NONE;
 }
 
-/* How the command acts on its stock when nobody knows where. */
+/* Records the effect of a command that is only known to lie between the keys `from` and `until`. */
 static void add_effect(const struct requests *requests, uint32_t at, uint64_t from, uint64_t until,
                        bool sure)
 {
@@ -92,7 +95,7 @@ static void add_effect(const struct requests *requests, uint32_t at, uint64_t fr
     }
 }
 
-/* The place and the answer of one that has both. */
+/* Records a command with a response as a fact at its log position. */
 static void add_fact(const struct requests *requests, uint32_t at)
 {
     const struct operation *command = operation_at(requests, at);
@@ -103,8 +106,11 @@ static void add_fact(const struct requests *requests, uint32_t at)
     }
 }
 
-/* The earliest floor of hidden commands that could be this one's original; NAME_NONE: there is
- * none. One that was told that its id is in use was never done, in any attempt. */
+/* Finds a hidden attempt that may have used the request id before the key `before`. `equal` selects
+ * whether its content must equal or differ from that of `repetition`. Returns the candidate with
+ * the lowest floor (see log_floors) and stores that floor, or returns NAME_NONE. A call that was
+ * refused with HF_IDEMPOTENCY_MISMATCH is no candidate, because none of its attempts was
+ * executed. */
 static uint32_t find_original(const struct requests *requests, const struct operation *repetition,
                               bool equal, uint64_t before, uint64_t *floor)
 {
@@ -129,7 +135,8 @@ static void complain(const struct requests *requests, uint32_t at, uint32_t orig
     check_invalid(requests->witness->check, CHECK_NAMES(at, original), "%s", what);
 }
 
-/* Answers after the original repeat it. */
+/* Checks that the responses from requests->answered[first] onward are consistent with `original`. A
+ * replay's verdict is compared only if `sure_verdict` is set. */
 static void check_repetitions(const struct requests *requests, uint32_t original, uint32_t first,
                               bool sure_verdict)
 {
@@ -206,7 +213,7 @@ static void place_id(const struct requests *requests)
     }
 }
 
-/* Its commands stand next to each other: one id after the other. */
+/* Checks each request id in turn. `attempts` must be sorted by request id. */
 static void place_all(struct requests *requests, const struct attempt *attempts, uint32_t count)
 {
     for (uint32_t i = 0; i < count;) {

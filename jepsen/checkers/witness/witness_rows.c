@@ -1,15 +1,17 @@
 /*
- * witness_rows.c - where stocks' histories show what no answer places.
+ * witness_rows.c - uses history rows to position the effects that no response positions.
  *
- * An expiry has no answer, and that of a Deduct that reacquires does not say whether its order had
- * expired before. What each does to a stock is a row of that stock's history, if anybody has read
- * it. A witness may come from anywhere: here it comes from the ledger's own record, and the replay
- * of answers judges it. So rows are believed in nothing. Each narrows what is possible, never
- * beyond what its order's answers allow; and a stock that does not add up with what rows say is
- * replayed again without them (witness_stocks.c), and that alone may call it invalid.
+ * An expiry has no response, and the response to a Deduct with `reacquire` does not show whether
+ * the order had expired. Both write history rows, which are available if a client read the stock
+ * level's history.
  *
- * Time ends holds at the head of an entry, so expiries are placed before its commands. Of what else
- * is undecided a row tells the entry.
+ * The rows are not trusted. A row can only narrow an effect within the interval that the order's
+ * responses allow, and the replay then verifies the result. If that replay fails, the stock level
+ * is replayed without the rows (see witness_stocks.c). Only the second replay can make the history
+ * invalid.
+ *
+ * The ledger expires holds at the start of a log entry, so an expiry is placed before the commands
+ * of its entry. For any other effect, a row determines only the entry.
  */
 #include <stdlib.h>
 
@@ -19,13 +21,13 @@ struct shown {
     uint32_t order;
     uint32_t stock;
     const struct history_row *row;
-    bool taken; /* an effect explains it */
+    bool taken; /* the row has been matched with an effect */
 };
 
 struct shown_rows {
     struct shown *items;
     uint32_t count;
-    uint64_t *ends; /* stock -> the key up to which its history was read */
+    uint64_t *ends; /* stock level -> key up to which its history was read */
 };
 
 /* ---- rows ---- */
@@ -72,7 +74,8 @@ static void collect_rows(struct shown_rows *shown, const struct witness *witness
     qsort(shown->items, shown->count, sizeof *shown->items, by_order);
 }
 
-/* The first row of this order on this stock, or after it. */
+/* Returns the index of the first row for this order and stock level. If there is none, returns the
+ * index at which it would be. */
 static uint32_t first_of(const struct shown_rows *shown, uint32_t order, uint32_t stock)
 {
     uint32_t low = 0;
@@ -91,7 +94,8 @@ static uint32_t first_of(const struct shown_rows *shown, uint32_t order, uint32_
 
 /* ---- effects ---- */
 
-/* Is it this effect that the row shows? Then it is where the row is. */
+/* Returns whether the row matches the effect. If it does, narrows the effect to the row's log
+ * entry. */
 static bool move_to(struct witness_effect *effect, const struct history_row *row)
 {
     uint64_t head = key_of_index(row->log_index - 1);
@@ -116,7 +120,8 @@ static bool move_to(struct witness_effect *effect, const struct history_row *row
     return true;
 }
 
-/* False: it never was. */
+/* Moves the effect to a matching row, if there is one. Returns false if the rows show that the
+ * effect never took place. */
 static bool place_as_shown(struct shown_rows *shown, struct witness_effect *effect, uint32_t order)
 {
     uint64_t end = shown->ends[effect->stock];
@@ -140,7 +145,8 @@ static bool place_as_shown(struct shown_rows *shown, struct witness_effect *effe
     return later;
 }
 
-/* Of what is on its way to a stock there is no row. */
+/* Returns whether the effect is uncertain and a row could resolve it. A change to only the incoming
+ * units writes no row. */
 static bool is_undecided(const struct witness_effect *effect)
 {
     return effect->kind == EFFECT_ADD && (effect->on_hand != 0 || effect->reserved != 0) &&

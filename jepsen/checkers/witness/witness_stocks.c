@@ -1,13 +1,15 @@
 /*
- * witness_stocks.c - each stock, from its beginning to its end.
+ * witness_stocks.c - replays each stock level, and checks it against the facts from the responses.
  *
- * A world is what the stock holds, and which of the effects that have no place yet are in it. What
- * has its place is applied; what an answer tells is compared; a world that can't agree is tried
- * with open effects placed right there (stock_worlds.c). An effect whose time ends is placed then
- * at the latest.
+ * The replay keeps a set of possible states ("worlds", see stock_worlds.h). An effect with an exact
+ * key is applied to every world, and a fact is compared with every world. An effect with an
+ * interval of keys stays "open" during that interval. If a world contradicts a fact, open effects
+ * are applied to explain the difference (see stock_worlds.c). An effect that is still open at the
+ * end of its interval is applied there.
  *
- * Effects that set a count instead of changing it (a hidden SetStock) don't commute with others, so
- * they are tried at every step; after one, a stock that does not add up is unknown.
+ * An effect that overwrites a quantity, such as a SetStock with an unknown outcome, does not
+ * commute with other effects, so it is tried at every step. If the replay fails after such an
+ * effect, the verdict is unknown instead of invalid.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -15,7 +17,7 @@
 
 #include "linearizability/stock_worlds.h"
 
-/* One that dies is tried again with the next. */
+/* A replay that fails after dropping possibilities is repeated with the next limits. */
 static const struct effort efforts[] = {
     {IN_ORDER_ALL, 2000, 2, 500000},
     {IN_ORDER_SURE, 2000, 2, 500000},
@@ -23,12 +25,13 @@ static const struct effort efforts[] = {
     {IN_ORDER_NONE, 200000, UINT32_MAX, 10000000},
 };
 #define EFFORTS (sizeof efforts / sizeof *efforts)
-/* With what histories show. Little is left to explain then; what is not, is left to the others. */
+/* Limits for the replay that uses the positions from history rows. It has little left to explain,
+ * and if it fails, the replays with `efforts` decide. */
 static const struct effort as_shown_effort = {IN_ORDER_NONE, 2000, 2, 500000};
 
 /* ---- steps ---- */
 
-/* Hidden commands that set something may lie before any step. */
+/* Adds the worlds in which open EFFECT_COMMAND effects took place before the current step. */
 static void try_commands(struct stocks *stocks)
 {
     for (uint32_t i = 0; i < stocks->count && stocks->count < STOCK_WORLDS; i++) {
@@ -46,7 +49,7 @@ static void try_commands(struct stocks *stocks)
     }
 }
 
-/* The slot is free again where no world has a choice any more. */
+/* Frees the slot of an open effect that has been decided in every world. */
 static void free_slot(struct stocks *stocks, uint32_t slot)
 {
     stocks->open_commands -= stocks_effect_in(stocks, slot)->kind == EFFECT_COMMAND;
@@ -79,7 +82,7 @@ static void take_next(struct stocks *stocks)
     }
 }
 
-/* Worlds that have become equal are one. */
+/* Merges worlds that have become equal. */
 static void take_distinct(struct stocks *stocks)
 {
     stocks->next_count = 0;
@@ -98,7 +101,7 @@ static uint32_t slot_of(const struct stocks *stocks, uint32_t effect)
     return slot;
 }
 
-/* A count that is set hides what was done to the one before. */
+/* Returns whether the current step is a SetStock, which hides earlier changes to the quantity. */
 static bool is_set(const struct stocks *stocks)
 {
     if (stocks->step->kind != STEP_FACT) {
@@ -109,8 +112,9 @@ static bool is_set(const struct stocks *stocks)
            stocks->history->operations.items[fact->operation].function == FUNCTION_SET_STOCK;
 }
 
-/* Worlds that agree as they are stay as they are: what is open can be placed later. But for a count
- * that is set: then it may have been before, too. */
+/* Applies the current step to all worlds. A world that agrees with the step needs no open effects,
+ * because those can be placed later. A SetStock is the exception: open effects may have preceded it
+ * unobserved, so they are tried there too. */
 static void step_all(struct stocks *stocks)
 {
     bool hides = stocks->open_count > 0 && is_set(stocks);
@@ -127,11 +131,13 @@ static void step_all(struct stocks *stocks)
     }
 }
 
-/* Where there is no room, the effect is taken never to take place. False: it must. */
+/* Opens the effect of the current step. If no slot is free, the effect is assumed never to take
+ * place. Returns false if that is impossible, because the effect is certain and has a deadline. */
 static bool open_effect(struct stocks *stocks)
 {
     const struct witness_effect *effect = &stocks->effects[stocks->step->place];
-    uint32_t slot = slot_of(stocks, UINT32_MAX); /* a free one: effect + 1 is 0 */
+    /* Find a free slot. slot_of looks for UINT32_MAX + 1, which wraps to 0. */
+    uint32_t slot = slot_of(stocks, UINT32_MAX);
     if (slot == STOCK_OPEN) {
         stocks->dropped = true;
         return !effect->sure || effect->until == KEY_NEVER;
@@ -143,13 +149,14 @@ static bool open_effect(struct stocks *stocks)
     return true;
 }
 
-/* The last moment for the effect: it is placed now, unless it was before; or, if it is not sure,
- * perhaps never. False: no world is left. */
+/* Handles the end of an open effect's interval. Each world that has not placed the effect places it
+ * now. If the effect is not `sure`, the world is also kept without it. Returns false if no world
+ * remains. */
 static bool close_effect(struct stocks *stocks)
 {
     uint32_t slot = slot_of(stocks, stocks->step->place);
     if (slot == STOCK_OPEN) {
-        return true; /* decided before */
+        return true; /* the effect was already decided */
     }
     bool sure = stocks_effect_in(stocks, slot)->sure;
     stocks->next_count = 0;
@@ -206,7 +213,8 @@ static void describe(char *text, size_t size, bool found, int64_t on_hand, int64
     }
 }
 
-/* What the step tells that does not fit; empty: a command that could not be. */
+/* Describes the fact that the current step contradicts. Writes an empty string for other steps,
+ * such as a command that could not be applied. */
 static void describe_seen(const struct stocks *stocks, char *text, size_t size)
 {
     const struct witness *witness = stocks->witness;
@@ -287,7 +295,7 @@ static bool take_step(struct stocks *stocks)
     return true;
 }
 
-/* ---- all stocks ---- */
+/* ---- replaying all stock levels ---- */
 
 static int by_stock(const void *left, const void *right)
 {
@@ -347,7 +355,8 @@ static void begin_stock(struct stocks *stocks)
     memset(stocks->open, 0, sizeof stocks->open);
 }
 
-/* False: it died at stocks->step. */
+/* Replays the steps of one stock level. Returns false if no world survives, and stocks->step is
+ * then the step that failed. */
 static bool walk(struct stocks *stocks, const struct step *steps, uint32_t count,
                  const struct effort *effort)
 {
@@ -362,12 +371,12 @@ static bool walk(struct stocks *stocks, const struct step *steps, uint32_t count
     return true;
 }
 
-/* What is replayed, stock by stock. */
+/* The steps of all stock levels, sorted by stock level. */
 struct script {
     const struct witness_effect *effects;
     struct step *steps;
     uint32_t count;
-    uint32_t first; /* of the stock at hand: first .. end */
+    uint32_t first; /* the current stock level has the steps `first` to `end` - 1 */
     uint32_t end;
 };
 
@@ -393,7 +402,8 @@ static bool replay(struct stocks *stocks, const struct script *script, const str
     return walk(stocks, script->steps + script->first, script->end - script->first, effort);
 }
 
-/* What answers alone allow is the only judge of a stock that does not add up. */
+/* Replays a stock level from the responses alone, without history rows. Only this replay reports a
+ * mismatch. */
 static void replay_alone(struct stocks *stocks, const struct script *script)
 {
     for (size_t i = 0; i < EFFORTS; i++) {
