@@ -1,7 +1,4 @@
-/*
- * cluster_token.c - what can fail: endpoints that are none; a file that can't be read, or has no
- * token.
- */
+/* cluster_token.c - the gateway's own client of the cluster, and its access token. */
 #include "cluster_token.h"
 
 #include "daemon/log.h"

@@ -1,7 +1,8 @@
 /*
- * door.c - the happy path: door_admit finds who it is among those who called lately, and door_enter
- * lets the call through. What can fail is the caller, and each failure stands in the audit log; or
- * the cluster, which does not say who that is.
+ * door.c - authenticates callers by asking the cluster, and caches the results (visitors.h).
+ *
+ * A call is rejected if its credentials are invalid, or if the cluster cannot be asked about them.
+ * These rejections are written to the audit log.
  */
 #include "door.h"
 
@@ -22,35 +23,35 @@
 #include "tls/secret.h"
 #include "visitors.h"
 
-/* What the cluster has said of a caller holds for so long, */
+/* How long a successful authentication is cached. */
 #define KNOWN_MS 5000
-/* or, if it lets the caller do nothing, for so long; */
+/* How long a rejection by the cluster is cached. */
 #define REFUSED_MS 1000
-/* it has so long to say it, */
+/* Timeout of an identity lookup. */
 #define IDENTIFY_MS 3000
-/* and is asked about so many at once. */
+/* Maximum number of identity lookups in flight. */
 #define LIMIT_QUESTIONS 256
-/* While the cluster is silent, a caller that was let in stays so, unless it keeps away for so long.
- */
+/* While the cluster is unreachable, a previously authenticated caller is still accepted, unless its
+ * cache entry expired more than this long ago. */
 #define AWAY_MS 300000
-/* What calls hold that wait for an answer. */
+/* Maximum total size of the request messages that are waiting for an identity lookup. */
 #define LIMIT_HELD_BYTES (16u << 20)
 
 struct door {
     struct door_config config;
     struct audit_log audit;
     struct visitors visitors;
-    size_t questions;     /* that the cluster has not answered */
-    size_t waiting_bytes; /* of calls whose caller is asked about */
-    uint64_t told_ms;     /* when it was said last that nodes ask nobody; 0: never */
+    size_t questions;     /* identity lookups in flight */
+    size_t waiting_bytes; /* total size of the messages that wait for a lookup */
+    uint64_t told_ms;     /* time of the last warning by warn_of_open_cluster; 0 if none */
     uv_async_t wake;
     uv_mutex_t lock;
-    struct visitor *answered; /* under the lock: the last one first */
+    struct visitor *answered; /* completed lookups, newest first; protected by `lock` */
     void (*closed)(void *context);
     void *closed_context;
 };
 
-/* ---- refusals ---- */
+/* ---- audit log ---- */
 
 static const char *what_of(const struct rpc_call *call, const struct rpc_errand *errand)
 {
@@ -77,14 +78,14 @@ void door_note_refusal(struct door *door, const struct rpc_call *call, enum rpc_
 {
     struct visitor *visitor = rpc_call_caller(call);
     if (status == RPC_UNAUTHENTICATED) {
-        visitor->until_ms = 0; /* what was known of it is no longer so */
+        visitor->until_ms = 0; /* the cached identity is no longer valid */
     }
     note(door, call, rpc_call_path(call), status, why);
 }
 
-/* ---- what the cluster says ---- */
+/* ---- results of identity lookups ---- */
 
-/* That its nodes ask nobody is the operator's business, too. */
+/* Warns the operator, at most once a minute, that the cluster's nodes have access control off. */
 static void warn_of_open_cluster(struct door *door, uint64_t now_ms)
 {
     const uint64_t minute_ms = 60000;
@@ -105,7 +106,8 @@ static void judge(struct door *door, struct visitor *visitor, const hf_identity 
     bool is_silent = identity->verdict == HF_UNREACHABLE || identity->verdict == HF_OUTCOME_UNKNOWN;
     visitor->is_judged = true;
     if (is_silent && visitor->was_in) {
-        /* Nothing can be executed for it, and Prometheus has to read that the cluster is silent. */
+        /* Keep accepting the caller. This is safe because no command can be executed anyway, and it
+         * lets Prometheus scrape the metric that reports the outage. */
         visitor->status = RPC_OK;
         visitor->until_ms = now_ms + KNOWN_MS;
         return;
@@ -128,7 +130,8 @@ static void judge(struct door *door, struct visitor *visitor, const hf_identity 
     }
 }
 
-/* A call whose caller is judged. `message` NULL: it waits at the door. */
+/* Resumes or fails a call once its caller's lookup has completed. `message` is NULL if the call was
+ * suspended in door_admit rather than in door_enter. */
 static void go_on(struct door *door, const struct visitor *visitor, struct rpc_call *call,
                   const char *what, const struct bytes *message)
 {
@@ -178,9 +181,9 @@ static void on_wake(uv_async_t *wake)
     door->config.changed(door->config.context);
 }
 
-/* ---- asking it ---- */
+/* ---- starting identity lookups ---- */
 
-/* On libholdfast's thread. */
+/* Hands the result of a lookup to the event loop. Runs on libholdfast's thread. */
 static void on_identity(void *user, hf_identity *identity)
 {
     struct visitor *visitor = user;
@@ -208,7 +211,8 @@ static void ask(struct door *door, struct visitor *visitor)
     }
 }
 
-/* Of who shows a certificate alone. False: the gateway has been given none for this name. */
+/* Reads the token for a caller that presented only a certificate with the common name `name`.
+ * Returns false if there is no readable token file for that name. */
 static bool read_token(const struct door *door, const char *name, struct buffer *token)
 {
     char path[PATH_MAX];
@@ -239,7 +243,8 @@ static bool was_in_lately(const struct visitor *visitor, uint64_t now_ms)
            now_ms < visitor->until_ms + AWAY_MS;
 }
 
-/* NULL: the caller is denied. */
+/* Adds the caller to the cache and starts an identity lookup. Returns NULL and fills in `denial` if
+ * the call is rejected without a lookup. */
 static struct visitor *ask_about(struct door *door, struct rpc_call *call,
                                  const struct shown *shown, bool was_in, struct rpc_denial *denial)
 {
@@ -273,7 +278,7 @@ static struct visitor *ask_about(struct door *door, struct rpc_call *call,
     return visitor;
 }
 
-/* ---- at the door ---- */
+/* ---- admitting calls ---- */
 
 static struct waiting_call *let_wait(struct visitor *visitor, struct rpc_call *call,
                                      const char *what)
@@ -339,7 +344,7 @@ void door_enter(struct door *door, struct rpc_call *call, struct bytes message)
     }
 }
 
-/* ---- life ---- */
+/* ---- life cycle ---- */
 
 bool door_check(const char *tokens, const char *audit_log, struct error *error)
 {
@@ -351,7 +356,7 @@ bool door_check(const char *tokens, const char *audit_log, struct error *error)
 struct door *door_open(const struct door_config *config)
 {
     struct door *door = memory_zalloc(sizeof *door);
-    struct error ignored; /* lines go to the log until the file can be opened */
+    struct error ignored; /* until the file can be opened, audit lines go to the main log */
     door->config = *config;
     (void)audit_log_open(&door->audit, config->audit_log, 0, &ignored);
     int status = uv_async_init(config->loop, &door->wake, on_wake) + uv_mutex_init(&door->lock);

@@ -1,16 +1,18 @@
 /*
- * door.h - who may call this gateway, with --access on.
+ * door.h - authenticates the gateway's callers when it runs with --access on.
  *
- *     a request's headers ─► door_admit   whom the cluster knows comes in, whom it does not stays
- *                                         out; of whom it was not asked yet it is asked now
- *     its handler         ─► door_enter   waits for that answer, if need be
- *                         ─► enter        with the client that calls the cluster for the caller
+ * A call passes through two steps:
+ * - door_admit runs when the request headers arrive. It accepts or rejects a caller whose identity
+ *   is cached. For any other caller, it asks the cluster to identify the credentials.
+ * - door_enter runs when the request message arrives. It waits for the cluster's answer if
+ *   necessary, and then invokes the `enter` callback with a client that acts as the caller.
  *
- * The door knows no roles: the node that executes a command judges it, by what the caller has shown
- * here, and the history names the caller. All the door sees to is that strangers learn nothing.
+ * This module does not check roles. The node that executes a command authorizes it with the
+ * caller's credentials, and records the caller in the history. The gateway only ensures that
+ * unauthenticated clients learn nothing.
  *
- * Threads: the loop's. Bounds: as many questions and bytes wait as door.c says; what is more is
- * refused.
+ * All functions run on the event-loop thread. door.c limits the number of identity lookups in
+ * flight and the bytes of waiting requests. A call that exceeds a limit is rejected.
  */
 #ifndef GATEWAY_DOOR_H
 #define GATEWAY_DOOR_H
@@ -25,36 +27,42 @@ struct door;
 
 struct door_config {
     uv_loop_t *loop;
-    hf_client *client;     /* outlives the door; */
-    const char *tokens;    /* and so do these. A directory: the file NAME has the token of who shows
-                              only a certificate of that name; NULL: there is none */
-    const char *audit_log; /* a file; NULL: the log */
-    /* A call comes in: its message is valid meanwhile, and the client for as long as the call. */
+    /* The gateway's own client. It must outlive the authenticator, as must the two paths below. */
+    hf_client *client;
+    /* Directory of tokens for callers that present only a certificate, or NULL. Each file is named
+     * after a certificate's common name. */
+    const char *tokens;
+    const char *audit_log; /* path of the audit log; NULL to use the main log */
+    /* Called for each authenticated call. `message` is valid only during the callback. `client`
+     * acts as the caller, and is valid for the lifetime of the call. */
     void (*enter)(void *context, struct rpc_call *call, hf_client *client, struct bytes message);
-    void (*changed)(void *context); /* perhaps nobody waits any more */
+    void (*changed)(void *context); /* called when door_is_idle may have become true */
     void *context;
 };
 
-/* Are these good, as the configuration has them? */
+/* Checks that the token directory is readable and the audit log is writable. Either may be NULL. */
 bool door_check(const char *tokens, const char *audit_log, struct error *error);
-/* Can't fail, once they have been found good. */
+/* Creates the authenticator. Validate the paths with door_check first; this function cannot
+ * fail. */
 struct door *door_open(const struct door_config *config);
 
-/* rpc_server_config.admit; its let_go is visitor_let_go. */
+/* Implements rpc_server_config.admit. The server's `let_go` callback must be visitor_let_go. */
 bool door_admit(struct door *door, struct rpc_call *call, const struct rpc_errand *errand,
                 struct rpc_denial *denial);
-/* The handler of all methods. */
+/* Passes a call to the `enter` callback once its caller is authenticated, and fails the call if the
+ * caller is rejected. This is the RPC handler for all methods. */
 void door_enter(struct door *door, struct rpc_call *call, struct bytes message);
 
-/* A node has refused what the caller wanted: for the audit log. */
+/* Records in the audit log that a node has denied this call. */
 void door_note_refusal(struct door *door, const struct rpc_call *call, enum rpc_status status,
                        const char *why);
-/* Now and then. */
+/* Runs the audit log's maintenance (audit_log_look). Call this periodically. */
 void door_look(struct door *door);
 
-/* Nobody waits at it, and the cluster is asked about nobody. */
+/* Returns true if no identity lookup is in flight, and so no call is waiting for one. */
 bool door_is_idle(const struct door *door);
-/* When it is idle, and no call is left that came in by it. */
+/* Frees the authenticator, then calls `closed`. The authenticator must be idle, and all calls that
+ * it admitted must have ended. */
 void door_close(struct door *door, void (*closed)(void *context), void *context);
 
 #endif

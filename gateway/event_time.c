@@ -1,6 +1,4 @@
-/*
- * event_time.c - see event_time.h.
- */
+/* event_time.c - parses the times that shops report, and applies them to ledger requests. */
 #include "event_time.h"
 
 #include <stdlib.h>
@@ -8,7 +6,7 @@
 
 #include "well_known.h"
 
-/* The digits of a Unix time between the years 2001 and 2286. */
+/* The number of digits in a Unix time between the years 2001 and 2286. */
 enum { SECONDS_DIGITS = 10, MILLISECONDS_DIGITS = 13 };
 
 bool event_time_parse(const char *name, const char *text, int64_t *time_ms, struct error *error)

@@ -1,5 +1,6 @@
 /*
- * event_time.h - the time at which a shop says that something happened, in a header or an event.
+ * event_time.h - parses the time at which a stock change happened, as a shop reports it in a
+ * request header or an event.
  */
 #ifndef GATEWAY_EVENT_TIME_H
 #define GATEWAY_EVENT_TIME_H
@@ -8,11 +9,12 @@
 
 #include "base/error.h"
 
-/* Reads RFC 3339 with an offset, or a Unix time in seconds or milliseconds. `name` is for errors.
- */
+/* Parses an RFC 3339 time with an offset, or a Unix time in seconds or milliseconds. `name`
+ * identifies the header or field in the error message. */
 bool event_time_parse(const char *name, const char *text, int64_t *time_ms, struct error *error);
 
-/* Sets as_of of an observation, or occurred_at of a movement. False: the command is neither. */
+/* Stores the time in the request: as as_of for an observation, or as occurred_at for a movement.
+ * Returns false if the command takes neither. */
 bool event_time_set(hf_request *request, int64_t time_ms);
 
 #endif

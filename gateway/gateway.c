@@ -1,11 +1,12 @@
 /*
- * gateway.c - wiring and life cycle: the server with the methods of all services, the client of the
- * cluster, and a look each second at whether the cluster answers, for the health check.
+ * gateway.c - starts, connects and stops the parts of the gateway: the RPC server with the methods
+ * of all services, the client of the cluster, and a timer that probes the cluster every second for
+ * the health check.
  *
- *     gateway_stop: drain -> the server is closed -> no job is left, and the queues have ended ->
- *     the client and the loop's handles are closed -> stopped
- *
- * What can fail: an address or an endpoint that can't be used, at the start.
+ * gateway_stop goes through these steps:
+ * 1. Drain the calls in progress, then close the server.
+ * 2. Wait until no job is left and the broker threads have exited.
+ * 3. Close the client and the event-loop handles, then call `stopped`.
  */
 #include "gateway.h"
 
@@ -32,7 +33,7 @@
 #include "traces.h"
 #include "visitors.h"
 
-/* Any SKU: whether there is one does not matter. */
+/* The SKU that the health probe reads. It does not have to exist. */
 #define PROBE_SKU "holdfast-gateway"
 
 enum cluster_state { CLUSTER_UNSEEN, CLUSTER_ANSWERS, CLUSTER_IS_SILENT };
@@ -42,24 +43,24 @@ struct gateway {
     int64_t started_ms; /* Unix time */
     uv_loop_t *loop;
     struct rpc_server *server;
-    struct tls_context *tls; /* NULL: shops speak plain */
-    int64_t warned_day;      /* of the certificate's end */
+    struct tls_context *tls; /* NULL if incoming connections are plaintext only */
+    int64_t warned_day;      /* day of the last warning about the certificate's expiry */
     hf_client *client;
     struct cluster_token token;
-    struct door *door; /* NULL: nobody is asked who it is */
+    struct door *door; /* NULL if access control is off */
     struct jobs jobs;
-    struct queues *queues; /* NULL: there are none, or they have ended */
+    struct queues *queues; /* NULL if there is no broker, or its threads have exited */
     struct job_method *methods;
     struct call_times *call_times;
     struct tracer *tracer;
-    /* whether the cluster answers */
-    uv_timer_t timer; /* of the next look; while it drains, of its end */
+    /* Health probe */
+    uv_timer_t timer; /* starts each probe; during shutdown, the drain timeout */
     uv_async_t probed;
     bool is_probing;
     _Atomic bool answers;
-    struct error silence;    /* why it does not; set before `probed` is sent */
-    enum cluster_state told; /* what the log says */
-    /* the end */
+    struct error silence;    /* why the probe failed; set before `probed` is signaled */
+    enum cluster_state told; /* the state that was last logged */
+    /* Shutdown */
     enum gateway_state state;
     bool server_closed;
     int handles;
@@ -112,7 +113,7 @@ static void set_serving(struct gateway *gateway, bool serving)
     }
 }
 
-/* On libholdfast's thread. */
+/* Receives the result of a health probe. Runs on libholdfast's thread. */
 static void on_stocks(void *user, hf_stock_list *list)
 {
     struct gateway *gateway = user;
@@ -122,7 +123,7 @@ static void on_stocks(void *user, hf_stock_list *list)
     uv_async_send(&gateway->probed);
 }
 
-/* Once for each time that it comes or goes. */
+/* Logs a message whenever the cluster becomes reachable or unreachable. */
 static void tell_of_cluster(struct gateway *gateway)
 {
     enum cluster_state state = gateway->answers ? CLUSTER_ANSWERS : CLUSTER_IS_SILENT;
@@ -151,7 +152,7 @@ static void on_probed(uv_async_t *probed)
     }
 }
 
-/* ---- looking at the cluster ---- */
+/* ---- periodic work ---- */
 
 static void on_probe_due(uv_timer_t *timer)
 {
@@ -233,7 +234,7 @@ static void make_metrics(void *context, struct buffer *out)
 static const struct rpc_page metrics_page = {
     .path = "/metrics", .content_type = METRICS_CONTENT_TYPE, .make = make_metrics};
 
-/* ---- the end ---- */
+/* ---- shutdown ---- */
 
 static void free_gateway(struct gateway *gateway)
 {
@@ -248,7 +249,7 @@ static void free_gateway(struct gateway *gateway)
     free(gateway);
 }
 
-/* Once for each of its parts that has handles. */
+/* Called once for each part that has finished closing. The last call frees the gateway. */
 static void free_when_closed(void *closing)
 {
     struct gateway *gateway = closing;
@@ -280,11 +281,12 @@ static void look_for_end(void *context)
     }
     gateway->state = GATEWAY_CLOSED;
     gateway->handles = 4;
-    if (gateway->door != NULL) { /* before the client, which it has others of */
+    /* Close the callers' delegated clients before their parent, gateway->client. */
+    if (gateway->door != NULL) {
         gateway->handles++;
         door_close(gateway->door, free_when_closed, gateway);
     }
-    hf_client_close(gateway->client); /* a probe at most is under way */
+    hf_client_close(gateway->client); /* at most a health probe is still in flight */
     uv_close((uv_handle_t *)&gateway->timer, on_handle_closed);
     uv_close((uv_handle_t *)&gateway->probed, on_handle_closed);
     jobs_close(&gateway->jobs, on_jobs_closed);
@@ -341,7 +343,7 @@ void gateway_stop(struct gateway *gateway, void (*stopped)(void *context), void 
     rpc_server_drain(gateway->server, on_drained, gateway);
 }
 
-/* ---- the start ---- */
+/* ---- startup ---- */
 
 static void on_notice(void *context, const char *text)
 {
@@ -423,7 +425,7 @@ void gateway_settle(struct gateway *gateway, const struct gateway_options *optio
 static int64_t wall_ms(void)
 {
     struct timespec now = {0};
-    (void)clock_gettime(CLOCK_REALTIME, &now); /* which can't fail */
+    (void)clock_gettime(CLOCK_REALTIME, &now); /* cannot fail */
     return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
@@ -464,7 +466,7 @@ struct gateway *gateway_start(uv_loop_t *loop, const struct gateway_options *opt
                  uv_timer_start(&gateway->timer, on_probe_due, 0, GATEWAY_PROBE_MS);
     assert(status == 0);
     (void)status;
-    set_serving(gateway, false); /* until the cluster has answered */
+    set_serving(gateway, false); /* until the first probe succeeds */
     for (size_t i = 0; i < service_count; i++) {
         if (services[i]->advice != NULL) {
             log_warning("service", LOG_TEXT("name", services[i]->descriptor->name),

@@ -1,7 +1,9 @@
 /*
- * gateway.h - answers calls that are meant for a shop's present stock services with what the ledger
- * says. It keeps nothing: any number of gateways may run, and one that dies has lost nothing that a
- * repeated call does not settle.
+ * gateway.h - the gateway server, which implements a shop's existing inventory APIs on top of the
+ * ledger.
+ *
+ * The gateway is stateless, so any number of gateways may run. If one crashes, its callers only
+ * have to retry their calls.
  */
 #ifndef GATEWAY_GATEWAY_H
 #define GATEWAY_GATEWAY_H
@@ -14,25 +16,27 @@
 
 struct gateway;
 
-/* Listens. NULL and a reason when that is not possible. The cluster need not be there yet. */
+/* Starts listening. Returns NULL and sets `error` on failure. The cluster need not be reachable
+ * yet. */
 struct gateway *gateway_start(uv_loop_t *loop, const struct gateway_options *options,
                               struct error *error);
 uint16_t gateway_port(const struct gateway *gateway);
 
-/* --check-config: would it start? Takes no port, and calls nobody. */
+/* Implements --check-config: returns true if the gateway could start with these options. Neither
+ * serves on the port nor connects to anything. */
 bool gateway_check(const struct gateway_options *options, struct error *error);
 
-/* From now on what these options say, as far as it can change while a gateway runs. Does nothing
- * once it stops. */
+/* Applies the options that can change at run time. Does nothing once the gateway is stopping. */
 void gateway_settle(struct gateway *gateway, const struct gateway_options *options);
 
-/* reload.c: reads the options again, while it runs. `options` are those that it was started with;
- * the arguments those that the process began with. */
+/* Reads the options again and applies those that can change at run time. `options` holds the
+ * options in use and is updated. `argc` and `argv` are the process's original arguments. Defined in
+ * reload.c. */
 void gateway_reload(struct gateway *gateway, struct gateway_options *options, int argc,
                     char **argv);
 
-/* Takes no more calls, ends those that have begun, lets go of the loop, then calls `stopped`. A
- * second call cuts short what is left. */
+/* Stops accepting calls, finishes the calls in progress, closes all event-loop handles and then
+ * calls `stopped`. Calling this a second time stops waiting for the remaining calls. */
 void gateway_stop(struct gateway *gateway, void (*stopped)(void *context), void *context);
 
 #endif

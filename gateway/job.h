@@ -1,16 +1,15 @@
 /*
- * job.h - one call of a shop's service, on its way to the ledger and back. Each service is a file
- * of its own in services/, and all that it needs is here.
+ * job.h - the interface for the service handlers in services/. A job is one call to a service, from
+ * the decoded request to the reply.
  *
- *     handler(job, input) -> job_send(job, requests) ... answer(job, results) -> job_reply
+ * A handler works in one of two ways:
+ * - A non-blocking handler runs on the event-loop thread and calls job_send or job_read. Its
+ *   `answer` callback runs on libholdfast's thread, so the callback must not block either.
+ * - A blocking handler, whose method has `asks` set, runs in the thread pool. It may make any
+ *   number of blocking libholdfast calls.
  *
- * or, for a method that `asks`: handler(job, input), on a thread where libholdfast's blocking calls
- * may be made, any number of them -> job_reply.
- *
- * Ownership: a job has its input and all memory that job_alloc gave, until it is answered. Threads:
- * a handler runs on the loop's thread or, of a method that asks, on one of the pool's; `answer` on
- * libholdfast's, so it must not wait. Errors: each way ends in exactly one of job_reply, job_fail
- * and job_refuse.
+ * Every job must be completed exactly once, with job_reply, job_fail, job_refuse or one of their
+ * variants. The job owns its input and all memory from job_alloc until it is completed.
  */
 #ifndef GATEWAY_JOB_H
 #define GATEWAY_JOB_H
@@ -29,66 +28,73 @@ typedef void (*job_answer)(struct job *job, const hf_results *results);
 struct service_method {
     const char *name; /* as in the .proto file */
     void (*handler)(struct job *job, const void *input);
-    bool asks;  /* it makes blocking calls */
-    bool reads; /* it changes nothing */
+    bool asks;  /* the handler makes blocking calls, so it runs in the thread pool */
+    bool reads; /* the method is read-only */
 };
 
 struct service {
     const ProtobufCServiceDescriptor *descriptor;
-    const struct service_method *methods; /* one for each of the descriptor's */
+    const struct service_method *methods; /* one for each method of `descriptor` */
     size_t method_count;
-    const struct rpc_route *routes; /* paths by which HTTP calls them, too; NULL: none */
+    const struct rpc_route *routes; /* additional HTTP paths for the methods, or NULL */
     size_t route_count;
-    const char *advice; /* what its operator has to see to, said at the start; NULL: nothing */
+    const char *advice; /* warning for the operator, logged at startup; may be NULL */
 };
 
-/* ---- what came in ---- */
+/* ---- the request ---- */
 
 const void *job_input(const struct job *job);
-/* Under which id the ledger knows the call if its caller has given it an Idempotency-Key; else
- * NULL. Each method has ids of its own: many use an order's number as the key of all calls about
- * it. */
+/* Returns the ledger request id for the call's Idempotency-Key header, or NULL if there is no such
+ * header. The id includes the method name, because many callers use the order number as the key of
+ * every call about that order. */
 const char *job_key(struct job *job);
 
 /* ---- memory that lives as long as the job ---- */
 
-void *job_alloc(struct job *job, size_t size); /* zeroed */
+void *job_alloc(struct job *job, size_t size); /* returns zeroed memory */
 char *job_text(struct job *job, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
-/* ---- to the ledger ---- */
+/* ---- calling the ledger ---- */
 
-/* The commands go as one batch, each judged on its own; `answer` is called once. */
+/* Sends the commands as one batch, in which each succeeds or fails independently. `answer` is
+ * called once with all results. If the batch cannot be submitted, the job fails instead. */
 void job_send(struct job *job, const hf_request *requests, size_t count, job_answer answer);
 
-/* Stocks as they are now, one for each key. */
+/* job_read reads the current stock level for each key, and passes the list to `answer`. */
 typedef void (*job_stocks)(struct job *job, const hf_stock_list *stocks);
 void job_read(struct job *job, const hf_stock_key *keys, size_t count, job_stocks answer);
 
-/* For methods that ask. The options leave a call no more time than the caller has. */
+/* The client and the call options that a blocking handler must use. The timeout in the options is
+ * the time left until the caller's deadline. */
 hf_client *job_client(struct job *job);
 const hf_call_options *job_options(struct job *job);
 
-/* Gives a command the identity under which its caller may repeat it. With an Idempotency-Key, that.
- * Else, if `step` is not NULL, the step on this order with these lines: whoever asks for it again
- * within a day gets the first answer. Else there is none, and a second call is a second request. */
+/* Sets the command's trace id, and the request id by which the ledger recognizes a retry:
+ * - If the call has an Idempotency-Key header, the request id is job_key.
+ * - Otherwise, if `step` is not NULL, the request id is derived from `step`, the order id and the
+ *   lines. An identical call within a day then gets the original result.
+ * - Otherwise no request id is set, and a second call counts as a new request. */
 void job_identify(struct job *job, hf_command *command, const char *step);
 
-/* Gives a command the time of the call's occurred-at header, if it has one. job_send does this
- * itself. False: the header is invalid or does not apply, and the job has failed. */
+/* Applies the call's occurred-at header, if any, to the request. job_send does this itself. Fails
+ * the job and returns false if the header is invalid or does not apply to the command. */
 bool job_date(struct job *job, hf_request *request);
 
-/* ---- back ---- */
+/* ---- completing the job ---- */
 
-/* `message` is a protobuf-c message of the method's output type, and need not outlive the call. */
+/* Replies with `message`, a protobuf-c message of the method's output type. The message is encoded
+ * before this function returns. */
 void job_reply(struct job *job, const void *message);
-void job_reply_empty(struct job *job); /* google.protobuf.Empty */
-/* Before a reply: its HTTP status, if that is not 200. gRPC does not see it. */
+void job_reply_empty(struct job *job); /* replies with google.protobuf.Empty */
+/* Sets an HTTP status other than 200 for the reply. Call this before replying. It has no effect on
+ * gRPC. */
 void job_set_http_status(struct job *job, int http_status);
 void job_fail(struct job *job, enum rpc_status status, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* With what the ledger, or libholdfast, has said; the verdict is not HF_OK. */
+/* Fails the job with the gRPC status for a verdict of the ledger or of libholdfast. The verdict
+ * must not be HF_OK. */
 void job_refuse(struct job *job, hf_verdict verdict, const char *message);
-/* The same of a command, with the lines that fell short. */
+/* Like job_refuse, for the result of a command. The message lists the lines that failed. */
 void job_refuse_result(struct job *job, const hf_result *result);
 
 #endif

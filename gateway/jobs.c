@@ -1,8 +1,11 @@
 /*
- * jobs.c - the happy path: jobs_begin unpacks the message and runs the handler, here or in the
- * pool; whoever answers packs the reply, and on_wake, or end_asking, gives it to the server.
+ * jobs.c - implements job.h and jobs.h.
  *
- * What can fail is the request: it is no message of its type, or there are too many that ask.
+ * jobs_begin decodes the request and runs the handler, either directly or in the thread pool. The
+ * thread that completes the job also encodes the reply. On the event-loop thread, on_wake then
+ * passes the reply to the server; for a blocking job, end_asking does.
+ *
+ * jobs_begin rejects a call if its request is malformed, or if there are too many blocking jobs.
  */
 #include "jobs.h"
 
@@ -25,27 +28,27 @@ struct memory {
 
 struct job {
     struct jobs *jobs;
-    struct job *next; /* among those that are answered */
+    struct job *next; /* next in the list of completed jobs */
     struct rpc_call *call;
-    hf_client *client; /* that calls for whom it is from */
+    hf_client *client; /* acts as the caller if access control is on */
     const struct job_method *method;
     ProtobufCMessage *input;
     struct memory *memory;
     hf_call_options options;
-    char trace_parent[TRACE_PARENT_BYTES + 1]; /* of its commands; "": none */
-    uint64_t ends_ms; /* when nobody waits for an answer any more, on uv_hrtime's clock */
+    char trace_parent[TRACE_PARENT_BYTES + 1]; /* traceparent for the job's commands, or "" */
+    uint64_t ends_ms;                          /* deadline of the call, on uv_hrtime's clock */
     job_answer answer;
     job_stocks stocks;
     uv_work_t asking;
-    /* the answer */
+    /* The outcome */
     bool is_answered;
     enum rpc_status status;
-    int http_status; /* 0: as always */
+    int http_status; /* 0 for the default */
     struct buffer reply;
     struct error words;
 };
 
-/* ---- what handlers see ---- */
+/* ---- functions for handlers ---- */
 
 const void *job_input(const struct job *job)
 {
@@ -69,7 +72,7 @@ void *job_alloc(struct job *job, size_t size)
 
 char *job_text(struct job *job, const char *format, ...)
 {
-    assert(format != NULL); /* said aloud for gcc, which warns in builds with sanitizers */
+    assert(format != NULL); /* avoids a false gcc warning in sanitizer builds */
     va_list arguments;
     va_start(arguments, format);
     int len = vsnprintf(NULL, 0, format, arguments);
@@ -93,8 +96,8 @@ static uint64_t clock_ms(void)
     return uv_hrtime() / 1000000;
 }
 
-/* Of what is left when it is asked for: a job may have waited for a thread, and make several calls.
- */
+/* Recomputes the timeout each time, because a job may have waited for a thread and may make several
+ * calls. */
 const hf_call_options *job_options(struct job *job)
 {
     uint64_t now_ms = clock_ms();
@@ -102,7 +105,7 @@ const hf_call_options *job_options(struct job *job)
     return &job->options;
 }
 
-/* ---- identity ---- */
+/* ---- request ids ---- */
 
 static struct hash128 hash_lines(const hf_command *command, struct hash128 hash)
 {
@@ -113,7 +116,7 @@ static struct hash128 hash_lines(const hf_command *command, struct hash128 hash)
                            (long long)line->quantity);
         struct hash128 of_line =
             hash128_of_pair(bytes_of_string(line->sku), bytes_of(numbers, (size_t)len));
-        hash = hash128_add(hash, of_line); /* in whatever order they come */
+        hash = hash128_add(hash, of_line); /* independent of the order of the lines */
     }
     return hash;
 }
@@ -135,7 +138,7 @@ void job_identify(struct job *job, hf_command *command, const char *step)
     command->requested_at_ms = HF_UNDATED;
 }
 
-/* ---- answers ---- */
+/* ---- completing jobs ---- */
 
 static void deliver(struct job *job)
 {
@@ -149,7 +152,7 @@ static void deliver(struct job *job)
         if (job->status == RPC_PERMISSION_DENIED || job->status == RPC_UNAUTHENTICATED) {
             jobs->owner.refused(jobs->owner.context, job->call, job->status, job->words.text);
         }
-        rpc_call_set_not_overload(job->call); /* the nodes count their own refusals */
+        rpc_call_set_not_overload(job->call); /* the nodes count their own overload errors */
         rpc_call_fail(job->call, job->status, "%s", job->words.text);
     }
     buffer_free(&job->reply);
@@ -178,7 +181,8 @@ static void on_wake(uv_async_t *wake)
     }
 }
 
-/* Of a method that asks, the pool says when its thread is done with the job. */
+/* Marks the job as completed and queues it for the event loop. A blocking job is not queued,
+ * because end_asking delivers it once its handler has returned. */
 static void finish(struct job *job)
 {
     struct jobs *jobs = job->jobs;
@@ -229,7 +233,7 @@ void job_fail(struct job *job, enum rpc_status status, const char *format, ...)
     finish(job);
 }
 
-/* ---- to the ledger ---- */
+/* ---- calling the ledger ---- */
 
 static void on_results(void *user, hf_results *results)
 {
@@ -238,7 +242,8 @@ static void on_results(void *user, hf_results *results)
     hf_free(results);
 }
 
-/* The ledger would say that the SKU is empty, a word that the shop's messages do not have. */
+/* Fails the job and returns true if `sku` is empty. The ledger would refuse it too, but its message
+ * says "SKU", a term that the shop's requests do not use. */
 static bool refuse_nameless(struct job *job, const char *sku)
 {
     bool is_nameless = sku != NULL && *sku == '\0';
@@ -323,9 +328,9 @@ void job_read(struct job *job, const hf_stock_key *keys, size_t count, job_stock
     }
 }
 
-/* ---- from the server ---- */
+/* ---- starting jobs ---- */
 
-/* What the caller says, or GATEWAY_CALL_TIMEOUT_MS if that is less. */
+/* Returns the caller's deadline, capped at GATEWAY_CALL_TIMEOUT_MS from now. */
 static uint64_t end_of(const struct rpc_call *call)
 {
     uint64_t latest_ms = clock_ms() + GATEWAY_CALL_TIMEOUT_MS;
@@ -343,7 +348,7 @@ static void run_asking(uv_work_t *work)
 static void end_asking(uv_work_t *work, int status)
 {
     struct job *job = work->data;
-    (void)status; /* nothing is ever cancelled */
+    (void)status; /* the work is never canceled */
     job->jobs->asking--;
     deliver(job);
 }

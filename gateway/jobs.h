@@ -1,9 +1,9 @@
 /*
- * jobs.h - all calls of a gateway that are under way: from the server to their handlers, and their
- * answers back to the loop's thread.
+ * jobs.h - runs the gateway's jobs (job.h). It dispatches calls from the RPC server to their
+ * handlers, and passes the replies back to the event-loop thread.
  *
- * Bounds: jobs by the server's limit of calls; those that ask by LIMIT_GATEWAY_ASKING. What has
- * begun ends: each call to the ledger has a deadline.
+ * The server's call limit bounds the number of jobs, and LIMIT_GATEWAY_ASKING bounds the number of
+ * blocking jobs. Every job eventually completes, because each call to the ledger has a deadline.
  */
 #ifndef GATEWAY_JOBS_H
 #define GATEWAY_JOBS_H
@@ -17,8 +17,8 @@
 
 struct jobs_owner {
     uv_loop_t *loop;
-    void (*changed)(void *context); /* a job has ended */
-    /* The cluster does not let the caller do it; the call is about to hear so. */
+    void (*changed)(void *context); /* called after a job has ended */
+    /* Called when the cluster has denied access to the caller, just before the call fails. */
     void (*refused)(void *context, const struct rpc_call *call, enum rpc_status status,
                     const char *why);
     void *context;
@@ -27,15 +27,15 @@ struct jobs_owner {
 struct jobs {
     struct jobs_owner owner;
     uv_async_t wake;
-    uv_mutex_t lock; /* of what follows */
+    uv_mutex_t lock; /* protects first_answered and last_answered */
     struct job *first_answered;
     struct job *last_answered;
-    /* the loop's alone */
+    /* Used only on the event-loop thread */
     size_t count;
     size_t asking;
 };
 
-/* A method with what the server knows of it. */
+/* A service method with its RPC path and its request type. */
 struct job_method {
     char path[LIMIT_METHOD_PATH_BYTES];
     const struct service_method *method;
@@ -43,10 +43,11 @@ struct job_method {
 };
 
 void jobs_open(struct jobs *jobs, const struct jobs_owner *owner);
-/* By this client the call goes on to the cluster. It is there until the call is answered. */
+/* Starts a job for the call. The job reaches the cluster through `client`, which must stay valid
+ * until the call is answered. */
 void jobs_begin(struct jobs *jobs, struct rpc_call *call, const struct job_method *method,
                 hf_client *client, struct bytes message);
-/* When there is none any more. */
+/* Closes the async handle, then calls `closed`. All jobs must have ended. */
 void jobs_close(struct jobs *jobs, uv_close_cb closed);
 
 #endif

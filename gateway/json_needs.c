@@ -1,6 +1,6 @@
 /*
- * json_needs.c - the numbers of which 0 empties a stock: a request that calls them by another name
- * would do so.
+ * json_needs.c - the numeric fields that are mandatory in JSON requests. Each of them sets a stock
+ * level. If a request misspelled the field, the default value of 0 would wipe out the stock.
  */
 #include "json_needs.h"
 

@@ -1,6 +1,6 @@
 /*
- * json_needs.h - which numbers have to stand in JSON, also where they are 0
- * (rpc/json/message_json.h).
+ * json_needs.h - the numeric fields that a JSON request must contain even if their value is 0. See
+ * rpc/json/message_json.h.
  */
 #ifndef GATEWAY_JSON_NEEDS_H
 #define GATEWAY_JSON_NEEDS_H

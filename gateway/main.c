@@ -1,7 +1,9 @@
 /*
- * main.c - holdfast-gateway: read the options, listen, run the loop until SIGTERM or SIGINT. Exit 0
- * after a clean stop, 1 when it can't start, 2 for options that are wrong; --check-config: 0 where
- * it would start, else the same.
+ * main.c - entry point of holdfast-gateway. Reads the options, starts the gateway, and runs the
+ * event loop until SIGTERM or SIGINT.
+ *
+ * The exit status is 0 after a clean shutdown, 1 if the gateway cannot start, and 2 if the options
+ * are invalid. --check-config uses the same statuses, with 0 meaning that the gateway could start.
  */
 #include <signal.h>
 #include <stdio.h>

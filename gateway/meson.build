@@ -1,4 +1,5 @@
-# holdfast-gateway: a shop's present stock services, answered by the ledger. Everything but main.c is a library, so that its parts can be tested.
+# holdfast-gateway implements a shop's existing inventory APIs on top of the ledger.
+# Everything except main.c is built as a library, so that tests can link to it.
 gateway_protos = [
   [well_known / 'google/protobuf/empty.proto', 'google/protobuf'],
   [files('proto/inventory_service.proto'), 'proto'],

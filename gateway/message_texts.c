@@ -1,5 +1,6 @@
 /*
- * message_texts.c - hardly any message has a byte that is 0, so hardly any is gone through.
+ * message_texts.c - detects NUL characters in string fields. Few messages contain any zero byte, so
+ * a quick scan for one usually makes parsing unnecessary.
  */
 #include "message_texts.h"
 

@@ -1,6 +1,6 @@
 /*
- * message_texts.h - in C a text ends at its first NUL. What follows would be lost, and the rest
- * name another product or order.
+ * message_texts.h - detects NUL characters in the string fields of a request. A NUL would truncate
+ * the C string, and the truncated id could name a different product or order.
  */
 #ifndef GATEWAY_MESSAGE_TEXTS_H
 #define GATEWAY_MESSAGE_TEXTS_H
@@ -9,7 +9,8 @@
 
 #include "base/bytes.h"
 
-/* The first field whose text has a NUL; NULL: none. The bytes are such a message. */
+/* Returns the first string field that contains a NUL, or NULL if there is none. Nested messages are
+ * searched too. `message` must be a valid encoding of `type`. */
 const ProtobufCFieldDescriptor *message_find_cut_text(const ProtobufCMessageDescriptor *type,
                                                       struct bytes message);
 

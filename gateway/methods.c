@@ -1,6 +1,6 @@
 /*
- * methods.c - each service has its methods by name, and its descriptor has them in the order of the
- * .proto file. A method of the file without a handler can't start.
+ * methods.c - matches each method in a service's protobuf descriptor with the handler of the same
+ * name. If a method has no handler, an assertion fails at startup.
  */
 #include "methods.h"
 

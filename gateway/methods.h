@@ -1,15 +1,14 @@
-/*
- * methods.h - what the server is to know of all services (services.h).
- */
+/* methods.h - builds the RPC server's method and route tables from all services (services.h). */
 #ifndef GATEWAY_METHODS_H
 #define GATEWAY_METHODS_H
 
 #include "jobs.h"
 
-/* All methods, for this handler. `about` has their paths: it must outlive the server. The caller
- * frees both. */
+/* Returns the table of all methods, each with `handler` as its RPC handler. Stores a parallel array
+ * in *about, which holds the method paths and so must outlive the server. The caller frees both
+ * arrays. */
 struct rpc_method *methods_make(rpc_handler handler, struct job_method **about, size_t *count);
-/* The paths of their own that services have beside these. The caller frees them. */
+/* Returns the additional HTTP routes of all services. The caller frees the array. */
 struct rpc_route *methods_make_routes(size_t *count);
 
 #endif

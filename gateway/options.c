@@ -1,6 +1,4 @@
-/*
- * options.c - the rows, and what follows from several of them together.
- */
+/* options.c - defines the gateway's options, and validates them individually and in combination. */
 #include "options.h"
 
 #include <stdio.h>
@@ -199,7 +197,8 @@ static bool take_address(struct gateway_options *options, struct told *told, str
     return options->host_names != NULL || error_wrap(error, "%s", told->where[OPTION_HOST_NAMES]);
 }
 
-/* *is_first: the first one was chosen; as it is if nobody says. */
+/* Parses an option that has two possible values, and sets *is_first if the value is `first`. Leaves
+ * *is_first unchanged if the option is not set. */
 static bool take_choice(const struct told *told, int option, const char *first, const char *second,
                         bool *is_first, struct error *error)
 {
@@ -307,7 +306,8 @@ static bool take_broker_tls(struct broker_address *broker, const struct told *to
             return error_set(error, "%s requires --broker-url amqps://... or kafkas://...",
                              told->where[files[i]]);
         }
-        /* The brokers' libraries would log it. */
+        /* Reject a value that may be a secret rather than a path, because the broker libraries
+         * would log it. */
         const char *path = told->value[files[i]];
         if (path != NULL && !path_may_be_shown(path)) {
             return error_set(error, "%s: %s: no such file", told->where[files[i]],
@@ -358,7 +358,7 @@ static bool take_queues(struct queue_options *queues, struct told *told, struct 
 static bool take_all(struct gateway_options *options, struct told *told, struct error *error)
 {
     told_set(told, OPTION_ENDPOINTS, DEFAULT_CLIENT_ADDRESS, "default");
-    options->endpoints = memory_strdup(told->value[OPTION_ENDPOINTS]); /* judged by libholdfast */
+    options->endpoints = memory_strdup(told->value[OPTION_ENDPOINTS]); /* libholdfast checks it */
     options->leader_hints = true;
     return log_options_take(told, OPTION_LOG_LEVEL, OPTION_LOG_FILE, &options->log_level,
                             &options->log_file, error) &&

@@ -1,6 +1,4 @@
-/*
- * options.h - what holdfast-gateway is told, checked and complete.
- */
+/* options.h - the options of holdfast-gateway, validated and with defaults filled in. */
 #ifndef GATEWAY_OPTIONS_H
 #define GATEWAY_OPTIONS_H
 
@@ -8,37 +6,37 @@
 #include "daemon/option_sources.h"
 #include "queue/queues.h"
 
-/* How shops connect. */
+/* TLS mode for incoming connections. */
 enum gateway_tls {
     GATEWAY_TLS_OFF,
-    GATEWAY_TLS_ACCEPT, /* in plain or in TLS */
+    GATEWAY_TLS_ACCEPT, /* both plaintext and TLS */
     GATEWAY_TLS_REQUIRE,
 };
 
 struct gateway_options {
-    char *address; /* where shops connect */
+    char *address; /* address to listen on */
     enum gateway_tls tls;
-    char *server_cert; /* NULL only if TLS is off, as the next */
+    char *server_cert; /* like server_key, NULL only if TLS is off */
     char *server_key;
-    char *client_ca;     /* NULL: shops need no certificate */
-    bool takes_unnamed;  /* nor with it */
-    bool access;         /* who calls is asked who it is */
-    char *client_tokens; /* a directory; NULL: none */
-    char *audit_log;     /* NULL: the log */
-    char *endpoints;     /* nodes of the cluster */
-    char *tls_ca;        /* NULL: they are spoken to in plain */
-    char *tls_cert;      /* NULL: none */
+    char *client_ca;     /* CA for client certificates; NULL if they are not verified */
+    bool takes_unnamed;  /* with client_ca: also accept clients without a certificate */
+    bool access;         /* authenticate callers */
+    char *client_tokens; /* directory of tokens, or NULL */
+    char *audit_log;     /* NULL to use the main log */
+    char *endpoints;     /* client addresses of the cluster's nodes */
+    char *tls_ca;        /* NULL to connect to the nodes in plaintext */
+    char *tls_cert;      /* client certificate to present to the nodes, or NULL */
     char *tls_key;
     bool leader_hints;
-    char *token_file; /* who this gateway is to the cluster; NULL: it does not say */
-    char *host_names; /* under which browsers and scripts may reach it, with commas between */
+    char *token_file; /* file with the gateway's own access token, or NULL */
+    char *host_names; /* comma-separated host names to accept in HTTP requests */
     enum log_level log_level;
-    char *log_file; /* NULL: stderr */
-    char *trace_to; /* NULL: no traces */
+    char *log_file; /* NULL for stderr */
+    char *trace_to; /* NULL if tracing is off */
     double trace_sample;
     struct queue_options queues;
     struct option_doubts doubts;
-    struct told told; /* the texts, and where each comes from */
+    struct told told; /* the raw value and the source of each option */
 };
 
 enum options_outcome gateway_options_read(struct gateway_options *options, int argc, char **argv,

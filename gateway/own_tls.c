@@ -1,5 +1,5 @@
 /*
- * own_tls.c - what can fail: the files.
+ * own_tls.c - loads the gateway's server certificate and key, and the CA for client certificates.
  */
 #include "own_tls.h"
 

@@ -1,6 +1,4 @@
-/*
- * own_tls.h - how a shop's services see this gateway in TLS.
- */
+/* own_tls.h - the server-side TLS context for connections from the shop's services. */
 #ifndef GATEWAY_OWN_TLS_H
 #define GATEWAY_OWN_TLS_H
 
@@ -9,10 +7,11 @@
 
 struct tls_context;
 
-/* *tls stays NULL where they speak plain. False: a file that is no good, and why. */
+/* Creates the TLS context. Leaves *tls unchanged if TLS is off. Returns false and sets `error` if a
+ * certificate or key file is invalid. */
 bool own_tls_open(const struct gateway_options *options, struct tls_context **tls,
                   struct error *error);
-/* Writes the metrics of the validity of the gateway's certificates. `tls` may be NULL. */
+/* Writes metrics on the validity periods of the gateway's certificates. `tls` may be NULL. */
 void own_tls_tell(const struct tls_context *tls, struct metrics_text *text);
 
 #endif

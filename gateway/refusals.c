@@ -1,6 +1,8 @@
 /*
- * refusals.c - what the ledger refuses, as gRPC has it. Lack of stock is FAILED_PRECONDITION:
- * RESOURCE_EXHAUSTED, which some take for it, is repeated by common interceptors.
+ * refusals.c - converts ledger verdicts to gRPC errors.
+ *
+ * Insufficient stock maps to FAILED_PRECONDITION. Some services use RESOURCE_EXHAUSTED for it, but
+ * common client interceptors retry that status automatically.
  */
 #include "job.h"
 
@@ -27,7 +29,7 @@ static enum rpc_status status_of(hf_verdict verdict)
     case HF_UNSUPPORTED:
         return RPC_UNIMPLEMENTED;
     case HF_OUTCOME_UNKNOWN:
-    case HF_CLOSED: /* it may have been executed */
+    case HF_CLOSED: /* the command may have been executed */
         return RPC_UNKNOWN;
     default:
         return RPC_FAILED_PRECONDITION;
@@ -39,7 +41,8 @@ void job_refuse(struct job *job, hf_verdict verdict, const char *message)
     job_fail(job, status_of(verdict), "%s", message);
 }
 
-/* The ledger's words speak of its settings, of which who calls a shop's service knows nothing. */
+/* Returns the error message for a result. The ledger's message for a pending adjustment is
+ * replaced, because it mentions ledger settings that the shop's services do not know. */
 static const char *words_of(const hf_result *result, bool conflicts)
 {
     return result->verdict == HF_AWAITS_APPROVAL
@@ -49,7 +52,7 @@ static const char *words_of(const hf_result *result, bool conflicts)
                        : result->message;
 }
 
-/* Of an order that has other lines, `available` is what it has. */
+/* For HF_ORDER_CONFLICT, `available` in a failed line is the quantity in the existing order. */
 void job_refuse_result(struct job *job, const hf_result *result)
 {
     struct buffer words = {0};

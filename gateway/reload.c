@@ -1,6 +1,6 @@
 /*
- * reload.c - what changes while a gateway runs (SIGHUP). A second reading goes the whole way of the
- * first one, and is then held against it (daemon/option_holds.h).
+ * reload.c - reloads the options on SIGHUP. They are read and validated in full, as at startup, and
+ * then compared with the options in use (daemon/option_holds.h).
  */
 #include "daemon/reload.h"
 #include "daemon/log_file.h"

@@ -1,6 +1,4 @@
-/*
- * services.c - their list.
- */
+/* services.c - the list of all services. */
 #include "services.h"
 
 const struct service *const services[] = {

@@ -1,6 +1,6 @@
 /*
- * services.h - the services that a gateway stands in for. Another one is a .proto, a file in
- * services/ and a line here and in services.c.
+ * services.h - the inventory services that the gateway implements. To add one, add a .proto file, a
+ * source file in services/, and a line both here and in services.c.
  */
 #ifndef GATEWAY_SERVICES_H
 #define GATEWAY_SERVICES_H

@@ -1,16 +1,15 @@
 /*
- * shop_history.c - counts what fits, then walks from the newest change to the page. So a page far
- * back costs as much as all before it, and there is an end: SHOP_HISTORY_DEPTH.
- *
- * What can fail: no such SKU, a page beyond that end, no answer.
+ * shop_history.c - reads a page of history by its number. It counts the matching changes, then
+ * scans from the newest change to the requested page. The cost grows with the page number, so pages
+ * beyond LIMIT_SHOP_HISTORY_ROWS rows are refused.
  */
 #include "shop_history.h"
 
 #include "base/limits.h"
 
-#define SUB_PER_ENTRY 100000 /* an entry has fewer changes */
+#define SUB_PER_ENTRY 100000 /* greater than the number of changes in any log entry */
 
-/* Alerts, confirmations and marks change neither on_hand nor reserved. */
+/* Returns false for alerts, confirmations and marks, which change neither on_hand nor reserved. */
 static bool is_change(hf_history_op op)
 {
     return op != HF_OP_CONFIRM && op != HF_OP_MARK && op < HF_OP_LOW_STOCK;
@@ -55,7 +54,8 @@ static bool count_changes(struct job *job, const hf_history_filter *filter, int6
     return verdict == HF_OK;
 }
 
-/* Takes what is left of the page out of a part; `skip` rows come before it. */
+/* Appends rows from `part` until the history has `wanted` rows. First skips *skip changes, and
+ * decrements *skip accordingly. Returns true if any row was appended. */
 static bool take_rows(struct shop_history *history, const hf_history *part, size_t *skip,
                       size_t wanted)
 {

@@ -1,6 +1,6 @@
 /*
- * shop_history.h - a stock's changes by pages that have numbers, as shops ask for them. The
- * ledger's own lists go on where the last page has ended.
+ * shop_history.h - reads a SKU's history by page number, as the shops' APIs require. The ledger
+ * itself paginates with continuation tokens.
  */
 #ifndef GATEWAY_SHOP_HISTORY_H
 #define GATEWAY_SHOP_HISTORY_H
@@ -10,28 +10,30 @@
 
 struct shop_history_question {
     const char *sku;
-    int32_t page;      /* from 1 on; 0: 1 */
-    int32_t page_size; /* 0: SHOP_PAGE_ROWS; SHOP_PAGE_MOST_ROWS at most */
-    int64_t since_ms;  /* 0: not asked for */
+    int32_t page;      /* starts at 1; 0 is treated as 1 */
+    int32_t page_size; /* 0 means SHOP_PAGE_ROWS; capped at SHOP_PAGE_MOST_ROWS */
+    int64_t since_ms;  /* 0 for no lower bound */
     int64_t until_ms;
 };
 
 struct shop_history {
-    int64_t total; /* changes that fit, on all pages */
+    int64_t total; /* number of matching changes on all pages */
     size_t count;
     const hf_history_row *rows[SHOP_PAGE_MOST_ROWS];        /* newest first */
-    const hf_v1_history_row *messages[SHOP_PAGE_MOST_ROWS]; /* the same, with all fields */
-    hf_history *parts[SHOP_PAGE_MOST_ROWS + 1];             /* private */
+    const hf_v1_history_row *messages[SHOP_PAGE_MOST_ROWS]; /* the same rows, with all fields */
+    hf_history *parts[SHOP_PAGE_MOST_ROWS + 1];             /* private: owns the rows */
     size_t part_count;
 };
 
-/* What a shop calls it, and the units: more to sell is positive. */
+/* The kinds of change that shops distinguish. shop_change_of classifies a history row and stores
+ * its quantity in *units, which is positive if the change leaves more units to sell. */
 enum shop_change { SHOP_ADD, SHOP_REDUCE, SHOP_LOCK, SHOP_UNLOCK };
 enum shop_change shop_change_of(const hf_history_row *row, int64_t *units);
-/* It grows from one change to the next. */
+/* Returns a numeric id for the row. Later changes have greater ids. */
 int64_t shop_change_id(const hf_history_row *row);
 
-/* For methods that ask. False: the job is answered. */
+/* Reads one page of the history. For blocking handlers only. On error, fails the job and returns
+ * false. */
 bool shop_history_read(struct job *job, const struct shop_history_question *question,
                        struct shop_history *history);
 void shop_history_free(struct shop_history *history);

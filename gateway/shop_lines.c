@@ -1,6 +1,4 @@
-/*
- * shop_lines.c - what can fail is what the ledger refuses.
- */
+/* shop_lines.c - reserves, deducts and releases single lines of an order. */
 #include "shop_lines.h"
 
 #include <string.h>
@@ -43,10 +41,12 @@ bool shop_line_check(struct job *job, const struct shop_line *line)
     return false;
 }
 
-/* ---- close ---- */
+/* ---- deduct or release ---- */
 
-/* A call that was refused is no reason to refuse the next one: since then the line may have been
- * reserved, or its stock put right. Each refusal is known for a day, so there is an end to it. */
+/* The ledger remembers a refusal for a day, and replays it for the same request id. A later call
+ * may still deserve to succeed, because the line may have been reserved or its stock corrected
+ * since. shop_line_close therefore retries a replayed refusal under a new request id. This is the
+ * maximum number of ids that it tries. */
 #define MOST_REFUSALS 16
 
 static bool is_refused_as_before(const hf_result *result)
@@ -54,7 +54,8 @@ static bool is_refused_as_before(const hf_result *result)
     return result->verdict > 0 && result->verdict != HF_OK && result->replayed;
 }
 
-/* After so many refusals it is a request of its own. */
+/* Sends the command for the line. `refusals` is the number of replayed refusals so far; each value
+ * gives a different request id. */
 static hf_verdict send_line(struct job *job, hf_request request, const struct shop_line *line,
                             int refusals, hf_result **result)
 {
@@ -92,7 +93,7 @@ bool shop_line_close(struct job *job, hf_command_kind kind, const struct shop_li
     return verdict == HF_OK;
 }
 
-/* ---- how many ---- */
+/* ---- finding the quantity ---- */
 
 static const hf_order_line *line_in(const hf_order *order, const char *sku)
 {
@@ -105,15 +106,17 @@ static const hf_order_line *line_in(const hf_order *order, const char *sku)
     return NULL;
 }
 
-/* A call that is repeated finds nothing open. What has expired is not sold, though a part of it may
- * have been before; and what is sold, if only in part, is not given back. */
+/* Returns true if the line was already deducted or released, so that the call is a retry. A line
+ * does not count as deducted if any of its units expired, nor as released if any were sold. */
 static bool is_done(hf_command_kind kind, const hf_order_line *line)
 {
     return line->open == 0 && (kind == HF_DEDUCT ? line->deducted > 0 && line->expired == 0
                                                  : line->released > 0 && line->deducted == 0);
 }
 
-/* Where nothing is open, and it is not done, the ledger says why it can't be. */
+/* Returns the quantity to deduct or release, or 0 for a retry. If no units are open and the call is
+ * not a retry, returns the original quantity, so that the ledger refuses the command with the right
+ * reason. */
 static int64_t quantity_to_close(hf_command_kind kind, const hf_order_line *line)
 {
     return line->open > 0 ? line->open : is_done(kind, line) ? 0 : line->reserved;

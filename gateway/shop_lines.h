@@ -1,6 +1,6 @@
 /*
- * shop_lines.h - orders whose products are reserved, sold and given back in a call for each. In the
- * ledger they are lines of one order.
+ * shop_lines.h - helpers for APIs that reserve, sell and release an order with one call per
+ * product. In the ledger, those products are lines of a single order.
  */
 #ifndef GATEWAY_SHOP_LINES_H
 #define GATEWAY_SHOP_LINES_H
@@ -13,21 +13,25 @@ struct shop_line {
     int64_t quantity;
 };
 
-/* Adds the line to the order, which is held for so long from now on, at least. */
+/* Adds the line to the order's hold, which then lasts at least ttl_ms from now. */
 void shop_line_reserve(struct job *job, const struct shop_line *line, int64_t ttl_ms,
                        job_answer answer);
-/* True: the order holds it. Else the job is answered. */
+/* Returns true if the reservation succeeded and the order is still active. Otherwise fails the
+ * job. */
 bool shop_line_is_reserved(struct job *job, const hf_result *result);
 
-/* False, and the job is answered: a quantity without a SKU would be taken for the whole order. */
+/* Fails the job and returns false if the line has a quantity but no SKU. Such a request would
+ * otherwise apply to the whole order. */
 bool shop_line_check(struct job *job, const struct shop_line *line);
 
-/* HF_DEDUCT or HF_RELEASE of the line; without a SKU of the whole order. Once it is done, who asks
- * for the same again within a day is told so. For methods that ask. False: the job is answered. */
+/* Deducts (HF_DEDUCT) or releases (HF_RELEASE) the line, or the whole order if the SKU is empty.
+ * After a success, an identical call within a day gets the same result. For blocking handlers only.
+ * On error, fails the job and returns false. */
 bool shop_line_close(struct job *job, hf_command_kind kind, const struct shop_line *line);
 
-/* For callers that do not say how many units are to be closed: all that the order still holds of
- * the SKU. 0: it has been done already. For methods that ask. False: the job is answered. */
+/* Sets line->quantity to the units of the SKU that the order still holds, for callers that give no
+ * quantity. Sets it to 0 if the deduction or release was already done. For blocking handlers only.
+ * On error, fails the job and returns false. */
 bool shop_line_find_quantity(struct job *job, hf_command_kind kind, struct shop_line *line);
 
 #endif

@@ -1,6 +1,4 @@
-/*
- * shop_orders.c - what can fail is what the ledger refuses.
- */
+/* shop_orders.c - order operations that several services share. */
 #include "shop_orders.h"
 
 void shop_sell(struct job *job, const char *order_id, const hf_line *lines, size_t count,

@@ -1,24 +1,24 @@
-/*
- * shop_orders.h - what several services do alike with orders.
- */
+/* shop_orders.h - order operations that several services share. */
 #ifndef GATEWAY_SHOP_ORDERS_H
 #define GATEWAY_SHOP_ORDERS_H
 
 #include "job.h"
 
-/* Sells lines that nobody has held before, all of them or none. Who asks for the same again gets
- * the first answer. */
+/* Sells all of the lines or none, without a prior hold. An identical retry gets the original
+ * result. */
 void shop_sell(struct job *job, const char *order_id, const hf_line *lines, size_t count,
                job_answer answer);
 
-/* MarkPaid of every service that holds goods: confirms the order. The reply is Empty. */
+/* Implements MarkPaid for every service that holds goods. Confirms the order and replies with
+ * Empty. */
 void shop_mark_paid(struct job *job, const char *order_id);
 
-/* The ledger says OK to a repetition, whatever has become of the order since. HF_OK here: it is in
- * the state that the caller is told. Else why it is not. */
+/* Returns the verdict to report for a command that should leave the order in the state `wanted`.
+ * The ledger answers a retry with HF_OK even if the order has changed state since. In that case,
+ * this function returns a verdict that describes the current state, such as HF_ORDER_EXPIRED. */
 hf_verdict shop_order_verdict(const hf_result *result, hf_order_state wanted);
 
-/* Answers a call whose reply is Empty. */
+/* Replies with Empty if shop_order_verdict returns HF_OK, and fails the job otherwise. */
 void shop_reply_order(struct job *job, const hf_result *result, hf_order_state wanted);
 
 #endif

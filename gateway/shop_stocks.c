@@ -1,6 +1,4 @@
-/*
- * shop_stocks.c - what can fail is what the ledger refuses, and stocks that are not there.
- */
+/* shop_stocks.c - operations on stock levels that several services share. */
 #include "shop_stocks.h"
 
 bool shop_check_stocks(struct job *job, const hf_stock_list *stocks)

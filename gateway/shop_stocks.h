@@ -1,23 +1,21 @@
-/*
- * shop_stocks.h - what several services do alike with stocks.
- */
+/* shop_stocks.h - operations on stock levels that several services share. */
 #ifndef GATEWAY_SHOP_STOCKS_H
 #define GATEWAY_SHOP_STOCKS_H
 
 #include "job.h"
 
-/* True: all are there. Else the job is answered. */
+/* Returns true if all the stock levels exist. Otherwise fails the job with NOT_FOUND. */
 bool shop_check_stocks(struct job *job, const hf_stock_list *stocks);
 
-/* Who changes a stock: the operator whom the call names; else, also if it is NULL, the gateway. For
- * what somebody has asked for can wait until another person approves it. */
+/* Returns the actor to record for a stock change: `operator_name`, or "gateway" if that is NULL or
+ * empty. A change needs an actor in case it has to wait for approval by a second person. */
 const char *shop_actor(const char *operator_name);
 
-/* So many are on hand. `operator_name` may be NULL. */
+/* Sets on_hand of a stock level. `operator_name` may be NULL. */
 void shop_set_stock(struct job *job, hf_stock_key key, int64_t on_hand, const char *operator_name,
                     job_answer answer);
 
-/* Answers a call whose reply is Empty. */
+/* Replies with Empty if the command succeeded, and fails the job otherwise. */
 void shop_reply_done(struct job *job, const hf_results *results);
 
 #endif

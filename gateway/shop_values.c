@@ -1,5 +1,6 @@
 /*
- * shop_values.c - nothing here can fail; the ledger judges what comes out.
+ * shop_values.c - conversions between the shops' formats and the ledger's. None of them reports an
+ * error, because the ledger validates the results.
  */
 #include "shop_values.h"
 

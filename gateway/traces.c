@@ -1,5 +1,6 @@
 /*
- * traces.c - from the handler to the last byte of the answer. Nothing here can fail.
+ * traces.c - records a span for each traced call, from the start of its handler to the last byte of
+ * the reply.
  */
 #include "traces.h"
 

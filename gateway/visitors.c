@@ -1,6 +1,6 @@
 /*
- * visitors.c - a table, in which who comes takes the place of who was there. What somebody shows is
- * compared as a whole and in constant time. What can fail: a text that is no token.
+ * visitors.c - the cache of callers. It is a direct-mapped hash table, so a new entry replaces the
+ * previous one in its slot. Credentials are compared in full and in constant time.
  */
 #include "visitors.h"
 
@@ -12,7 +12,7 @@
 #include "tls/secret.h"
 #include "tls/subject.h"
 
-/* ---- what a call shows ---- */
+/* ---- credentials ---- */
 
 void shown_read(const struct rpc_call *call, struct shown *out)
 {
@@ -32,7 +32,7 @@ void shown_read(const struct rpc_call *call, struct shown *out)
     }
 }
 
-/* ---- one of them ---- */
+/* ---- reference counting ---- */
 
 struct visitor *visitor_keep(struct visitor *visitor)
 {
@@ -50,7 +50,7 @@ void visitor_let_go(void *leaving)
     }
 }
 
-/* ---- all of them ---- */
+/* ---- the table ---- */
 
 static struct visitor **place_of(struct visitors *visitors, const struct shown *shown)
 {
@@ -80,7 +80,7 @@ struct visitor *visitors_add(struct visitors *visitors, const struct shown *show
         return NULL;
     }
     struct visitor *visitor = memory_zalloc(sizeof *visitor);
-    visitor->references = 1; /* the table's */
+    visitor->references = 1; /* the table's reference */
     visitor->kind = shown->kind;
     visitor->client = own;
     buffer_append_bytes(&visitor->shown, shown->text);

@@ -1,10 +1,11 @@
 /*
- * visitors.h - who calls this gateway: what somebody shows, the client by which the gateway calls
- * the cluster for them, and what the cluster has said of them. It is asked anew
- * after some seconds.
+ * visitors.h - a cache of the gateway's callers. Each entry holds a caller's credentials, a
+ * delegated client that calls the cluster with them, and the result of the identity lookup. A
+ * result expires after a few seconds.
  *
- * Ownership: counted; each call has its own. The last one that lets go closes the client. Threads:
- * the loop's; `client` any. Bounds: LIMIT_VISITORS are remembered.
+ * Entries are reference-counted, and each call holds a reference. Dropping the last reference
+ * closes the delegated client. That client may be used on any thread; everything else belongs to
+ * the event-loop thread.
  */
 #ifndef GATEWAY_VISITORS_H
 #define GATEWAY_VISITORS_H
@@ -18,36 +19,38 @@
 
 struct door;
 
-/* Each takes a kilobyte, and what it shows. As many as there are connections. */
+/* Number of slots in the cache, chosen to match the connection limit. An entry takes about 1 kB
+ * plus its credentials. */
 #define LIMIT_VISITORS 4096
 
-/* ---- what a call shows ---- */
+/* ---- credentials ---- */
 
 enum shown_kind {
     SHOWN_NOTHING,
     SHOWN_TOKEN,
-    SHOWN_CERTIFICATE, /* the name that a CA has confirmed */
-    SHOWN_NONSENSE,    /* an Authorization that is no bearer's */
+    SHOWN_CERTIFICATE, /* the common name of a verified client certificate */
+    SHOWN_NONSENSE,    /* an Authorization header without the Bearer scheme */
 };
 
 struct shown {
     enum shown_kind kind;
-    struct bytes text;   /* the call's, or `name` */
-    const char *address; /* where it calls from */
+    struct bytes text;   /* points into the call's header, or to `name` */
+    const char *address; /* the caller's network address */
     char name[LIMIT_ID_BYTES + 1];
 };
 
-/* A token counts before the certificate, which may be there for the connection's sake. */
+/* Extracts the credentials from a call. A token takes precedence over a client certificate, which
+ * may have been presented only to establish the connection. */
 void shown_read(const struct rpc_call *call, struct shown *out);
 
-/* ---- who that is ---- */
+/* ---- cache entries ---- */
 
-/* A call that waits for what the cluster says. */
+/* A call that is waiting for its caller's identity lookup. */
 struct waiting_call {
     struct waiting_call *next;
     struct rpc_call *call;
-    const char *what; /* it wants, for the audit log */
-    bool has_message; /* else it waits at the door */
+    const char *what; /* the requested path, for the audit log */
+    bool has_message; /* false if the call was suspended in door_admit */
     struct buffer message;
 };
 
@@ -56,33 +59,35 @@ struct visitor {
     enum shown_kind kind;
     struct buffer shown;
     char address[LIMIT_ADDRESS_BYTES + 1];
-    hf_client *client; /* that calls for it */
-    /* What the cluster says. */
-    bool is_judged;         /* else it is being asked, and these wait for that: */
-    enum rpc_status status; /* OK: it may come in */
+    hf_client *client; /* delegated client that acts as this caller */
+    /* Result of the identity lookup */
+    bool is_judged;         /* false while the lookup is in flight */
+    enum rpc_status status; /* RPC_OK if the caller is accepted */
     struct error why;
-    char name[LIMIT_ID_BYTES + 1]; /* "": nobody has said */
+    char name[LIMIT_ID_BYTES + 1]; /* user or certificate name; "" if unknown */
     uint64_t until_ms;
-    bool was_in; /* a short while before it was asked about again */
+    bool was_in; /* the caller was recently accepted, before this lookup */
     struct waiting_call *waiting;
-    /* The answer on its way to the loop's thread (door.c). */
+    /* Used by door.c to pass the result of the lookup to the event-loop thread */
     struct door *door;
     hf_identity *identity;
     struct visitor *next;
 };
 
 struct visitors {
-    struct visitor *known[LIMIT_VISITORS]; /* by a hash of what they show */
+    struct visitor *known[LIMIT_VISITORS]; /* indexed by a hash of credentials and address */
 };
 
-/* However old what the cluster has said of it is. NULL: nobody remembers it, or not any more. */
+/* Returns the entry for these credentials, even if its result has expired. Returns NULL if there is
+ * no such entry. */
 struct visitor *visitors_find(struct visitors *visitors, const struct shown *shown);
-/* Remembered from now on, and not judged. NULL: no client can show this token, and why. */
+/* Adds an entry that has no lookup result yet, and evicts any entry in the same slot. Returns NULL
+ * and sets `error` if `token` is malformed. */
 struct visitor *visitors_add(struct visitors *visitors, const struct shown *shown,
                              const char *token, hf_client *client, struct error *error);
 void visitors_forget(struct visitors *visitors);
 
 struct visitor *visitor_keep(struct visitor *visitor);
-void visitor_let_go(void *visitor); /* NULL is fine */
+void visitor_let_go(void *visitor); /* accepts NULL */
 
 #endif

@@ -1,11 +1,13 @@
 /*
- * amqp.c - AMQP 0-9-1, as RabbitMQ speaks it, by librabbitmq: all that the gateway knows of it.
+ * amqp.c - implements broker.h for RabbitMQ (AMQP 0-9-1), using librabbitmq.
  *
- * One channel for all messages: the broker takes what comes on it in order. So a connection that
- * the broker has given up can't publish any more when its messages go to the next one.
+ * All messages use a single channel, which the broker processes in order. Once the broker has
+ * dropped a connection and redelivers its messages to another consumer, the dropped connection can
+ * therefore no longer publish anything.
  *
- * Whatever arrives is taken by take_frame, whoever waits: deliveries line up, confirmations are
- * counted, and everything else that a broker says by itself is the end of the connection.
+ * take_frame handles every incoming frame, no matter which operation is waiting. It queues
+ * deliveries, counts publisher confirms, and treats any other unsolicited frame as a lost
+ * connection.
  */
 #include <assert.h>
 #include <netinet/in.h>
@@ -22,10 +24,10 @@
 #include "broker_protocol.h"
 
 #define CHANNEL          1
-#define SHORT_TEXT_BYTES 255         /* AMQP's bound of names and keys */
-#define USUAL_EXCHANGE   "amq.topic" /* is there on every RabbitMQ */
+#define SHORT_TEXT_BYTES 255         /* AMQP's maximum length for names and routing keys */
+#define USUAL_EXCHANGE   "amq.topic" /* exists on every RabbitMQ broker */
 
-/* What broker.h shows, and what a message must not lose when it is buried. */
+/* A received message, with the properties that must be preserved if it is dead-lettered. */
 struct amqp_message {
     struct broker_message message;
     char *content_type;
@@ -38,17 +40,18 @@ struct amqp {
     amqp_connection_state_t connection;
     bool is_connected;
     bool was_idle;
-    time_t stayed_at; /* on the monotonic clock */
-    /* came while something else was waited for */
+    time_t stayed_at; /* time of the last heartbeat, on the monotonic clock */
+    /* Deliveries that have arrived but that broker_receive has not returned yet */
     struct broker_message *first;
     struct broker_message *last;
-    /* a byte for each message that was published since all were confirmed: 1: not yet */
+    /* One byte for each message published since the last successful broker_confirm. The byte is 1
+     * until the broker confirms that message. */
     struct buffer unconfirmed;
-    uint64_t confirmed_before; /* number of the last one before those */
+    uint64_t confirmed_before; /* delivery tag of the last message before `unconfirmed` */
     size_t open_count;
 };
 
-/* ---- words ---- */
+/* ---- strings ---- */
 
 static amqp_bytes_t text(const char *string)
 {
@@ -73,7 +76,7 @@ static char *copy_text(amqp_bytes_t bytes)
     return copy;
 }
 
-/* ---- what arrives ---- */
+/* ---- receiving ---- */
 
 static void free_message(struct broker_message *message)
 {
@@ -87,7 +90,8 @@ static void free_message(struct broker_message *message)
     free(whole);
 }
 
-/* The next frame of a message: nothing else may come between. */
+/* Reads the next frame of a message. Fails unless the frame has the given type, because no other
+ * frames may be interleaved. */
 static bool take_part(struct amqp *broker, uint8_t type, amqp_frame_t *frame, struct error *error)
 {
     int status = amqp_simple_wait_frame(broker->connection, frame);
@@ -116,7 +120,8 @@ static void take_properties(struct amqp_message *whole, const amqp_basic_propert
     }
 }
 
-/* What follows a method that brings a message. NULL: the connection is lost. */
+/* Reads the header and body frames that follow basic.deliver. Takes ownership of `key`. Returns
+ * NULL if the connection is lost. */
 static struct broker_message *take_content(struct amqp *broker, uint64_t number, char *key,
                                            struct error *error)
 {
@@ -176,14 +181,15 @@ static void take_confirmation(struct amqp *broker, const amqp_basic_ack_t *ack)
     }
 }
 
-/* Only what must reach a queue comes back. */
+/* Reports a returned message. Only messages sent directly to a queue are published as mandatory, so
+ * a return means that the queue is gone. */
 static bool fail_returned(const amqp_basic_return_t *returned, struct error *error)
 {
     return error_set(error, "queue %.*s no longer exists", (int)returned->routing_key.len,
                      (const char *)returned->routing_key.bytes);
 }
 
-/* Takes one thing that the broker has to say. */
+/* Waits for one frame from the broker and handles it. */
 static enum broker_outcome take_frame(struct amqp *broker, int timeout_ms, struct error *error)
 {
     const struct timeval wait = {timeout_ms / 1000, timeout_ms % 1000 * 1000L};
@@ -240,7 +246,7 @@ static enum broker_outcome receive(struct broker *connection, int timeout_ms,
     return outcome;
 }
 
-/* ---- what leaves ---- */
+/* ---- publishing ---- */
 
 static bool publish(struct amqp *broker, const struct broker_post *post,
                     amqp_basic_properties_t *properties, struct error *error)
@@ -280,7 +286,7 @@ static bool is_header(const amqp_table_entry_t *entry, const char *name)
     return bytes_equal(bytes_of(entry->key.bytes, entry->key.len), bytes_of_string(name));
 }
 
-/* They travel in one frame, which also has 20 bytes of its own. */
+/* Returns true if the properties fit in a single header frame, which has 20 bytes of overhead. */
 static bool fits_frame(amqp_basic_properties_t *properties)
 {
     amqp_bytes_t room = amqp_bytes_malloc(AMQP_DEFAULT_FRAME_SIZE - 20);
@@ -289,7 +295,8 @@ static bool fits_frame(amqp_basic_properties_t *properties)
     return fits;
 }
 
-/* With its headers, unless they leave no room for the reason. */
+/* Dead-letters a message. Its original headers are kept, unless they would not fit in a frame
+ * together with the reason. */
 static bool bury(struct broker *connection, const struct broker_message *message, const char *queue,
                  const char *why, struct error *error)
 {
@@ -369,7 +376,8 @@ static bool connect_to(struct amqp *broker, const struct broker_address *address
     if (!amqp_socket_connect(broker->connection, address, error)) {
         return false;
     }
-    /* Heartbeats find a broker that is gone while something is waited for, and this in between. */
+    /* AMQP heartbeats detect a dead broker only while the gateway waits for a frame.
+     * TCP_USER_TIMEOUT covers the rest of the time. */
     const unsigned gone_ms = 2 * 1000 * BROKER_HEARTBEAT_S;
     setsockopt(amqp_get_sockfd(broker->connection), IPPROTO_TCP, TCP_USER_TIMEOUT, &gone_ms,
                sizeof gone_ms);
@@ -463,8 +471,8 @@ static bool queue_was_idle(const struct broker *connection)
     return broker->was_idle;
 }
 
-/* Published messages leave no trace, so the evidence is an exchange without bindings. It has the
- * name of the queue, and is therefore covered by the same permissions. */
+/* RabbitMQ keeps no record of published messages, so the marker is an exchange without bindings.
+ * The exchange is named after the queue, so that the same permissions cover both. */
 static bool has_published(struct broker *connection, const struct broker_use *use, bool *found,
                           struct error *error)
 {

@@ -1,5 +1,6 @@
 /*
- * amqp_address.c - see amqp_address.h. The error does not repeat the URL, for it has a password.
+ * amqp_address.c - parses a RabbitMQ URL with librabbitmq. The error message does not quote the
+ * URL, because it may contain a password.
  */
 #include "amqp_address.h"
 

@@ -1,8 +1,8 @@
 /*
- * amqp_declare.c - see amqp_declare.h.
+ * amqp_declare.c - declares queues and exchanges on RabbitMQ.
  *
- * The broker refuses a declaration by closing the channel. Declarations therefore have a channel of
- * their own, which is reopened after each refusal.
+ * The broker refuses a declaration by closing the channel. Declarations therefore use a separate
+ * channel, which is reopened after each refusal.
  */
 #include "amqp_declare.h"
 
@@ -14,7 +14,7 @@
 #define CHANNEL         2
 #define SINGLE_CONSUMER "x-single-active-consumer"
 
-/* Other results of a declaration are the broker's reply codes, such as AMQP_NOT_FOUND. */
+/* The result of a declaration is one of these, or an AMQP reply code such as AMQP_NOT_FOUND. */
 enum { DECLARED = 0, CONNECTION_LOST = -1 };
 
 bool amqp_declare_begin(amqp_connection_state_t connection, struct error *error)
@@ -23,7 +23,8 @@ bool amqp_declare_begin(amqp_connection_state_t connection, struct error *error)
     return amqp_check_reply(error, "cannot open a channel", amqp_get_rpc_reply(connection));
 }
 
-/* Sets the error for every result but DECLARED. */
+/* Returns the result of the last declaration, and reopens the channel if the broker closed it. Sets
+ * `error` unless the result is DECLARED. */
 static int result_of_last(amqp_connection_state_t connection, const char *kind, const char *name,
                           struct error *error)
 {
@@ -65,8 +66,8 @@ static int declare_queue(amqp_connection_state_t connection, const char *name, b
     return result_of_last(connection, "queue", name, error);
 }
 
-/* By default RabbitMQ 4 drops a message after 20 redeliveries. RabbitMQ 3 does not know -1 as "no
- * limit", so the limit is one that is never reached. */
+/* Creates a quorum queue. By default, RabbitMQ 4 drops a message after 20 redeliveries. RabbitMQ 3
+ * does not treat -1 as "no limit", so the delivery limit is set to INT32_MAX instead. */
 static bool create_queue(amqp_connection_state_t connection, const char *name, bool single_consumer,
                          bool *is_idle, struct error *error)
 {
@@ -81,8 +82,9 @@ static bool create_queue(amqp_connection_state_t connection, const char *name, b
     return declare_queue(connection, name, false, arguments, is_idle, error) == DECLARED;
 }
 
-/* AMQP cannot read a queue's arguments, but the refusal of a redeclaration names the first one that
- * differs. A refusal for any other reason leaves the question open, and the queue is accepted. */
+/* Checks that an existing queue has x-single-active-consumer. AMQP cannot read a queue's arguments,
+ * so this redeclares the queue: the broker's refusal names the first argument that differs. A
+ * refusal for any other reason is inconclusive, and the queue is accepted. */
 static bool check_single_consumer(amqp_connection_state_t connection, const char *name,
                                   struct error *error)
 {

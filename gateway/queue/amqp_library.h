@@ -1,6 +1,4 @@
-/*
- * amqp_library.h - librabbitmq's headers, which Debian 12 has at another place than Debian 13.
- */
+/* amqp_library.h - includes librabbitmq's headers, whose paths differ between Debian 12 and 13. */
 #ifndef GATEWAY_QUEUE_AMQP_LIBRARY_H
 #define GATEWAY_QUEUE_AMQP_LIBRARY_H
 

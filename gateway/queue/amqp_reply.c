@@ -1,6 +1,4 @@
-/*
- * amqp_reply.c - see amqp_reply.h.
- */
+/* amqp_reply.c - builds error messages for failed AMQP requests. */
 #include "amqp_reply.h"
 
 #include <stdio.h>
@@ -10,7 +8,7 @@ bool amqp_fail(struct error *error, const char *what, int status)
     return error_set(error, "%s: %s", what, amqp_error_string2(status));
 }
 
-/* What the broker says when it ends a channel or a connection. */
+/* Uses the reply text that the broker sends when it closes a channel or a connection. */
 bool amqp_fail_closed(struct error *error, const char *what, const amqp_method_t *method)
 {
     amqp_bytes_t words = amqp_cstring_bytes("the broker closed the connection");

@@ -1,6 +1,4 @@
-/*
- * amqp_socket.c - see the header. What can fail: files, the network, and the broker's certificate.
- */
+/* amqp_socket.c - connects to RabbitMQ and, with TLS, verifies the broker's certificate. */
 #include "amqp_socket.h"
 
 #include <assert.h>
@@ -8,7 +6,8 @@
 
 #include "base/limits.h"
 
-/* librabbitmq itself looks for names in the broker's certificate, and not for addresses. */
+/* Makes OpenSSL check the certificate against `host`. librabbitmq's own check supports host names
+ * but not IP addresses. */
 static void expect_host(amqp_socket_t *socket, const char *host)
 {
     X509_VERIFY_PARAM *expected = SSL_CTX_get0_param(amqp_ssl_socket_get_context(socket));
@@ -17,7 +16,7 @@ static void expect_host(amqp_socket_t *socket, const char *host)
     if (result != 1) {
         result = X509_VERIFY_PARAM_set1_host(expected, host, 0);
     }
-    assert(result == 1); /* only memory can be missing */
+    assert(result == 1); /* fails only if out of memory */
 }
 
 static amqp_socket_t *new_tls_socket(amqp_connection_state_t connection,
@@ -25,7 +24,7 @@ static amqp_socket_t *new_tls_socket(amqp_connection_state_t connection,
 {
     const struct broker_tls *tls = &address->tls;
     amqp_socket_t *socket = amqp_ssl_socket_new(connection);
-    assert(socket != NULL); /* only memory can be missing */
+    assert(socket != NULL); /* fails only if out of memory */
     amqp_ssl_socket_set_ssl_versions(socket, AMQP_TLSv1_2, AMQP_TLSvLATEST);
     expect_host(socket, address->host);
     if (tls->authorities != NULL
@@ -48,7 +47,7 @@ static amqp_socket_t *new_tls_socket(amqp_connection_state_t connection,
 static amqp_socket_t *new_plain_socket(amqp_connection_state_t connection)
 {
     amqp_socket_t *socket = amqp_tcp_socket_new(connection);
-    assert(socket != NULL); /* as above */
+    assert(socket != NULL); /* fails only if out of memory */
     return socket;
 }
 

@@ -1,6 +1,6 @@
 /*
- * broker.c - the protocols that there are, and where a broker is. What can fail is the URL; no
- * error repeats it, for it has a password.
+ * broker.c - selects a broker protocol by its URL scheme, and dispatches calls to it. Error
+ * messages never quote the URL, because it may contain a password.
  */
 #include <stdlib.h>
 
@@ -11,7 +11,8 @@ static const struct broker_protocol *const protocols[] = {&amqp_protocol, &kafka
 
 /* ---- addresses ---- */
 
-/* "amqp" and "amqps" are one protocol, without TLS and with it. */
+/* Returns true if the URL uses `scheme` or its TLS variant, such as "amqp" or "amqps". Sets
+ * *has_tls accordingly. */
 static bool has_scheme(const char *url, const char *scheme, bool *has_tls)
 {
     size_t len = strlen(scheme);
@@ -58,7 +59,7 @@ void broker_address_free(struct broker_address *address)
     }
 }
 
-/* ---- whichever it is ---- */
+/* ---- dispatch ---- */
 
 void broker_message_free(struct broker_message *message)
 {

@@ -1,16 +1,18 @@
 /*
- * broker.h - what the gateway needs of a message broker, whichever it is. Only amqp*.c, kafka*.c
- * and rocketmq*.c know a protocol; broker_protocol.h is what they give.
+ * broker.h - the gateway's interface to any message broker. amqp*.c, kafka*.c and rocketmq*.c
+ * implement it through broker_protocol.h.
  *
- *     broker_open -> broker_receive ... broker_publish ... broker_confirm -> broker_acknowledge
+ * A typical sequence of calls is:
  *
- * What was received and not acknowledged when a connection ends, however it ends, comes again, in
- * the same order, to whoever takes from that queue then. So a message is acknowledged when all that
- * follows from it is confirmed.
+ *     broker_open -> broker_receive -> broker_publish -> broker_confirm -> broker_acknowledge
  *
- * Threads: a connection is for one. Ownership: a message belongs to who received it, until
- * broker_message_free. Errors: after false, or BROKER_LOST, the connection is of no more use: close
- * it, and open another. No error has the password.
+ * When a connection ends for any reason, the broker redelivers its unacknowledged messages, in the
+ * same order, to the queue's next consumer. So acknowledge a message only after everything
+ * published in response to it has been confirmed.
+ *
+ * A connection may be used by only one thread. The caller owns a received message and frees it with
+ * broker_message_free. After a function returns false or BROKER_LOST, the connection is unusable
+ * and must be closed. Error messages never contain the password.
  */
 #ifndef GATEWAY_QUEUE_BROKER_H
 #define GATEWAY_QUEUE_BROKER_H
@@ -18,10 +20,10 @@
 #include "base/bytes.h"
 #include "base/error.h"
 
-/* Files in PEM. */
+/* Paths of PEM files. */
 struct broker_tls {
-    char *authorities; /* NULL: the broker must be of a CA that this system trusts */
-    char *certificate; /* ours, for a broker that asks; NULL: none */
+    char *authorities; /* CA for the broker's certificate; NULL for the system trust store */
+    char *certificate; /* client certificate, or NULL */
     char *key;
 };
 
@@ -29,41 +31,44 @@ struct broker_protocol;
 
 struct broker_address {
     const struct broker_protocol *protocol;
-    char *host; /* Kafka: "host:port,...", and port is 0 */
+    char *host; /* for Kafka and RocketMQ, a list "host:port,...", and `port` is 0 */
     int port;
-    char *user; /* "": none */
+    char *user; /* "" if there is no login */
     char *password;
-    char *vhost;    /* RabbitMQ */
-    char *settings; /* Kafka: "name=value&...", or NULL */
-    char *text;     /* "host:port/vhost", for people */
+    char *vhost;    /* RabbitMQ only */
+    char *settings; /* Kafka properties as "name=value&...", or NULL */
+    char *text;     /* the address for logs, such as "host:port/vhost" */
     bool has_tls;
-    struct broker_tls tls; /* the caller sets it; freed with the address */
+    struct broker_tls tls; /* set by the caller; freed with the address */
 };
 
-/* What the URL begins with tells the protocol; each says its form. NULL: it is none. */
+/* Parses a broker URL. The scheme selects the protocol, which defines the rest of the syntax.
+ * Returns NULL if the URL is invalid. */
 struct broker_address *broker_address_parse(const char *url, struct error *error);
 void broker_address_free(struct broker_address *address);
 
-/* Messages that are published to `exchange` under this key go to the queue. */
+/* A binding routes messages that are published to `exchange` with routing key `key` to a queue. */
 struct broker_binding {
-    const char *exchange; /* NULL: what the protocol takes for it */
+    const char *exchange; /* NULL for the protocol's default */
     const char *key;
 };
 
-/* What a connection is for. What is ours is made if it is not there; what is others' must be. */
+/* The exchanges and queues that a connection uses. Those that belong to the gateway are created if
+ * they are missing. Those that belong to the shop are never created. */
 struct broker_use {
-    const char *exchange; /* ours, to publish to; NULL: none */
-    const char *stream;   /* of its two, all that a broker needs to make; NULL: both */
-    const char *queue;    /* ours, to take from: by one connection at a time, the others wait until
-                             that one ends. NULL: none */
-    const struct broker_binding *bindings; /* of `queue` */
+    const char *exchange; /* the gateway's exchange to publish to, or NULL */
+    const char *stream;   /* the only stream of `exchange` that must exist; NULL for both */
+    /* The gateway's queue to consume from, or NULL. One connection consumes at a time, and the
+     * others wait until that connection ends. Kafka applies this rule to each partition. */
+    const char *queue;
+    const struct broker_binding *bindings; /* bindings of `queue` */
     size_t binding_count;
-    const char *const *queues; /* others', to take from, too */
+    const char *const *queues; /* the shop's queues to consume from as well */
     size_t queue_count;
-    const char *kept_queue; /* ours, to publish to: nobody here takes from it. NULL: none */
-    uint16_t ahead; /* so many messages of each queue come before one is acknowledged; 0: all */
-    /* Called, perhaps repeatedly, for a topic of the shop that the broker does not let this user
-     * read. The other topics are still read; if all are denied, the connection fails. Optional. */
+    const char *kept_queue; /* a queue of the gateway to publish to but not consume, or NULL */
+    uint16_t ahead;         /* prefetch count: unacknowledged messages per queue; 0 for no limit */
+    /* Optional. Called, possibly repeatedly, for each of the shop's topics that the user may not
+     * read. The other topics are still consumed. If all are denied, the connection fails. */
     void (*on_denied)(void *context, const char *topic);
     void *context;
 };
@@ -72,70 +77,77 @@ struct broker;
 
 struct broker *broker_open(const struct broker_address *address, const struct broker_use *use,
                            struct error *error);
-/* When it was opened, its queue had no message, and nobody took from it. */
+/* Returns true if the connection's `queue` was empty when the connection was opened. On
+ * RabbitMQ, the queue must also have had no consumers. */
 bool broker_queue_was_idle(const struct broker *broker);
-/* True if the broker takes back a message that stays unacknowledged for too long, and may drop one
- * that was redelivered too often. */
+/* Returns true if this broker revokes a delivery that stays unacknowledged for too long, and may
+ * drop a message that was redelivered too often. */
 bool broker_expires_deliveries(const struct broker *broker);
 
-/* For a connection that publishes changes. Reports whether any gateway has published here before,
- * by evidence that outlives the messages of `queue`. */
+/* Sets *has_published if any gateway has published changes to this broker before. The answer comes
+ * from a marker that survives even if the messages in `queue` are lost. Only for a connection that
+ * publishes changes. */
 bool broker_has_published(struct broker *broker, const struct broker_use *use, bool *has_published,
                           struct error *error);
-/* Leaves that evidence, if the published changes are not evidence already. If the user may not, the
- * error is an ERROR_PRECONDITION and the connection is still usable. */
+/* Creates the marker for broker_has_published, unless the published changes themselves serve as the
+ * marker. If the user lacks permission, the error's kind is ERROR_PRECONDITION and the connection
+ * remains usable. */
 bool broker_note_published(struct broker *broker, const struct broker_use *use,
                            struct error *error);
 
-/* What was said before has arrived then, where the connection still stands. NULL is fine. */
+/* Closes the connection. If it was still intact, earlier acknowledgements have reached the broker
+ * when this returns. Accepts NULL. */
 void broker_close(struct broker *broker);
 
 struct broker_message {
-    struct broker_message *next;                  /* for who has it */
+    struct broker_message *next;                  /* list link, for use by the message's owner */
     void (*free)(struct broker_message *message); /* private */
-    uint64_t number;                              /* for broker_acknowledge; grows */
+    uint64_t number; /* increasing sequence number, for broker_acknowledge */
     struct buffer body;
-    char *key;  /* under which it was published */
-    char *type; /* what its sender calls it; "" */
-    char *id;   /* what its sender tells it by; "" */
+    char *key;  /* routing key or topic */
+    char *type; /* message type set by the sender, or "" */
+    char *id;   /* message id set by the sender, or "" */
 };
 
 void broker_message_free(struct broker_message *message);
 
 enum broker_outcome { BROKER_DONE, BROKER_NOTHING, BROKER_LOST };
 
-/* The next message, or BROKER_NOTHING after timeout_ms. */
+/* Receives the next message. Returns BROKER_NOTHING if none arrives within timeout_ms. */
 enum broker_outcome broker_receive(struct broker *broker, int timeout_ms,
                                    struct broker_message **out, struct error *error);
 
-/* The two streams of an exchange: what became of events, and what has changed. */
+/* The gateway's exchange carries two streams: the results of events, and the ledger's changes. */
 #define BROKER_ANSWERS "answers"
 #define BROKER_CHANGES "changes"
 
 struct broker_post {
-    const char *exchange; /* "": straight to the queue that the key names, which must be there */
-    const char *key;      /* what is longer than 255 bytes is cut */
-    const char *stream;   /* which of the exchange's two it belongs to, where there are no keys, */
-    const char *subject;  /* and those that must keep their order have the same one */
+    const char *exchange; /* "" to send directly to the existing queue named by `key` */
+    const char *key;      /* routing key; truncated to 255 bytes */
+    const char *stream;   /* selects the topic on brokers that have no routing keys */
+    const char *subject;  /* partition key: messages with the same subject stay in order */
     const char *type;
     const char *id;
     const char *content_type;
     struct bytes body;
 };
 
-/* It is stored if somebody wants it, once broker_confirm says so. */
+/* Publishes a message. It is not safely stored until broker_confirm returns BROKER_DONE. The broker
+ * may discard a message that matches no binding. */
 bool broker_publish(struct broker *broker, const struct broker_post *post, struct error *error);
-/* The message as it is, with a header that says why, to a queue that is there. */
+/* Publishes a copy of a received message to an existing dead-letter queue, with `why` in a
+ * header. */
 bool broker_bury(struct broker *broker, const struct broker_message *message, const char *queue,
                  const char *why, struct error *error);
-/* BROKER_DONE: everything that was published is stored. BROKER_NOTHING: not yet, after timeout_ms;
- * ask again. */
+/* Waits for publisher confirms. Returns BROKER_DONE once all published messages are stored. Returns
+ * BROKER_NOTHING if some are still pending after timeout_ms; call it again in that case. */
 enum broker_outcome broker_confirm(struct broker *broker, int timeout_ms, struct error *error);
 
-/* This message, and all that came before it. */
+/* Acknowledges the message with this number and all earlier ones. */
 bool broker_acknowledge(struct broker *broker, uint64_t number, struct error *error);
 
-/* Tells the broker that this side lives. For who makes neither of the calls above for seconds. */
+/* Keeps the connection alive. Call this during periods of several seconds without a call to
+ * broker_receive or broker_confirm. */
 bool broker_stay(struct broker *broker, struct error *error);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * broker_protocol.h - what a protocol has to be able to do. Each function is that of broker.h with
- * the same name.
+ * broker_protocol.h - the function table that each broker protocol implements. Each member
+ * corresponds to the function of the same name in broker.h.
  */
 #ifndef GATEWAY_QUEUE_BROKER_PROTOCOL_H
 #define GATEWAY_QUEUE_BROKER_PROTOCOL_H
@@ -8,7 +8,7 @@
 #include "broker.h"
 
 struct broker_protocol {
-    const char *scheme; /* of a URL, without the "s" for TLS */
+    const char *scheme; /* URL scheme, without the "s" for TLS */
     bool expires_deliveries;
     bool (*parse)(struct broker_address *address, const char *url, struct error *error);
     struct broker *(*open)(const struct broker_address *address, const struct broker_use *use,
@@ -16,7 +16,7 @@ struct broker_protocol {
     bool (*queue_was_idle)(const struct broker *broker);
     bool (*has_published)(struct broker *broker, const struct broker_use *use, bool *has_published,
                           struct error *error);
-    /* NULL if there is nothing to do. */
+    /* NULL if the protocol needs no separate marker. */
     bool (*note_published)(struct broker *broker, const struct broker_use *use,
                            struct error *error);
     void (*close)(struct broker *broker);
@@ -30,16 +30,17 @@ struct broker_protocol {
     bool (*stay)(struct broker *broker, struct error *error);
 };
 
-/* What each protocol's own connection begins with. */
+/* The first member of each protocol's connection struct. */
 struct broker {
     const struct broker_protocol *protocol;
 };
 
-/* A message's reason for being buried, and where it was, in its headers. */
+/* Headers added to a dead-lettered message: the reason, and the original routing key or topic. */
 #define BURIED_REASON "x-holdfast-reason"
 #define BURIED_KEY    "x-holdfast-routing-key"
 
-/* The error if the user may read none of the shop's topics. Takes the name of one of them. */
+/* Error format for a user that may read none of the shop's topics. Its argument is one topic's
+ * name. */
 #define ALL_TOPICS_DENIED                                                                          \
     "the broker denies access to topic %s, and there is no other event topic to read. Grant the "  \
     "gateway's user read access, or check --events-from"

@@ -1,6 +1,4 @@
-/*
- * broker_url.c - see broker_url.h.
- */
+/* broker_url.c - parses the URLs of Kafka and RocketMQ brokers. */
 #include "broker_url.h"
 
 #include <stdlib.h>
@@ -18,7 +16,6 @@ static int digit(char character)
     return found != NULL ? (int)(found - digits) : -1;
 }
 
-/* %40 stands for @. NULL: a % without two digits, or a NUL. */
 char *broker_url_decode(struct bytes text)
 {
     char *decoded = memory_alloc(text.len + 1);
@@ -43,7 +40,6 @@ char *broker_url_decode(struct bytes text)
     return decoded;
 }
 
-/* What stands before the mark, and *rest after it; without a mark all of it, and *rest is empty. */
 struct bytes broker_url_cut(struct bytes text, char mark, struct bytes *rest)
 {
     const uint8_t *found = text.len > 0 ? memchr(text.data, mark, text.len) : NULL;
@@ -84,7 +80,8 @@ bool broker_url_parse(struct broker_address *address, const char *url, const cha
     struct bytes rest = bytes_of_string(strstr(url, "://") + 3);
     struct bytes settings;
     struct bytes place = broker_url_cut(broker_url_cut(rest, '?', &settings), '/', &rest);
-    /* An @ that somebody forgot to write as %40 is the password's: no host has one. */
+    /* Split at the last @. A host name cannot contain one, so an earlier @ is an unescaped part of
+     * the password. */
     const uint8_t *end = place.len > 0 ? memrchr(place.data, '@', place.len) : NULL;
     struct bytes login = bytes_of(place.data, end != NULL ? (size_t)(end - place.data) : 0);
     size_t past = end != NULL ? login.len + 1 : 0;
@@ -93,7 +90,9 @@ bool broker_url_parse(struct broker_address *address, const char *url, const cha
     address->user = broker_url_decode(broker_url_cut(login, ':', &password));
     address->password = broker_url_decode(password);
     address->settings = settings.len > 0 ? memory_strdup((const char *)settings.data) : NULL;
-    /* A ? of the password would make a port and properties of it, which errors repeat. */
+    /* An @ among the properties suggests an unescaped ? in the password. Reject the URL here.
+     * Otherwise parts of the password would be parsed as a port and as properties, and be quoted in
+     * error messages. */
     bool is_cut = address->settings != NULL && strchr(address->settings, '@') != NULL;
     if (rest.len > 0 || address->user == NULL || address->password == NULL || hosts.len == 0 ||
         is_cut) {

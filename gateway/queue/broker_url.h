@@ -1,23 +1,28 @@
 /*
- * broker_url.h - where several servers are, scheme://user:password@host:port,host:port/?name=value.
+ * broker_url.h - parses broker URLs that can list several servers:
+ * scheme://user:password@host:port,host:port/?name=value.
  */
 #ifndef GATEWAY_QUEUE_BROKER_URL_H
 #define GATEWAY_QUEUE_BROKER_URL_H
 
 #include "broker.h"
 
-/* `port` is that of hosts that say none, ":9092". False: it is none, and the address is for
- * broker_address_free. */
+/* Parses `url` into `address`. `port` is the default port with its colon, such as ":9092". Returns
+ * false if the URL is invalid. The caller must free the address with broker_address_free in either
+ * case. */
 bool broker_url_parse(struct broker_address *address, const char *url, const char *port,
                       struct error *error);
 
-/* %40 stands for @. NULL: a % without two digits, or a NUL. */
+/* Decodes percent escapes, such as %40 for @. The caller frees the result. Returns NULL if an
+ * escape is malformed or is %00. */
 char *broker_url_decode(struct bytes text);
 
-/* What stands before the mark, and *rest after it; without a mark all of it, and *rest is empty. */
+/* Splits `text` at the first `mark`. Returns the part before it, and stores the part after it in
+ * *rest. If there is no mark, returns all of `text` and makes *rest empty. */
 struct bytes broker_url_cut(struct bytes text, char mark, struct bytes *rest);
 
-/* Says the form, and not the URL, which has a password. */
+/* Sets an error that shows the expected URL syntax, and returns false. The error does not quote the
+ * URL, which may contain a password. */
 bool broker_url_refuse(const char *scheme, const char *port, struct error *error);
 
 #endif

@@ -1,9 +1,11 @@
 /*
- * event_reader.c - JSON by jansson, then the fields that the event's row or custom names.
+ * event_reader.c - parses an event with jansson, and extracts its fields under their configured or
+ * default names.
  *
- * Identity: an order is created, cancelled and closed once, so the order and the kind of event tell
- * a repetition, whoever sends it again. Where an order may have several such events, their own ids
- * do, else what they say.
+ * Each event gets a request id, so that the ledger recognizes duplicates from any sender. An order
+ * is created, canceled or closed only once, so for those events the id consists of the event name
+ * and the order id. For events that can occur several times, the id also includes the event's own
+ * id, or else its lines and time.
  */
 #include "event_reader.h"
 
@@ -17,7 +19,7 @@
 
 #define NAMES_MOST 8
 
-/* What fields are usually called, the most telling name first. */
+/* The default JSON keys for each field, in order of preference. */
 static const char *const usual_names[EVENT_FIELDS][NAMES_MOST] = {
     [EVENT_ORDER] = {"order_id", "order_sn", "order_no", "order_number", "lock_key"},
     [EVENT_LINES] = {"items", "lines", "order_items", "goods_info", "skus", "products", "goods",
@@ -34,7 +36,7 @@ static const char *const usual_names[EVENT_FIELDS][NAMES_MOST] = {
 static const char *const event_names[] = {"event", "event_type", "event_name", "type"};
 static const char *const data_names[] = {"data", "payload"};
 
-/* ---- members ---- */
+/* ---- JSON members ---- */
 
 static json_t *member(const json_t *object, const char *const *names, size_t count)
 {
@@ -63,7 +65,8 @@ static const char *name_of(const struct event *event, enum event_field which)
     return told != NULL ? told : usual_names[which][0];
 }
 
-/* Ids may be numbers, too: in digits, then. "": there is none. */
+/* Returns an id as a string. An integer is converted to decimal. Returns "" if the value is missing
+ * or has another type. */
 static const char *id_text(struct event *event, const json_t *value)
 {
     if (json_is_integer(value)) {
@@ -108,7 +111,8 @@ static const json_t *open_envelope(const json_t *root)
 
 /* ---- lines ---- */
 
-/* In digits, too: many programs write long numbers as texts. */
+/* Reads an integer. A decimal string is accepted too, because many programs write 64-bit numbers as
+ * strings. */
 static bool take_number(const json_t *value, int64_t *number)
 {
     const char *digits = json_string_value(value);
@@ -130,13 +134,13 @@ static bool take_quantity(const struct event *event, const json_t *value, int64_
         return error_set(error, "%s of a line is missing or not an integer",
                          name_of(event, EVENT_QUANTITY));
     }
-    hf_command_kind kind = event->row->action->kind; /* the node validates these two */
+    hf_command_kind kind = event->row->action->kind; /* the node validates set and adjust */
     return *quantity > 0 || kind == HF_SET_STOCK || kind == HF_ADJUST_STOCK ||
            error_set(error, "%s is %" PRId64 "; it must be at least 1",
                      name_of(event, EVENT_QUANTITY), *quantity);
 }
 
-/* Without it, or with 0, it is the first one. */
+/* Reads a warehouse number. A missing value is read as 0, which selects the default warehouse. */
 static bool take_warehouse(const struct event *event, enum event_field which, const json_t *value,
                            uint32_t *warehouse, struct error *error)
 {
@@ -160,7 +164,8 @@ static bool take_one_line(struct event *event, const json_t *object, hf_line *li
            take_quantity(event, field(event, object, EVENT_QUANTITY), &line->quantity, error);
 }
 
-/* A list of them, or one that stands in the event itself. */
+/* Reads the event's list of lines. If there is no list, the event itself is read as a single
+ * line. */
 static bool take_lines(struct event *event, const json_t *data, struct error *error)
 {
     const json_t *list = field(event, data, EVENT_LINES);
@@ -184,7 +189,8 @@ static bool take_lines(struct event *event, const json_t *data, struct error *er
 
 /* ---- times and conditions ---- */
 
-/* In the event, or else in its envelope. *time_ms is 0 if there is none. */
+/* Reads the time from the event, or else from its envelope, and applies it to the request. Sets
+ * *time_ms to 0 if the event has no time or its action does not use one. */
 static bool take_time(struct event *event, const json_t *root, int64_t *time_ms,
                       struct error *error)
 {
@@ -216,7 +222,8 @@ static bool take_condition(struct event *event, const json_t *data, struct error
                event_condition_read(id_text(event, value), &request->from_condition, NULL, error) ||
                error_wrap(error, "%s", name_of(event, EVENT_FROM));
     }
-    /* A return has one condition for all its lines. A line's own must not be overlooked. */
+    /* A return has one condition for all of its lines. Reject a condition on an individual line
+     * rather than silently ignoring it. */
     const json_t *list = field(event, data, EVENT_LINES);
     for (size_t i = 0; i < json_array_size(list); i++) {
         if (field(event, json_array_get(list, i), EVENT_CONDITION) != NULL) {
@@ -231,7 +238,7 @@ static bool take_condition(struct event *event, const json_t *data, struct error
     return take_warehouse(event, EVENT_DESTINATION, value, &request->destination, error);
 }
 
-/* ---- identity ---- */
+/* ---- request ids ---- */
 
 static struct hash128 hash_lines(const struct event *event)
 {
@@ -246,7 +253,8 @@ static struct hash128 hash_lines(const struct event *event)
     return hash;
 }
 
-/* "OrderCreated:order-17", "inventory_lock:order-17:EVENT"; a hash of it where that is too long. */
+/* Sets the request id, such as "OrderCreated:order-17" or "inventory_lock:order-17:EVENT_ID". An id
+ * that is too long is replaced by its hash. */
 static void identify(struct event *event, const char *event_id, int64_t time_ms)
 {
     struct buffer id = {0};
@@ -271,9 +279,9 @@ static void identify(struct event *event, const char *event_id, int64_t time_ms)
     event->request.command.requested_at_ms = HF_UNDATED;
 }
 
-/* ---- all of it ---- */
+/* ---- building the request ---- */
 
-/* Turns the event's only line into a command on that stock level. */
+/* Converts the event's only line to a command on that stock level. */
 static bool take_stock_level(struct event *event, const json_t *data, int64_t time_ms,
                              struct error *error)
 {
@@ -289,7 +297,8 @@ static bool take_stock_level(struct event *event, const json_t *data, int64_t ti
     request->command.reason = event->row->name;
     request->command.lines = NULL;
     request->command.line_count = 0;
-    if (request->command.kind == HF_SET_STOCK) { /* the rows of one time are one feed */
+    /* Events with the same name and time form one import. */
+    if (request->command.kind == HF_SET_STOCK) {
         json_t *import_id = json_sprintf("%s:%" PRId64, event->row->name, time_ms);
         json_array_append_new(event->kept, import_id);
         request->import_id = json_string_value(import_id);
@@ -299,7 +308,7 @@ static bool take_stock_level(struct event *event, const json_t *data, int64_t ti
     return true;
 }
 
-/* The order and its lines, or the stock level. */
+/* Reads the order id and its lines or, for a stock event, the stock level. */
 static bool take_subject(struct event *event, const json_t *data, struct error *error)
 {
     const struct event_action *action = event->row->action;

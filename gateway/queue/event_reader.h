@@ -1,8 +1,9 @@
 /*
- * event_reader.h - what a message asks of the ledger.
+ * event_reader.h - converts a shop's event message to a ledger request.
  *
- * Messages are JSON objects: the event itself, or an envelope with its name and, in `data`, the
- * event, as CloudEvents have it. Case and underscores of keys do not count.
+ * A message is a JSON object. It is either the event itself, or an envelope like that of
+ * CloudEvents, with the event's name and with the event in `data`. Keys are matched regardless of
+ * case, underscores and hyphens.
  */
 #ifndef GATEWAY_QUEUE_EVENT_READER_H
 #define GATEWAY_QUEUE_EVENT_READER_H
@@ -11,23 +12,24 @@
 
 #include "event_rows.h"
 
-/* What is known of a message beside its body. */
+/* The metadata of a message. */
 struct event_source {
-    const char *key;  /* with which it was published */
-    const char *type; /* what its sender calls it; "" */
-    const char *id;   /* what its sender tells it by; "" */
+    const char *key;  /* routing key or topic */
+    const char *type; /* message type set by the sender, or "" */
+    const char *id;   /* message id set by the sender, or "" */
 };
 
 struct event {
     const struct event_row *row;
-    hf_request request;  /* of a row that is not ignored */
-    const char *subject; /* its order, or its SKU if it has none */
-    json_t *kept;        /* private: what the request points into */
+    hf_request request;  /* not set if the event's action is "ignore" */
+    const char *subject; /* the order id, or the SKU if the event has no order */
+    json_t *kept;        /* private: owns the strings that `request` points to */
     hf_line *lines;
     char *request_id;
 };
 
-/* False: it can't be read, `error` says why, and nothing is to be freed. */
+/* Parses a message into `event`. Returns false and sets `error` if the message is unreadable. In
+ * that case, `event` need not be freed. */
 bool event_read(struct event *event, const struct event_rows *rows,
                 const struct event_source *source, struct bytes body, struct error *error);
 void event_free(struct event *event);

@@ -1,6 +1,6 @@
 /*
- * event_rows.c - the rows that there are by default, and the file that changes them. What can fail
- * is a line of that file: the error names it, and what could stand there.
+ * event_rows.c - the actions, the default event mappings, and the parser for the --events file. An
+ * error names the invalid line and the values that are allowed there.
  */
 #include "event_rows.h"
 
@@ -136,7 +136,7 @@ static void clear_row(struct event_row *row)
     *row = (struct event_row){0};
 }
 
-/* Of this name, and empty but for that. */
+/* Returns an empty row with this name. An existing row of that name is cleared and reused. */
 static struct event_row *put_row(struct event_rows *rows, const char *name)
 {
     struct event_row *row = find_name(rows, name);
@@ -167,7 +167,7 @@ static void put_defaults(struct event_rows *rows)
     }
 }
 
-/* ---- the file ---- */
+/* ---- parsing the file ---- */
 
 static bool refuse_action(const char *name, struct error *error)
 {
@@ -194,7 +194,7 @@ static bool take_net_of(struct event_row *row, const char *value, struct error *
     return true;
 }
 
-/* An option that the action would ignore is a mistake. */
+/* Rejects any option that the row's action would ignore, and an invalid `as` condition. */
 static bool check_options(const struct event_row *row, struct error *error)
 {
     hf_request request = HF_REQUEST(row->action->kind);
@@ -214,7 +214,7 @@ static bool check_options(const struct event_row *row, struct error *error)
            event_condition_read(row->as, &request.condition, &request.discard, error);
 }
 
-/* "key=order.paid" */
+/* Parses one option, such as "key=order.paid". */
 static bool take_word(struct event_row *row, char *word, struct error *error)
 {
     char *value = strchr(word, '=');
@@ -283,7 +283,7 @@ static bool take_row(struct event_rows *rows, const char *name, char *value, str
 static bool take_line(struct event_rows *rows, const char *name, const char *text,
                       struct error *error)
 {
-    /* Its names become ids in the ledger, and texts in JSON. */
+    /* The names in this file end up in ledger ids and JSON strings, which must be UTF-8. */
     if (!bytes_is_utf8(bytes_of_string(name)) || !bytes_is_utf8(bytes_of_string(text))) {
         return error_set(error, "not valid UTF-8. Save the file as UTF-8");
     }

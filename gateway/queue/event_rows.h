@@ -1,6 +1,7 @@
 /*
- * event_rows.h - what the gateway does for each event of a shop: a row for each. There are rows
- * that fit what shops commonly send, and a file may change them and add others:
+ * event_rows.h - the table that maps a shop's events to actions, with one row per event. Default
+ * rows cover the events that shops commonly send. The --events file can override them and add
+ * others, with lines such as:
  *
  *     OrderPaid = deduct key=order.paid order=reference
  */
@@ -12,16 +13,16 @@
 #include "base/bytes.h"
 #include "base/error.h"
 
-/* One thing that an event may ask for. */
+/* An action that an event can be mapped to. */
 struct event_action {
     const char *name;
-    hf_command_kind kind; /* 0: nothing is done */
-    bool has_lines;       /* it names products; else the whole order is meant */
-    bool may_repeat;      /* an order may have several such events, each with lines of its own */
-    const char *done;     /* the event that tells that it was done, */
-    const char *failed;   /* or not; NULL: then there was nothing to do */
+    hf_command_kind kind; /* 0 if the event is ignored */
+    bool has_lines;       /* the event lists products; otherwise it applies to the whole order */
+    bool may_repeat;      /* an order may have several such events, each with its own lines */
+    const char *done;     /* name of the event to publish on success */
+    const char *failed;   /* name of the event to publish on refusal; NULL to publish none */
     enum event_time { TIME_IF_MAPPED, TIME_OPTIONAL, TIME_REQUIRED } time;
-    bool is_on_stock; /* it names one stock level, and no order */
+    bool is_on_stock; /* the event applies to one stock level rather than to an order */
     bool confirms;
 };
 
@@ -42,13 +43,13 @@ enum event_field {
 struct event_row {
     char *name;
     const struct event_action *action;
-    char *key;                  /* with which it is published; NULL: its name */
-    char *queue;                /* where it is read, if it is not published to an exchange */
-    char *fields[EVENT_FIELDS]; /* what they are called; NULL: as usual */
-    char *as;                   /* the condition, if the event has none; may be NULL */
+    char *key;                  /* routing key; NULL to use `name` */
+    char *queue;                /* the shop's queue to consume from; NULL to bind to the exchange */
+    char *fields[EVENT_FIELDS]; /* JSON key of each field; NULL for the default keys */
+    char *as;                   /* default condition for events that have none, or NULL */
     bool net_of_confirmed;
     bool net_of_unsellable;
-    bool is_told; /* by the file */
+    bool is_told; /* the row comes from the --events file */
 };
 
 struct event_rows {
@@ -56,18 +57,20 @@ struct event_rows {
     size_t count;
 };
 
-/* `path` NULL: as they are by default. False: a line of the file is wrong. */
+/* Loads the default rows and then, unless `path` is NULL, the file. Returns false if the file is
+ * unreadable or has an invalid line. */
 bool event_rows_read(struct event_rows *rows, const char *path, struct error *error);
 void event_rows_free(struct event_rows *rows);
 
-/* By name, key or queue. NULL: none is called so. */
+/* Finds a row by its routing key, queue or event name. Returns NULL if none matches. */
 const struct event_row *event_rows_find(const struct event_rows *rows, const char *name);
 
-/* Reads "sellable", "damaged" or "inspection"; "discard" too, unless `discard` is NULL. */
+/* Parses "sellable", "damaged" or "inspection". Also accepts "discard" if `discard` is not NULL. */
 bool event_condition_read(const char *text, hf_v1_condition *condition, bool *discard,
                           struct error *error);
 
-/* Shops write ORDER_ID, orderId and order-id. */
+/* Compares names regardless of case, underscores and hyphens, so that ORDER_ID, orderId and
+ * order-id are equal. */
 bool event_names_equal(const char *a, const char *b);
 
 #endif

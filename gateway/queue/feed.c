@@ -1,20 +1,24 @@
 /*
- * feed.c - changes of the ledger become messages, in the order of the log, each at least once.
+ * feed.c - publishes the ledger's changes to the broker, in log order and at least once.
  *
- * Of several gateways one publishes: the one that has the last message of the queue "position",
- * which says up to where all is published. The broker gives that to one connection at a time, and
- * to the next when it ends (docs/internals/decisions.md, 26).
+ * Only one gateway publishes at a time. The feed position, up to which all changes have been
+ * published, is stored as a message in the position queue. The broker delivers that message to one
+ * connection at a time, and the gateway that holds it is the publisher. When its connection ends,
+ * another gateway receives the message (docs/internals/decisions.md, 26).
  *
- *     receive the position -> watch from there -> publish changes -> publish the new position ->
- *     all of that is confirmed -> the old position is acknowledged when the new one has come
+ * The publisher works as follows:
+ * 1. Receive the position, and watch the ledger from there.
+ * 2. Publish a batch of changes, followed by the new position.
+ * 3. Wait until the broker has confirmed them all.
+ * 4. When the new position is delivered back, acknowledge the old one. Continue at step 2.
  *
- * While nothing changes the same position is published again at intervals. The old copy can then be
- * acknowledged before the broker's consumer timeout or retention removes it.
+ * While there are no changes, the same position is republished periodically. The old copy can then
+ * be acknowledged before the broker's consumer timeout or retention removes it.
  *
- * If the broker is lost, the old position is redelivered to some gateway, which repeats all that
- * was not confirmed. If the cluster does not answer, the feed waits. If the position is lost, or
- * the changes after it are no longer kept, or the ledger was restored, the feed reports a gap and
- * continues with the oldest change that is kept.
+ * If the broker connection is lost, the old position is redelivered to some gateway, which
+ * publishes the changes after it again. If the cluster is unreachable, the feed waits. If the
+ * position is lost, the changes after it were purged, or the ledger was restored, the feed reports
+ * a gap and continues from the oldest retained change.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -28,24 +32,24 @@
 
 #define POSITION_TYPE "position"
 
-/* Intervals at which an unchanged position is renewed: if the broker expires deliveries, and if it
- * only deletes old messages. */
+/* How often an unchanged position is republished. The first interval is for brokers that expire
+ * unacknowledged deliveries, and the second for brokers that only delete old messages. */
 #define RENEW_DELIVERY_MS 1000
 #define RENEW_RETAINED_MS 60000
-#define PROBE_MS          5000  /* see wait_for_position */
-#define MARK_TIMEOUT_MS   30000 /* for a message of our own to come back */
+#define PROBE_MS          5000  /* interval between probes; see wait_for_position */
+#define MARK_TIMEOUT_MS   30000 /* how long read_to_end waits for the next message */
 
 struct feed {
     struct worker *worker;
     struct broker_use use;
     struct broker *broker;
     hf_watch *watch;
-    char *position;        /* up to where all is published, and confirmed; "": nothing ever was */
-    char *awaited;         /* that one or an earlier one, which has not come back yet; NULL: none */
-    struct buffer reached; /* what has been published since, but not confirmed: up to here */
-    uint64_t published;    /* so many changes */
+    char *position;        /* the last confirmed position; "" if there is none yet */
+    char *awaited;         /* a confirmed position that was not delivered back yet, or NULL */
+    struct buffer reached; /* position of the last change published but not yet confirmed */
+    uint64_t published;    /* number of changes published but not yet confirmed */
     uint64_t stored_ms;    /* when a position was last confirmed */
-    bool is_after_gap;     /* `position` is useless: the watch starts at the oldest change */
+    bool is_after_gap;     /* `position` is unusable, so watch from the oldest change */
     bool is_served;        /* a node answered the last read of the watch */
     bool is_announced;     /* "publishing changes" was logged */
     struct news news;
@@ -73,7 +77,7 @@ static char *text_of(const struct broker_message *message)
     return (char *)text.data;
 }
 
-/* Remembers a confirmed position, also for later connections. */
+/* Records a confirmed position. The worker keeps a copy for later connections. */
 static void set_position(struct feed *feed, const char *position)
 {
     char *copy = memory_strdup(position);
@@ -85,10 +89,14 @@ static void set_position(struct feed *feed, const char *position)
     buffer_append(&feed->worker->position, copy, strlen(copy) + 1);
 }
 
-/* Waits until it is this gateway's turn, and takes the oldest message for the position.
+/*
+ * Waits until this gateway becomes the active consumer, and uses the oldest message in the queue as
+ * the position.
  *
- * A broker that drops the position tells no consumer. So a waiting gateway sends empty positions as
- * probes: the active gateway discards them, and one comes back here if the queue is empty. */
+ * Consumers are not notified if the broker drops the position. A waiting gateway therefore
+ * publishes empty positions as probes. If another gateway is active, it discards them. Otherwise a
+ * probe is delivered here and ends the wait.
+ */
 static bool wait_for_position(struct feed *feed, struct error *error)
 {
     uint64_t probed_ms = worker_now_ms();
@@ -114,8 +122,9 @@ static bool wait_for_position(struct feed *feed, struct error *error)
     return outcome == BROKER_DONE;
 }
 
-/* Appends a marked copy of the position to the queue and reads up to it. If the position is empty,
- * the first real one on the way replaces it. *number is that of the mark. */
+/* Appends a copy of the position to the queue, with a unique id as a marker, and consumes the queue
+ * up to that marker. If the position is empty, it is replaced by the first non-empty one that is
+ * consumed. Sets *number to the marker's message number. */
 static bool read_to_end(struct feed *feed, uint64_t *number, struct error *error)
 {
     struct timespec now;
@@ -149,8 +158,9 @@ static bool read_to_end(struct feed *feed, uint64_t *number, struct error *error
     return true;
 }
 
-/* Consumers of the feed may have to reconcile, so this goes to them, the log and the metrics.
- * The notice is confirmed before the position is replaced, so a crash repeats it. */
+/* Reports a gap in the log, in the metrics and to the feed's consumers, which may have to reconcile
+ * their data. The gap message is confirmed before the position is replaced, so after a crash the
+ * gap is reported again. */
 static bool report_gap(struct feed *feed, const char *why, struct error *error)
 {
     const struct queue_options *options = feed->worker->options;
@@ -164,7 +174,8 @@ static bool report_gap(struct feed *feed, const char *why, struct error *error)
            worker_confirm(feed->worker, feed->broker, NULL, error);
 }
 
-/* The queue has no real position: this is the first start, or the position was lost. */
+/* Handles a queue that contains no non-empty position. Either this is the first start, or the
+ * broker has lost the position. */
 static bool replace_missing_position(struct feed *feed, struct error *error)
 {
     const struct buffer *remembered = &feed->worker->position;
@@ -191,11 +202,15 @@ static bool replace_missing_position(struct feed *feed, struct error *error)
     return true;
 }
 
-/* The oldest message counts; there are others if a gateway died before an acknowledgement. An empty
- * one means "from now on" only if no real position follows it.
+/*
+ * Becomes the publisher and determines the position to resume from.
  *
- * A fresh copy then replaces everything in the queue. That resets the broker's redelivery count,
- * and removes later positions whose changes were never confirmed. */
+ * The queue holds several positions if a gateway crashed before an acknowledgement. The oldest
+ * non-empty one is used. If all are empty, replace_missing_position decides where to start.
+ *
+ * A fresh copy of the position then replaces everything in the queue. This resets the broker's
+ * redelivery count, and removes later positions whose changes were never confirmed.
+ */
 static bool take_over(struct feed *feed, struct error *error)
 {
     uint64_t number = 0;
@@ -219,8 +234,9 @@ static bool is_position(const struct broker_message *message, const char *positi
     return position != NULL && bytes_equal(buffer_bytes(&message->body), bytes_of_string(position));
 }
 
-/* When a position has come back that is confirmed, those before it have done their work. While
- * changes flow the newest one never has: there is a newer one by then. */
+/* Acknowledges old positions. Once a confirmed position has been delivered back, all messages
+ * before it are obsolete. Checking only the newest position is not enough: under steady load, it
+ * has always been superseded by the time it is delivered. So `awaited` is checked as well. */
 static bool let_go_of_old(struct feed *feed, struct error *error)
 {
     struct broker_message *message;
@@ -275,7 +291,8 @@ static bool take_event(struct feed *feed, const hf_event *event, struct error *e
     return broker_publish(feed->broker, &post, error);
 }
 
-/* The stream has ended: it can't go on from the position, or no node can serve it. */
+/* Reopens the watch after its stream has ended. Reports a gap if the stream cannot resume from the
+ * position, and pauses first after any other error. */
 static bool begin_anew(struct feed *feed, const hf_event *event, struct error *error)
 {
     bool is_useless = event->verdict == HF_OUT_OF_RANGE || event->verdict == HF_INVALID_ARGUMENT;
@@ -287,7 +304,8 @@ static bool begin_anew(struct feed *feed, const hf_event *event, struct error *e
     return open_watch(feed, error);
 }
 
-/* Waits for a change, and publishes what has come beside it. */
+/* Waits briefly for a change, and publishes it along with any others that are ready, up to
+ * FEED_BATCH. */
 static bool publish_changes(struct feed *feed, struct error *error)
 {
     bool has_more = true;
@@ -315,7 +333,8 @@ static bool is_renewal_due(const struct feed *feed)
            worker_now_ms() - feed->stored_ms >= interval_ms;
 }
 
-/* Stores the position that was reached, or renews the last one. */
+/* Publishes the position that was reached, or republishes the last one if renewal is due. Then
+ * waits for the broker to confirm everything. */
 static bool keep_position(struct feed *feed, struct error *error)
 {
     if (feed->reached.len == 0 && !is_renewal_due(feed)) {
@@ -334,7 +353,7 @@ static bool keep_position(struct feed *feed, struct error *error)
     return true;
 }
 
-/* ---- the whole ---- */
+/* ---- main loop ---- */
 
 static bool open_broker(struct feed *feed, struct error *error)
 {
@@ -346,13 +365,15 @@ static bool open_broker(struct feed *feed, struct error *error)
         return false;
     }
     worker_connected(feed->worker);
-    /* An empty queue gets an empty position, so that one gateway has its turn. */
+    /* Seed an idle queue with an empty position, so that one gateway receives a message and becomes
+     * the publisher. */
     return !broker_queue_was_idle(feed->broker) ||
            (publish_position(feed, "", "", error) &&
             worker_confirm(feed->worker, feed->broker, NULL, error));
 }
 
-/* Runs once a real position is stored: from then on an empty queue means that it was lost. */
+/* Records in the broker and in the log that publishing has begun. This runs after a non-empty
+ * position has been stored. From then on, an empty queue means that the position was lost. */
 static bool announce(struct feed *feed, struct error *error)
 {
     if (!broker_note_published(feed->broker, &feed->use, error)) {

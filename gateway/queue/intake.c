@@ -1,18 +1,26 @@
 /*
- * intake.c - events of the shop become commands.
+ * intake.c - consumes the shop's events and executes them as ledger commands.
  *
- *     take what has come -> one hf_execute_requests -> publish what became of each -> all of that
- * is confirmed -> acknowledge
+ * Each batch goes through these steps:
+ * 1. Receive the messages that are ready.
+ * 2. Execute their commands with one call to hf_execute_requests.
+ * 3. Publish the result of each command, and wait for the broker's confirmation.
+ * 4. Acknowledge the messages.
  *
- * A gateway that dies anywhere before the end leaves the messages to the next one, which sends the
- * same commands under the same identities, gets the same answers, and publishes the same events.
+ * If the gateway crashes before the last step, the broker redelivers the messages to another
+ * gateway. That gateway sends the same commands with the same request ids, so it gets and publishes
+ * the same results.
  *
- * What can fail: a message can't be read, or the ledger can't take it: it goes to a queue of its
- * own, with the reason. The cluster does not answer: the batch waits, and nothing else is taken.
- * Publishing fails: the batch is kept and retried, because a broker may drop events that are
- * redelivered too often. The broker is lost: all of it comes again.
+ * Failures are handled as follows:
+ * - A message that is unreadable or yields an invalid command goes to the dead-letter queue, with
+ *   the reason.
+ * - If the cluster is unreachable, the batch waits, and no further messages are consumed.
+ * - If publishing fails, the batch is kept and retried here, because a broker may drop events that
+ *   are redelivered too often.
+ * - If the consuming connection is lost, the broker redelivers the whole batch.
  *
- * Two connections: a broker that is short of memory stops reading from who publishes.
+ * Consuming and publishing use separate connections, because a broker that is short of memory stops
+ * reading from connections that publish.
  */
 #include <assert.h>
 #include <stdlib.h>
@@ -26,23 +34,23 @@ struct intake {
     struct worker *worker;
     struct broker *source;
     struct broker *target;
-    /* the batch: messages as they came, and what those that can be read ask for */
+    /* The current batch: the received messages, and the events and requests parsed from them */
     struct broker_message *messages[EVENT_BATCH];
     size_t message_count;
     size_t bytes;
     struct event events[EVENT_BATCH];
     hf_request requests[EVENT_BATCH];
-    const struct broker_message *sources[EVENT_BATCH]; /* of events */
+    const struct broker_message *sources[EVENT_BATCH]; /* the message of each event */
     size_t event_count;
-    size_t buried_count; /* of the batch: can't be read, */
-    struct error buried; /* and why the first one can't */
+    size_t buried_count; /* number of dead-lettered messages in the batch */
+    struct error buried; /* the reason for the first of them */
     struct news news;
     bool told_waiting;
 };
 
-/* ---- the broker ---- */
+/* ---- connections ---- */
 
-/* Logs each topic once in the life of the process. */
+/* Logs a denied topic, once per topic in the lifetime of the process. */
 static void on_denied(void *context, const char *topic)
 {
     struct buffer *logged = &((struct worker *)context)->denied_topics;
@@ -92,7 +100,7 @@ static bool open_target(struct intake *intake, struct error *error)
     return intake->target != NULL;
 }
 
-/* ---- a batch ---- */
+/* ---- receiving a batch ---- */
 
 static void clear_events(struct intake *intake)
 {
@@ -118,7 +126,8 @@ static void clear_batch(struct intake *intake)
     intake->bytes = 0;
 }
 
-/* Waits for the first message, and takes what has come beside it. */
+/* Waits briefly for a message, then adds those that have already arrived, up to the batch
+ * limits. */
 static bool take_messages(struct intake *intake, struct error *error)
 {
     enum broker_outcome outcome = BROKER_DONE;
@@ -166,7 +175,7 @@ static bool read_events(struct intake *intake, struct error *error)
     return true;
 }
 
-/* ---- to the ledger ---- */
+/* ---- executing a batch ---- */
 
 static bool is_answered(const hf_results *results)
 {
@@ -194,7 +203,8 @@ static bool publish_results(struct intake *intake, size_t first, const hf_result
     return true;
 }
 
-/* Nobody answers, or can say what became of it: the same is sent again, until somebody does. */
+/* Pauses before the batch is retried, because the cluster is unreachable or the outcome is unknown.
+ * Keeps both broker connections alive meanwhile. */
 static bool wait_for_cluster(struct intake *intake, const hf_results *results, struct error *error)
 {
     if (!intake->told_waiting) {
@@ -215,7 +225,9 @@ static void end_waiting(struct intake *intake)
 
 static bool settle(struct intake *intake, size_t first, size_t count, struct error *error);
 
-/* The form of one of them is wrong, or they are too many for one request. */
+/* Handles a range of requests that was rejected as invalid, because one request is malformed or the
+ * range is too large. Executes each half separately, and dead-letters a single request that is
+ * still invalid. */
 static bool settle_apart(struct intake *intake, size_t first, size_t count, const char *why,
                          struct error *error)
 {
@@ -226,7 +238,8 @@ static bool settle_apart(struct intake *intake, size_t first, size_t count, cons
     return settle(intake, first, half, error) && settle(intake, first + half, count - half, error);
 }
 
-/* False: the broker is lost, or it is time to end. */
+/* Executes `count` requests, starting at `first`, and publishes their results. Retries until the
+ * cluster answers. Returns false if a broker connection is lost or the gateway is stopping. */
 static bool settle(struct intake *intake, size_t first, size_t count, struct error *error)
 {
     const hf_call_options options = {.timeout_ms = EVENT_CALL_TIMEOUT_MS};
@@ -251,7 +264,7 @@ static bool settle(struct intake *intake, size_t first, size_t count, struct err
     return goes_on;
 }
 
-/* ---- back to the broker ---- */
+/* ---- main loop ---- */
 
 static bool try_batch(struct intake *intake, struct error *error)
 {
@@ -259,7 +272,8 @@ static bool try_batch(struct intake *intake, struct error *error)
            worker_confirm(intake->worker, intake->target, intake->source, error);
 }
 
-/* Retries for as long as the broker accepts new connections. */
+/* Executes the batch and publishes its results. After a failure, reopens the publishing connection
+ * and retries, for as long as the broker accepts new connections. */
 static bool process_batch(struct intake *intake, struct error *error)
 {
     bool has_failed = false;

@@ -1,23 +1,26 @@
 /*
- * kafka.c - Kafka, by librdkafka.
+ * kafka.c - implements broker.h for Kafka, using librdkafka.
  *
- * A queue is a group of consumers, and its messages are acknowledged by committing how far it has
- * read. Kafka gives each partition to one member of the group. So several gateways share the shop's
- * events; and the queue that only one may take from is a topic of one partition. That one goes to
- * the member whose name comes first, and a name tells when its member came: the oldest keeps it.
- * The sticky way to share partitions would do the same, but librdkafka before 2.3 ends the process
- * when a member leaves between joining and getting its share.
+ * A queue in broker.h is a consumer group here, and acknowledging a message commits its offset.
+ * Kafka assigns each partition to one member of the group, so several gateways share the shop's
+ * events.
  *
- * The order in which messages are stored is certain within a partition only. So what goes straight
- * to a queue, as the position up to which all is published, waits until everything before it is
- * confirmed.
+ * The position queue must have a single consumer, so it is a topic with one partition. The `range`
+ * strategy assigns that partition to the member whose client id sorts first. Client ids contain the
+ * connection time, so the oldest member keeps the partition. Sticky assignment would have the same
+ * effect, but librdkafka before 2.3 aborts the process if a member leaves between joining and
+ * receiving its assignment.
  *
- * No message may be stored after one that was not: who reads them would pass over that one when it
- * comes again. So librdkafka gives up no message by itself, the first failure ends the producer,
- * and messages leave when they are to be confirmed, those of a partition together.
+ * Kafka orders messages only within a partition. A message that is sent directly to a queue, such
+ * as the feed position, therefore waits until all earlier messages are confirmed.
  *
- * librdkafka connects again by itself. Yet when no broker can be reached the connection counts as
- * lost, so that the log tells it.
+ * A message must never be stored after an earlier one has failed, because consumers would skip the
+ * earlier one as a duplicate when it is republished. To ensure this, messages never time out in
+ * librdkafka, and the first failure is fatal to the producer. Messages are also held back until
+ * broker_confirm, so that those of one partition are sent together.
+ *
+ * librdkafka reconnects automatically. Even so, the connection is reported as lost when no broker
+ * is reachable, so that the outage is logged.
  */
 #include <assert.h>
 #include <pthread.h>
@@ -32,36 +35,37 @@
 #include "kafka_login.h"
 #include "kafka_topics.h"
 
-/* A message of so many bytes is taken by every broker; a longer one is buried in part. */
+/* Size limits for a dead-lettered message, chosen so that every broker accepts it. A longer body is
+ * truncated, and larger headers are dropped. */
 #define BURIED_BYTES        900000
 #define BURIED_HEADER_BYTES 50000
 #define BURIED_FROM         "x-holdfast-from"
 
 struct kafka_message {
     struct broker_message message;
-    rd_kafka_headers_t *headers; /* NULL: none */
+    rd_kafka_headers_t *headers; /* may be NULL */
     int32_t partition;
     int64_t offset;
 };
 
-/* A message that was taken, and not acknowledged. */
+/* The location of a message that was received but not yet acknowledged. */
 struct place {
     uint64_t number;
     int64_t offset;
     int32_t partition;
-    int topic; /* of `topics` */
+    int topic; /* index into `topics` */
 };
 
 struct kafka {
     struct broker broker;
-    rd_kafka_t *producer;                    /* NULL: nothing is published */
-    rd_kafka_t *consumer;                    /* NULL: nothing is taken */
-    rd_kafka_topic_partition_list_t *topics; /* that are read */
-    struct buffer places;                    /* of struct place, in order */
+    rd_kafka_t *producer;                    /* NULL if the connection does not publish */
+    rd_kafka_t *consumer;                    /* NULL if the connection does not consume */
+    rd_kafka_topic_partition_list_t *topics; /* the subscribed topics */
+    struct buffer places;                    /* array of struct place, in order of receipt */
     uint64_t taken;
     size_t unconfirmed;
-    uint64_t waits_since_ms; /* for any of them to be stored; 0: it does not wait */
-    bool is_alone;           /* nobody else may take from the queue */
+    uint64_t waits_since_ms; /* start of the current wait for a delivery report, or 0 */
+    bool is_alone;           /* the queue must have only one consumer */
     bool was_idle;
     bool is_lost;
     bool is_login_refused;
@@ -71,7 +75,7 @@ struct kafka {
     struct buffer name;
 };
 
-/* ---- what librdkafka says by itself ---- */
+/* ---- librdkafka callbacks ---- */
 
 static bool lose(struct kafka *kafka, const char *what, const char *why)
 {
@@ -82,7 +86,8 @@ static bool lose(struct kafka *kafka, const char *what, const char *why)
     return false;
 }
 
-/* A connection that fails is tried again, unless all of them do. */
+/* Handles librdkafka's errors. The failure of one broker connection is not fatal, because
+ * librdkafka reconnects. The failure of all of them is. */
 static void on_error(rd_kafka_t *handle, int status, const char *why, void *opaque)
 {
     struct kafka *kafka = opaque;
@@ -92,7 +97,7 @@ static void on_error(rd_kafka_t *handle, int status, const char *why, void *opaq
     case RD_KAFKA_RESP_ERR__RESOLVE:
     case RD_KAFKA_RESP_ERR__SSL:
         if (!kafka->is_lost) {
-            error_set(&kafka->why, "%s", why); /* the reason, if it is lost soon */
+            error_set(&kafka->why, "%s", why); /* reported if all brokers turn out to be down */
         }
         break;
     case RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN:
@@ -101,7 +106,7 @@ static void on_error(rd_kafka_t *handle, int status, const char *why, void *opaq
         }
         kafka->is_lost = true;
         break;
-    case RD_KAFKA_RESP_ERR__AUTHENTICATION: /* explains the other errors, whichever came first */
+    case RD_KAFKA_RESP_ERR__AUTHENTICATION: /* the root cause, so it overrides other errors */
         error_set(&kafka->why, "%s", why);
         kafka->is_lost = true;
         kafka->is_login_refused = true;
@@ -125,8 +130,9 @@ static void on_stored(rd_kafka_t *handle, const rd_kafka_message_t *message, voi
     }
 }
 
-/* What was taken and is not acknowledged yet must not come again on this connection: acknowledging
- * its first copy would commit beyond the second. */
+/* Starts each newly assigned partition after its last unacknowledged message. Those messages must
+ * not be delivered twice on this connection, because acknowledging the first copy would commit an
+ * offset beyond the second. */
 static void go_on_after_taken(const struct kafka *kafka, rd_kafka_topic_partition_list_t *given)
 {
     const struct place *places = (const struct place *)(const void *)kafka->places.data;
@@ -139,7 +145,8 @@ static void go_on_after_taken(const struct kafka *kafka, rd_kafka_topic_partitio
     }
 }
 
-/* Whenever a member comes or goes, all give their partitions back, and get some again. */
+/* Handles a rebalance. Whenever a member joins or leaves the group, all partitions are revoked and
+ * then reassigned. */
 static void on_rebalance(rd_kafka_t *consumer, rd_kafka_resp_err_t what,
                          rd_kafka_topic_partition_list_t *partitions, void *opaque)
 {
@@ -162,7 +169,7 @@ static bool fail_lost(const struct kafka *kafka, struct error *error)
     return error_set(error, "%s", kafka->why.text);
 }
 
-/* ---- what arrives ---- */
+/* ---- receiving ---- */
 
 static void free_message(struct broker_message *message)
 {
@@ -177,7 +184,7 @@ static void free_message(struct broker_message *message)
     free(whole);
 }
 
-/* The first of these headers that is there. */
+/* Returns a copy of the first non-empty header among `names`, or of "" if there is none. */
 static char *header_text(const rd_kafka_headers_t *headers, const char *const *names)
 {
     const void *value = NULL;
@@ -197,7 +204,7 @@ static char *header_text(const rd_kafka_headers_t *headers, const char *const *n
 
 static struct broker_message *take(struct kafka *kafka, rd_kafka_message_t *message)
 {
-    /* CloudEvents' binding for Kafka has the first ones. */
+    /* The "ce_" headers come from the Kafka binding of CloudEvents. */
     static const char *const types[] = {"ce_type", "type", "event", NULL};
     static const char *const ids[] = {"ce_id", "id", "message_id", "event_id", NULL};
     struct kafka_message *whole = memory_zalloc(sizeof *whole);
@@ -221,9 +228,10 @@ static struct broker_message *take(struct kafka *kafka, rd_kafka_message_t *mess
     return &whole->message;
 }
 
-/* With ACLs, Kafka answers alike for a topic that is denied and for one that does not exist. Most
- * shops have only some of the default event topics, so a denial is an error only for the group's
- * own topic, which is the first in the list, or if it leaves none of the shop's. */
+/* Records that access to a topic was denied. With ACLs, Kafka gives the same error for a topic that
+ * does not exist, and most shops have only some of the default event topics. So this returns false
+ * only if the topic is the group's own (the first in the list), or if none of the shop's topics
+ * remains readable. */
 static bool take_denial(struct kafka *kafka, const char *topic, struct error *error)
 {
     int readable = 0;
@@ -244,7 +252,8 @@ static bool take_denial(struct kafka *kafka, const char *topic, struct error *er
     return readable > 0 || error_set(error, ALL_TOPICS_DENIED, topic);
 }
 
-/* A topic that is not there may come yet; who was away for too long is taken back. */
+/* Returns true if a consumer error is harmless. A missing topic may be created later, and a
+ * consumer that exceeded the poll interval rejoins the group. */
 static bool goes_on_after(rd_kafka_resp_err_t status)
 {
     return status == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART ||
@@ -260,7 +269,7 @@ static enum broker_outcome receive(struct broker *broker, int timeout_ms,
     enum broker_outcome outcome = BROKER_NOTHING;
     rd_kafka_message_t *message = rd_kafka_consumer_poll(kafka->consumer, timeout_ms);
     if (kafka->producer != NULL) {
-        rd_kafka_poll(kafka->producer, 0); /* hears that it is lost, too */
+        rd_kafka_poll(kafka->producer, 0); /* also detect producer errors */
     }
     if (message != NULL && message->err == 0) {
         *out = take(kafka, message);
@@ -281,7 +290,9 @@ static enum broker_outcome receive(struct broker *broker, int timeout_ms,
     return outcome;
 }
 
-/* Who has left the group meanwhile leaves the messages to others, who find them done. */
+/* Returns true if a commit failed because the partitions are being, or have been, reassigned. This
+ * is harmless: their new owner receives the messages again, and the ledger recognizes them as
+ * duplicates. */
 static bool is_others_now(rd_kafka_resp_err_t status)
 {
     return status == RD_KAFKA_RESP_ERR_ILLEGAL_GENERATION ||
@@ -315,7 +326,7 @@ static bool acknowledge(struct broker *broker, uint64_t number, struct error *er
            error_set(error, "cannot acknowledge messages: %s", rd_kafka_err2str(status));
 }
 
-/* ---- what leaves ---- */
+/* ---- publishing ---- */
 
 static enum broker_outcome confirm(struct broker *broker, int timeout_ms, struct error *error)
 {
@@ -336,7 +347,8 @@ static enum broker_outcome confirm(struct broker *broker, int timeout_ms, struct
     return kafka->unconfirmed == 0 ? BROKER_DONE : BROKER_NOTHING;
 }
 
-/* After BROKER_PATIENCE_MS in which nothing is stored the connection is lost: this ends. */
+/* Waits until all published messages are confirmed. The loop terminates, because the connection
+ * counts as lost after BROKER_PATIENCE_MS without a delivery report. */
 static bool confirm_all(struct broker *broker, struct error *error)
 {
     enum broker_outcome outcome;
@@ -346,7 +358,7 @@ static bool confirm_all(struct broker *broker, struct error *error)
     return outcome == BROKER_DONE;
 }
 
-/* Takes the headers. */
+/* Queues a message in the producer. Takes ownership of `headers`. */
 static bool produce(struct kafka *kafka, const char *topic, struct bytes key, struct bytes body,
                     rd_kafka_headers_t *headers, struct error *error)
 {
@@ -400,8 +412,8 @@ static size_t headers_size(const rd_kafka_headers_t *headers)
     return sum;
 }
 
-/* As it came, unless it is longer than what every broker takes: then its beginning. The header says
- * where the whole is. */
+/* Dead-letters a message, with its body truncated to BURIED_BYTES. The BURIED_FROM header gives the
+ * topic, partition and offset of the original. */
 static bool bury(struct broker *broker, const struct broker_message *message, const char *queue,
                  const char *why, struct error *error)
 {
@@ -427,7 +439,7 @@ static bool bury(struct broker *broker, const struct broker_message *message, co
                    error);
 }
 
-/* librdkafka's own threads tell the brokers that this side lives; errors wait for a look. */
+/* Only polls for errors, because librdkafka's own threads keep the connection alive. */
 static bool stay(struct broker *broker, struct error *error)
 {
     struct kafka *kafka = (struct kafka *)broker;
@@ -455,14 +467,16 @@ static void *leave_and_free(void *context)
     return NULL;
 }
 
-/* librdkafka waits for minutes to leave a group whose broker hangs, and can't be told not to: so a
- * thread does that, which is not waited for so long. */
+/* Closes the connection. If the group's broker hangs, librdkafka can take minutes to leave the
+ * group, and this cannot be configured. The consumer is therefore closed on a separate thread,
+ * which is detached if it takes longer than BROKER_PATIENCE_MS. */
 static void close_kafka(struct broker *broker)
 {
     struct kafka *kafka = (struct kafka *)broker;
     pthread_t thread;
     struct timespec end;
-    if (kafka->producer != NULL) { /* first: it is silent when another gateway has its turn */
+    /* Destroy the producer first, so that it sends nothing after another gateway has taken over. */
+    if (kafka->producer != NULL) {
         rd_kafka_purge(kafka->producer, RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
         rd_kafka_destroy(kafka->producer);
     }
@@ -482,7 +496,8 @@ struct property {
     const char *value;
 };
 
-/* NULL: it can't be had. */
+/* Creates a producer or a consumer with the given additional properties. Returns NULL on
+ * failure. */
 static rd_kafka_t *new_handle(struct kafka *kafka, const struct broker_address *address,
                               rd_kafka_type_t type, const struct property *properties,
                               struct error *error)
@@ -517,18 +532,19 @@ static rd_kafka_t *new_handle(struct kafka *kafka, const struct broker_address *
 static bool open_producer(struct kafka *kafka, const struct broker_address *address,
                           const struct broker_use *use, struct error *error)
 {
-    const struct property properties[] = {{"enable.idempotence", "true"}, /* in order, and once */
+    const struct property properties[] = {{"enable.idempotence", "true"}, /* ordered, once */
                                           {"enable.gapless.guarantee", "true"},
-                                          {"message.timeout.ms", "0"},       /* never */
-                                          {"linger.ms", "60000"},            /* until confirm */
-                                          {"partitioner", "murmur2_random"}, /* Java's */
+                                          {"message.timeout.ms", "0"},       /* no timeout */
+                                          {"linger.ms", "60000"},            /* until flushed */
+                                          {"partitioner", "murmur2_random"}, /* as in Java */
                                           {NULL, NULL}};
     kafka->producer = new_handle(kafka, address, RD_KAFKA_PRODUCER, properties, error);
     return kafka->producer != NULL && kafka_topics_make(kafka->producer, use, error);
 }
 
-/* Runs before the group begins: a topic that is granted later is read from its beginning, which
- * must not happen to all of the shop's orders because an ACL was forgotten at the first start. */
+/* Checks access to each topic, before the group is initialized. A topic that becomes readable later
+ * is read from its beginning. Without this check, forgetting the ACLs at the first start would
+ * later replay all of the shop's old orders. */
 static bool check_access(struct kafka *kafka, struct error *error)
 {
     for (int i = 0; i < kafka->topics->cnt; i++) {
@@ -566,7 +582,7 @@ static bool open_consumer(struct kafka *kafka, const struct broker_address *addr
     rd_kafka_poll_set_consumer(kafka->consumer);
     kafka->topics = kafka_topics_read(use);
     for (int i = 0; i < kafka->topics->cnt; i++) {
-        if (*kafka->topics->elems[i].topic == '^') { /* librdkafka would take it for a pattern */
+        if (*kafka->topics->elems[i].topic == '^') { /* librdkafka would treat it as a regex */
             return error_set(error,
                              "%s is a pattern, not a topic. List each topic on its own line in the "
                              "--events file",
@@ -582,7 +598,8 @@ static bool open_consumer(struct kafka *kafka, const struct broker_address *addr
            error_set(error, "cannot subscribe to topics: %s", rd_kafka_err2str(status));
 }
 
-/* A request that fails says only "Broker transport failure". The cause is among the events. */
+/* Adds the underlying cause to `error`. A failed request reports only "Broker transport failure".
+ * The cause is delivered to the error callback, so this polls for it. */
 static void explain_failure(struct kafka *kafka, struct error *error)
 {
     if (kafka->producer != NULL) {
@@ -629,7 +646,8 @@ static bool has_published(struct broker *broker, const struct broker_use *use, b
 {
     struct kafka *kafka = (struct kafka *)broker;
     kafka_stream_name(&kafka->name, use->exchange, BROKER_CHANGES);
-    /* On the consumer's connection, each request would wait behind a long poll. */
+    /* Use the producer, because on the consumer's connection each request would wait behind a long
+     * poll. */
     return kafka_topic_was_written(kafka->producer, (const char *)kafka->name.data, found, error);
 }
 

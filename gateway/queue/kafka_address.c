@@ -1,5 +1,6 @@
 /*
- * kafka_address.c - see kafka_address.h. No error repeats the URL, for it has a password.
+ * kafka_address.c - converts a Kafka URL to a librdkafka configuration. Error messages never quote
+ * the URL, because it may contain a password.
  */
 #include "kafka_address.h"
 
@@ -50,7 +51,7 @@ static bool set_login(rd_kafka_conf_t *conf, const struct broker_address *addres
                           kafka_conf_set(conf, "sasl.password", address->password, error)));
 }
 
-/* "name=value&name=value" */
+/* Applies the properties from a query string, "name=value&name=value". */
 static bool set_all(rd_kafka_conf_t *conf, const char *settings, struct error *error)
 {
     struct bytes rest = bytes_of_string(settings);

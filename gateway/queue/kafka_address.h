@@ -1,7 +1,6 @@
 /*
- * kafka_address.h - where Kafka is, kafka://user:password@host:9092,host:9092/?name=value, and what
- * librdkafka is told of it. What follows the ? are properties of librdkafka, as they are called
- * there.
+ * kafka_address.h - parses a Kafka URL, kafka://user:password@host:9092,host:9092/?name=value, and
+ * converts it to a librdkafka configuration. The query parameters are librdkafka properties.
  */
 #ifndef GATEWAY_QUEUE_KAFKA_ADDRESS_H
 #define GATEWAY_QUEUE_KAFKA_ADDRESS_H
@@ -10,13 +9,15 @@
 
 #include "broker.h"
 
-/* False: it is none, and the address is for broker_address_free. */
+/* Returns false if the URL is invalid. The caller must free the address with broker_address_free in
+ * either case. */
 bool kafka_address_parse(struct broker_address *address, const char *url, struct error *error);
 
-/* For rd_kafka_new, which takes it. NULL: a property, or a file, is wrong. */
+/* Returns a configuration for rd_kafka_new, which takes ownership of it. Returns NULL if a property
+ * or a file is invalid. */
 rd_kafka_conf_t *kafka_conf(const struct broker_address *address, struct error *error);
 
-/* False: there is no such property, or it can't be so. */
+/* Sets a property. Returns false if the property is unknown or the value is invalid. */
 bool kafka_conf_set(rd_kafka_conf_t *conf, const char *name, const char *value,
                     struct error *error);
 

@@ -1,6 +1,7 @@
 /*
- * kafka_login.c - see kafka_login.h. The login is SCRAM (RFC 5802) in Kafka's SaslHandshake and
- * SaslAuthenticate requests. The connection is used for nothing else.
+ * kafka_login.c - diagnoses a refused Kafka login. It performs a SCRAM exchange (RFC 5802) with
+ * Kafka's SaslHandshake and SaslAuthenticate requests, on a connection that is used for nothing
+ * else.
  */
 #include "kafka_login.h"
 
@@ -18,7 +19,7 @@
 #define FIXED_LIBRDKAFKA 0x02060100
 #define SETTING_BYTES    4096
 #define REPLY_BYTES      1024
-#define MAX_ITERATIONS   100000 /* Kafka allows 16,384 */
+#define MAX_ITERATIONS   100000 /* Kafka allows at most 16,384 */
 #define CONNECT_POLL_MS  20
 
 /* Kafka's API keys, and its error code for wrong credentials. */
@@ -37,7 +38,7 @@ struct settings {
     char key[SETTING_BYTES];
 };
 
-/* A property that is not set, or is too long, is read as "". */
+/* Reads a librdkafka property. Yields "" if the property is not set or is too long. */
 static void read_setting(const rd_kafka_conf_t *conf, const char *name, char value[SETTING_BYTES])
 {
     size_t size = SETTING_BYTES;
@@ -48,7 +49,8 @@ static void read_setting(const rd_kafka_conf_t *conf, const char *name, char val
 
 /* ---- the connection ---- */
 
-/* The passphrase of an encrypted key is empty: OpenSSL must not ask at the terminal. */
+/* Creates a TLS filter that verifies `host`. The key's passphrase is set to "", so that OpenSSL
+ * never prompts for one at the terminal. */
 static BIO *new_tls(const struct settings *settings, const char *host)
 {
     SSL_CTX *context = memory_require(SSL_CTX_new(TLS_client_method()), 0);
@@ -130,8 +132,9 @@ static bool read_all(BIO *bio, uint8_t *data, size_t len)
     return true;
 }
 
-/* Sends SaslHandshake v1 or SaslAuthenticate v0, which have one field each. Returns the reply's
- * error code, or -1 if there is no valid reply. `text` gets the SASL message of the reply. */
+/* Sends SaslHandshake v1 or SaslAuthenticate v0, each of which has a single field. Returns the
+ * reply's error code, or -1 if there is no valid reply. Stores the reply's SASL message in
+ * `text`. */
 static int ask(BIO *bio, size_t api, struct bytes field, char text[REPLY_BYTES])
 {
     const size_t length_bytes = api == SASL_HANDSHAKE ? 2 : 4;
@@ -149,7 +152,8 @@ static int ask(BIO *bio, size_t api, struct bytes field, char text[REPLY_BYTES])
     if (len < 8 || len > sizeof reply || !read_all(bio, reply, len)) {
         return -1;
     }
-    /* correlation id (4), error code (2), nullable error message (2 + n), SASL message (4 + n) */
+    /* The reply's fields, with their sizes in bytes: correlation id (4), error code (2), nullable
+     * error message (2 + n), SASL message (4 + n). */
     const size_t message_len = get_number(reply + 6, 2);
     const size_t start = 12 + (message_len == UINT16_MAX ? 0 : message_len);
     text[0] = '\0';
@@ -213,7 +217,8 @@ static bool append_proof(struct buffer *out, const struct settings *settings, st
     return true;
 }
 
-/* `challenge` is "r=NONCE,s=SALT,i=ITERATIONS", shorter than REPLY_BYTES. */
+/* Builds SCRAM's client-final message. `challenge` has the form "r=NONCE,s=SALT,i=ITERATIONS", and
+ * is shorter than REPLY_BYTES. */
 static bool append_client_final(struct buffer *out, const struct settings *settings,
                                 struct bytes first, const char *challenge)
 {
@@ -265,7 +270,7 @@ static enum login log_in(BIO *bio, const struct settings *settings)
     return code == AUTHENTICATION_FAILED ? LOGIN_REFUSED : LOGIN_UNKNOWN;
 }
 
-/* At the first bootstrap server that accepts a connection. */
+/* Attempts the login on the first bootstrap server that accepts a connection. */
 static enum login try_login(struct settings *settings)
 {
     char *rest = settings->servers;

@@ -1,8 +1,8 @@
 /*
- * kafka_topics.c - see kafka_topics.h.
+ * kafka_topics.c - creates the gateway's Kafka topics and initializes its consumer groups.
  *
- * Whether a group has been before is told by what it has committed: of its own topic, which is
- * always there, it has something as soon as it has begun.
+ * Each consumer group has a topic of the same name, its "own topic", which always exists. A
+ * committed offset for that topic marks the group as initialized.
  */
 #include "kafka_topics.h"
 
@@ -13,7 +13,7 @@
 #define OWN_TOPICS   4
 #define MADE_LOOK_MS 50
 
-/* ---- which ---- */
+/* ---- topic names ---- */
 
 void kafka_stream_name(struct buffer *name, const char *exchange, const char *stream)
 {
@@ -48,12 +48,12 @@ rd_kafka_topic_partition_list_t *kafka_topics_read(const struct broker_use *use)
     return topics;
 }
 
-/* ---- topics of ours ---- */
+/* ---- creating the gateway's topics ---- */
 
 struct wanted {
     struct buffer names[OWN_TOPICS];
     size_t count;
-    size_t kept; /* place of the one that keeps its last message; OWN_TOPICS: there is none */
+    size_t kept; /* index of the compacted topic; OWN_TOPICS if there is none */
 };
 
 static struct buffer *want(struct wanted *wanted)
@@ -82,7 +82,7 @@ static bool fail(struct error *error, const char *what, rd_kafka_resp_err_t stat
     return error_set(error, "%s: %s", what, rd_kafka_err2str(status));
 }
 
-/* How many of them Kafka does not know, and which. */
+/* Sets missing[i] for each wanted topic that does not exist, and stores their number in *count. */
 static bool find_missing(rd_kafka_t *handle, const struct wanted *wanted, bool missing[OWN_TOPICS],
                          size_t *count, struct error *error)
 {
@@ -175,7 +175,7 @@ static bool make_missing(rd_kafka_t *handle, const struct wanted *wanted,
     return is_good;
 }
 
-/* What was made takes a moment until all brokers know it. */
+/* Waits until the new topics appear in the metadata, which takes a moment to reach all brokers. */
 static bool wait_for_all(rd_kafka_t *handle, const struct wanted *wanted, struct error *error)
 {
     const struct timespec pause = {.tv_nsec = MADE_LOOK_MS * 1000000L};
@@ -211,9 +211,9 @@ bool kafka_topics_make(rd_kafka_t *handle, const struct broker_use *use, struct 
     return is_good;
 }
 
-/* ---- where a group begins ---- */
+/* ---- initializing a consumer group ---- */
 
-/* All partitions of these topics that there are. */
+/* Returns all partitions of `topics` that exist according to the metadata. */
 static rd_kafka_topic_partition_list_t *partitions_of(const rd_kafka_topic_partition_list_t *topics,
                                                       const rd_kafka_metadata_t *present)
 {
@@ -246,7 +246,8 @@ rd_kafka_resp_err_t kafka_commit(rd_kafka_t *consumer,
     return status;
 }
 
-/* Somebody else is in the group, and has begun it. */
+/* Returns true if a commit failed because the group has another member, which must already have
+ * initialized it. */
 static bool is_begun_by_others(rd_kafka_resp_err_t status)
 {
     return status == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID ||
@@ -254,8 +255,9 @@ static bool is_begun_by_others(rd_kafka_resp_err_t status)
            status == RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS;
 }
 
-/* Only Kafka's word that nothing was committed says no: a group that begins a second time passes
- * over all that waits for it. */
+/* Sets *has_begun if the group has a committed offset for its own topic. A failed query is an error
+ * and never counts as "not initialized", because initializing a group again would skip all of its
+ * pending events. */
 static bool ask_if_begun(rd_kafka_t *consumer, const char *own, bool *has_begun,
                          struct error *error)
 {
@@ -268,7 +270,8 @@ static bool ask_if_begun(rd_kafka_t *consumer, const char *own, bool *has_begun,
     return status == 0 || fail(error, "cannot fetch committed offsets from Kafka", status);
 }
 
-/* A partition that was just made has its name a moment before its leader serves it. */
+/* Fetches a partition's low and high watermarks. Retries for a while, because a new partition
+ * appears in the metadata shortly before its leader serves it. */
 static rd_kafka_resp_err_t ask_bounds(rd_kafka_t *consumer, const char *topic, int32_t partition,
                                       int64_t *first, int64_t *end)
 {
@@ -284,7 +287,8 @@ static rd_kafka_resp_err_t ask_bounds(rd_kafka_t *consumer, const char *topic, i
     }
 }
 
-/* The last message of a queue that keeps one is still to be taken. */
+/* Sets each partition's offset to its end. For the position topic (`is_topic`), uses the offset of
+ * the last message instead, because that message must still be consumed. */
 static bool find_ends(rd_kafka_t *consumer, rd_kafka_topic_partition_list_t *all, bool is_topic,
                       struct error *error)
 {
@@ -298,8 +302,9 @@ static bool find_ends(rd_kafka_t *consumer, rd_kafka_topic_partition_list_t *all
     return status == 0 || fail(error, "cannot fetch start offsets from Kafka", status);
 }
 
-/* The group's own topic comes last, because its offset says that the group has begun. It has not if
- * the user may read none of the shop's topics. */
+/* Commits the initial offsets. The group's own topic is committed last, because its offset marks
+ * the group as initialized. So if the commit for the shop's topics is denied, the group stays
+ * uninitialized. */
 static bool commit_start(rd_kafka_t *consumer, const rd_kafka_topic_partition_list_t *all,
                          const char *own, struct error *error)
 {
@@ -323,8 +328,9 @@ static bool commit_start(rd_kafka_t *consumer, const rd_kafka_topic_partition_li
     return status == 0 || is_begun_by_others(status);
 }
 
-/* Another gateway may begin meanwhile, and say that it is ready: ends that were found after that
- * must not count. */
+/* Initializes the group at the current end of its topics. Another gateway may do so concurrently
+ * and report that it is ready. End offsets fetched after that moment would skip new events, so the
+ * group is checked again before they are committed. */
 static bool begin_at_end(rd_kafka_t *consumer, const struct broker_use *use, struct error *error)
 {
     const rd_kafka_metadata_t *present;
@@ -366,9 +372,9 @@ bool kafka_group_begin(rd_kafka_t *consumer, const struct broker_use *use, bool 
            (!kafka_queue_is_topic(use) || check_empty(consumer, use->queue, is_empty, error));
 }
 
-/* ---- one topic ---- */
+/* ---- querying a single topic ---- */
 
-/* The caller destroys the metadata, which has exactly this topic. Returns NULL on failure. */
+/* Returns the metadata of exactly one topic, or NULL on failure. The caller destroys it. */
 static const rd_kafka_metadata_t *fetch_metadata(rd_kafka_t *handle, const char *name,
                                                  struct error *error)
 {

@@ -1,6 +1,6 @@
 /*
- * kafka_topics.h - what has to be there before a connection is of use: the gateway's own topics,
- * and where its group begins to read.
+ * kafka_topics.h - prepares Kafka for a connection: creates the gateway's own topics, and sets the
+ * consumer group's initial offsets.
  */
 #ifndef GATEWAY_QUEUE_KAFKA_TOPICS_H
 #define GATEWAY_QUEUE_KAFKA_TOPICS_H
@@ -9,33 +9,34 @@
 
 #include "broker.h"
 
-/* How an exchange's two streams are called. */
+/* Writes the name of the topic for one stream of an exchange, such as "holdfast.changes". */
 void kafka_stream_name(struct buffer *name, const char *exchange, const char *stream);
 
-/* Of the use's queue. A queue that nothing is bound to is one topic of one partition, which keeps
- * its last message; one of events is a group that reads several topics. */
+/* Returns true if use->queue has no bindings and no additional queues. Such a queue is a compacted
+ * topic with one partition. Any other queue is a consumer group that reads several topics. */
 bool kafka_queue_is_topic(const struct broker_use *use);
 
-/* Makes those of ours that are missing. */
+/* Creates those of the gateway's own topics that are missing. */
 bool kafka_topics_make(rd_kafka_t *handle, const struct broker_use *use, struct error *error);
 
-/* The topics that the group reads, its own among them. */
+/* Returns the topics that the consumer group subscribes to. The first is the group's own topic,
+ * which is named use->queue. */
 rd_kafka_topic_partition_list_t *kafka_topics_read(const struct broker_use *use);
 
-/* *is_denied: the user may not even describe the topic, whether or not it exists. */
+/* Sets *is_denied if the user may not describe the topic, whether or not the topic exists. */
 bool kafka_topic_is_denied(rd_kafka_t *consumer, const char *topic, bool *is_denied,
                            struct error *error);
-/* *was_written: the topic has, or once had, a message. */
+/* Sets *was_written if the topic has ever contained a message. */
 bool kafka_topic_was_written(rd_kafka_t *handle, const char *topic, bool *was_written,
                              struct error *error);
 
-/* Waits BROKER_PATIENCE_MS at most for the answer. */
+/* Commits the offsets, and waits at most BROKER_PATIENCE_MS for the response. */
 rd_kafka_resp_err_t kafka_commit(rd_kafka_t *consumer,
                                  const rd_kafka_topic_partition_list_t *offsets);
 
-/* A group that has never been begins where the topics end now: the shop's old orders are not done a
- * second time. Topics that come later are read from their beginning. *is_empty: the group's own
- * topic has no message. */
+/* Initializes the offsets of a new consumer group to the current end of each topic, so that the
+ * shop's old orders are not executed again. Topics that appear later are read from their beginning.
+ * If kafka_queue_is_topic is true, also sets *is_empty to whether that topic is empty. */
 bool kafka_group_begin(rd_kafka_t *consumer, const struct broker_use *use, bool *is_empty,
                        struct error *error);
 

@@ -1,6 +1,6 @@
 /*
- * news.c - what is told, field by field, and the envelope around it. Nothing here can fail: all
- * texts come from the ledger, or from JSON that was read, and are UTF-8.
+ * news.c - builds the JSON of outgoing messages. Encoding cannot fail, because all strings come
+ * from the ledger or from parsed JSON, and so are valid UTF-8.
  */
 #include "news.h"
 
@@ -27,7 +27,8 @@ static json_t *time_value(int64_t time_ms)
     return json_string(text);
 }
 
-/* Takes `data`. time_ms 0: it says nothing. */
+/* Wraps `data` in the envelope and serializes it. Takes ownership of `data`. The time is omitted if
+ * time_ms is 0. */
 static void write_body(struct news *news, const char *subject, int64_t time_ms, json_t *data,
                        bool cloud_events)
 {
@@ -76,7 +77,7 @@ void news_free(struct news *news)
     buffer_free(&news->body);
 }
 
-/* ---- what became of an event ---- */
+/* ---- results of events ---- */
 
 static json_t *asked_lines(const hf_command *command)
 {
@@ -144,7 +145,7 @@ static void put_number(json_t *data, const char *name, int64_t value)
     json_object_set_new(data, name, json_integer(value));
 }
 
-/* Only where there is one. */
+/* Adds the field unless `text` is empty. */
 static void put_text(json_t *data, const char *name, const char *text)
 {
     if (*text != '\0') {
@@ -152,7 +153,7 @@ static void put_text(json_t *data, const char *name, const char *text)
     }
 }
 
-/* What only some changes have. */
+/* Adds the fields that apply only to certain kinds of change. */
 static void put_particulars(json_t *data, hf_history_op op, const hf_history_details *details)
 {
     if (op == HF_OP_LOW_STOCK || op == HF_OP_RECOVERED) {
@@ -171,7 +172,8 @@ static void put_particulars(json_t *data, hf_history_op op, const hf_history_det
     }
 }
 
-/* What ledger version 4 records. Parts of the stock appear only while they are in use. */
+/* Adds the fields that were introduced by ledger version 4. Quantities such as damaged units are
+ * included only if they are, or just were, nonzero. */
 static void put_units(json_t *data, const hf_v1_history_row *row)
 {
     if (row->has_available_after) {
@@ -203,7 +205,8 @@ static void put_units(json_t *data, const hf_v1_history_row *row)
     put_text(data, "import_id", row->import_id);
 }
 
-/* It has the keys of every change, for consumers that read them without looking at the type. */
+/* Builds the message for a warehouse change. It includes the standard keys of a stock change, for
+ * consumers that read those keys without checking the type. */
 static void news_of_warehouse(struct news *news, const hf_event *event, bool cloud_events)
 {
     const hf_v1_warehouse_change *change = hf_event_message(event)->warehouse_change;
@@ -227,7 +230,8 @@ static void news_of_warehouse(struct news *news, const hf_event *event, bool clo
     write_body(news, subject, change->time_ms, data, cloud_events);
 }
 
-/* It has the keys of every change too. Consumers that skip old log indexes ignore it. */
+/* A gap message also includes the standard keys of a stock change. Its log_index is 0, so consumers
+ * that skip old log indexes ignore it. */
 void news_of_gap(struct news *news, const char *reason, bool cloud_events)
 {
     struct timespec now;

@@ -1,8 +1,9 @@
 /*
- * news.h - the messages that the gateway publishes: what became of an event, and what has changed
- * in the ledger. Both are JSON in an envelope, {"event", "id", "time", "data"}, or CloudEvents 1.0.
+ * news.h - builds the messages that the gateway publishes: the results of events, and the ledger's
+ * changes. Each is JSON, either in the envelope {"event", "id", "time", "data"} or in CloudEvents
+ * 1.0 format.
  *
- * The same happening has the same id, however often it is told.
+ * A result or change that is published more than once has the same id each time.
  */
 #ifndef GATEWAY_QUEUE_NEWS_H
 #define GATEWAY_QUEUE_NEWS_H
@@ -13,7 +14,7 @@
 #define NEWS_CHANGED "StockChanged"
 
 struct news {
-    struct buffer key; /* with a NUL, as the next two */
+    struct buffer key; /* NUL-terminated, as are `subject` and `id` */
     struct buffer subject;
     struct buffer id;
     struct buffer body;
@@ -22,16 +23,20 @@ struct news {
     const char *content_type;
 };
 
-/* What became of an event. False: there is nothing to tell. */
+/* Builds the message for an event's result. Returns false if the action publishes nothing for this
+ * result. */
 bool news_of_result(struct news *news, const struct event *event, const hf_result *result,
                     bool cloud_events);
-/* A change of a stock level or a warehouse. */
+/* Returns true if the watch event is a change to a stock level or a warehouse. Only such events may
+ * be passed to news_of_change. */
 bool news_is_change(const hf_event *event);
 void news_of_change(struct news *news, const hf_event *event, bool cloud_events);
-/* Tells consumers that changes are missing, or were lost in a restore, so that they reload. */
+/* Builds a message that tells consumers to reload, because changes are missing from the feed or
+ * were lost in a restore. */
 void news_of_gap(struct news *news, const char *reason, bool cloud_events);
 
-/* `exchange` and the news must outlive the post. */
+/* Returns the argument for broker_publish. It points into `news` and `exchange`, which must outlive
+ * it. */
 struct broker_post news_post(const struct news *news, const char *exchange);
 void news_free(struct news *news);
 

@@ -1,7 +1,7 @@
 /*
- * queues.c - runs the two threads. One that loses the broker connects again, for ever, with longer
- * and longer pauses. The log says when they begin to wait for it, repeats the current reason
- * now and then, and says when it is back.
+ * queues.c - runs the intake and feed threads. A thread that loses its broker connection reconnects
+ * indefinitely, with exponential backoff. The start of an outage is logged, followed by periodic
+ * reminders and a message when the broker is back.
  */
 #include "queues.h"
 
@@ -13,7 +13,7 @@
 #include "daemon/log.h"
 #include "worker.h"
 
-#define REMINDER_MS 30000 /* between two log lines about a failure that lasts */
+#define REMINDER_MS 30000 /* interval between log messages about an ongoing failure */
 
 enum { INTAKE, FEED, WORKERS };
 
@@ -24,12 +24,12 @@ struct queues {
     bool is_ending;
     int running;
     bool told_lost;
-    uv_async_t done; /* when no thread runs */
+    uv_async_t done; /* signaled when both threads have finished */
     void (*stopped)(void *context);
     void *context;
 };
 
-/* ---- what threads see ---- */
+/* ---- functions for the worker threads ---- */
 
 static bool all_are_connected(const struct queues *queues)
 {
@@ -45,7 +45,8 @@ uint64_t worker_now_ms(void)
     return uv_hrtime() / 1000000;
 }
 
-/* A worker that connects and fails again and again is not stable in between. */
+/* Returns true if the worker is connected and is not flapping. After a failure, the worker must
+ * first process a message or stay connected for BROKER_PATIENCE_MS. */
 static bool is_stable(const struct worker *worker)
 {
     return worker->is_connected &&
@@ -119,7 +120,7 @@ bool worker_confirm(struct worker *worker, struct broker *broker, struct broker 
                     struct error *error)
 {
     enum broker_outcome outcome;
-    int left_ms = BROKER_PATIENCE_MS; /* once it is time to end */
+    int left_ms = BROKER_PATIENCE_MS; /* counts down only during shutdown */
     do {
         outcome = broker_confirm(broker, BROKER_LOOK_MS, error);
         left_ms -= worker_is_ending(worker) ? BROKER_LOOK_MS : 0;
@@ -176,7 +177,7 @@ static void run(void *context)
     uv_mutex_unlock(&queues->lock);
 }
 
-/* ---- life ---- */
+/* ---- life cycle ---- */
 
 static void on_closed(uv_handle_t *handle)
 {

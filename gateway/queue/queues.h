@@ -1,7 +1,7 @@
 /*
- * queues.h - the gateway's half that talks to a message broker: events of the shop become commands
- * (intake.c), and changes of the ledger become messages (feed.c). A thread for each, with blocking
- * calls.
+ * queues.h - the gateway's message broker integration. It runs two threads, both of which make
+ * blocking calls. The intake thread executes the shop's events (intake.c), and the feed thread
+ * publishes the ledger's changes (feed.c).
  */
 #ifndef GATEWAY_QUEUE_QUEUES_H
 #define GATEWAY_QUEUE_QUEUES_H
@@ -14,25 +14,27 @@
 #include "event_rows.h"
 
 struct queue_options {
-    struct broker_address *broker; /* NULL: there is none, and no queue */
-    char *events_exchange;         /* where the shop publishes its events; NULL: as is usual */
-    char *exchange;                /* where the gateway publishes */
-    /* Its own queues are called after that: */
+    struct broker_address *broker; /* NULL if no broker is configured */
+    char *events_exchange; /* exchange that the shop publishes events to; NULL for the default */
+    char *exchange;        /* exchange that the gateway publishes to */
+    /* The gateway's own queues, whose names start with `exchange` */
     char *events_queue;
-    char *buried_queue;   /* what can't be read */
-    char *position_queue; /* up to where all is published */
+    char *buried_queue;   /* dead-letter queue for unreadable events */
+    char *position_queue; /* stores the feed position */
     struct event_rows events;
     bool cloud_events;
 };
 
 struct queues;
 
-/* Options and client must outlive them. The broker need not be there yet. */
+/* Starts both threads. `options` and `client` must outlive them. The broker need not be reachable
+ * yet. */
 struct queues *queues_start(uv_loop_t *loop, const struct queue_options *options, hf_client *client,
                             void (*stopped)(void *context), void *context);
-/* Their figures for Prometheus. */
+/* Writes the Prometheus metrics of both threads. */
 void queues_tell(struct queues *queues, struct metrics_text *text);
-/* Ends what is in hand, lets go of the loop, then `stopped` is called and they are gone. */
+/* Asks the threads to finish their current work and exit. Once they have, `queues` is freed and the
+ * `stopped` callback runs on the event-loop thread. */
 void queues_stop(struct queues *queues);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * goods_service.c - Inventory: Sell takes an order's goods at once, Reback brings them back.
+ * goods_service.c - the Inventory service. Sell deducts an order's goods immediately, without a
+ * hold. Reback cancels the order and puts its goods back in stock.
  */
 #include "proto/goods_service.pb-c.h"
 #include "services.h"

@@ -1,12 +1,13 @@
 /*
- * inventory_changes.c - a product has another number, and no order has made it so. What can fail:
- * less would be left than orders hold, or there is no such product.
+ * inventory_changes.c - the methods of inventory.InventoryService that set or adjust a stock level
+ * outside of an order. A change fails if the product does not exist, or if it would leave fewer
+ * units than orders hold.
  */
 #include "inventory_service.h"
 #include "shop_stocks.h"
 #include "shop_values.h"
 
-/* ---- it is as many as they say ---- */
+/* ---- setting stock ---- */
 
 static void on_changed(struct job *job, const hf_results *results)
 {
@@ -51,7 +52,7 @@ void inventory_set_stock(struct job *job, const void *input)
     shop_set_stock(job, key, in->count, NULL, on_counted);
 }
 
-/* ---- it is more or less than before ---- */
+/* ---- adjusting stock ---- */
 
 struct change {
     hf_stock_key key;
@@ -74,7 +75,8 @@ static void send_change(struct job *job, const struct change *change, job_answer
     job_send(job, &request, 1, answer);
 }
 
-/* Where the method's name says in which direction: a negative number would turn it round. */
+/* Fails the job and returns false unless `units` is positive. This is for methods whose name gives
+ * the direction of the change, which a negative quantity would reverse. */
 static bool check_units(struct job *job, const char *field, int32_t units)
 {
     if (units > 0) {

@@ -1,5 +1,6 @@
 /*
- * inventory_history.c - what has changed a product's stock. What can fail: shop_history.c.
+ * inventory_history.c - GetInventoryHistory of inventory.InventoryService, which lists the changes
+ * to a product's stock.
  */
 #include "inventory_service.h"
 #include "shop_history.h"

@@ -1,9 +1,12 @@
 /*
- * inventory_orders.c - an order locks its goods; they are sold to it when it is paid, or given
- * back.
+ * inventory_orders.c - the order methods of inventory.InventoryService. An order first locks
+ * (holds) its goods. They are then either sold on payment or released.
  *
- * A refused lock is an answer. What fails as a call: a sale whose lock is gone, so that the order
- * is paid back - it must never become a new sale; giving back what was never locked, or is sold.
+ * A refused lock is reported in a normal reply, with `success` set to false. These cases are RPC
+ * errors instead:
+ * - Selling an order whose lock is gone. The error makes the shop refund the order. Such a call
+ *   must never turn into a new sale.
+ * - Releasing an order that was never locked, or that is already sold.
  */
 #include "inventory_service.h"
 #include "shop_orders.h"
@@ -11,7 +14,7 @@
 
 /* ---- lock ---- */
 
-/* The lines that fell short; their number is the result's. */
+/* Converts the failed lines of a result. The array has result->failed_line_count elements. */
 static Inventory__LockFailItem **failed_items(struct job *job, const hf_result *result)
 {
     size_t count = result->failed_line_count;
@@ -29,7 +32,8 @@ static Inventory__LockFailItem **failed_items(struct job *job, const hf_result *
     return list;
 }
 
-/* What a lock has come to, in words; NULL: there is no answer, and the job has failed. */
+/* Returns the message for the reply to a lock request, and sets *verdict and the HTTP status. If
+ * the ledger gave no verdict, fails the job and returns NULL. */
 static char *lock_words(struct job *job, const hf_result *result, hf_verdict *verdict)
 {
     *verdict = shop_order_verdict(result, HF_STATE_ACTIVE);
@@ -122,7 +126,7 @@ void inventory_lock(struct job *job, const void *input)
     send_lock(job, &request, on_locked);
 }
 
-/* Product by product: each call adds to the order's lock. */
+/* Locks one product. Each call adds a line to the order's hold. */
 void inventory_lock_stock(struct job *job, const void *input)
 {
     const Inventory__LockStockRequest *in = input;
@@ -168,7 +172,7 @@ void inventory_mark_paid(struct job *job, const void *input)
     shop_mark_paid(job, in->order_id);
 }
 
-/* ---- give back ---- */
+/* ---- release ---- */
 
 static void on_given_back(struct job *job, const hf_results *results)
 {
@@ -204,7 +208,7 @@ void inventory_reback(struct job *job, const void *input)
     give_back(job, in->ordersn);
 }
 
-/* ---- what has become of it ---- */
+/* ---- order status ---- */
 
 static void reply_status(struct job *job, const hf_order *order)
 {

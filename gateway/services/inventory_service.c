@@ -1,6 +1,6 @@
 /*
- * inventory_service.c - inventory.InventoryService: orders lock stock, then it is sold to them or
- * given back. This is the table of its methods.
+ * inventory_service.c - the method table of inventory.InventoryService. In this API, an order locks
+ * stock, which is later sold or released.
  */
 #include "inventory_service.h"
 #include "services.h"

@@ -1,5 +1,6 @@
 /*
- * inventory_stocks.c - how much of a product is there. What can fail: there is no such product.
+ * inventory_stocks.c - the methods of inventory.InventoryService that read stock levels. They fail
+ * with NOT_FOUND if a product does not exist.
  */
 #include "inventory_service.h"
 #include "shop_stocks.h"
@@ -35,7 +36,7 @@ void inventory_reply_count(struct job *job, const hf_stock *stock)
     job_reply(job, &out);
 }
 
-/* ---- products ---- */
+/* ---- methods that take a product id ---- */
 
 static void on_inventory(struct job *job, const hf_stock_list *stocks)
 {
@@ -94,7 +95,7 @@ void inventory_get_stock(struct job *job, const void *input)
     job_read(job, &key, 1, on_count);
 }
 
-/* ---- goods ---- */
+/* ---- methods that take a goods id and a warehouse id ---- */
 
 bool inventory_find_goods(struct job *job, int32_t id, int32_t warehouse, hf_stock_key *key)
 {

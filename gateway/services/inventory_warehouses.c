@@ -1,11 +1,10 @@
 /*
- * inventory_warehouses.c - warehouses, which get the next free number when they are made.
+ * inventory_warehouses.c - the warehouse methods of inventory.InventoryService.
  *
- * The ledger takes any number that it is told, so two who ask at once could be given the same one.
- * Therefore a number is taken together with a stock of no units, in one step: only one of the two
- * can be the first to make it. Nobody sees that stock, as it is retired in the same step.
- *
- * What can fail: there is no such warehouse.
+ * A new warehouse gets the next free number. The ledger accepts any warehouse number, so two
+ * concurrent calls could choose the same one. To prevent that, the atomic batch that creates the
+ * warehouse also creates an empty placeholder stock level in it, which only one of the calls can
+ * do. The same batch retires the placeholder, so users never see it.
  */
 #include <string.h>
 
@@ -13,11 +12,12 @@
 #include "inventory_service.h"
 #include "shop_values.h"
 
-#define NUMBER_SKU "holdfast-gateway-warehouse" /* "this number is taken" */
-/* The ledger has one field for whom to ask: "Li Ming, 13800000000". */
+#define NUMBER_SKU "holdfast-gateway-warehouse" /* SKU of the placeholder stock level */
+/* The ledger has a single contact field, so name and phone number are joined, as in "Li Ming,
+ * 13800000000". */
 #define PHONE_SEPARATOR ", "
 
-/* ---- as the ledger has them ---- */
+/* ---- conversion and lookup ---- */
 
 static hf_request put_request(struct job *job, const Inventory__WarehouseInfo *in, uint32_t number,
                               bool enabled)
@@ -63,7 +63,8 @@ static void fill_warehouse(struct job *job, const hf_warehouse *from, Inventory_
     }
 }
 
-/* All of them, by number. False: the job is answered. */
+/* Calls `visit` for every warehouse, in ascending order of number. On error, fails the job and
+ * returns false. */
 static bool visit_all(struct job *job, void (*visit)(void *context, const hf_warehouse *warehouse),
                       void *context)
 {
@@ -86,14 +87,15 @@ static bool visit_all(struct job *job, void (*visit)(void *context, const hf_war
     return true;
 }
 
-/* ---- make one ---- */
+/* ---- create ---- */
 
 static void note_last(void *context, const hf_warehouse *warehouse)
 {
     *(uint32_t *)context = warehouse->warehouse;
 }
 
-/* HF_ALREADY_EXISTS: somebody else has just taken the number. */
+/* Creates a warehouse with the given number. Returns HF_ALREADY_EXISTS if another call has just
+ * taken that number. */
 static hf_verdict make(struct job *job, const Inventory__WarehouseInfo *in, uint32_t number,
                        hf_results **results)
 {
@@ -101,7 +103,7 @@ static hf_verdict make(struct job *job, const Inventory__WarehouseInfo *in, uint
     hf_request hide = HF_REQUEST(HF_RETIRE_SKU);
     take.command.sku = hide.command.sku = NUMBER_SKU;
     take.command.warehouse = hide.command.warehouse = number;
-    take.command.has_expected_version = true; /* 0: it is new */
+    take.command.has_expected_version = true; /* version 0: the stock level must not exist yet */
     const hf_request requests[] = {take, hide, put_request(job, in, number, true)};
     return hf_execute_atomic(job_client(job), requests, 3, NULL, 0, job_options(job), results);
 }
@@ -129,7 +131,7 @@ void inventory_create_warehouse(struct job *job, const void *input)
     hf_free(results);
 }
 
-/* ---- change one ---- */
+/* ---- update ---- */
 
 void inventory_update_warehouse(struct job *job, const void *input)
 {
@@ -160,11 +162,11 @@ void inventory_update_warehouse(struct job *job, const void *input)
     hf_free(result);
 }
 
-/* ---- look at them ---- */
+/* ---- list ---- */
 
 struct page {
     struct job *job;
-    int64_t first; /* counted from 0 */
+    int64_t first; /* zero-based index of the page's first row */
     int64_t end;
     Inventory__WarehouseListResponse out;
 };

@@ -1,6 +1,6 @@
 /*
- * product_service.c - InventoryService: an order's products are reserved one by one, by gRPC or
- * HTTP.
+ * product_service.c - InventoryService, served over gRPC and HTTP. In this API, each product of an
+ * order is reserved in a separate call.
  */
 #include <string.h>
 #include <strings.h>
@@ -15,7 +15,7 @@
 
 #define DEFAULT_TIMEOUT_SECONDS 300
 
-/* ---- stocks ---- */
+/* ---- stock levels ---- */
 
 static void get_stock(struct job *job, const char *product_id, job_stocks answer)
 {
@@ -23,7 +23,7 @@ static void get_stock(struct job *job, const char *product_id, job_stocks answer
     job_read(job, &key, 1, answer);
 }
 
-/* Who does not say how many wants to know whether there is any. */
+/* Returns the quantity to check for. A request without a quantity checks for one unit. */
 static int32_t wanted(const struct job *job)
 {
     const CheckInventoryRequest *in = job_input(job);
@@ -149,7 +149,7 @@ static void reserve_inventory(struct job *job, const void *input)
     shop_line_reserve(job, &line, seconds * 1000, on_reserved);
 }
 
-/* Without a product it would be the whole order's. */
+/* Requires a product id, because a release without one would apply to the whole order. */
 static void release_inventory(struct job *job, const void *input)
 {
     const ReleaseInventoryRequest *in = input;

@@ -1,7 +1,9 @@
 /*
- * shelf_lists.c - shelf.Inventory's lists, by pages that have numbers. The ledger's own go on where
- * the last page has ended, so all that stands before a page is gone through; and what comes after
- * it, for the total.
+ * shelf_lists.c - the list methods of shelf.Inventory.
+ *
+ * This API numbers its pages, whereas the ledger paginates with continuation tokens. A list
+ * therefore scans all rows before the requested page. It also scans the rows after the page, to
+ * compute the total.
  */
 #include <string.h>
 
@@ -12,11 +14,12 @@
 /* ---- pages ---- */
 
 struct page {
-    int64_t number; /* from 1 on */
+    int64_t number; /* starts at 1 */
     int64_t size;
 };
 
-/* False: the job is answered. */
+/* Determines the page from the request, which has either a page number and size, or a limit and
+ * offset. Fails the job and returns false if they are invalid. */
 static bool read_page(struct job *job, struct page said, int32_t limit, int32_t offset,
                       struct page *page)
 {
@@ -36,7 +39,7 @@ static bool read_page(struct job *job, struct page said, int32_t limit, int32_t 
     return true;
 }
 
-/* ---- stocks ---- */
+/* ---- stock levels ---- */
 
 struct listing {
     struct page page;
@@ -104,7 +107,7 @@ void shelf_list_low(struct job *job, const void *input)
 
 /* ---- logs ---- */
 
-/* What the shop calls it, and how many units it is about. */
+/* Returns this API's name for the row's operation, and stores the number of units in *quantity. */
 static const char *operation_of(const hf_history_row *row, int64_t *quantity)
 {
     *quantity = row->reserved_change < 0 ? -row->reserved_change : row->reserved_change;
@@ -139,7 +142,8 @@ static Shelf__Log *make_log(struct job *job, const hf_history_row *row,
     log->id = shop_change_id(row);
     log->product_id = in->product_id;
     log->operation = job_text(job, "%s", operation_of(row, &log->quantity));
-    /* Rows from before ledger version 4 do not say what was withheld from sale. */
+    /* Rows from before ledger version 4 do not record `available`. For those, on_hand minus
+     * reserved is used, which ignores any units withheld from sale. */
     bool is_known = message->has_available_after;
     log->available_before =
         is_known ? message->available_before : row->on_hand_before - row->reserved_before;

@@ -1,5 +1,6 @@
 /*
- * shelf_orders.c - shelf.Inventory's reservations, product by product.
+ * shelf_orders.c - the order methods of shelf.Inventory, which reserves each product in a separate
+ * call.
  */
 #include <time.h>
 
@@ -76,9 +77,10 @@ void shelf_mark_paid(struct job *job, const void *input)
     shop_mark_paid(job, in->order_id);
 }
 
-/* ---- what has expired ---- */
+/* ---- expired holds ---- */
 
-/* Counts in one part of the history, and says from when on. */
+/* Adds the number of expiry rows in this page of history to *count. Sets *since_ms to the time of
+ * the page's last row, which is its oldest. */
 static void count_expired(const hf_history *part, int64_t *count, int64_t *since_ms)
 {
     for (size_t i = 0; i < part->count; i++) {
@@ -87,7 +89,9 @@ static void count_expired(const hf_history *part, int64_t *count, int64_t *since
     }
 }
 
-/* From now backwards, as far as that is quickly done. */
+/* Reports how many reservations expired recently. There is nothing to clean up, because the ledger
+ * expires holds itself. To stay fast, the scan reads at most SHOP_EXPIRED_PARTS pages of history,
+ * newest first. `since` in the reply is the start of the period covered. */
 void shelf_cleanup_expired(struct job *job, const void *input)
 {
     (void)input;

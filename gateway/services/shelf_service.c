@@ -1,6 +1,6 @@
 /*
- * shelf_service.c - shelf.Inventory: a shop's inventory by HTTP, under /inventory. Here are single
- * stocks, and by which paths everything is called.
+ * shelf_service.c - shelf.Inventory, an HTTP API under /inventory. This file has the methods that
+ * check and change stock levels, and the service's method and route tables.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -10,7 +10,7 @@
 #include "services.h"
 #include "shop_stocks.h"
 
-/* ---- stocks ---- */
+/* ---- stock levels ---- */
 
 void shelf_fill_stock(struct job *job, const hf_stock *from, struct shelf_stock *out)
 {
@@ -47,7 +47,7 @@ static void get(struct job *job, const void *input)
     job_read(job, &key, 1, on_stock);
 }
 
-/* ---- checks ---- */
+/* ---- availability checks ---- */
 
 static void fill_check(struct job *job, const hf_stock *stock, int64_t quantity,
                        Shelf__CheckResponse *out)
@@ -78,7 +78,7 @@ static void check(struct job *job, const void *input)
 struct demand {
     const char *product;
     int64_t quantity;
-    size_t item; /* its place in the request */
+    size_t item; /* index in the request's items */
 };
 
 static int compare_demands(const void *a, const void *b)
@@ -86,7 +86,8 @@ static int compare_demands(const void *a, const void *b)
     return strcmp(((const struct demand *)a)->product, ((const struct demand *)b)->product);
 }
 
-/* For each item, the quantity that all items of its product need together. */
+/* Returns an array that has, for each item, the total quantity of all items with the same
+ * product. */
 static int64_t *sum_by_product(struct job *job, const Shelf__CheckBatchRequest *in)
 {
     struct demand *demands = job_alloc(job, in->n_items * sizeof *demands);
@@ -117,7 +118,7 @@ static void on_batch_checked(struct job *job, const hf_stock_list *stocks)
     out.all_available = true;
     out.n_items = stocks->count;
     out.items = job_alloc(job, stocks->count * sizeof(Shelf__CheckResponse *));
-    for (size_t i = 0; i < stocks->count; i++) { /* one that there is not has zeros */
+    for (size_t i = 0; i < stocks->count; i++) { /* an unknown product has zero stock */
         fill_check(job, &stocks->items[i].stock, i < in->n_items ? quantities[i] : 0, &items[i]);
         out.all_available = out.all_available && items[i].available;
         out.items[i] = &items[i];
@@ -138,7 +139,8 @@ static void check_batch(struct job *job, const void *input)
 
 /* ---- changes ---- */
 
-/* To a request that comes again, the ledger does not say what has become of the stock. */
+/* Replies to Create. `stock` is NULL for a retry, because a replayed result does not include the
+ * stock level. In that case the stock level is read from the ledger. */
 static void reply_created(struct job *job, const hf_stock *stock)
 {
     const Shelf__CreateRequest *in = job_input(job);
@@ -158,7 +160,7 @@ static void reply_created(struct job *job, const hf_stock *stock)
     hf_free(now);
 }
 
-/* The stock and its threshold come into being together. */
+/* Creates the stock level and sets its low-stock threshold in one atomic batch. */
 static void create(struct job *job, const void *input)
 {
     const Shelf__CreateRequest *in = input;
@@ -247,7 +249,7 @@ static void set_threshold(struct job *job, const void *input)
     }
     request.command.sku = in->product_id;
     request.has_low_stock_threshold = true;
-    request.low_stock_threshold = in->threshold; /* under either name */
+    request.low_stock_threshold = in->threshold; /* both fields of the oneof share this storage */
     job_identify(job, &request.command, NULL);
     job_send(job, &request, 1, on_changed);
 }

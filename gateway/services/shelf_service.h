@@ -1,6 +1,4 @@
-/*
- * shelf_service.h - the handlers of shelf.Inventory, which stand in a file for each kind.
- */
+/* shelf_service.h - the handlers and helpers that the source files of shelf.Inventory share. */
 #ifndef GATEWAY_SERVICES_SHELF_SERVICE_H
 #define GATEWAY_SERVICES_SHELF_SERVICE_H
 

@@ -1,13 +1,15 @@
 /*
- * stock_rollback.c - items of an order come back, each SKU once, or once for each idempotency key.
+ * stock_rollback.c - RollbackStock of inventory.StockService, which returns an order's items to
+ * stock. Each SKU of an order can be returned once, or once per idempotency key.
  *
- *     close the order -> see what is sold of it -> return each item under an identity of its own
+ * The handler closes the order, reads how much of it was sold, and then returns each item under a
+ * separate request id.
  *
- * Nothing may have been deducted, because the order lacked stock, or because its DeductStock is
- * still on its way. Then there is nothing to do, and that is a success; the order is closed, so
- * that what comes late is refused.
+ * It is possible that nothing was sold, because the order lacked stock or because its DeductStock
+ * call is still in flight. The rollback then succeeds without changing stock. Closing the order
+ * ensures that a late DeductStock is refused.
  *
- * What can fail: an item is more than was sold. Then nothing comes back.
+ * If any item exceeds the quantity sold, nothing is returned.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -26,7 +28,7 @@ struct rollback {
     size_t failed_count;
 };
 
-/* ---- what is asked for ---- */
+/* ---- parsing the request ---- */
 
 static int compare_lines(const void *a, const void *b)
 {
@@ -35,7 +37,8 @@ static int compare_lines(const void *a, const void *b)
     return strcmp(one->sku, other->sku);
 }
 
-/* False: the job is answered. */
+/* Validates the items, and merges them into one line per SKU, sorted by SKU. On error, fails the
+ * job and returns false. */
 static bool take_items(struct rollback *rollback, const Inventory__OrderStockRequest *in)
 {
     rollback->order_id = in->order_id;
@@ -67,7 +70,7 @@ static bool take_items(struct rollback *rollback, const Inventory__OrderStockReq
     return true;
 }
 
-/* ---- what is sold ---- */
+/* ---- reading the order ---- */
 
 static int compare_order_lines(const void *key, const void *element)
 {
@@ -84,8 +87,8 @@ static void note_failed(struct rollback *rollback, const hf_line *line, int64_t 
         (hf_failed_line){line->sku, line->warehouse, line->quantity, sold, reason};
 }
 
-/* Closes the order for a DeductStock that is still on its way, then looks at what it has. NULL: the
- * job is answered. */
+/* Closes the order, so that a DeductStock still in flight is refused, and then reads the order. On
+ * error, fails the job and returns NULL. */
 static hf_order *find_order(struct rollback *rollback)
 {
     struct job *job = rollback->job;
@@ -108,7 +111,7 @@ static hf_order *find_order(struct rollback *rollback)
     return NULL;
 }
 
-/* ---- what comes back ---- */
+/* ---- returning the items ---- */
 
 static hf_request return_request(struct rollback *rollback, const hf_line *line)
 {
@@ -128,7 +131,9 @@ static hf_request return_request(struct rollback *rollback, const hf_line *line)
     return request;
 }
 
-/* Notes the lines that the ledger refuses. False: there is no answer, and the job has failed. */
+/* Sends a return command for each line, and records the lines that the ledger refuses. Does nothing
+ * if an earlier line has failed. If the commands cannot be executed, fails the job and returns
+ * false. */
 static bool return_lines(struct rollback *rollback, const hf_line *lines, const int64_t *sold,
                          size_t count)
 {
@@ -148,7 +153,9 @@ static bool return_lines(struct rollback *rollback, const hf_line *lines, const 
         hf_execute_requests(job_client(job), requests, count, job_options(job), &results);
     for (size_t i = 0; i < results->count && verdict > 0; i++) {
         hf_verdict of_line = results->items[i].verdict;
-        if (of_line != HF_OK) { /* a mismatch: the SKU came back with another quantity */
+        /* An idempotency mismatch means that the SKU was already returned with a different
+         * quantity. */
+        if (of_line != HF_OK) {
             note_failed(rollback, &lines[i], sold != NULL ? sold[i] : 0,
                         of_line == HF_IDEMPOTENCY_MISMATCH ? HF_ORDER_RETURNED : of_line);
         }
@@ -160,12 +167,13 @@ static bool return_lines(struct rollback *rollback, const hf_line *lines, const 
     return verdict >= 0;
 }
 
-/* Returns the lines that have not come back yet, unless one exceeds what is sold. False: as above.
- */
+/* Puts back in stock the lines that were not returned before, unless one of them exceeds the
+ * quantity sold. If the commands cannot be executed, fails the job and returns false. */
 static bool return_what_is_due(struct rollback *rollback, const hf_order *order)
 {
-    /* With a key, an excessive line may be a retry. Only the ledger knows, so these go first: it
-     * answers a retry with OK, refuses any other, and changes no stock either way. */
+    /* With an idempotency key, a line that exceeds the quantity sold may be a retry. Only the
+     * ledger can tell, so such lines are sent first. The ledger answers a retry with HF_OK and
+     * refuses the others, and changes no stock in either case. */
     hf_line *doubtful = job_alloc(rollback->job, rollback->count * sizeof *doubtful);
     int64_t *doubtful_sold = job_alloc(rollback->job, rollback->count * sizeof *doubtful_sold);
     size_t doubtful_count = 0;
@@ -178,7 +186,7 @@ static bool return_what_is_due(struct rollback *rollback, const hf_order *order)
         bool may_be_retry = known != NULL && known->returned >= line.quantity;
         if (known != NULL &&
             (rollback->key != NULL ? known->deducted == 0 : sold == 0 || may_be_retry)) {
-            continue; /* nothing to do */
+            continue; /* nothing was sold, or the line was already returned */
         }
         if (line.quantity <= sold) {
             rollback->lines[due++] = line;
@@ -203,7 +211,7 @@ void stock_rollback(struct job *job, const void *input)
     if (order == NULL) {
         return;
     }
-    /* An order without lines has had nothing deducted. */
+    /* If the order has no lines, nothing was deducted. */
     if (order->line_count == 0 || return_what_is_due(&rollback, order)) {
         stock_reply(job, rollback.failed_count > 0 ? rollback.failed[0].reason : HF_OK,
                     rollback.failed, rollback.failed_count);

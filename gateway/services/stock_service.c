@@ -1,6 +1,6 @@
 /*
- * stock_service.c - inventory.StockService: DeductStock takes an order's stock at once. How it
- * comes back: stock_rollback.c.
+ * stock_service.c - inventory.StockService. DeductStock sells an order's items immediately, without
+ * a hold. RollbackStock is in stock_rollback.c.
  */
 #include "stock_service.h"
 
@@ -9,7 +9,7 @@
 #include "shop_stocks.h"
 #include "shop_values.h"
 
-/* ---- how much is left ---- */
+/* ---- stock levels ---- */
 
 static void fill_stock(const hf_stock *stock, Inventory__SkuStock *out)
 {
@@ -107,7 +107,8 @@ static void check_stock(struct job *job, const void *input)
     hf_free(found);
 }
 
-/* A refusal is an answer. That there is none is an error. */
+/* Reports a refusal by the ledger in a normal reply. The call fails only if the ledger gave no
+ * verdict. */
 static void on_deducted(struct job *job, const hf_results *results)
 {
     const hf_result *result = &results->items[0];

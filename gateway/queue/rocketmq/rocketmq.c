@@ -1,17 +1,18 @@
 /*
- * rocketmq.c - RocketMQ, by its remoting protocol.
+ * rocketmq.c - implements broker.h for RocketMQ, using its remoting protocol.
  *
- * A queue of broker.h is a group of consumers. Who has been in the group for longest takes all of
- * its messages: a broker forgets a member as soon as its connection ends, and then the next one
- * begins where the last one has acknowledged.
+ * A queue in broker.h is a consumer group here. The oldest member of the group consumes all
+ * messages. A broker removes a member as soon as its connection ends, and the next member resumes
+ * from the committed offsets.
  *
- * Brokers store what comes on one connection in any order, unless it comes in one request. So of
- * each of a topic's queues one batch is under way at a time, and messages with the same subject go
- * to the same queue.
+ * A broker may store separate requests in any order, even if they arrive on one connection. To
+ * preserve order, each of a topic's queues has at most one batch in flight, and messages with the
+ * same subject go to the same queue.
  *
- * Two connections to each broker: one for questions that are answered at once, and one on which
- * messages flow. A broker ends a connection that is silent for two minutes, and says nothing when
- * its machine dies: so a ping goes on the second one, and must be answered.
+ * There are two connections to each broker. `talk` carries synchronous requests, and `flow` carries
+ * pulls and published batches. A broker closes a connection that is idle for two minutes, and a
+ * crash of its machine is otherwise undetectable. So the gateway sends pings on `flow` and requires
+ * a response.
  */
 #include <poll.h>
 #include <stdio.h>
@@ -41,7 +42,9 @@ static bool take_frame(struct rocketmq *mq, size_t server, const struct rocketmq
     return rocketmq_take_stored(mq, server, frame, error);
 }
 
-/* `now` is of before all that has come was taken: a pause of this process is not the broker's. */
+/* Sends a ping if one is due, and fails if the previous ping was not answered. `now` must be
+ * sampled before the pending frames are read, so that a pause of this process is not mistaken for
+ * an unresponsive broker. */
 static bool ping(struct server *server, time_t now, struct error *error)
 {
     if (now - server->pinged_at < PING_S) {
@@ -58,7 +61,6 @@ static bool ping(struct server *server, time_t now, struct error *error)
     return is_sent;
 }
 
-/* Waits until something comes, and takes all that has. */
 bool rocketmq_flow(struct rocketmq *mq, int timeout_ms, struct error *error)
 {
     struct pollfd fds[ROCKETMQ_SERVERS];
@@ -135,8 +137,9 @@ static bool find_names(struct rocketmq *mq, struct error *error)
     return mq->names != NULL;
 }
 
-/* Only by the connection that publishes to it. A topic is made broker by broker: another one that
- * looked meanwhile would keep the queues of the first ones, until it connects again. */
+/* Looks up or creates a stream's topic, but only if this connection publishes to it. A topic is
+ * created one broker at a time. Another connection that looked it up meanwhile would see only some
+ * of its queues until it reconnected. */
 static bool open_stream(struct rocketmq *mq, const struct broker_use *use, const char *stream,
                         struct error *error)
 {
@@ -158,7 +161,8 @@ static bool open_written(struct rocketmq *mq, const struct broker_use *use, stru
             rocketmq_find_own_topic(mq, rocketmq_add_topic(mq, use->kept_queue, false), error));
 }
 
-/* In each queue of the group's own topic: any of its brokers may be the only one that runs. */
+/* Publishes the ROCKETMQ_BEGUN marker to every queue of the group's own topic, because any one of
+ * its brokers may later be the only one running. */
 static bool say_begun(struct rocketmq *mq, size_t own, struct error *error)
 {
     struct buffer properties = {0};
@@ -173,9 +177,10 @@ static bool say_begun(struct rocketmq *mq, size_t own, struct error *error)
     return is_good && rocketmq_confirm_all(&mq->broker, error);
 }
 
-/* The group has never been: it begins where the topics end now, for the shop has done what is in
- * them. Another gateway may begin meanwhile, and say that it is ready: ends that were found after
- * that must not count. */
+/* Initializes a new consumer group at the current end of its topics, because the shop has already
+ * processed the older events. Another gateway may do so concurrently and report that it is ready.
+ * End offsets fetched after that moment would skip new events, so the marker is checked again
+ * before they are committed. */
 static bool begin_group(struct rocketmq *mq, size_t own, struct error *error)
 {
     int64_t signs = 0;
@@ -254,7 +259,7 @@ static bool has_published(struct broker *broker, const struct broker_use *use, b
     return rocketmq_has_published((struct rocketmq *)broker, found, error);
 }
 
-/* Of the name servers. */
+/* Parses the URL, which lists the name servers. */
 static bool parse(struct broker_address *address, const char *url, struct error *error)
 {
     return broker_url_parse(address, url, ":9876", error) &&

@@ -1,25 +1,27 @@
 /*
- * rocketmq_group.c - what is taken, and whose turn it is. See rocketmq_parts.h.
+ * rocketmq_group.c - pulls messages from RocketMQ, maintains membership in the consumer group, and
+ * determines which gateway is the active consumer.
  */
 #include <stdlib.h>
 
 #include "rocketmq_parts.h"
 
-/* A broker waits so long for a message before it says that there is none. */
+/* Long-poll timeout: how long a broker holds a pull request while the queue has no new messages. */
 #define SUSPEND_MS "10000"
 #define PULL_COUNT "256"
-#define PULL_BYTES (4u << 20) /* unpacked; what an answer has beyond that is asked for again */
-#define BEHIND_MS  20         /* so long an answer is waited for that is known to have messages */
-#define LOOK_S     1          /* at who is in the group */
-#define TOPICS_S   10         /* for topics and queues that have come */
-/* A broker forgets a member after 120 s without one. Seldom, for one that it gets to after its
- * connection has ended makes a member of the dead for so long. */
+#define PULL_BYTES (4u << 20) /* decompressed bytes per pull; any excess is pulled again */
+#define BEHIND_MS  20         /* minimum wait for a pull from a queue with a backlog */
+#define LOOK_S     1          /* interval between checks of the group's members */
+#define TOPICS_S   10         /* interval between checks for new topics and queues */
+/* Interval between group heartbeats. A broker removes a member after 120 seconds without one.
+ * Heartbeats are kept rare because a broker may process one after its connection has closed, and
+ * the dead member then stays in the group for those 120 seconds. */
 #define HEARTBEAT_S 40
-#define LOST        "lost" /* a position that is none */
+#define LOST        "lost" /* a deliberately invalid feed position; see begin_only */
 
 static const struct bytes nothing;
 
-/* ---- what arrives ---- */
+/* ---- receiving ---- */
 
 void rocketmq_free_message(struct broker_message *message)
 {
@@ -104,10 +106,11 @@ bool rocketmq_take_pulled(struct rocketmq *mq, size_t source, const struct rocke
     return true;
 }
 
-/* ---- the group ---- */
+/* ---- the consumer group ---- */
 
-/* For the caller to free. It lists only the group's own topic: with ACLs a broker refuses the whole
- * heartbeat if one topic is denied, and every pull carries its subscription anyway. */
+/* Returns the body of a heartbeat, which the caller frees. It lists only the group's own topic,
+ * because with ACLs a broker rejects the whole heartbeat if one topic is denied. Every pull carries
+ * its own subscription anyway. */
 static char *write_heartbeat(const struct rocketmq *mq)
 {
     json_t *subscriptions =
@@ -140,7 +143,7 @@ bool rocketmq_say_alive(struct rocketmq *mq, struct error *error)
     return is_good;
 }
 
-/* What was answered to the last one is of no interest. */
+/* Discards any responses to earlier heartbeats, and sends a new heartbeat without waiting. */
 static bool send_heartbeat(struct rocketmq_link *talk, const char *text, struct error *error)
 {
     struct rocketmq_frame frame;
@@ -169,8 +172,9 @@ bool rocketmq_stay_in_group(struct rocketmq *mq, struct error *error)
     return is_good;
 }
 
-/* Where this queue goes on; what was not there at the group's first start is read from its
- * beginning. */
+/* Sets the offset at which to resume a queue. That is the committed offset or the oldest retained
+ * message, whichever is later. A queue that appeared after the group was initialized is therefore
+ * read from its beginning. */
 static bool begin_source(struct rocketmq *mq, struct source *source, struct error *error)
 {
     int64_t kept;
@@ -185,8 +189,9 @@ static bool begin_source(struct rocketmq *mq, struct source *source, struct erro
     return true;
 }
 
-/* The queue that only one may take from always has a message, or never had one; brokers delete old
- * ones, though. */
+/* Starts consuming the position queue. Once written, that queue should always hold an
+ * unacknowledged message, but brokers delete old messages. If that has happened, this publishes the
+ * invalid position LOST, which makes the feed report a gap. */
 static bool begin_only(struct rocketmq *mq, struct error *error)
 {
     struct source *only = &mq->sources[0];
@@ -202,8 +207,9 @@ static bool begin_only(struct rocketmq *mq, struct error *error)
              rocketmq_confirm_all(&mq->broker, error)));
 }
 
-/* Ids begin with the time at which their owner began. Where a queue goes on is asked when our turn
- * has come, and no sooner: others have read on until then. */
+/* Checks whether this gateway is the group's oldest member on `server`, and so the active consumer.
+ * Client ids begin with the connection time, so the oldest sorts first. Offsets are fetched only
+ * after becoming active, because other gateways may advance them until then. */
 static bool look_who_is_first(struct rocketmq *mq, struct server *server, struct error *error)
 {
     struct rocketmq_frame answer;
@@ -249,7 +255,8 @@ static bool pull(struct rocketmq *mq, struct source *source, struct error *error
                               &source->pull, error);
 }
 
-/* Tells that this side lives, looks whose turn it is, and asks for messages if it is ours. */
+/* Does the consumer's periodic work: discovers topics, sends heartbeats and checks which member is
+ * active. Then sends pull requests to the brokers on which this gateway is active. */
 static bool keep_up(struct rocketmq *mq, struct error *error)
 {
     time_t now = rocketmq_now_s();
@@ -277,7 +284,8 @@ static bool keep_up(struct rocketmq *mq, struct error *error)
     return is_good;
 }
 
-/* A broker gives 32 messages of a queue at a time: too few for a batch, if there are more. */
+/* Returns the receive timeout, raised to BEHIND_MS if a queue has a backlog. A broker returns only
+ * 32 messages per pull, so without this wait the batches would be too small. */
 static int time_to_wait(const struct rocketmq *mq, int timeout_ms)
 {
     for (size_t i = 0; i < mq->source_count && timeout_ms < BEHIND_MS; i++) {

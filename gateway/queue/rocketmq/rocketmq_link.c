@@ -1,10 +1,11 @@
 /*
- * rocketmq_link.c - see rocketmq_link.h.
+ * rocketmq_link.c - RocketMQ's remoting protocol over a blocking socket. A frame has this layout,
+ * with sizes in bytes:
  *
- *     length (4 bytes) | form of the header (1), its length (3) | header, JSON | body
+ *     length (4) | header format (1) | header length (3) | JSON header | body
  *
- * Who has a login signs each frame: HMAC-SHA1, with the secret, over the fields' values in the
- * order of their names, and the body.
+ * If the URL has credentials, each request is signed with HMAC-SHA1 and the secret key. The
+ * signature covers the field values, sorted by field name, followed by the body.
  */
 #include "rocketmq_link.h"
 
@@ -22,9 +23,9 @@
 #include "base/address.h"
 #include "base/limits.h"
 
-#define FRAME_BYTES (20u << 20) /* what a broker may send in one */
+#define FRAME_BYTES (20u << 20) /* maximum size of an incoming frame */
 #define READ_BYTES  65536
-#define VERSION     395 /* 4.9.3; brokers ask it of consumers before 3.x only */
+#define VERSION     395 /* RocketMQ 4.9.3; brokers check it only to detect consumers before 3.x */
 
 struct rocketmq_link {
     int fd;
@@ -34,7 +35,7 @@ struct rocketmq_link {
     struct buffer in;
 };
 
-/* ---- numbers on the way ---- */
+/* ---- big-endian integers ---- */
 
 static void put_u32(struct buffer *buffer, uint32_t value)
 {
@@ -62,7 +63,8 @@ static int connect_to(const struct addrinfo *place)
     const int on = 1;
     int fd = socket(place->ai_family, place->ai_socktype | SOCK_CLOEXEC, place->ai_protocol);
     if (fd >= 0) {
-        setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience); /* connect's, too */
+        /* The send timeout also applies to connect(). */
+        setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
         setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
         if (connect(fd, place->ai_addr, place->ai_addrlen) != 0) {
             int why = errno;
@@ -132,7 +134,7 @@ const char *rocketmq_link_server(const struct rocketmq_link *link)
     return link->server;
 }
 
-/* ---- what leaves ---- */
+/* ---- sending ---- */
 
 static void sign(const struct rocketmq_link *link, json_t *fields, struct bytes body)
 {
@@ -143,7 +145,7 @@ static void sign(const struct rocketmq_link *link, json_t *fields, struct bytes 
     const char *secret = link->address->password;
     json_object_set_new(fields, "AccessKey", json_string(link->address->user));
     char *sorted = json_dumps(fields, JSON_SORT_KEYS);
-    json_t *in_order = json_loads(sorted, 0, NULL); /* jansson keeps the order in which it reads */
+    json_t *in_order = json_loads(sorted, 0, NULL); /* jansson preserves the order of the keys */
     const char *name;
     json_t *value;
     json_object_foreach(in_order, name, value)
@@ -187,7 +189,7 @@ bool rocketmq_link_send(struct rocketmq_link *link, enum rocketmq_code code, jso
     size_t len = strlen(text);
     struct buffer frame = {0};
     put_u32(&frame, (uint32_t)(4 + len + body.len));
-    put_u32(&frame, (uint32_t)len); /* its first byte is 0: JSON */
+    put_u32(&frame, (uint32_t)len); /* the top byte is 0, which selects the JSON format */
     buffer_append(&frame, text, len);
     buffer_append_bytes(&frame, body);
     bool is_sent = write_all(link, buffer_bytes(&frame), error);
@@ -197,7 +199,7 @@ bool rocketmq_link_send(struct rocketmq_link *link, enum rocketmq_code code, jso
     return is_sent;
 }
 
-/* ---- what arrives ---- */
+/* ---- receiving ---- */
 
 void rocketmq_frame_free(struct rocketmq_frame *frame)
 {
@@ -236,7 +238,7 @@ static bool read_frame(const struct rocketmq_link *link, struct bytes whole,
     return true;
 }
 
-/* BROKER_DONE: there is a whole frame in `in`. */
+/* Reads from the socket until `in` holds a complete frame, and then returns BROKER_DONE. */
 static enum broker_outcome fill(struct rocketmq_link *link, int timeout_ms, struct error *error)
 {
     for (;;) {

@@ -1,9 +1,10 @@
 /*
- * rocketmq_link.h - a connection to one of RocketMQ's servers, by its remoting protocol, which
- * brokers of 4.x and 5.x speak: frames with a code, named fields and a body, and an answer to each
- * that bears its number.
+ * rocketmq_link.h - a connection to a RocketMQ broker or name server. It uses the remoting protocol
+ * of RocketMQ 4.x and 5.x. Each frame has a code, named fields and a body, and each response
+ * carries the number of its request.
  *
- * Threads: one. After false, or BROKER_LOST, it is of no more use.
+ * A link may be used by only one thread. After a function returns false or BROKER_LOST, the link is
+ * unusable.
  */
 #ifndef GATEWAY_QUEUE_ROCKETMQ_LINK_H
 #define GATEWAY_QUEUE_ROCKETMQ_LINK_H
@@ -12,7 +13,7 @@
 
 #include "queue/broker.h"
 
-/* The protocol's codes of what is asked here, */
+/* The request codes that the gateway uses. */
 enum rocketmq_code {
     ROCKETMQ_PULL = 11,
     ROCKETMQ_GET_OFFSET = 14,
@@ -22,17 +23,17 @@ enum rocketmq_code {
     ROCKETMQ_GET_BEGIN = 31,
     ROCKETMQ_HEARTBEAT = 34,
     ROCKETMQ_GET_MEMBERS = 38,
-    ROCKETMQ_MEMBERS_CHANGED = 40, /* asked of us */
+    ROCKETMQ_MEMBERS_CHANGED = 40, /* sent by the broker to the gateway */
     ROCKETMQ_GET_ROUTE = 105,
     ROCKETMQ_GET_CLUSTER = 106,
     ROCKETMQ_SEND_BATCH = 320,
 };
 
-/* and of the answers. */
+/* Response codes. */
 enum rocketmq_answer {
-    ROCKETMQ_ANY_ANSWER = -1, /* only as `expected` of rocketmq_link_ask */
+    ROCKETMQ_ANY_ANSWER = -1, /* not a real code; see rocketmq_link_ask */
     ROCKETMQ_DONE = 0,
-    ROCKETMQ_NO_COPY = 11, /* stored; there is no second broker that would have it, too */
+    ROCKETMQ_NO_COPY = 11, /* stored, but no replica is available */
     ROCKETMQ_NO_PERMISSION = 16,
     ROCKETMQ_NO_TOPIC = 17,
     ROCKETMQ_NO_MESSAGE = 19,
@@ -45,7 +46,7 @@ struct rocketmq_frame {
     int code;
     int32_t number;
     bool is_answer;
-    json_t *fields; /* texts; never NULL */
+    json_t *fields; /* object with string values; never NULL */
     char remark[200];
     struct buffer body;
 };
@@ -55,22 +56,25 @@ int64_t rocketmq_frame_number(const struct rocketmq_frame *frame, const char *na
 
 struct rocketmq_link;
 
-/* `server` is "host:port"; the address has the login. NULL: it can't be reached. */
+/* Connects to `server`, which is "host:port", with the credentials in `address`. Returns NULL if
+ * the server is unreachable. */
 struct rocketmq_link *rocketmq_link_open(const char *server, const struct broker_address *address,
                                          struct error *error);
-void rocketmq_link_close(struct rocketmq_link *link); /* NULL is fine */
+void rocketmq_link_close(struct rocketmq_link *link); /* accepts NULL */
 int rocketmq_link_fd(const struct rocketmq_link *link);
 const char *rocketmq_link_server(const struct rocketmq_link *link);
 
-/* Takes `fields`, an object of texts. *number tells the answer. */
+/* Sends a request. Takes ownership of `fields`, a JSON object with string values. Sets *number to
+ * the request number, which identifies the response. */
 bool rocketmq_link_send(struct rocketmq_link *link, enum rocketmq_code code, json_t *fields,
                         struct bytes body, int32_t *number, struct error *error);
-/* The next frame, for rocketmq_frame_free. */
+/* Receives the next frame. The caller frees it with rocketmq_frame_free. */
 enum broker_outcome rocketmq_link_receive(struct rocketmq_link *link, int timeout_ms,
                                           struct rocketmq_frame *frame, struct error *error);
 
-/* Both, for links on which nothing else is answered. An answer that is neither DONE nor `expected`
- * is an error; 0 expects no other. */
+/* Sends a request and waits for its response. Other frames are discarded, so do not use this on a
+ * link where other responses are needed. A response code other than ROCKETMQ_DONE or `expected` is
+ * an error. Pass 0 to accept only ROCKETMQ_DONE, or ROCKETMQ_ANY_ANSWER to accept any code. */
 bool rocketmq_link_ask(struct rocketmq_link *link, enum rocketmq_code code, json_t *fields,
                        struct bytes body, enum rocketmq_answer expected,
                        struct rocketmq_frame *answer, struct error *error);

@@ -1,9 +1,10 @@
 /*
- * rocketmq_message.c - see rocketmq_message.h. Numbers are big-endian.
+ * rocketmq_message.c - RocketMQ's binary message formats. All integers are big-endian.
  *
- * Stored: size (4), magic (4), checksum (4), queue (4), flag (4), place in the queue (8), place on
- * the disk (8), system's flags (4), when and where born (8, 8 or 20), when and where stored (8, 8
- * or 20), times consumed (4), transaction (8), body (4 + n), topic (1 + n), properties (2 + n).
+ * A stored message has these fields, with sizes in bytes: size (4), magic (4), checksum (4), queue
+ * id (4), flag (4), queue offset (8), physical offset (8), system flags (4), creation time (8),
+ * producer address (8 or 20), storage time (8), broker address (8 or 20), redelivery count (4),
+ * transaction offset (8), body (4 + n), topic (1 + n), properties (2 + n).
  */
 #include "rocketmq_message.h"
 
@@ -14,7 +15,7 @@
 #define STORED_BY_IPV6   0x20
 #define COMPRESSION_KIND 0x700
 #define KIND_ZLIB        0x300
-#define BODY_BYTES       (4u << 20) /* no message is longer, however well it is compressed */
+#define BODY_BYTES       (4u << 20) /* maximum size of a decompressed body */
 
 struct reader {
     struct bytes rest;
@@ -43,7 +44,8 @@ static uint64_t take_number(struct reader *reader, size_t len)
     return value;
 }
 
-/* What was packed otherwise than by zlib stays as it is, and can't be read then. */
+/* Decompresses a zlib body. Any other body is copied unchanged, so one that uses a different
+ * compression is later treated as unreadable. */
 static void unpack(struct bytes packed, uint32_t flags, struct buffer *body)
 {
     uint32_t kind = flags & COMPRESSION_KIND;
@@ -113,7 +115,7 @@ void rocketmq_property_add(struct buffer *properties, const char *name, struct b
     buffer_append(properties, "\2", 1);
 }
 
-/* ---- a batch ---- */
+/* ---- batches ---- */
 
 static void put_number(struct buffer *buffer, uint64_t value, int len)
 {

@@ -1,5 +1,6 @@
 /*
- * rocketmq_message.h - messages as RocketMQ stores them, and as it takes several at once.
+ * rocketmq_message.h - decodes RocketMQ's stored message format, and encodes batches of outgoing
+ * messages.
  */
 #ifndef GATEWAY_QUEUE_ROCKETMQ_MESSAGE_H
 #define GATEWAY_QUEUE_ROCKETMQ_MESSAGE_H
@@ -9,20 +10,21 @@
 struct rocketmq_stored {
     int64_t offset;
     struct bytes topic;
-    struct buffer body;      /* for the caller to free */
+    struct buffer body;      /* the caller frees it */
     struct bytes properties; /* name \1 value \2 name \1 value ... */
 };
 
-/* Takes the next one from `rest`. False: the broker has sent nonsense. */
+/* Decodes the next message in *rest, and advances *rest past it. Returns false if the message is
+ * malformed. */
 bool rocketmq_message_take(struct bytes *rest, struct rocketmq_stored *stored, struct error *error);
 
-/* Empty: there is none. */
+/* Returns the value of a property, or empty bytes if there is no such property. */
 struct bytes rocketmq_property(struct bytes properties, const char *name);
 
-/* What a name or value must not have is left out of it. */
+/* Appends a property. The separator bytes \1 and \2 are removed from the value. */
 void rocketmq_property_add(struct buffer *properties, const char *name, struct bytes value);
 
-/* To the end of a batch. */
+/* Appends a message to a batch. */
 void rocketmq_message_add(struct buffer *batch, struct bytes body, struct bytes properties);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * rocketmq_parts.h - what the rocketmq*.c share: a connection's state, and who does what with it.
+ * rocketmq_parts.h - the connection state and the internal functions that the rocketmq*.c files
+ * share.
  */
 #ifndef GATEWAY_QUEUE_ROCKETMQ_PARTS_H
 #define GATEWAY_QUEUE_ROCKETMQ_PARTS_H
@@ -10,60 +11,65 @@
 #include "rocketmq_message.h"
 #include "rocketmq_route.h"
 
-#define ROCKETMQ_BEGUN "holdfast-begun" /* the tag of a message that only says so */
+/* Tag of the marker message that records that a consumer group has been initialized. */
+#define ROCKETMQ_BEGUN "holdfast-begun"
 
+/* A broker and the two connections to it. */
 struct server {
-    char *name; /* "host:port" */
-    struct rocketmq_link *talk;
-    struct rocketmq_link *flow;
-    bool is_ours; /* its messages are for us */
-    int32_t ping; /* the number of one that is not answered yet; 0: none */
+    char *name;                 /* "host:port" */
+    struct rocketmq_link *talk; /* for synchronous requests */
+    struct rocketmq_link *flow; /* for pulls, published batches and pings */
+    bool is_ours;               /* this gateway is the active consumer on this broker */
+    int32_t ping;               /* request number of the outstanding ping, or 0 */
     time_t pinged_at;
 };
 
+/* A RocketMQ queue that is consumed. `server` and `topic` index the arrays in struct rocketmq. */
 struct source {
     size_t server;
     size_t topic;
     int queue;
-    int64_t next;
-    int32_t pull;   /* the number of what was asked; 0: nothing */
-    bool is_behind; /* the broker had more than it gave */
+    int64_t next;   /* next offset to pull; -1 until it has been fetched */
+    int32_t pull;   /* request number of the outstanding pull, or 0 */
+    bool is_behind; /* the broker had more messages than the last pull returned */
 };
 
+/* A RocketMQ queue that is published to. */
 struct outlet {
     size_t server;
     size_t topic;
     int queue;
-    struct buffer batch;
-    size_t waiting;
-    size_t under_way;
-    int32_t sent;
+    struct buffer batch; /* encoded messages that were not sent yet */
+    size_t waiting;      /* number of messages in `batch` */
+    size_t under_way;    /* number of messages sent but not yet confirmed */
+    int32_t sent;        /* request number of the batch in flight */
 };
 
 struct topic {
     char *name;
-    char *key; /* as broker.h knows it */
+    char *key; /* the name used in broker.h, before rocketmq_name is applied */
     bool is_read;
-    bool is_readable;    /* the user is known to have access */
-    bool tells_of_start; /* it has no message before there is a position */
+    bool is_readable;    /* the user is known to have read access */
+    bool tells_of_start; /* the changes topic, whose messages show that the feed has begun */
 };
 
+/* The location of a message that was received but not yet acknowledged. */
 struct place {
     uint64_t number;
     size_t source;
-    int64_t next;
+    int64_t next; /* the offset to commit when the message is acknowledged */
 };
 
 struct rocketmq_message {
     struct broker_message message;
     struct buffer properties;
-    struct buffer from;
+    struct buffer from; /* "server/topic/queue/offset", for the dead-letter header */
 };
 
 struct rocketmq {
     struct broker broker;
     const struct broker_address *address;
-    struct rocketmq_link *names;
+    struct rocketmq_link *names; /* connection to a name server */
     struct server *servers;
     size_t server_count;
     struct topic *topics;
@@ -72,60 +78,67 @@ struct rocketmq {
     size_t source_count;
     struct outlet *outlets;
     size_t outlet_count;
-    char *group;        /* NULL: nothing is taken */
-    size_t group_topic; /* the group's own, in `topics` */
+    char *group;        /* consumer group; NULL if the connection does not consume */
+    size_t group_topic; /* index in `topics` of the topic named after the group */
     void (*on_denied)(void *context, const char *topic);
     void *context;
-    char client[40];
-    bool is_alone; /* one topic with one queue */
+    char client[40]; /* client id in the consumer group */
+    bool is_alone;   /* the group reads a single topic with a single queue */
     bool was_idle;
-    time_t looked_at;
-    time_t said_at;
-    time_t searched_at;
-    struct broker_message *first;
+    time_t looked_at;             /* time of the last check of the group's members */
+    time_t said_at;               /* time of the last group heartbeat */
+    time_t searched_at;           /* time of the last route refresh */
+    struct broker_message *first; /* messages pulled but not yet returned to the caller */
     struct broker_message *last;
-    uint64_t taken;
-    struct buffer places;
+    uint64_t taken;       /* number of messages pulled */
+    struct buffer places; /* array of struct place, in order of receipt */
 };
 
 /* ---- rocketmq_topics.c: brokers, topics and their queues ---- */
 
 time_t rocketmq_now_s(void);
-/* One of four texts that take turns. */
+/* Formats a number in one of four rotating thread-local buffers. The result stays valid during
+ * the next three calls. */
 char *rocketmq_text_of(int64_t number);
-/* `key` is its name as broker.h knows it. */
+/* Adds a topic to mq->topics unless it is already there, and returns its index. `key` is the name
+ * used in broker.h. */
 size_t rocketmq_add_topic(struct rocketmq *mq, const char *key, bool is_read);
-/* -1: there is none. */
+/* Fetches a queue's first, end or committed offset, depending on `code`. Sets *offset to -1 if
+ * there is no such offset. */
 bool rocketmq_ask_offset(struct rocketmq *mq, enum rocketmq_code code, size_t server, size_t topic,
                          int queue, int64_t *offset, struct error *error);
 bool rocketmq_set_offset(struct rocketmq *mq, const struct source *source, int64_t offset,
                          struct error *error);
-/* How many messages one of our topics ever had, on the brokers that run. */
+/* Counts the messages ever written to one of the gateway's topics, on the brokers that are
+ * running. */
 bool rocketmq_count_messages(struct rocketmq *mq, size_t topic, int64_t *count,
                              struct error *error);
-/* *has_published: the topic of changes has, or once had, a message. */
+/* Sets *has_published if the changes topic has ever contained a message. */
 bool rocketmq_has_published(struct rocketmq *mq, bool *has_published, struct error *error);
-/* One to publish to, once: it is made if it is not there. */
+/* Looks up the queues of one of the gateway's own topics, and creates the topic if it is missing.
+ * Call this once per topic, before publishing to it. */
 bool rocketmq_find_own_topic(struct rocketmq *mq, size_t topic, struct error *error);
-/* Of all that are read: queues that are new become sources. */
+/* Refreshes the routes of all consumed topics, and adds any new queues to `sources`. */
 bool rocketmq_look_for_topics(struct rocketmq *mq, struct error *error);
 
-/* ---- rocketmq_group.c: what is taken ---- */
+/* ---- rocketmq_group.c: consuming ---- */
 
 void rocketmq_free_message(struct broker_message *message);
-/* An answer to what was asked of this source. */
+/* Handles the response to a pull request for this source. */
 bool rocketmq_take_pulled(struct rocketmq *mq, size_t source, const struct rocketmq_frame *frame,
                           struct error *error);
+/* Sends the group heartbeat to every broker, and waits for the responses. */
 bool rocketmq_say_alive(struct rocketmq *mq, struct error *error);
-/* The same now and then, without waiting for an answer. */
+/* Sends the group heartbeat if it is due. Unlike rocketmq_say_alive, this does not wait for the
+ * responses. */
 bool rocketmq_stay_in_group(struct rocketmq *mq, struct error *error);
 enum broker_outcome rocketmq_receive(struct broker *broker, int timeout_ms,
                                      struct broker_message **out, struct error *error);
 bool rocketmq_acknowledge(struct broker *broker, uint64_t number, struct error *error);
 
-/* ---- rocketmq_publish.c: what is published ---- */
+/* ---- rocketmq_publish.c: publishing ---- */
 
-/* An answer to a batch. */
+/* Handles the response to a published batch. */
 bool rocketmq_take_stored(struct rocketmq *mq, size_t server, const struct rocketmq_frame *frame,
                           struct error *error);
 enum broker_outcome rocketmq_confirm(struct broker *broker, int timeout_ms, struct error *error);
@@ -139,7 +152,8 @@ bool rocketmq_bury(struct broker *broker, const struct broker_message *message, 
 
 /* ---- rocketmq.c ---- */
 
-/* Waits until something comes, and gives all that has to the two above. */
+/* Waits up to timeout_ms for frames on the `flow` links, and passes all responses that have arrived
+ * to rocketmq_take_pulled or rocketmq_take_stored. Also sends any pings that are due. */
 bool rocketmq_flow(struct rocketmq *mq, int timeout_ms, struct error *error);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * rocketmq_publish.c - what is published, a batch at a time for each queue. See rocketmq_parts.h.
+ * rocketmq_publish.c - publishes messages to RocketMQ, with at most one batch in flight per queue.
  */
 #include <stdlib.h>
 
@@ -9,7 +9,8 @@
 
 #define BATCH_BYTES (1u << 20)
 #define BURIED_FROM "x-holdfast-from"
-/* So much a broker takes, with what it adds itself; a longer message is buried in part. */
+/* Size limits for a dead-lettered message, which leave space for the data that the broker adds. A
+ * longer body is truncated, and larger properties are dropped. */
 #define BURIED_BYTES          900000
 #define BURIED_PROPERTY_BYTES 28000
 
@@ -141,8 +142,9 @@ bool rocketmq_publish(struct broker *broker, const struct broker_post *post, str
     return is_good;
 }
 
-/* As it came, unless it is longer than what a broker takes: then its beginning. Of properties with
- * one name the last counts, so ours come last; those that brokers set they set again. */
+/* Dead-letters a message, with its body truncated to BURIED_BYTES. The gateway's properties are
+ * appended after the original ones, because the last property of a given name wins. Brokers
+ * overwrite the properties that they set themselves. */
 bool rocketmq_bury(struct broker *broker, const struct broker_message *message, const char *queue,
                    const char *why, struct error *error)
 {

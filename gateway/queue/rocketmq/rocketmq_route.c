@@ -1,7 +1,7 @@
 /*
- * rocketmq_route.c - see rocketmq_route.h.
+ * rocketmq_route.c - looks up and creates RocketMQ topics.
  *
- * Name servers answer with what is nearly JSON: numbers are keys without quotes there.
+ * Name servers respond with a dialect of JSON in which numeric keys are not quoted.
  */
 #include "rocketmq_route.h"
 
@@ -9,10 +9,10 @@
 #include <stdlib.h>
 
 #define QUEUES_EACH 8
-#define MOST_QUEUES 1024 /* of a topic on one broker */
-#define MAY_WRITE   2    /* among a topic's permissions */
+#define MOST_QUEUES 1024 /* per topic and broker */
+#define MAY_WRITE   2    /* bits in a topic's permissions */
 #define MAY_READ    4
-#define MASTER      "0" /* its number among the copies of a broker */
+#define MASTER      "0" /* the master's id among a broker's replicas */
 
 static const struct bytes nothing;
 
@@ -37,8 +37,8 @@ void rocketmq_route_free(struct rocketmq_route *route)
     *route = (struct rocketmq_route){0};
 }
 
-/* Name servers tell brokers in any order, and every gateway must choose the same queue for a key.
- */
+/* Inserts a broker into the route, sorted by name. Name servers list brokers in any order, but all
+ * gateways must choose the same queue for a given key. */
 static void add_place(struct rocketmq_route *route, const char *broker, const char *server,
                       int read_queues, int write_queues)
 {
@@ -51,7 +51,7 @@ static void add_place(struct rocketmq_route *route, const char *broker, const ch
                                                read_queues, write_queues};
 }
 
-/* {0:"a"} -> {"0":"a"} */
+/* Parses a name server's JSON after quoting its numeric keys, so that {0:"a"} becomes {"0":"a"}. */
 static json_t *read_json(struct bytes text)
 {
     struct buffer json = {0};
@@ -96,7 +96,8 @@ static const char *server_of(const json_t *brokers, const char *name)
     return NULL;
 }
 
-/* -1: that can't be. */
+/* Returns the queue count in the field `name`, 0 if the topic lacks `permission`, or -1 if the
+ * count is out of range. */
 static int count_queues(const json_t *queues, const char *name, int permission)
 {
     json_int_t count = json_integer_value(json_object_get(queues, name));
@@ -150,7 +151,7 @@ bool rocketmq_route_find(struct rocketmq_link *names, const char *topic,
                                 rocketmq_link_server(names), topic, ROCKETMQ_SERVERS, MOST_QUEUES);
 }
 
-/* ---- topics of ours ---- */
+/* ---- creating the gateway's topics ---- */
 
 static bool make_at(const struct broker_address *address, const char *server, const char *topic,
                     int count, struct error *error)

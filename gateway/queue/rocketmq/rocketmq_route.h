@@ -1,6 +1,6 @@
 /*
- * rocketmq_route.h - which brokers have a topic, as a name server tells it, and the gateway's own
- * topics, which are made if they are missing.
+ * rocketmq_route.h - asks a name server which brokers host a topic, and creates the gateway's own
+ * topics.
  */
 #ifndef GATEWAY_QUEUE_ROCKETMQ_ROUTE_H
 #define GATEWAY_QUEUE_ROCKETMQ_ROUTE_H
@@ -9,30 +9,32 @@
 
 #define ROCKETMQ_SERVERS 64
 
-/* A broker that takes messages, and how many queues of the topic it has. */
+/* A master broker that hosts a topic, and the number of the topic's queues on it. */
 struct rocketmq_place {
     char *server; /* "host:port" */
-    char *broker; /* its name, which stays when a copy takes over */
+    char *broker; /* broker name, which stays the same when a replica takes over */
     int read_queues;
-    int write_queues; /* 0: it takes no messages now */
+    int write_queues; /* 0 if the topic is not writable on this broker */
 };
 
 struct rocketmq_route {
-    struct rocketmq_place *items; /* by the brokers' names */
-    size_t count;                 /* 0: no broker that runs has such a topic */
+    struct rocketmq_place *items; /* sorted by broker name */
+    size_t count;                 /* 0 if no running broker has the topic */
 };
 
 void rocketmq_route_free(struct rocketmq_route *route);
 
-/* Names have letters, digits and -_%| only: everything else becomes -. For the caller to free. */
+/* Returns a valid RocketMQ name, in which every character other than letters, digits and -_%| is
+ * replaced by a hyphen. The caller frees the result. */
 char *rocketmq_name(const char *name);
 
-/* What a name server has answered. False: it is no route. */
+/* Parses a name server's response. Returns false if it is not a valid route. */
 bool rocketmq_route_read(struct bytes answer, struct rocketmq_route *route);
 bool rocketmq_route_find(struct rocketmq_link *names, const char *topic,
                          struct rocketmq_route *route, struct error *error);
 
-/* With one queue on one broker, or with several on each. */
+/* Creates a topic and fills in its route. With `has_one_queue`, the topic gets a single queue on
+ * one broker. Otherwise it gets several queues on every broker. */
 bool rocketmq_topic_make(struct rocketmq_link *names, const struct broker_address *address,
                          const char *topic, bool has_one_queue, struct rocketmq_route *route,
                          struct error *error);

@@ -1,5 +1,6 @@
 /*
- * rocketmq_topics.c - see rocketmq_parts.h.
+ * rocketmq_topics.c - tracks the brokers, topics and queues that a RocketMQ connection uses, and
+ * fetches and commits offsets.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -26,7 +27,8 @@ char *rocketmq_text_of(int64_t number)
 
 /* ---- servers ---- */
 
-/* SIZE_MAX: it can't be reached. */
+/* Returns a broker's index in mq->servers, and connects to the broker if it is new. Returns
+ * SIZE_MAX on failure. */
 static size_t find_server(struct rocketmq *mq, const char *name, struct error *error)
 {
     for (size_t i = 0; i < mq->server_count; i++) {
@@ -116,7 +118,7 @@ bool rocketmq_count_messages(struct rocketmq *mq, size_t topic, int64_t *count, 
     return true;
 }
 
-/* ---- their queues ---- */
+/* ---- queues ---- */
 
 static void add_outlets(struct rocketmq *mq, size_t topic, size_t server, int queues)
 {
@@ -127,7 +129,7 @@ static void add_outlets(struct rocketmq *mq, size_t topic, size_t server, int qu
     }
 }
 
-/* Those that are not known yet. */
+/* Adds a source for each of the topic's queues on this broker that does not have one yet. */
 static void add_sources(struct rocketmq *mq, size_t topic, size_t server, int queues)
 {
     int known = 0;
@@ -168,8 +170,9 @@ bool rocketmq_has_published(struct rocketmq *mq, bool *has_published, struct err
     return true;
 }
 
-/* A topic of one broker is not there for the name server while that broker is away. Made anew on
- * another one it would be empty, as if nothing had ever been published. */
+/* Returns false if changes were published before, in which case the position topic must not be
+ * created. The name server omits that topic while its only broker is down. Recreating it on another
+ * broker would yield an empty topic, as if nothing had ever been published. */
 static bool check_is_first_start(struct rocketmq *mq, size_t topic, struct error *error)
 {
     bool has_published = false;
@@ -206,8 +209,9 @@ bool rocketmq_find_own_topic(struct rocketmq *mq, size_t topic, struct error *er
             error_set(error, "topic %s has no writable queue. Check its perm setting", name));
 }
 
-/* Name servers list every topic, so only a broker knows whether this user may read one. The ACLs of
- * RocketMQ 4 deny with a general error that names their exception. */
+/* Asks a broker whether the user may read the topic. Name servers cannot tell, because they list
+ * every topic. RocketMQ 4 reports a denial as a generic error whose text contains
+ * "AclException". */
 static bool check_access(struct rocketmq *mq, struct topic *topic, const char *server_name,
                          struct error *error)
 {
@@ -229,12 +233,13 @@ static bool check_access(struct rocketmq *mq, struct topic *topic, const char *s
     return true;
 }
 
-/* A topic gets more queues, comes to more brokers, and one of its brokers may have been away. */
+/* A route changes when a topic gets more queues or more brokers, or when one of its brokers comes
+ * back. */
 bool rocketmq_look_for_topics(struct rocketmq *mq, struct error *error)
 {
     bool is_good = true;
     const char *denied = NULL;
-    size_t others = 0; /* of the shop's topics: readable, or not there yet */
+    size_t others = 0; /* number of the shop's topics that are readable or do not exist yet */
     for (size_t i = 0; i < mq->topic_count && is_good && !mq->is_alone; i++) {
         struct topic *topic = &mq->topics[i];
         struct rocketmq_route route;
